@@ -68,6 +68,7 @@ void add_set_aside(
                 store.path(entry.name)
             )
         ));
+        conditions.back().directory = entry.name;
     }
     if (count > kNamed)
         conditions.back().message += concat(", and ", count - kNamed, " more beside it");

@@ -42,6 +42,7 @@ void StandbyWatch::hear(const std::string& link, const kafka::MirrorWatch& watch
     if (watch.rejoin_problem.empty() && watch.rejoin_phase == 0) return;
     heard.rejoin_phase = watch.rejoin_phase;
     heard.rejoin_problem = watch.rejoin_problem;
+    heard.rejoin_error = watch.rejoin_error;
     heard.rejoin_problem_until = until;
 }
 
@@ -74,6 +75,7 @@ kafka::StandbyReport StandbyWatch::report(const Image& image, const LinkState& l
     if (now >= heard.rejoin_problem_until) return report;
     report.rejoin_phase = heard.rejoin_phase;
     report.rejoin_problem = heard.rejoin_problem;
+    report.rejoin_error = heard.rejoin_error;
     return report;
 }
 

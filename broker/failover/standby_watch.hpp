@@ -27,6 +27,7 @@ class StandbyWatch final : public runtime::MetricSource {
         kafka::WitnessAnswer witness;
         Instant witness_until;
         std::string rejoin_problem;
+        ErrorCode rejoin_error = ErrorCode::kNone;
         std::int8_t rejoin_phase = 0;
         Instant rejoin_problem_until;
     };

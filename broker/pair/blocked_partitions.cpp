@@ -9,20 +9,26 @@
 namespace sealane::broker {
 namespace {
 
-// Returns an empty text for a replica that works.
-std::string_view fault_of_replica(
+struct ReplicaImpairment {
+    std::string_view text = {};  // empty for a replica that works
+    kafka::PairHealth::Cause cause = kafka::PairHealth::Cause::kOther;
+};
+
+ReplicaImpairment fault_of_replica(
     const NodeFaults& faults, const TopicPartition& id, BrokerId broker
 ) {
     // In the order of NodeFaults::Fault.
     constexpr std::array kFaults{
-        "does not respond", "has a stalled disk", "has a full disk", "has left the metadata quorum"
+        ReplicaImpairment{"does not respond"},
+        ReplicaImpairment{"has a stalled disk", kafka::PairHealth::Cause::kFailedDisk},
+        ReplicaImpairment{"has a full disk", kafka::PairHealth::Cause::kFullDisk},
+        ReplicaImpairment{"has left the metadata quorum"}
     };
     if (const auto node = faults.of_nodes.find(broker); node != faults.of_nodes.end())
         return kFaults.at(std::to_underlying(node->second));
     const auto log = faults.offline_logs.find(id);
-    return log != faults.offline_logs.end() && log->second.contains(broker)
-               ? "has taken the log offline"
-               : "";
+    if (log == faults.offline_logs.end() || !log->second.contains(broker)) return {};
+    return {"has taken the log offline", kafka::PairHealth::Cause::kFailedDisk};
 }
 
 bool can_commit_soon(
@@ -33,7 +39,7 @@ bool can_commit_soon(
 ) {
     const auto working =
         static_cast<std::size_t>(std::ranges::count_if(state.isr, [&](BrokerId broker) {
-            return fault_of_replica(faults, id, broker).empty();
+            return fault_of_replica(faults, id, broker).text.empty();
         }));
     return state.leader != kNoBroker &&
            working >= effective_min_isr(state, rules.min_insync_replicas) &&
@@ -45,7 +51,7 @@ std::string why_blocked(
 ) {
     std::string text;
     for (const BrokerId broker : std::set(state.replicas.begin(), state.replicas.end())) {
-        if (const auto fault = fault_of_replica(faults, id, broker); !fault.empty())
+        if (const auto fault = fault_of_replica(faults, id, broker).text; !fault.empty())
             text += concat(text.empty() ? "" : ", ", "broker ", broker.value, " ", fault);
     }
     if (!text.empty()) return text;
@@ -57,8 +63,11 @@ class BlockedCount {
     void add(const TopicState& topic, const TopicRules& rules, const NodeFaults& faults) {
         TopicPartition id{topic.name, PartitionId(0)};
         for (const PartitionState& state : topic.partitions) {
-            if (!can_commit_soon(id, state, rules, faults) && ++blocked_ == 1)
+            if (!can_commit_soon(id, state, rules, faults) && ++blocked_ == 1) {
                 example_ = concat(id.to_string(), ": ", why_blocked(id, state, faults));
+                for (const BrokerId broker : state.replicas)
+                    cause_ = std::max(cause_, fault_of_replica(faults, id, broker).cause);
+            }
             ++id.partition.value;
             ++all_;
         }
@@ -67,7 +76,8 @@ class BlockedCount {
         if (blocked_ == 0) return {};
         return {
             concat(blocked_, " of ", all_, " ", what, " cannot commit (", example_, ")"),
-            2 * blocked_ >= all_
+            2 * blocked_ >= all_,
+            cause_
         };
     }
 
@@ -75,6 +85,7 @@ class BlockedCount {
     std::size_t all_ = 0;
     std::size_t blocked_ = 0;
     std::string example_;
+    kafka::PairHealth::Cause cause_ = kafka::PairHealth::Cause::kOther;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "broker/config/broker_config.hpp"
 #include "broker/metadata/cluster_policy.hpp"
 #include "broker/metadata/node_faults.hpp"
+#include "common/kafka/messages/pair.hpp"
 
 namespace sealane::broker {
 
@@ -13,6 +14,7 @@ struct BlockedPartitions {
     // moving every client, and the restart of one broker blocks the topics without a second
     // replica.
     bool is_outage = false;
+    kafka::PairHealth::Cause cause = {};  // of the partition that `text` names
 };
 
 // Leaves out a partition that the controller is about to repair by dropping a failed replica.

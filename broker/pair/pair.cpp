@@ -131,6 +131,7 @@ kafka::PairHealth Pair::health() {
         .impairment = blocked.text,
         .cannot_serve = blocked.is_outage || certificate_.is_invalid(),
         .other_is_impaired = other_ && (other_->is_impaired || other_->certificate_is_invalid),
+        .cause = std::to_underlying(blocked.cause),
     };
 }
 

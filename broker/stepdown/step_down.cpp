@@ -196,7 +196,12 @@ kafka::NodeStatus StepDown::own_status() const {
 std::optional<StepDown::Condition> StepDown::own_fault() const {
     namespace kind = kafka::condition;
     const auto fault = [this](std::string_view name, const std::string& text) {
-        return Condition{std::string(name), kind::about(services_.config.node_id) + text, {}};
+        return Condition{
+            std::string(name),
+            kind::about(services_.config.node_id) + text,
+            {},
+            services_.config.node_id
+        };
     };
     if (services_.quorum.figures().failed)
         return fault(kind::kMetadataFailed, "has left the metadata quorum until it is restarted");
@@ -235,7 +240,8 @@ std::optional<StepDown::Condition> StepDown::demotion_of(BrokerId broker) const 
         std::string(kafka::condition::kIsolated),
         kafka::condition::about(broker) + "is cut off from its peers: " + *cause +
             "; it leads only partitions that no other replica can take over",
-        {}
+        {},
+        broker
     };
 }
 

@@ -4,7 +4,6 @@
 #include "common/identity/certificate_watch.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
-#include "common/link/tls_warning.hpp"
 #include "common/login/managed_login.hpp"
 #include "mirror/app/tls_check.hpp"
 #include "mirror/backup/backup_link.hpp"
@@ -250,8 +249,9 @@ class Mirror::Impl final : public runtime::MetricSource {
         if (problem.empty()) return;
         link.warnings.insert(
             link.warnings.begin(),
-            std::string(kMirrorTlsWarning) + config().domain + ": the certificate " + problem
+            "TLS at the mirror of domain " + config().domain + ": the certificate " + problem
         );
+        link.warning_codes[link.warnings.front()].code = kafka::report_code::kTlsFiles;
     }
 
     void take_config(MirrorConfig next) {

@@ -26,6 +26,23 @@ void put_lag(json::object& out, const LagStatus& lag) {
     out["last_lag_age_ms"] = lag.now ? 0 : lag.age_ms;
 }
 
+void put_warnings(json::object& out, const LinkStatus& link) {
+    json::array warnings;
+    for (const std::string& warning : link.warnings)
+        if (warnings.size() < kMostWarnings) warnings.emplace_back(warning);
+    if (const std::size_t more = link.warnings.size() - warnings.size(); more > 0)
+        warnings.emplace_back(
+            std::to_string(more) + " more warnings are on the mirror's page /links"
+        );
+    json::array codes;
+    for (const json::value& warning : warnings) {
+        const auto [code, topic] = link.code_of_warning(std::string(warning.get_string()));
+        codes.push_back(json::object{{"code", code}, {"topic", topic}});
+    }
+    out["warnings"] = std::move(warnings);
+    out["warning_codes"] = std::move(codes);
+}
+
 json::object head_of(const LinkStatus& link) {
     json::object out{
         {"link", link.link},
@@ -35,8 +52,10 @@ json::object head_of(const LinkStatus& link) {
         {"socket", link.socket},
         {"connected", link.connected},
         {"verdict", name_of(link.verdict)},
-        {"cause", link.cause}
+        {"cause", link.cause},
+        {"cause_code", link.cause_code()}
     };
+    put_warnings(out, link);
     if (!link.target.empty()) out["target"] = link.target;
     if (link.role == "consumer") {
         out["sent_bytes"] = link.sent_bytes;
@@ -63,14 +82,6 @@ json::object head_of(const LinkStatus& link) {
     out["bandwidth_limit"] =
         link.bandwidth_limit > 0 ? json::value(link.bandwidth_limit) : json::value(nullptr);
     out["throttled"] = link.throttled;
-    json::array warnings;
-    for (const std::string& warning : link.warnings)
-        if (warnings.size() < kMostWarnings) warnings.emplace_back(warning);
-    if (const std::size_t more = link.warnings.size() - warnings.size(); more > 0)
-        warnings.emplace_back(
-            std::to_string(more) + " more warnings are on the mirror's page /links"
-        );
-    out["warnings"] = std::move(warnings);
     json::array missing;
     for (const TopicStatus& topic : link.topics)
         if (topic.cause.cause == Cause::kTopicDeleted) missing.emplace_back(topic.source_topic);

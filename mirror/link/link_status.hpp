@@ -2,10 +2,12 @@
 // What a mirror process knows about its links, as plain data: filled by the halves, shown by the
 // admin pages and metrics.
 
+#include "common/kafka/records/link_report_codes.hpp"
 #include "mirror/link/lasting_error.hpp"
 #include "mirror/link/link_types.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -85,7 +87,8 @@ struct LinkStatus {
     std::string socket;
     bool connected = false;  // the halves to each other
     Verdict verdict = Verdict::kStarting;
-    std::string cause;  // in words, when the verdict is not OK
+    std::string cause;                // in words, when the verdict is not OK
+    Cause stopped_by = Cause::kNone;  // if `cause` is about a stopped topic or partition
     // Producer half only.
     std::string source_cluster_id;
     std::string target_cluster_id;
@@ -103,6 +106,7 @@ struct LinkStatus {
     // What an operator should know although the link replicates, such as different partition
     // counts.
     std::vector<std::string> warnings;
+    std::map<std::string, kafka::LinkWarningCode> warning_codes;  // by text; the others are OTHER
     std::vector<TopicStatus> topics;
     std::vector<PartitionStatus> partitions;
     std::vector<GroupStatus> groups;
@@ -111,6 +115,18 @@ struct LinkStatus {
     // Consumer half only.
     std::int64_t sent_bytes = 0;
     std::int64_t credit_bytes = 0;
+
+    void warn_of_topic(const std::string& topic, std::string_view code, const std::string& text) {
+        warning_codes[warnings.emplace_back(topic + ": " + text)] = {std::string(code), topic};
+    }
+    [[nodiscard]] kafka::LinkWarningCode code_of_warning(const std::string& warning) const {
+        const auto found = warning_codes.find(warning);
+        return found == warning_codes.end() ? kafka::LinkWarningCode{} : found->second;
+    }
+    [[nodiscard]] std::string_view cause_code() const {
+        if (cause.empty()) return "";
+        return stopped_by == Cause::kNone ? kafka::report_code::kOther : name_of(stopped_by);
+    }
 };
 
 }  // namespace sealane::mirror

@@ -22,7 +22,10 @@ Task<void> SourceRejoin::serve(RejoinRequest request) {
     const auto outcome = co_await respond(request);
     RejoinResponse response = outcome.value_or(RejoinResponse{});
     response.round = request.round;
-    if (!outcome) response.error = outcome.error().in(context_.half.cluster).to_string();
+    if (!outcome) {
+        response.error = outcome.error().in(context_.half.cluster).to_string();
+        response.error_code = outcome.error().code();
+    }
     is_serving_ = false;
     stream_.send(std::move(response));
 }

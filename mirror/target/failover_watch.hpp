@@ -18,7 +18,10 @@ class FailoverWatch {
 
     [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& tasks);
     // Shown by `sealane pair status`. Empty: there is none.
-    void set_rejoin_problem(std::string problem) { watch_.rejoin_problem = std::move(problem); }
+    void set_rejoin_outcome(const Status& outcome) {
+        watch_.rejoin_problem = outcome ? "" : outcome.error().to_string();
+        watch_.rejoin_error = outcome ? ErrorCode::kNone : outcome.error().code();
+    }
     void set_rejoin_phase(failover::RejoinPhase phase) {
         watch_.rejoin_phase = std::to_underlying(phase);
     }

@@ -13,6 +13,9 @@ kafka::LinkReport stored_report_of(const LinkStatus& status, WallTime now) {
         now.ms, std::string(name_of(status.verdict)), status.cause, status.warnings, {}
     };
     report.warnings.resize(std::min(report.warnings.size(), kMostListed));
+    report.cause_code = status.cause_code();
+    for (const std::string& warning : report.warnings)
+        report.warning_codes.push_back(status.code_of_warning(warning));
     for (const TopicStatus& topic : status.topics)
         if (topic.cause.cause == Cause::kTopicDeleted && report.missing_topics.size() < kMostListed)
             report.missing_topics.push_back(topic.source_topic);

@@ -267,6 +267,7 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
         if (worse(status.verdict, Verdict::kStalled) != status.verdict) {
             status.verdict = Verdict::kStalled;
             status.cause = std::move(omission);
+            status.stopped_by = Cause::kNone;
         } else if (omission != status.cause) {
             status.warnings.push_back(std::move(omission));
         }
@@ -282,18 +283,21 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
         std::string trouble = topic.blocker.empty() ? topic.unapplied : topic.blocker;
         for (const std::string* warning : {&topic.trouble, &topic.mismatch}) {
             if (warning->empty() || topic.cause || topic.blocker.contains(*warning)) continue;
-            status.warnings.push_back(topic.source + ": " + *warning);
+            status.warn_of_topic(topic.source, kafka::report_code::kOther, *warning);
             trouble += (trouble.empty() ? "" : "; ") + *warning;
         }
         const StopCause stop =
             with_renewal_advice(topic.cause.value_or(StopCause{}), board_.context.half);
         status.topics.push_back({topic.source, topic.target, stop, std::move(trouble)});
         if (topic.cause && topic.cause->cause == Cause::kTopicDeleted && others_flow && !settled) {
-            status.warnings.push_back(topic.source + ": " + stop.detail);
+            status.warn_of_topic(topic.source, kafka::report_code::kTopicDeleted, stop.detail);
             continue;
         }
         if (topic.cause && !settled) status.verdict = worse(status.verdict, Verdict::kBroken);
-        if (topic.cause && status.cause.empty()) status.cause = topic.source + ": " + stop.detail;
+        if (topic.cause && status.cause.empty()) {
+            status.cause = topic.source + ": " + stop.detail;
+            status.stopped_by = stop.cause;
+        }
     }
     for (const auto& [name, topic] : board_.topics) {
         if (topic.blocker.empty() || settled) continue;
@@ -339,9 +343,11 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         const bool is_deleted = one.cause.cause == Cause::kTopicDeleted &&
                                 topic != board_.topics.end() && topic->second.cause;
         if (!settled && !is_deleted) status.verdict = worse(status.verdict, one.verdict);
-        if (status.cause.empty() && one.cause.cause != Cause::kNone && !is_deleted)
+        if (status.cause.empty() && one.cause.cause != Cause::kNone && !is_deleted) {
             status.cause = name_of(one) + ": " + std::string(mirror::name_of(one.cause.cause)) +
                            ": " + one.cause.detail;
+            status.stopped_by = one.cause.cause;
+        }
         if (status.cause.empty() && !one.trouble.empty())
             status.cause = name_of(one) + ": " + one.trouble;
         status.partitions.push_back(std::move(one));

@@ -53,7 +53,7 @@ Task<void> UnattendedRejoin::loop(runtime::TaskGroup& session) {
         watch_.set_rejoin_phase(failover::RejoinPhase::kFenced);
         if (session.stopping()) break;
         const std::string now = done ? "" : done.error().to_string();
-        watch_.set_rejoin_problem(now);
+        watch_.set_rejoin_outcome(done);
         if (std::exchange(problem, now) == now || now.empty()) continue;
         board_.world()
             .log("mirror.pair")
@@ -62,7 +62,7 @@ Task<void> UnattendedRejoin::loop(runtime::TaskGroup& session) {
                 {{"pair", board_.context.half.pair}, {"why", now}}
             );
     }
-    watch_.set_rejoin_problem("");
+    watch_.set_rejoin_outcome({});
 }
 
 Task<std::optional<UnattendedRejoin::Fence>> UnattendedRejoin::find_fence() {
@@ -192,7 +192,12 @@ Task<Result<RejoinResponse>> UnattendedRejoin::ask(
         co_await board_.changed.wait_until(deadline);
     if (!response_)
         co_return fail(ErrorCode::kDeadlineExceeded, "the new primary's mirror does not respond");
-    if (response_->error) co_return fail(ErrorCode::kInvalidRequest, *response_->error);
+    // The status needs this one code. Others must not pass for results of the comparison.
+    const bool is_offline = response_->error_code == ErrorCode::kKafkaStorageError;
+    if (response_->error)
+        co_return fail(
+            is_offline ? response_->error_code : ErrorCode::kInvalidRequest, *response_->error
+        );
     co_return *std::exchange(response_, std::nullopt);
 }
 

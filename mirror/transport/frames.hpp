@@ -697,6 +697,7 @@ struct RejoinResponse {
     std::vector<kafka::MirrorLinkEnd> deleted_ends;
     std::vector<Topics::Topic> present_topics;  // of the link, without settings
     std::vector<Range> ranges;                  // one for each in the request
+    ErrorCode error_code = ErrorCode::kNone;    // of `error`; not sent up to 0.3.0
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});
         io.field("Error", m.error, kafka::Since{0}, kafka::NullableSince{0});
@@ -712,6 +713,7 @@ struct RejoinResponse {
         io.field("DeletedEnds", m.deleted_ends, kafka::Since{0}, kafka::Tagged{2});
         io.field("PresentTopics", m.present_topics, kafka::Since{0}, kafka::Tagged{3});
         io.field("Ranges", m.ranges, kafka::Since{0}, kafka::Tagged{80});
+        io.field("ErrorCode", m.error_code, kafka::Since{0}, kafka::Tagged{770});
     }
     friend bool operator==(const RejoinResponse&, const RejoinResponse&) = default;
 };

@@ -86,7 +86,7 @@ folders:
   topology/links: {allow: [common, topology/base, topology/judge, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/judge, topology/model, topology/links, topology/verify], external: [boost]}
   topology/verify: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
-  topology/audit: {allow: [common, topology/base, topology/recovery, topology/verify], external: [boost]}
+  topology/audit: {allow: [common, topology/base, topology/judge, topology/recovery, topology/verify], external: [boost]}
   topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
   topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}

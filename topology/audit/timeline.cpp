@@ -8,6 +8,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/ascii_case.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <boost/json/parse.hpp>
@@ -32,7 +33,7 @@ Task<Result<std::string>> audit_gap_of(
     SEALANE_CO_TRY(const auto conditions, co_await nodes.conditions(broker, deadline));
     for (const client::BrokerCondition& one : conditions)
         if (one.kind == kind::kAuditDelayed || one.kind == kind::kAuditBlocked ||
-            (one.kind == kind::kRecordsLost && one.message.contains(kAuditTopic)))
+            (one.kind == kind::kRecordsLost && is_about_audit_log(one)))
             co_return one.message;
     client::Admin admin(cluster);
     const client::ConfigResource resource{
@@ -178,7 +179,7 @@ void Timeline::note_coverage(Position& position, Offset offset, const audit::Eve
     if (event.pair.empty()) return;
     position.pairs.insert(event.pair);
     const bool is_in_sync = event.action == "pair.join" ||
-                            (event.action == "pair.sync" && event.details.starts_with("in sync"));
+                            (event.action == "pair.sync" && records_in_sync(event.details));
     if (!is_in_sync) return;
     WallTime& first = first_in_sync_.try_emplace(event.pair, event.time).first->second;
     first = std::min(first, event.time);

@@ -12,6 +12,7 @@
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/judge/reported_texts.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -451,7 +452,7 @@ Task<Result<ExitCode>> report_failed_restore(
     }
     if (code == ErrorCode::kOffsetOutOfRange && plan.choice.has_new_offsets)
         co_return cannot_resume(pinned, error.detail());
-    if (code == ErrorCode::kPolicyViolation && error.detail().contains(kafka::kUnfinishedRestore))
+    if (refuses_restore_mark(error))
         co_return fail(
             code,
             "a topic is left from an unfinished restore that differs in --new-offsets. Rerun that "

@@ -1,6 +1,7 @@
 #include "topology/cluster/cluster_health.hpp"
 
 #include "common/kafka/messages/broker_conditions.hpp"
+#include "topology/judge/reported_texts.hpp"
 
 #include <algorithm>
 #include <set>
@@ -124,7 +125,7 @@ class Judge {
         for (const ClusterBroker& broker : state_.brokers) {
             for (const ReportedCondition& reported : broker.conditions) {
                 if (kafka::condition::names_its_broker(reported.kind) &&
-                    reported.message.starts_with(kafka::condition::about(node)))
+                    is_about_node(reported, node))
                     return &reported;
             }
         }

@@ -142,7 +142,7 @@ Task<void> read_fenced(client::ClusterClient& cluster, ClusterBroker& broker, In
     if (!response) co_return;
     for (const client::BrokerCondition& from : response->conditions) {
         if (kafka::condition::names_its_broker(from.kind))
-            broker.conditions.emplace_back(from.kind, from.message);
+            broker.conditions.push_back({from.kind, from.message, {}, from.node});
     }
 }
 
@@ -175,6 +175,7 @@ Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, 
         }
         for (const client::BrokerCondition& from : *reported) {
             auto& to = broker->conditions.emplace_back(from.kind, from.message);
+            to.node = from.node;
             for (const auto& one : from.partitions)
                 to.partitions.push_back({one.topic, one.partition_index});
         }

@@ -18,6 +18,7 @@ struct ReportedCondition {
     std::string kind;  // see common/kafka/messages/broker_conditions.hpp
     std::string message;
     std::vector<TopicPartition> partitions = {};  // empty: it concerns the whole broker
+    BrokerId node = kNoBroker;                    // read it with is_about_node()
 };
 
 struct ClusterBroker {

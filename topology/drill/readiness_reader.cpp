@@ -8,7 +8,6 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
-#include "common/link/tls_warning.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
@@ -243,11 +242,9 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         check.mend = status.warnings.front();
     }
     checks.push_back(std::move(check));
-    for (const std::string& warning : status.warnings)
-        if (warning.starts_with(kMirrorTlsWarning))
-            checks.push_back(
-                failed("certificates", warning, SuggestedCommand{"topology apply"}.text())
-            );
+    for (const std::string& warning : status.tls_warnings)
+        checks.push_back(failed("certificates", warning, SuggestedCommand{"topology apply"}.text())
+        );
     if (!status.lag_is_known || status.rests) co_return;
     if (link.witness && status.lease) {
         const std::string& witness = link.witness->value;

@@ -109,6 +109,7 @@ struct LinkStatus {
     std::optional<std::int64_t> bandwidth_limit;  // bytes per second
     std::optional<bool> throttled;
     std::vector<std::string> warnings;
+    std::vector<std::string> tls_warnings;  // those of them about the TLS files of a mirror
     // Topics that were deleted at the source while the link replicates others. Their copies remain,
     // and each has a warning.
     std::vector<std::string> deleted;

@@ -31,7 +31,7 @@ StatusFinding impairment_finding(
     const std::string& other = pair.clusters.at(1 - side).value;
     const SuggestedCommand look{"cluster health", {}, {{"cluster", own}}};
     std::string text = health.impairment + "; see: " + look.text();
-    const Impairment impairment = impairment_in(health.impairment);
+    const Impairment impairment = impairment_in(health);
     if (impairment == Impairment::kFailedDisk)
         text += "; if this lasts, repair the disk and restart its broker";
     if (impairment != Impairment::kFullDisk || !at_primary || health.other_is_impaired)

@@ -1,7 +1,7 @@
 sealane_client_library(sealane_topology_links
     SOURCES pair_risks.cpp kafka_logs.cpp kafka_standby.cpp
             cluster_access.cpp cluster_pool.cpp link_fence.cpp link_lag.cpp link_lease.cpp link_mirrors.cpp
-            link_report.cpp link_rpo.cpp stranded_groups.cpp link_state.cpp link_status.cpp link_topics.cpp mirror_page.cpp mirror_word.cpp
+            link_report.cpp link_rpo.cpp stranded_groups.cpp link_state.cpp link_status.cpp link_topics.cpp mirror_page.cpp mirror_warnings.cpp mirror_word.cpp
             current_primary.cpp pair_status.cpp refetched_records.cpp who_asks.cpp written_side.cpp pair_identities.cpp
             pair_access.cpp pair_histories.cpp pair_hold.cpp pair_loss.cpp pair_report.cpp backup_status.cpp
             dropped_copies.cpp link_release.cpp shrunk_copies.cpp answer_report.cpp lost_records.cpp status_overview.cpp

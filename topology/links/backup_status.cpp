@@ -40,7 +40,9 @@ LinkStatus backup_link_status(
         link_health_named(text_of(*entry, "verdict")).value_or(LinkHealth::kUnreachable);
     const std::string cause = text_of(*entry, "cause");
     if (reported != LinkHealth::kOk || !cause.empty())
-        status.add({kind_of_report(reported, cause), status.from, cause});
+        status.add(
+            {kind_of_report(reported, text_of(*entry, "cause_code"), cause), status.from, cause}
+        );
     status.conclude();
     status.state = status.verdict == LinkHealth::kBroken ? LinkState::kBroken : LinkState::kRunning;
     status.backup_partitions = number_of(*entry, "partition_count").value_or(0);

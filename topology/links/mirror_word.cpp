@@ -1,6 +1,5 @@
 #include "topology/links/mirror_word.hpp"
 
-#include "common/audit/audit_event.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/config/scalar.hpp"
 #include "common/link/link_notebook.hpp"
@@ -10,6 +9,7 @@
 #include "topology/judge/reported_texts.hpp"
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
+#include "topology/links/mirror_warnings.hpp"
 #include "topology/links/shrunk_copies.hpp"
 
 #include <boost/json/parse.hpp>
@@ -17,7 +17,6 @@
 #include <algorithm>
 #include <array>
 #include <climits>
-#include <functional>
 #include <unistd.h>
 
 namespace sealane::topology {
@@ -80,33 +79,12 @@ void take_limit_and_warnings(const json::object& entry, LinkStatus& status) {
              "",
              "throttled to " + config::format_bytes(*status.bandwidth_limit) + "/s"}
         );
-    // A deleted topic has a warning already, with a command that fits this topology.
-    const auto is_of_deleted = [&status](std::string_view warning) {
-        return std::ranges::find(status.deleted, warning.substr(0, warning.find(':'))) !=
-               status.deleted.end();
-    };
-    std::erase_if(status.warnings, std::not_fn(is_of_deleted));
-    const json::value* warnings = entry.if_contains("warnings");
-    if (warnings == nullptr || !warnings->is_array()) return;
-    // A drill deletes both copies of its probe topic, which the mirror learns some seconds later.
-    const auto is_of_probes = [](std::string_view warning) {
-        return warning.starts_with(audit::kProbeTopicPrefix) &&
-               warning.contains("the source has no topic");
-    };
-    for (const json::value& warning : warnings->get_array())
-        if (warning.is_string() && !is_of_deleted(warning.get_string()) &&
-            !is_of_probes(warning.get_string()))
-            status.warnings.emplace_back(warning.get_string());
-}
-
-// Both sides may run in one process, and then have the same warning.
-void add_source_warnings(const json::object& entry, LinkStatus& status) {
-    const json::value* warnings = entry.if_contains("warnings");
-    if (warnings == nullptr || !warnings->is_array()) return;
-    for (const json::value& warning : warnings->get_array())
-        if (warning.is_string() &&
-            std::ranges::count(status.warnings, std::string_view(warning.get_string())) == 0)
-            status.warnings.emplace_back(warning.get_string());
+    // The mirror's warnings replace the earlier ones, except those about deleted topics.
+    status.warnings.clear();
+    status.tls_warnings.clear();
+    for (const StatusFinding& one : status.findings)
+        if (one.kind == FindingKind::kCopyOfDeletedTopic) status.warnings.push_back(one.text);
+    add_mirror_warnings(entry, status);
 }
 
 // A mirror cannot tell a deleted topic from one that ACLs hide from it. The operator, who still
@@ -135,7 +113,7 @@ void judge_entry(const json::object& entry, std::string_view role, LinkStatus& s
     if (!should_move(status) && known != LinkHealth::kStalled) return;
     take_lag(entry, status);
     if (role == "producer") take_limit_and_warnings(entry, status);
-    if (role == "consumer") add_source_warnings(entry, status);
+    if (role == "consumer") add_mirror_warnings(entry, status);
     judge_hidden_topics(entry, status);
     const json::value* rights = entry.if_contains("acls");
     if (rights != nullptr && rights->is_object())
@@ -153,7 +131,7 @@ void judge_entry(const json::object& entry, std::string_view role, LinkStatus& s
         const std::string subject = verdict == LinkHealth::kSourceLost   ? status.from
                                     : verdict == LinkHealth::kTargetLost ? status.to
                                                                          : "";
-        status.add({kind_of_report(*verdict, cause), subject, cause});
+        status.add({kind_of_report(*verdict, text_of(entry, "cause_code"), cause), subject, cause});
     }
 }
 
@@ -404,6 +382,20 @@ void add_mirror_word(
 
 namespace {
 
+// A stored report in the form of an entry on the mirror's status page.
+json::object entry_of_stored(const kafka::LinkReport& report) {
+    json::object entry{
+        {"verdict", report.verdict}, {"cause", report.cause}, {"cause_code", report.cause_code}
+    };
+    entry["warnings"] = json::array(report.warnings.begin(), report.warnings.end());
+    entry["missing_topics"] =
+        json::array(report.missing_topics.begin(), report.missing_topics.end());
+    json::array& codes = entry["warning_codes"].emplace_array();
+    for (const auto& [code, topic] : report.warning_codes)
+        codes.push_back(json::object{{"code", code}, {"topic", topic}});
+    return entry;
+}
+
 // Operations check the records themselves. A status command waits for a first report.
 enum class MissingReport : std::uint8_t { kWarns, kIsAwaited };
 
@@ -459,10 +451,7 @@ Task<void> judge_stored_report(
         );
         co_return;
     }
-    json::object entry{{"verdict", report->verdict}, {"cause", report->cause}};
-    entry["warnings"] = json::array(report->warnings.begin(), report->warnings.end());
-    entry["missing_topics"] =
-        json::array(report->missing_topics.begin(), report->missing_topics.end());
+    const json::object entry = entry_of_stored(*report);
     judge_entry(entry, "producer", status);
     if (const Link* const link = pool.topology().find_link(status.link))
         judge_start(*link, entry, status);

@@ -3,11 +3,12 @@
 #include "common/base/text.hpp"
 #include "common/client/handshake.hpp"
 #include "common/identity/certificate_facts.hpp"
+#include "common/identity/file_stamp.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/at_once.hpp"
-#include "common/runtime_asio/tls_file_watch.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/links/pair_access.hpp"
 
 #include <filesystem>
@@ -127,10 +128,9 @@ void add_site_risks(
             {FindingKind::kCertificateExpiring,
              site.cluster,
              "at " + site.cluster + ", the certificate " + expiring +
-                 (expiring.contains(asio_runtime::kRestartRemedy)
-                      ? ""
-                      : "; renew it with sealane domain issue, and run: " +
-                            SuggestedCommand{"topology apply"}.text())}
+                 (advises_restart(expiring) ? ""
+                                            : "; renew it with sealane domain issue, and run: " +
+                                                  SuggestedCommand{"topology apply"}.text())}
         );
 }
 

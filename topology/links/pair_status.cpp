@@ -430,7 +430,7 @@ StatusFinding rejoin_problem(
     }
     const std::string& cause = facts.at_standby->rejoin_problem;
     const std::string text = standby + " cannot rejoin by itself: " + cause;
-    if (!names_offline_log(cause)) return needed(text + "; ");
+    if (!names_offline_log(*facts.at_standby)) return needed(text + "; ");
     return {FindingKind::kRejoinBlocked, standby, text + ". " + offline_log_advice(inward)};
 }
 

@@ -12,6 +12,7 @@
 #include "common/link/link_order.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/kafka_standby.hpp"
@@ -152,8 +153,7 @@ Task<Status> check_bound_logs(client::ClusterClient& cluster, const LinkStatus& 
     for (const auto& [leader, led] : by_leader) {
         SEALANE_CO_TRY(const auto conditions, co_await admin.conditions(leader, soon()));
         for (const client::BrokerCondition& one : conditions) {
-            if (one.kind == kafka::condition::kDiskStalled &&
-                one.message.starts_with(kafka::condition::about(leader)))
+            if (one.kind == kafka::condition::kDiskStalled && is_about_node(one, leader))
                 co_return fail(ErrorCode::kKafkaStorageError, one.message);
             for (const auto& [topic, index] : one.partitions)
                 if (const TopicPartition log{topic, index};

@@ -36,8 +36,8 @@ inline constexpr std::string_view kFewVoters = "few-voters";
 // These two are about the advertised address of another broker.
 inline constexpr std::string_view kWrongAddress = "wrong-address";
 inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
-// A node with one of these two cannot commit. Other brokers report it too, so the message begins
-// with about() of that node.
+// A node with one of these two cannot commit. Other brokers report it too, so the condition names
+// the node. For released clients, its message must also begin with about() of that node.
 inline constexpr std::string_view kDiskStalled = "disk-stalled";
 inline constexpr std::string_view kIsolated = "isolated";
 // These two are sent as DescribeLogDirsResponse::warnings.

@@ -174,11 +174,16 @@ struct DescribeLogDirsResponse {
         std::string kind;                   // "disk-full"; broker_conditions.hpp has all kinds
         std::string message;                // for people
         std::vector<Partition> partitions;  // empty: it concerns the whole broker
+        // Brokers up to 0.3.0 name these two only in the message.
+        BrokerId node = kNoBroker;   // that has a stalled disk, or is isolated
+        std::string directory = {};  // that was set aside; its name begins with the topic's
 
         static void fields(auto& io, auto& m) {
             io.field("Kind", m.kind, Since{0});
             io.field("Message", m.message, Since{0});
             io.field("Partitions", m.partitions, Since{0});
+            io.field("Node", m.node, Since{2}, Tagged{kPrivateTag});
+            io.field("Directory", m.directory, Since{2}, Tagged{kPrivateTag + 1});
         }
         friend bool operator==(const Condition&, const Condition&) = default;
     };

@@ -180,13 +180,17 @@ struct DescribePairRequest {
 
 // Whether a cluster could serve the pair's clients, as one of its brokers sees it.
 struct PairHealth {
+    // Where several causes apply, the highest is sent. Brokers up to 0.3.0 send none.
+    enum class Cause : std::int8_t { kNotSent, kOther, kFullDisk, kFailedDisk };
     std::string impairment = {};     // which partitions cannot commit, and why; empty: all can
     bool cannot_serve = false;       // at least half of them, or clients refuse its certificate
     bool other_is_impaired = false;  // the other cluster's last view shows any of these faults
+    std::int8_t cause = 0;           // the Cause that `impairment` describes
     static void fields(auto& io, auto& m) {
         io.field("Impairment", m.impairment, Since{0});
         io.field("CannotServe", m.cannot_serve, Since{0});
         io.field("OtherIsImpaired", m.other_is_impaired, Since{0});
+        io.field("Cause", m.cause, Since{0}, Tagged{770});
     }
     friend bool operator==(const PairHealth&, const PairHealth&) = default;
 };

@@ -223,12 +223,14 @@ struct MirrorWatch {
     WitnessAnswer witness;
     std::string rejoin_problem = {};  // why this cluster, an old primary, has not rejoined
     std::int8_t rejoin_phase = 0;     // a failover::RejoinPhase, of the unattended rejoin
+    ErrorCode rejoin_error = ErrorCode::kNone;  // of `rejoin_problem`; not sent up to 0.3.0
     static void fields(auto& io, auto& m) {
         io.field("Automatic", m.automatic, Since{0});
         io.field("Asked", m.asked, Since{0});
         io.field("Witness", m.witness, Since{0});
         io.field("RejoinProblem", m.rejoin_problem, Since{0});
         io.field("RejoinPhase", m.rejoin_phase, Since{0}, Tagged{530});
+        io.field("RejoinError", m.rejoin_error, Since{0}, Tagged{770});
     }
     friend bool operator==(const MirrorWatch&, const MirrorWatch&) = default;
 };
@@ -248,7 +250,8 @@ struct StandbyReport {
     SyncCoverage coverage = {};  // for kStandbyDescribe only
     StandbyClaim held = {};      // the epoch in which this cluster is the primary; none: it is not
     StandbyClaim idle = {};      // what `claim` will be once the link replicates a topic
-    std::int8_t rejoin_phase = 0;  // a failover::RejoinPhase, of the unattended rejoin
+    std::int8_t rejoin_phase = 0;               // a failover::RejoinPhase, of the unattended rejoin
+    ErrorCode rejoin_error = ErrorCode::kNone;  // of `rejoin_problem`; not sent up to 0.3.0
     [[nodiscard]] bool hears_witness() const { return witness.verdict != kVerdictUnknown; }
     static void fields(auto& io, auto& m) {
         io.field("Claim", m.claim, Since{0});
@@ -264,6 +267,7 @@ struct StandbyReport {
         io.field("Held", m.held, Since{0}, Tagged{2});
         io.field("Idle", m.idle, Since{0}, Tagged{3});
         io.field("RejoinPhase", m.rejoin_phase, Since{0}, Tagged{530});
+        io.field("RejoinError", m.rejoin_error, Since{0}, Tagged{770});
     }
     friend bool operator==(const StandbyReport&, const StandbyReport&) = default;
 };

@@ -4,6 +4,7 @@
 // topic (link_position.hpp), compacted; key and value begin with int16 version 0.
 
 #include "common/kafka/messages/mirror_types.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "common/kafka/records/record.hpp"
 
 #include <map>
@@ -134,12 +135,17 @@ struct LinkReport {
     std::string cause;
     std::vector<std::string> warnings;
     std::vector<std::string> missing_topics;
+    // Both are empty from mirrors up to 0.3.0. Each warning has one code.
+    std::string cause_code = {};
+    std::vector<LinkWarningCode> warning_codes = {};
     static void fields(auto& io, auto& m) {
         io.field("AtMs", m.at_ms, Since{0});
         io.field("Verdict", m.verdict, Since{0});
         io.field("Cause", m.cause, Since{0});
         io.field("Warnings", m.warnings, Since{0});
         io.field("MissingTopics", m.missing_topics, Since{0});
+        io.field("CauseCode", m.cause_code, Since{0}, Tagged{0});
+        io.field("WarningCodes", m.warning_codes, Since{0}, Tagged{1});
     }
 };
 
