@@ -177,7 +177,8 @@ void read_half_options(ObjectReader& reader, HalfConfig& half) {
     };
     config::DeclaredLinkOptions options;
     config::read_link_option_keys(reader, entry, options);
-    static_cast<config::LinkOptions&>(half) = options;
+    const config::LinkOptions& shared = options;
+    static_cast<config::LinkOptions&>(half) = shared;
     half.lease = options.lease.value_or(half.lease);
     half.linger = options.linger.value_or(half.linger);
     if (options.connections > 0) half.connections = options.connections;

@@ -356,7 +356,8 @@ config::LinkOptionLines half_options(
     const Topology& topology, const Link& link, Role role, bool has_two_mirrors
 ) {
     const bool producer = role == Role::kProducer;
-    config::DeclaredLinkOptions options = link;
+    const config::DeclaredLinkOptions& declared = link;
+    config::DeclaredLinkOptions options = declared;
     options.standby = has_two_mirrors || (producer && link.standby);
     if (link.synchronous.include.empty()) options.degrade_after.reset();
     if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
