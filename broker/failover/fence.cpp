@@ -1,5 +1,6 @@
 #include "broker/failover/fence.hpp"
 
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/hold.hpp"
 #include "broker/failover/link_moves.hpp"
 #include "broker/failover/promotion_plan.hpp"
@@ -28,10 +29,16 @@ Result<Records> begin_new_reign(
     std::vector<kafka::MirrorLinkTopic> topics;
     LeaderEpoch last = kNoLeaderEpoch;
     const LinkTable links = LinkTable::of(image);
+    const FenceTable fences = FenceTable::of(image);
     for (const kafka::MirrorLinkTopic& fenced : left.topics) {
         const Image::TopicPtr topic = image.topic(fenced.source_topic);
         if (topic == nullptr || topic->id != fenced.source_topic_id) continue;
-        if (const LinkState* filled = links.owner_of(topic->name))
+        const LinkState* const filled = links.owner_of(topic->name);
+        // Only the pair's primary continues after a far standby.
+        if (left.is_far && (filled != nullptr ? belongs_to_pair(*filled)
+                                              : *fences.link_over(topic->id) != left.link))
+            continue;
+        if (filled != nullptr)
             return fail(
                 ErrorCode::kPolicyViolation,
                 topic->name + " follows another cluster: fail over with link " + filled->name
@@ -151,6 +158,7 @@ Fence requested_fence(const kafka::AlterMirrorLinkRequest& request) {
     fence.writer_cluster_id = request.writer_cluster_id;
     fence.planned = request.planned;
     fence.ends = request.ends;
+    fence.is_far = request.source_reign > 0;  // as in an upsert, only a pair has a reign
     return fence;
 }
 
@@ -194,21 +202,33 @@ std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fe
     return topics;
 }
 
+// Also ends what else fills the topics in the scope.
+void take_scope(
+    const Image& image, const kafka::TopicScope& scope, Fence& fence, Records& records
+) {
+    fence_scope(image, scope, fence);
+    std::ranges::move(end_restores_in(image, scope), std::back_inserter(records));
+    if (has_pair_log(fence.topics))
+        std::ranges::move(stop_following_far(image, fence), std::back_inserter(records));
+}
+
 }  // namespace
 
 void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fence) {
     fence.scope = scope;
     const LinkTable links = LinkTable::of(image);
+    if (fence.is_far) return cover_far_scope(image, links, fence);
     const FenceTable fences = FenceTable::of(image);
     std::map<std::string, kafka::MirrorLinkTopic> topics;
     for (const kafka::MirrorLinkTopic& topic : fence.topics) topics[topic.source_topic] = topic;
     for (const auto& [name, topic] : image.topics()) {
         const LinkState* const owner = links.owner_of(name);
-        const bool is_copy =
-            owner != nullptr && !owner->name.starts_with(kafka::kRestoreLinkPrefix);
+        const bool is_copy = owner != nullptr &&
+                             !owner->name.starts_with(kafka::kRestoreLinkPrefix) &&
+                             !is_failback_link(fences, *owner);
         if (!config::scope_covers(scope, name) || is_copy) continue;
         const std::string* other = fences.link_over(topic->id);
-        if (other == nullptr || *other == fence.link ||
+        if (other == nullptr || *other == fence.link || fences.fences().at(*other).is_far ||
             is_of_same_pair(fences.fences().at(*other), fence))
             topics[name] = {name, topic->id, name};
     }
@@ -252,8 +272,10 @@ FenceTable FenceTable::of(const Image& image) {
     for (const auto& [name, value] : image.extensions(kFenceFamily)) {
         auto fence = kafka::decode<Fence>(value, kVersion);
         if (!fence) continue;
+        if (fence->holds_pair()) cover_far_scope(image, LinkTable::of(image), *fence);
         for (const kafka::MirrorLinkTopic& topic : fence->topics)
-            table.topics_[topic.source_topic_id] = name;
+            if (!fence->is_far || !table.topics_.contains(topic.source_topic_id))
+                table.topics_[topic.source_topic_id] = name;
         table.fences_.emplace(name, *std::move(fence));
     }
     return table;
@@ -340,8 +362,10 @@ LinkDecision decide_fence(
         const bool tells_ends = same && known->second.ends.empty() && !request.ends.empty();
         takes_scope = takes_scope && same && lacks_scope(known->second, request) &&
                       !is_from_before_failback(image, request);
-        if (!moves && !tells_ends && !takes_scope) return decision;
+        const bool converts = fence.is_far && !known->second.is_far;
+        if (!moves && !tells_ends && !takes_scope && !converts) return decision;
         fence = known->second;
+        fence.is_far = fence.is_far || converts;
         fence.moved = fence.moved || moves;
         if (tells_ends) fence.ends = request.ends;
     } else {
@@ -355,12 +379,7 @@ LinkDecision decide_fence(
             takes_scope = false;
         }
     }
-    if (takes_scope) {
-        fence_scope(image, request.scope, fence);
-        std::ranges::move(
-            end_restores_in(image, request.scope), std::back_inserter(decision.records)
-        );
-    }
+    if (takes_scope) take_scope(image, request.scope, fence, decision.records);
     decision.answer.fenced = existing_topics(image, fence);
     if (comes_back && known != table.fences().end()) {
         auto raised = begin_new_reign(image, known->second, own_id, fence);

@@ -42,6 +42,9 @@ struct Fence {
     bool called_off = false;  // it continued because a switchover was aborted, so nothing was lost
     kafka::TopicPatterns synchronous;  // these two as in MirrorLinksResponse::Fence
     bool was_alone = false;
+    bool is_far = false;  // the link's source is a pair (far_fence.hpp)
+
+    [[nodiscard]] bool holds_pair() const { return is_far && !scope.empty(); }
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -59,6 +62,7 @@ struct Fence {
         io.field("CalledOff", m.called_off, Since{0}, kafka::Tagged{45});
         io.field("Synchronous", m.synchronous, Since{0}, kafka::Tagged{46});
         io.field("WasAlone", m.was_alone, Since{0}, kafka::Tagged{47});
+        io.field("IsFar", m.is_far, Since{0}, kafka::Tagged{48});
     }
     friend bool operator==(const Fence&, const Fence&) = default;
 };
@@ -74,7 +78,8 @@ class FenceTable {
     [[nodiscard]] const std::map<std::string, Fence, std::less<>>& fences() const {
         return fences_;
     }
-    // The link whose target writes the topic now; null: clients may write it here.
+    // The link whose target writes the topic now; null: clients may write it here. Any other
+    // fence takes precedence over that of a far standby.
     [[nodiscard]] const std::string* link_over(const Uuid& topic) const;
     // Whether some topics were taken without waiting for their transactions.
     [[nodiscard]] bool cuts_transactions() const;

@@ -1,5 +1,6 @@
 #include "broker/failover/link_moves.hpp"
 
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/lease.hpp"
 #include "broker/failover/restore_link.hpp"
 #include "broker/failover/roles.hpp"
@@ -140,6 +141,14 @@ Result<LinkDecision> switch_over(const Image& image, const LinkState& link) {
         return fail(ErrorCode::kInvalidRequest, "only a replica link that runs can switch over");
     if (link.topics.empty())
         return fail(ErrorCode::kInvalidRequest, "the link has replicated no topic");
+    const FenceTable fences = FenceTable::of(image);
+    if (const Fence* far = belongs_to_pair(link) ? far_fence_over(fences, link) : nullptr)
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "the far standby of link " + far->link +
+                " has taken over from this pair. Nothing was changed. Fail back first; see sealane "
+                "pair status"
+        );
     LinkState changed = with_role(link, next);
     changed.interrupted_epoch = role.epoch.value;
     return accept(&link, changed);

@@ -1,5 +1,6 @@
 #include "broker/failover/link_state.hpp"
 
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/fence.hpp"
 #include "broker/failover/hold.hpp"
 #include "broker/failover/link_moves.hpp"
@@ -88,7 +89,9 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
                 request.source_cluster_id,
             link
         );
-    if (request.source_reign != 0 && request.source_reign < link->source_reign)
+    // A far standby that has taken over reads nothing, and its pair may be rebuilt meanwhile.
+    const bool reads = kafka::follows_source(link->state);
+    if (reads && request.source_reign != 0 && request.source_reign < link->source_reign)
         return refuse(
             ErrorCode::kFencedStateEpoch,
             "the link has been read from a cluster that began to write later",
@@ -109,8 +112,8 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
     // A mirror that reports no scope is older and would never withdraw these.
     if (request.scope.empty()) changed.reverse_scopes.clear();
     if (!request.scope.empty()) end_release(changed);
-    changed.source_reign = std::max(link->source_reign, request.source_reign);
-    if (changed.source_reign > link->source_reign) {
+    changed.source_reign = std::max(reads ? link->source_reign : 0, request.source_reign);
+    if (reads && changed.source_reign > link->source_reign) {
         ++changed.epoch;
         // The request names the topics that the source's new primary never got. A topic that it
         // has under such a name is a new origin, and no recreation that an operator must confirm.
@@ -208,7 +211,10 @@ LinkDecision pin(
     end_release(changed);
     std::vector<Response::TopicResult> results;
     const bool fenced = request.authority_epoch == link.authority_epoch;
+    const FenceTable fences = FenceTable::of(image);
     for (const kafka::MirrorLinkTopic& topic : request.topics) {
+        if (const Status may = check_may_follow_far(links, fences, link, topic.target_topic); !may)
+            return refuse(may.error().code(), may.error().detail(), &link);
         auto [code, why] = check_pin(image, links, changed, topic, fenced);
         Response::TopicResult result;
         result.source_topic = topic.source_topic;

@@ -1,6 +1,7 @@
 #include "broker/failover/rejoin.hpp"
 
 #include "broker/failover/cuts.hpp"
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/roles.hpp"
 #include "broker/failover/standby_restart.hpp"
 #include "common/config/name_scope.hpp"
@@ -80,6 +81,7 @@ bool is_fenced_by_source(const Image& image, const FenceTable& fences, const Lin
 // Whether the promoted link takes back what the fence gave to its source. Topics that were copied
 // anew since have other ids, so the scope decides too.
 bool is_lifted_by(const Fence& fence, const LinkState& link, const std::set<Uuid>& opened) {
+    if (fence.is_far && belongs_to_pair(link)) return false;
     const auto is_opened = [&opened](const kafka::MirrorLinkTopic& fenced) {
         return opened.contains(fenced.source_topic_id);
     };
@@ -130,9 +132,12 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     std::set<TopicPartition> ends;
     for (const kafka::MirrorLinkEnd& end : request.ends)
         ends.insert({end.topic, end.partition_index});
-    for (const kafka::MirrorLinkTopic& topic : request.topics)
+    for (const kafka::MirrorLinkTopic& topic : request.topics) {
         if (std::string why = trouble_with(image, fences, topic, ends); !why.empty())
             return refuse(ErrorCode::kPolicyViolation, std::move(why), link);
+        if (const Status may = check_may_follow_far(links, fences, *link, topic.target_topic); !may)
+            return refuse(may.error().code(), may.error().detail(), link);
+    }
     if (!is_planned_for_this_failover(image, fences, request))
         return refuse(ErrorCode::kFencedStateEpoch, "the link has moved again meanwhile", link);
     changed = with_role(std::move(changed), *next);
@@ -151,7 +156,9 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
 LinkDecision decide_standby_rejoin(const Image& image, const Request& request) {
     const LinkTable links = LinkTable::of(image);
     const LinkState* link = links.find(request.link_name);
-    if (link == nullptr || !belongs_to_pair(*link))
+    const bool is_far =
+        link != nullptr && link->kind == kafka::kReplicaLink && link->source_reign > 0;
+    if (link == nullptr || !(is_far || belongs_to_pair(*link)))
         return refuse(ErrorCode::kResourceNotFound, "no pair has a link of this name", link);
     if (link->rejoining && link->ends == request.ends) return accept(link, *link);
     const auto next = failover::transition(role_of(image, *link), {failover::Event::Kind::kRejoin});

@@ -13,7 +13,8 @@ bool has_fenced_topic(const Image& image, const LinkState& link) {
     const FenceTable fences = FenceTable::of(image);
     return std::ranges::any_of(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
         const auto topic = image.topic(bound.target_topic);
-        return topic != nullptr && fences.link_over(topic->id) != nullptr;
+        const std::string* const by = topic == nullptr ? nullptr : fences.link_over(topic->id);
+        return by != nullptr && !(fences.fences().at(*by).is_far && belongs_to_pair(link));
     });
 }
 

@@ -1,5 +1,6 @@
 #include "broker/failover/sync_table.hpp"
 
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/sync_plan.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "common/base/mutants.hpp"
@@ -131,8 +132,13 @@ StandbyPolicy SyncTable::policy_of(const kafka::SyncState& state, const TopicSta
     // During a switchover the link keeps confirming.
     const std::string* fenced_by = fences_.link_over(topic.id);
     const Fence* fence = fenced_by == nullptr ? nullptr : &fences_.fences().at(*fenced_by);
+    // It also does while a far standby is the primary, except during the truncation of a rejoin.
+    if (fence != nullptr && fence->is_far) fence = nullptr;
+    const LinkState* const owner = links_.owner_of(topic.name);
+    const bool is_copy =
+        owner != nullptr && (owner->rejoining || !is_failback_link(fences_, *owner));
     const bool is_taken = fence != nullptr && (!fence->planned || fence->moved);
-    if (is_taken || links_.owner_of(topic.name) != nullptr) policy.mode = Mode::kRefuses;
+    if (is_taken || is_copy) policy.mode = Mode::kRefuses;
     // A topic of the standby's own is not replicated, so its clients would wait for ever.
     const LinkState* incoming = links_.find(state.reverse_link);
     if (policy.mode != Mode::kRefuses && fence == nullptr && is_standby_of(incoming)) return {};

@@ -1,6 +1,7 @@
 #include "broker/mirrored/sync_changes.hpp"
 
 #include "broker/errors/error_map.hpp"
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/standby_restart.hpp"
 #include "broker/failover/standby_retention.hpp"
 #include "broker/failover/sync_plan.hpp"
@@ -25,6 +26,7 @@ kafka::SyncState changed_sync_state(
 ) {
     const Services& services = mirror.broker;
     const WallTime now = services.world.wall();
+    const LinkState* const incoming = mirror.table().find(state.reverse_link);
     switch (request.operation) {
         case kafka::kSyncWaive:
             return sync_after_waiver(state, now);
@@ -35,11 +37,13 @@ kafka::SyncState changed_sync_state(
         case kafka::kSyncMark:
             return sync_after_change(state, request.sync_round.receipt.seen_mark);
         case kafka::kSyncBehind:
+            // A primary that rejoins its far standby truncates its logs on purpose.
+            if (incoming != nullptr && far_fence_over(FenceTable::of(image), *incoming) != nullptr)
+                return state;
             return sync_after_lost_records(state, mirror.started, now);
         default:
             break;
     }
-    const LinkState* const incoming = mirror.table().find(state.reverse_link);
     const WallTime promoted{incoming == nullptr ? 0 : incoming->promoted_at_ms};
     const kafka::SyncState marked = with_next_mark(state, request.sync_round, promoted, now);
     // Most rounds find the pair in sync, and need no list of partitions.

@@ -20,10 +20,18 @@ bool is_other_topic(const Link& link, const kafka::MirrorLinkTopic& fenced) {
     });
 }
 
+bool includes_pair_log(const std::vector<kafka::MirrorLinkTopic>& topics) {
+    return std::ranges::any_of(topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic);
+}
+
 }  // namespace
 
 // In a pair a topic has the same name on both sides.
 bool is_taken_back(const Link& link, const Fence& fence) {
+    // The roles within a pair are independent of those between the pair and its far standby.
+    if (fence.writer_cluster_id != link.source_cluster_id &&
+        includes_pair_log(link.topics) != includes_pair_log(fence.topics))
+        return false;
     return std::ranges::any_of(fence.topics, [&link](const kafka::MirrorLinkTopic& fenced) {
         const auto bound = std::ranges::find(
             link.topics, fenced.source_topic, &kafka::MirrorLinkTopic::target_topic

@@ -44,7 +44,8 @@ Task<Result<LinkEnds>> find_cuts(
             is_restored = true;
         }
     }
-    const bool is_pair = std::ranges::any_of(topics, config::is_pair_log, &RejoinTopic::name);
+    const bool is_pair = after == RejoinAfter::kFarFailover ||
+                         std::ranges::any_of(topics, config::is_pair_log, &RejoinTopic::name);
     if (!is_restored && (!is_pair || after == RejoinAfter::kSwitchover)) {
         LinkEnds all;
         for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
@@ -199,7 +200,7 @@ Task<Result<RejoinComparison>> Rejoin::compare(
     );
     if (exclude) SEALANE_CO_CHECK(co_await exclude(plan.parts));
     // A switchover has no report that the rejoin could have to correct.
-    if (after == RejoinAfter::kFailover || !plan.parts.empty())
+    if (after != RejoinAfter::kSwitchover || !plan.parts.empty())
         SEALANE_CO_CHECK(co_await count_parts(plan));
     co_return plan;
 }

@@ -40,7 +40,8 @@ struct RejoinComparison {
 };
 
 // Writers wait for the rejoin of a switchover, whose logs the link has just found to be equal.
-enum class RejoinAfter : std::uint8_t { kFailover, kSwitchover };
+// A far standby may have read another cluster of its pair than the one that rejoins.
+enum class RejoinAfter : std::uint8_t { kFailover, kSwitchover, kFarFailover };
 
 class Rejoin {
  public:

@@ -183,8 +183,13 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
         );
     if (half.other_socket.has_value() != !half.pair_links.empty())
         return bad(half, "other.socket and pair.links go together: name both or neither");
-    if (half.other_socket && half.kind == LinkKind::kReplica)
-        return bad(half, "a replica has one source; remove other.socket and pair.links");
+    if (half.other_socket && half.kind == LinkKind::kReplica &&
+        (half.lease > Duration(0) || half.into_kafka || half.acls || !half.pair.empty()))
+        return bad(
+            half,
+            "a replica link from a pair cannot have lease.ms, kafka.target, acls or pair; remove "
+            "that key"
+        );
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include "mirror/source/consumer_half.hpp"
 
+#include "mirror/link/far_link.hpp"
 #include "mirror/source/source_session.hpp"
 #include "mirror/transport/accept_streams.hpp"
 
@@ -125,12 +126,14 @@ Task<void> ConsumerHalf::serve(Meeting meeting) {
 Task<void> ConsumerHalf::serve_session(FrameStream& stream, const Hello& hello) {
     const bool is_worker = hello.protocol_version == kWorkerProtocolVersion;
     if (is_worker && (!hello.knows_channels || sessions_.size() >= kMostSourceSessions)) co_return;
+    if (is_fence_call(hello) && sessions_.size() >= kMostSourceSessions) co_return;
+    const bool leads = !is_worker && !is_fence_call(hello);
     const auto session =
         std::make_shared<SourceSession>(context_, source_, *lease_, *sync_, stream);
     sessions_.push_back(session);
     // Newer wins: the other end has surely given the older connection up.
-    if (!is_worker && session_) session_->stop();
-    if (!is_worker) session_ = session;
+    if (leads && session_) session_->stop();
+    if (leads) session_ = session;
     log_.info("producer half connected", {{"link", context_.half.link}, {"worker", is_worker}});
     const Status ended = co_await session->run(hello);
     std::erase(sessions_, session);
@@ -139,7 +142,7 @@ Task<void> ConsumerHalf::serve_session(FrameStream& stream, const Hello& hello) 
     sent_before_ += last.sent_bytes;
     const std::string why = ended ? "" : ended.error().to_string();
     log_.info("producer half gone", {{"link", context_.half.link}, {"why", why}});
-    if (!is_worker)
+    if (leads)
         trouble_ =
             !ended && ended.error().is_stopped() ? "the target's mirror has disconnected" : why;
     if (session_ != session) co_return;

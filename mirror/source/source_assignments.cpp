@@ -220,7 +220,10 @@ Task<void> RecordFeed::begin_at(BrokerId leader, std::vector<Assign> led) {
 void RecordFeed::begin_reading(
     Assigned& assigned, const LogExtent& log, Offset place, const MarkCheck& mark
 ) {
-    if (session_.pair && !begins_in_common(assigned, log)) return;
+    // A replica has the source's offsets, so it cannot go back without a rejoin.
+    if (session_.pair && context_.half.kind == LinkKind::kAggregate &&
+        !begins_in_common(assigned, log))
+        return;
     const Assign what = assigned.what;
     const Offset from = what.offset == kNoOffset ? beginning(what, log, place) : what.offset;
     if (from > log.end && from <= place)

@@ -1,5 +1,6 @@
 #include "mirror/source/source_fence.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/fenced_ends.hpp"
@@ -95,7 +96,7 @@ Task<void> SourceFence::follow(runtime::TaskGroup& tasks) {
     following_ = false;
 }
 
-Task<Status> SourceFence::settle(AuthorityWord word) {
+Task<Result<kafka::AlterMirrorLinkResponse>> SourceFence::store(AuthorityWord word) {
     if (!context_.half.fence_principal.empty() && !is_declared_) {
         client::FenceTerms terms{true, context_.half.fence_principal};
         SEALANE_CO_CHECK(co_await client::declare_kafka(
@@ -112,13 +113,27 @@ Task<Status> SourceFence::settle(AuthorityWord word) {
     request.planned = word.planned;
     request.ends = word.ends;
     request.scope = scope_;
+    if (is_in_pair_) {
+        request.source_reign = 1;
+        std::erase_if(request.topics, [this](const kafka::MirrorLinkTopic& topic) {
+            return !topics_.takes(topic.source_topic) ||
+                   config::is_cluster_local(topic.source_topic);
+        });
+        // The target knows both clusters by one ID.
+        if (AuthorityEpoch{word.epoch}.source_writes())
+            request.writer_cluster_id = context_.cluster.metadata().cluster_id();
+    }
     const Instant now = context_.world.now();
     SEALANE_CO_TRY(
-        const auto answer,
-        co_await client::send_link_request(context_.cluster, request, now + kPatience)
+        auto answer, co_await client::send_link_request(context_.cluster, request, now + kPatience)
     );
     if (answer.error_code != ErrorCode::kNone)
         co_return fail(answer.error_code, answer.error_message.value_or(""));
+    co_return answer;
+}
+
+Task<Status> SourceFence::settle(AuthorityWord word) {
+    SEALANE_CO_TRY(const auto answer, co_await store(word));
     Farewell farewell;
     farewell.epoch = word.epoch;
     farewell.called_off = answer.link_epoch > word.epoch;

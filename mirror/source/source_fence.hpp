@@ -3,6 +3,7 @@
 // when the target waits for it, the word that the source has ended back. Part of one source
 // session.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/source/consumer_half.hpp"
 
@@ -18,6 +19,10 @@ class SourceFence {
     SourceFence(
         HalfContext& context, const NameFilter& topics, const kafka::TopicScope& scope, Say say
     );
+    // Declares the source to be one cluster of a pair.
+    void set_in_pair() { is_in_pair_ = true; }
+    // Makes one attempt to store the authority epoch at the source.
+    [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> store(AuthorityWord word);
     void hear(const AuthorityWord& word, runtime::TaskGroup& tasks);
     // The authority epoch in which the source writes, once it has taken the right back; 0: it never
     // lost it, or does not tell.
@@ -45,6 +50,7 @@ class SourceFence {
     std::int32_t own_ = 0;      // what own_epoch() returned last
     bool following_ = false;
     bool is_declared_ = false;
+    bool is_in_pair_ = false;
 };
 
 }  // namespace sealane::mirror

@@ -5,6 +5,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/far_link.hpp"
 #include "mirror/link/link_direction.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/source/source_session.hpp"
@@ -159,13 +160,21 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
 Task<Status> SourceSession::find_reverse_links(Topics& topics) {
     if (target_cluster_id_.empty()) co_return Status{};
     kafka::MirrorLinksRequest request;
-    request.source_cluster_id = target_cluster_id_;
-    const auto links = co_await client::send_link_request(
+    const bool fails_back = is_failback_link(context_.half);
+    if (fails_back) {
+        request.link_name = context_.half.reverse_link;
+    } else {
+        request.source_cluster_id = target_cluster_id_;
+    }
+    auto links = co_await client::send_link_request(
         context_.cluster, std::move(request), context_.world.now() + kPatience
     );
     // Apache Kafka without a role topic is the target of no replica link.
     if (!links && links.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
     if (!links) co_return fail(links.error());
+    // A far standby knows both clusters of its pair by the ID of one.
+    if (fails_back)
+        for (auto& link : links->links) link.source_cluster_id = target_cluster_id_;
     add_reverse_links(*links, target_cluster_id_, scope_, topics);
     co_return Status{};
 }
@@ -464,6 +473,9 @@ Task<void> SourceSession::say_farewell(Farewell farewell) {
         if (tells_rights_) co_await rights_.tell(names, *stream_);
     }
     if (!groups_.takes_nothing()) (void)co_await tell_groups();
+    if (pair_)
+        for (kafka::MirrorLinkEnd& end : farewell.ends)
+            end.topic_id = pair_->told_id(end.topic, end.topic_id);
     ping(std::move(farewell));
 }
 

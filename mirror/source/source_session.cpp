@@ -249,7 +249,10 @@ Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
     const Status told = co_await pair_->look(context_.world.now() + kPatience);
     welcome.pair = pair_->word();
     welcome.cluster_id = pair_->told_cluster_id();
-    if (told) welcome.lost_topics = pair_->lost_topics();
+    fence_.set_in_pair();
+    // A replica keeps such a topic until an operator decides.
+    if (told && context_.half.kind == LinkKind::kAggregate)
+        welcome.lost_topics = pair_->lost_topics();
     if (!told) {
         welcome.refusal = "source cluster " + context_.half.cluster +
                           " does not tell whether clients write to it: " + told.error().to_string();
@@ -325,7 +328,22 @@ Status SourceSession::take(const Frame& frame) {
     return {};
 }
 
+Task<void> SourceSession::serve_fence_call() {
+    const bool is_stored = (co_await fence_.store(authority_)).has_value();
+    if (!is_stored || !co_await pair_->look(context_.world.now() + kPatience))
+        co_return stream_->close();
+    Farewell stored;
+    stored.epoch = authority_.epoch;
+    ping(std::move(stored));
+}
+
 void SourceSession::take_ping(const Ping& ping) {
+    if (only_looks_ && context_.half.kind == LinkKind::kReplica) {
+        if (ping.authority.epoch == 0 || authority_.epoch != 0) return;
+        authority_ = ping.authority;
+        tasks_.spawn([this] { return serve_fence_call(); });
+        return;
+    }
     if (!ping.repeats_authority) authority_ = ping.authority;
     fence_.hear(authority_, tasks_);
     hold_.hear(authority_);

@@ -8,6 +8,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/changed_names.hpp"
+#include "mirror/link/far_link.hpp"
 
 #include <algorithm>
 #include <set>
@@ -151,7 +152,30 @@ Task<void> GroupKeeper::follow() {
     const auto turn = co_await round_lock_.take();
     const bool all = round_++ % kAllEvery == 0;
     if (is_aggregate()) co_await journal_.open();
+    if (is_failback_link(board_.context.half) && !board_.copies.empty())
+        co_await add_groups_of_pair();
     co_await follow_groups(sync_.groups(all ? GroupSync::Which::kAll : GroupSync::Which::kMoved));
+}
+
+// A pair's coordinator reads the cluster's offsets only for a group that it does not have yet.
+Task<void> GroupKeeper::add_groups_of_pair() {
+    client::Admin admin(board_.context.cluster);
+    const auto listed = co_await admin.list_groups(board_.world().now() + kPatience);
+    if (!listed) co_return;
+    for (const auto& group : *listed) {
+        const auto key = config::PairKey::parse(group.group_id);
+        if (!key) continue;
+        std::vector<GroupSync::Committed> commits = sync_.committed(std::string(key->key));
+        for (GroupSync::Committed& commit : commits) commit.which.group = group.group_id;
+        sync_.on_source(group.group_id, commits);
+        if (commits.empty()) {
+            at_source_.erase(group.group_id);
+            continue;
+        }
+        at_source_.insert(group.group_id);
+        GroupStatus& status = status_[group.group_id];
+        status.group = status.target_group = group.group_id;
+    }
 }
 
 Task<Status> GroupKeeper::confirm(const Changes& frame) {

@@ -51,6 +51,7 @@ class GroupKeeper {
     [[nodiscard]] bool is_aggregate() const {
         return board_.context.half.kind == LinkKind::kAggregate;
     }
+    [[nodiscard]] runtime::Task<void> add_groups_of_pair();
     [[nodiscard]] runtime::Task<void> follow_groups(std::vector<std::string> groups);
     [[nodiscard]] runtime::Task<Status> follow_deletions(const Changes& frame);
     // Deletes those of the target's offsets that the source lacks.

@@ -6,6 +6,8 @@
 #include "common/client/bootstrap_recheck.hpp"
 #include "common/link/link_advice.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/far_link.hpp"
+#include "mirror/target/far_fence.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
 #include "mirror/target/position_restater.hpp"
@@ -72,6 +74,10 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
         tasks_.spawn([this] {
             return keep_restating_positions(board_, tasks_, [this] { return !stands_by(); });
         });
+    if (is_far_link(half))
+        for (const runtime::Endpoint& socket : {half.socket, *half.other_socket})
+            tasks_.spawn([this, socket] { return keep_pair_cluster_fenced(board_, socket, tasks_); }
+            );
     if (half.witness_socket) tasks_.spawn([this] { return failover_.loop(tasks_); });
     if (half.into_kafka) tasks_.spawn([this] { return kafka_roles_loop(); });
     if (const auto& admin = board_.context.config.admin_address;
@@ -323,7 +329,7 @@ Task<Status> ProducerHalf::register_link() {
     request.kind = static_cast<std::int8_t>(board_.context.half.kind);
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
-    request.topics = lost_topics_;
+    if (!is_far_link(board_.context.half)) request.topics = lost_topics_;
     request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
     request.scope = scope_;

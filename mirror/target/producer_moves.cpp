@@ -4,6 +4,8 @@
 
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/far_link.hpp"
+#include "mirror/target/far_fence.hpp"
 #include "mirror/target/producer_half.hpp"
 #include "mirror/target/target_leaders.hpp"
 
@@ -26,15 +28,7 @@ constexpr Duration kAwaitTrimsFor = 5s;
 
 // The source is told at once: until it knows, its clients go on writing.
 void ProducerHalf::follow_authority(const kafka::MirrorLinksResponse::Link& link) {
-    AuthorityWord word;
-    const bool taken = AuthorityEpoch{link.authority_epoch}.target_writes();
-    if (link.authority_epoch > 0) {
-        word.epoch = link.authority_epoch;
-        word.writer_cluster_id = taken ? board_.target_cluster_id : board_.source_cluster_id;
-        word.topics = link.topics;
-        word.planned = link.switching_over;
-        if (taken) word.ends = link.ends;
-    }
+    AuthorityWord word = authority_of(link, board_.source_cluster_id, board_.target_cluster_id);
     if (word == authority_) return;
     authority_ = std::move(word);
     authority_is_sent_ = false;
@@ -158,6 +152,14 @@ Task<void> ProducerHalf::close_target() {
 
 Task<bool> ProducerHalf::end_switchover() {
     const bool called_off = farewell_.called_off;
+    // The pair's other cluster could take over at any moment, or may have done so already.
+    if (!called_off && is_far_link(board_.context.half)) {
+        const std::int32_t epoch = authority_.epoch;
+        const auto other = co_await fence_pair_cluster(board_, sources_.other_socket(), authority_);
+        if (!other || (other->writes && other->reign > reign_) || farewell_.epoch != epoch ||
+            farewell_.called_off)
+            co_return false;
+    }
     if (!called_off && !co_await target_has_everything()) co_return false;
     const bool ended =
         co_await answer_farewell(called_off ? kafka::kLinkCallOff : kafka::kLinkPromote);

@@ -233,6 +233,15 @@ config::SchemaFraming RecordIntake::framing_of(std::int64_t assignment) {
 void RecordIntake::take_started(const Started& started) {
     CarriedPartition* const carried = board_.by_id(started.assignment);
     if (carried == nullptr) return;
+    // The source side of an earlier version treats every link from a pair as an aggregate.
+    if (started.forked && board_.context.half.kind == LinkKind::kReplica) {
+        Stopped diverged;
+        diverged.assignment = started.assignment;
+        diverged.cause = static_cast<std::int8_t>(Cause::kTruncated);
+        diverged.detail = "the pair's new primary lacks records that the target has";
+        diverged.position = started.offset;
+        return take_stopped(diverged);
+    }
     // The source side starts an assignment again when its leader changes.
     if (tombstones_ && !carried->copy.is_placed()) tombstones_->on_started(*carried);
     carried->copy.on_started(board_.world().now(), started);

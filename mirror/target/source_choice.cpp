@@ -66,13 +66,20 @@ Task<Result<Meeting>> meet_at(
     );
 }
 
+Task<Result<Meeting>> meet_any_at(
+    HalfContext& context, runtime::Endpoint socket, Duration timeout
+) {
+    auto met = co_await meet_at(context, socket, context.world.now() + timeout);
+    for (std::size_t turn = 1; !met && context.half.mirror_at(socket, turn) != socket; ++turn)
+        met = co_await meet_at(context, socket, context.world.now() + timeout, turn);
+    co_return met;
+}
+
 Task<bool> later_writer(
     LinkBoard& board, runtime::Endpoint socket, std::int32_t reign, runtime::TaskGroup& session
 ) {
     runtime::World& world = board.world();
-    auto met = co_await meet_at(board.context, socket, world.now() + kPatience);
-    for (std::size_t turn = 1; !met && board.context.half.mirror_at(socket, turn) != socket; ++turn)
-        met = co_await meet_at(board.context, socket, world.now() + kPatience, turn);
+    auto met = co_await meet_any_at(board.context, socket, kPatience);
     if (!met || session.stopping()) co_return false;
     runtime::TaskGroup look(world);
     const auto stream = frames_over(world, look, *std::move(met));

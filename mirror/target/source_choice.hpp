@@ -39,6 +39,11 @@ class SourceChoice {
     HalfContext& context, runtime::Endpoint socket, Instant deadline, std::size_t turn = 0
 );
 
+// Tries each mirror of that domain once, for up to `timeout`.
+[[nodiscard]] runtime::Task<Result<Meeting>> meet_any_at(
+    HalfContext& context, runtime::Endpoint socket, Duration timeout
+);
+
 // Keeps an eye on the other cluster of a pair until clients write there in a later reign than
 // `reign` (true), or it does not answer, or the session ends (false).
 [[nodiscard]] runtime::Task<bool> later_writer(

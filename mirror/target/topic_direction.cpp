@@ -1,6 +1,8 @@
 // TopicKeeper: applies the decision of link_direction.hpp.
 
+#include "common/config/pair_logs.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/far_link.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -54,7 +56,14 @@ void TopicKeeper::find_direction(const Topics& told) {
     target.moved = board_.moved;
     target.is_first_primary = half.is_reverse && !board_.registered.rejoined;
     target.has_waves = half.into_kafka || !board_.moved.empty();
+    // A failback link that has stopped following has lost its pins, and must wait for a rejoin.
+    if (is_failback_link(half) && board_.registered.topics.empty()) target.pinned.clear();
     board_.direction = decide_direction(told, target);
+    // Until a rebuilt pair has its coordinator logs, its standby would not refuse the copies.
+    if (is_failback_link(half) &&
+        std::ranges::none_of(board_.context.cluster.metadata().topic_names(), config::is_pair_log))
+        for (const Topics::Topic& topic : told.topics)
+            board_.direction.held_back.insert(topic.name);
 }
 
 void TopicKeeper::hold_back(Topics& told) {

@@ -9,6 +9,7 @@
 #include "common/config/yaml.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "topology/model/backup_of_pair.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -507,10 +508,10 @@ Link read_link(ObjectReader& r, const Topology& known) {
     read_shaping(r, link, kind_known && link.kind == LinkKind::kReplica);
     read_acls(r, link);
     if (kind_known) check_renaming(r, link);
-    if (kind_known && link.kind == LinkKind::kReplica && link.or_from)
-        r.wrong("from", "a replica has one source", "name one cluster");
-    if (kind_known && link.kind == LinkKind::kReplica && link.or_to)
-        r.wrong("to", "a replica link has one target", "name one cluster");
+    for (const char* key : {"from", "to"})
+        if (const Node* end = r.peek(key); kind_known && link.kind == LinkKind::kReplica &&
+                                           end != nullptr && end->kind == Node::Kind::kSequence)
+            r.wrong(key, "a replica link takes no list here", "name one cluster, or a pair");
     return link;
 }
 
@@ -728,7 +729,7 @@ void read_parts(ObjectReader& r, Topology& topology) {
         if (const Node* kind = item.peek("kind"); kind != nullptr && kind->scalar == "backup")
             read_backup_link(item, topology);
         else
-            listed.push_back(read_link(item, topology));
+            add_listed_link(read_link(item, topology), listed);
     });
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });

@@ -9,8 +9,9 @@ const Link* reverse_link(const Topology& topology, const Link& link) {
     const NameSet topics = source_topics(link);
     const Link* partial = nullptr;
     for (const Link& other : topology.links) {
-        const bool leads_back = other.kind == LinkKind::kReplica && other.from == link.to.value &&
-                                other.to == link.from.value;
+        const bool leads_back =
+            other.kind == LinkKind::kReplica && other.to == link.from.value &&
+            (other.from == link.to.value || (other.or_from && *other.or_from == link.to.value));
         if (!leads_back || !find_name({topics, source_topics(other)})) continue;
         if (!find_name({topics}, {source_topics(other)})) return &other;
         if (partial == nullptr) partial = &other;

@@ -3,6 +3,7 @@
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
 #include "topology/model/declared_settings.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -390,6 +391,17 @@ std::string kafka_role_block(const Topology& topology, const Link& link, Role ro
                              : out + "    kafka.fence.principal: " + yaml_quote(principal) + "\n";
 }
 
+std::string reverse_link_line(const Topology& topology, const Link& link) {
+    std::string name;
+    if (link.automatic_failover || (!link.pair.empty() && !link.synchronous.include.empty())) {
+        const auto& both = topology.find_pair(link.pair)->links;
+        name = both[both[0] == link.name.value ? 1 : 0].value;
+    } else if (const Link* far = reversed_far_link(topology, link)) {
+        name = far->name.value;
+    }
+    return name.empty() ? "" : "    reverse.link: " + yaml_quote(name) + "\n";
+}
+
 std::string half_block(
     const Topology& topology, const Link& link, Role role, const RenderOptions& options
 ) {
@@ -420,11 +432,7 @@ std::string half_block(
             topology, link.call_of_witness(producer ? link.to : link.from), "witness.", options
         );
     if (link.automatic_failover) out += "    automatic.failover: true\n";
-    if (link.automatic_failover || (!link.pair.empty() && !link.synchronous.include.empty())) {
-        const auto& both = topology.find_pair(link.pair)->links;
-        out += "    reverse.link: " + yaml_quote(both[both[0] == link.name.value ? 1 : 0].value) +
-               "\n";
-    }
+    out += reverse_link_line(topology, link);
     out += second_mirrors_block(topology, link, role) + kafka_role_block(topology, link, role);
     if (!producer && !link.synchronous.include.empty()) {
         out += "    synchronous: " + selection(link.synchronous.include, link.synchronous.exclude);

@@ -1,5 +1,6 @@
 // Where topics and groups flow: circles, second owners, and links that carry nothing.
 
+#include "topology/model/far_standby.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/circle_groups.hpp"
 #include "topology/rules/rule_functions.hpp"
@@ -33,6 +34,10 @@ class CircleSearch {
  public:
     explicit CircleSearch(Judgement& judgement)
         : judgement_(judgement), links_(judgement.topology().flows()) {
+        // A failback link replicates only while its far link does not.
+        std::erase_if(links_, [&judgement](const Link& link) {
+            return reversed_far_link(judgement.topology(), link) != nullptr;
+        });
         const auto groups = circle_groups(links_);
         for (const Link& link : links_) topics_.push_back(source_topics(link));
         for (std::size_t i = 0; i < links_.size(); ++i) {
@@ -199,7 +204,8 @@ void each_pair_into_one_cluster(
     std::map<std::string, std::vector<std::size_t>> by_target;
     std::vector<std::size_t> last_met;  // for each of `links`: the last one that it was paired with
     for (const Link& link : judgement.topology().links) {
-        if (!concerns(link)) continue;
+        // Whatever collides with a failback link collides with the pair's own link too.
+        if (!concerns(link) || reversed_far_link(judgement.topology(), link) != nullptr) continue;
         const std::size_t found_before = judgement.finding_count();
         const std::size_t later = links.size();
         links.emplace_back();

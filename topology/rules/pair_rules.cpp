@@ -1,5 +1,6 @@
 // Clusters that hold the same topics and take turns in writing them, and links that read from them.
 
+#include "topology/model/far_standby.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/rules/rule_functions.hpp"
@@ -115,7 +116,8 @@ void judge_reverse_links(Judgement& judgement) {
         return cluster != nullptr && cluster->kind == ClusterKind::kSealane;
     };
     for (const Link& link : topology.links) {
-        const std::string& from = link.from.value;
+        const Pair* const pair = link.or_from ? source_pair_of(topology, link) : nullptr;
+        const std::string& from = pair != nullptr ? pair->name.value : link.from.value;
         const std::string& to = link.to.value;
         if (link.kind != LinkKind::kReplica || from == to) continue;
         if (!is_sealane(link.from) || !is_sealane(link.to)) continue;

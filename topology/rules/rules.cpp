@@ -545,6 +545,31 @@ constexpr std::array kRules{
         "loss of a cluster on the way, make it a pair, and name the pair in one link.",
         judge_double_paths
     },
+    Rule{
+        "T062",
+        kWarning,
+        "a replica link from one cluster of a pair",
+        "The link stops when that cluster is lost. Its target cannot take over, because the pair's "
+        "other cluster would not be fenced.",
+        "Name the pair under `from`, and keep the link's name.",
+        judge_links_from_half_a_pair
+    },
+    Rule{
+        "T063",
+        kError,
+        "a far standby with a lease or ACLs",
+        "The links between a pair and its far standby have no lease, and replicate no ACLs.",
+        "Remove `on_isolation` and `acls` from the link.",
+        judge_far_links
+    },
+    Rule{
+        "T064",
+        kError,
+        "a far standby of topics outside its pair",
+        "Only the pair's topics are at both of its clusters, and have the same primary.",
+        "Give both directions the same topics of the pair, and other topics a link of their own.",
+        judge_far_topics
+    },
 };
 
 }  // namespace

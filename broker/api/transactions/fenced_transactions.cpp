@@ -4,6 +4,7 @@
 
 #include "broker/api/transactions/transaction_handlers.hpp"
 #include "broker/metadata/settle_images.hpp"
+#include "common/config/pair_logs.hpp"
 
 #include <algorithm>
 
@@ -17,8 +18,20 @@ constexpr Duration kGrace = 1s;
 // The family of the metadata in which broker/failover keeps them.
 constexpr std::string_view kFences = "fence";
 
-bool is_fenced(const Services& broker, const Image& image, const Transaction& transaction) {
+// A pair's transactions move with its log to the other cluster, but not to a far standby.
+bool moves_with_pair(const TransactionServices& services) {
+    return services.pair != nullptr &&
+           services.broker.pair_log_mode(config::pair_transactions_log(services.pair->name)) !=
+               PairLogMode::kOpen;
+}
+
+bool is_fenced(
+    const TransactionServices& services, const Image& image, const Transaction& transaction
+) {
+    const Services& broker = services.broker;
+    if (moves_with_pair(services)) return false;
     return std::ranges::any_of(transaction.partitions, [&](const TopicPartition& partition) {
+        if (services.pair != nullptr) return broker.is_fenced(partition.topic);
         const Status may = broker.may_produce(image, partition.topic);
         return !may && may.error().code() == ErrorCode::kNotLeaderOrFollower;
     });
@@ -26,13 +39,14 @@ bool is_fenced(const Services& broker, const Image& image, const Transaction& tr
 
 // False: some of this node's coordinators could not be asked.
 Task<bool> abort_fenced(TransactionServices& services) {
+    if (moves_with_pair(services)) co_return true;
     const auto all = co_await services.coordinator.list();
     if (!all) co_return false;
     const auto image = services.broker.metadata.image();
     bool done = true;
     for (const auto& [id, transaction] : *all) {
         if (transaction.status != transactions::TransactionStatus::kOngoing) continue;
-        if (!is_fenced(services.broker, *image, transaction)) continue;
+        if (!is_fenced(services, *image, transaction)) continue;
         // As its owner that begins anew: whoever that is may go on afterwards.
         transactions::InitRequest anew;
         anew.id = id;

@@ -140,9 +140,10 @@ void register_transaction_apis(ApiRegistry& registry, Services& services) {
         services.on_ready.push_back([one] {
             one->broker.tasks.spawn([one] { return run_coordinator(one); });
         });
-    services.on_ready.push_back([own] {
-        own->broker.tasks.spawn([own] { return end_fenced_transactions(own); });
-    });
+    for (const TransactionServicesPtr& one : shared->all())
+        services.on_ready.push_back([one] {
+            one->broker.tasks.spawn([one] { return end_fenced_transactions(one); });
+        });
 }
 
 }  // namespace sealane::broker

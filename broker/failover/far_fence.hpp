@@ -1,0 +1,29 @@
+#pragma once
+// The fence of a far standby, which has taken over from both clusters of a pair. Deciders.
+//
+// A  It covers every topic in its scope, including the copies at the pair's standby.
+// B  The pair's roles are independent of it. A failover within the pair does not lift it.
+// C  Only the pair's primary follows the far cluster, and passes the records on to its standby.
+
+#include "broker/failover/fence.hpp"
+
+namespace sealane::broker {
+
+// Applies rule A to `fence.topics`.
+void cover_far_scope(const Image& image, const LinkTable& links, Fence& fence);
+
+// Returns a far fence that holds over topics in the scope of `pair_link`, or null.
+[[nodiscard]] const Fence* far_fence_over(const FenceTable& fences, const LinkState& pair_link);
+
+// Whether the link's source is a far standby that is the primary now.
+[[nodiscard]] bool is_failback_link(const FenceTable& fences, const LinkState& link);
+
+// Applies rule C to a link that is to fill the topic.
+[[nodiscard]] Status check_may_follow_far(
+    const LinkTable& links, const FenceTable& fences, const LinkState& link, std::string_view topic
+);
+
+// Applies rule C to a cluster that gets `pair_fence` from the other cluster of its pair.
+[[nodiscard]] Records stop_following_far(const Image& image, const Fence& pair_fence);
+
+}  // namespace sealane::broker

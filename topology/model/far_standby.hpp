@@ -1,0 +1,25 @@
+#pragma once
+// A far standby is the target of a replica link from a pair, its far link. Its failback links lead
+// back, one to each cluster of the pair.
+
+#include "topology/model/topology.hpp"
+
+namespace sealane::topology {
+
+[[nodiscard]] inline bool is_far_link(const Link& link) {
+    return link.kind == LinkKind::kReplica && link.or_from.has_value();
+}
+
+// Returns the far link that `link` reverses, or null if `link` is no failback link.
+[[nodiscard]] const Link* reversed_far_link(const Topology& topology, const Link& link);
+// Returns `link` if it is a far link, and otherwise reversed_far_link().
+[[nodiscard]] const Link* far_link_of(const Topology& topology, const Link& link);
+
+// Returns the pair whose topics a replica link takes from one or both of its clusters to a third
+// cluster, or null.
+[[nodiscard]] const Pair* source_pair_of(const Topology& topology, const Link& link);
+
+// Adds the link. A replica link to a pair becomes one link to each of its clusters.
+void add_listed_link(Link link, std::vector<Link>& links);
+
+}  // namespace sealane::topology

@@ -1,0 +1,70 @@
+// Replica links between a pair and a third cluster.
+
+#include "topology/model/far_standby.hpp"
+#include "topology/model/name_sets.hpp"
+#include "topology/rules/rule_functions.hpp"
+
+namespace sealane::topology {
+
+void judge_links_from_half_a_pair(Judgement& judgement) {
+    for (const Link& link : judgement.topology().links) {
+        const Pair* const pair = source_pair_of(judgement.topology(), link);
+        if (pair == nullptr || link.or_from) continue;
+        judgement.find(
+            link.from.mark,
+            "link " + link.name.value,
+            "it reads only one cluster of pair " + pair->name.value + ", so it stops when " +
+                link.from.value + " is lost, and " + link.to.value + " cannot take over",
+            link.into_kafka ? "use a Sealane cluster as the far standby"
+                            : "write from: " + pair->name.value + " and name: \"" +
+                                  link.name.value + "\"; nothing is copied again"
+        );
+    }
+}
+
+void judge_far_links(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        const Link* const far = far_link_of(topology, link);
+        if (far == nullptr) continue;
+        const std::string where = "link " + link.name.value;
+        if (link.lease)
+            judgement.find(
+                link.mark,
+                where,
+                "a link between a pair and its far standby has no lease",
+                "remove on_isolation, lease and witness"
+            );
+        if (link.acls)
+            judgement.find(
+                link.acls_mark,
+                where,
+                "a link between a pair and its far standby replicates no ACLs",
+                "remove acls, and create the ACLs at " + far->to.value
+            );
+    }
+}
+
+void judge_far_topics(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        const Link* const far = far_link_of(topology, link);
+        if (far == nullptr) continue;
+        const std::string where = "link " + link.name.value;
+        const Pair* const pair = source_pair_of(topology, *far);
+        std::vector<NameSet> allowed;
+        if (pair != nullptr)
+            allowed.push_back(NameSet::of(far == &link ? pair->topics : far->topics));
+        if (const auto name = find_name({source_topics(link)}, allowed))
+            judgement.find(
+                link.topics.mark,
+                where,
+                "topics such as '" + *name + "' are outside " +
+                    (far == &link ? "the pair" : "link " + far->name.value),
+                far == &link ? "replicate them with a link of their own"
+                             : "name the pair under to, and give both links the same topics"
+            );
+    }
+}
+
+}  // namespace sealane::topology
