@@ -47,8 +47,9 @@ Status check_may_follow_far(
         return belongs_to_pair(other) && !kafka::has_opened(other.state) && !other.topics.empty() &&
                config::scope_covers(other.scope, topic);
     });
-    const bool is_replaced = std::ranges::any_of(fences.fences(), [topic](const auto& entry) {
-        return !entry.second.is_far && config::scope_covers(entry.second.scope, topic);
+    const bool is_replaced = std::ranges::any_of(fences.fences(), [&](const auto& entry) {
+        return entry.second.writer_cluster_id != link.source_cluster_id &&
+               config::scope_covers(entry.second.scope, topic);
     });
     if (!is_standby && !is_replaced) return {};
     return fail(

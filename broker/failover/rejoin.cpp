@@ -184,6 +184,10 @@ Result<Records> lift_fences(const Image& image, const LinkState& link) {
         if (!is_lifted_by(fence, link, opened)) continue;
         Fence changed = fence;
         changed.scope = {};
+        // A far standby that takes over again aborts the failback that was in progress.
+        if (link.source_reign > 0 && link.reopened &&
+            role_of(fence).kind == failover::Role::Kind::kHandingOver)
+            changed.authority_epoch = AuthorityEpoch{fence.authority_epoch}.of_source().value;
         std::erase_if(changed.topics, [&](const kafka::MirrorLinkTopic& fenced) {
             return opened.contains(fenced.source_topic_id) ||
                    image.topic(fenced.source_topic_id) == nullptr;

@@ -7,6 +7,7 @@
 #include "common/link/fenced_ends.hpp"
 #include "common/link/incomplete_copies.hpp"
 #include "common/link/link_order.hpp"
+#include "common/link/many_partitions.hpp"
 #include "common/link/missing_records.hpp"
 #include "common/link/rejoin_steps.hpp"
 #include "common/runtime/task_group.hpp"
@@ -17,6 +18,30 @@ using failover::RejoinTopic;
 using runtime::Task;
 
 namespace {
+
+// A pair's standby gets the far standby's records without a rejoin of its own, and may have become
+// the pair's primary since. Such records are no tail.
+Task<Status> raise_over_copies(
+    ClusterClient& old_primary,
+    NewPrimary& new_primary,
+    kafka::MirrorLinkEnd& end,
+    Offset own_end,
+    Duration timeout
+) {
+    if (own_end <= end.end_offset) co_return Status{};
+    std::vector<DigestRange> tail{{end, end.end_offset}};
+    tail.front().end.end_offset = own_end;
+    ConnectedPrimary own(old_primary);
+    SEALANE_CO_TRY(const auto here, co_await own.digests(tail, timeout));
+    // The request fails if the new primary lacks the partition.
+    const auto there = co_await new_primary.digests(tail, timeout);
+    if (there && here.front().batch_count > 0 && here.front().next_offset >= own_end &&
+        here.front().digest == there->front().digest) {
+        end.end_offset = own_end;
+        end.open_since = kNoOffset;
+    }
+    co_return Status{};
+}
 
 // An old primary that lacks records which it had replicated is from a snapshot. Its logs diverge
 // where the snapshot ends, because it may have written since it started. If it has written past
@@ -44,6 +69,14 @@ Task<Result<LinkEnds>> find_cuts(
             is_restored = true;
         }
     }
+    const auto raise = [&](std::size_t i) {
+        const Offset own_end = own_ends.at({ends[i]->topic, ends[i]->partition_index});
+        return raise_over_copies(old_primary, new_primary, *ends[i], own_end, timeout);
+    };
+    if (after == RejoinAfter::kFarFailover)
+        SEALANE_CO_CHECK(
+            co_await for_each_index(old_primary.world(), ends.size(), kShortReadsAtOnce, raise)
+        );
     const bool is_pair = after == RejoinAfter::kFarFailover ||
                          std::ranges::any_of(topics, config::is_pair_log, &RejoinTopic::name);
     if (!is_restored && (!is_pair || after == RejoinAfter::kSwitchover)) {

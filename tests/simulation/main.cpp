@@ -27,7 +27,8 @@ DEFINE_string(
     "all",
     "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases, "
     "moves and operations (failover between two clusters), active-active, continuity, synchronous "
-    "and automatic (a pair and its clients), accidents (to disks and data directories), or all in "
+    "and automatic (a pair and its clients), far (with a far standby), accidents (to disks and "
+    "data directories), or all in "
     "turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
@@ -201,7 +202,7 @@ int usage() {
         stderr,
         "usage: tests/simulation/run "
         "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
-        "active-active|continuity|synchronous|automatic|accidents|all] "
+        "active-active|continuity|synchronous|automatic|far|accidents|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -218,6 +219,7 @@ int main(int argc, char** argv) {
         "all",
         "automatic",
         "continuity",
+        "far",
         "leases",
         "mirrored",
         "moves",

@@ -13,6 +13,7 @@
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/promotion.hpp"
@@ -102,7 +103,7 @@ Task<ExitCode> on_link(
     Task<Result<ExitCode>> (*body)(const LinkSession&),
     bool or_reverse = false
 ) {
-    const auto topology = command_topology(context);
+    auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
     const std::string& name = context.invocation.arguments.front();
@@ -113,6 +114,7 @@ Task<ExitCode> on_link(
     if (!link) co_return refused(link.error());
     ClusterPool pool = open_pool(context, *topology);
     const Duration timeout = *deadline - context.world.now();
+    co_await orient_far_link(pool, *topology, **link, *deadline);
     Result<Link> chosen = **link;
     if (context.invocation.has("topic"))
         chosen = co_await find_wave(pool, **link, context.invocation.list("topic"), *deadline);

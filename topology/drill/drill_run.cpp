@@ -11,6 +11,7 @@
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_loss.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/switchover.hpp"
 
@@ -689,6 +690,12 @@ class DrillSession {
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
+    if (far_link_of(pool.topology(), link) != nullptr)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "drills do not support a pair's far standby. Nothing was changed. To test it, run: " +
+                link_command("switchover", link.name.value)
+        );
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
     DrillSession drill(pool, link, *primary, *standby, std::move(state), std::move(hooks));

@@ -302,6 +302,12 @@ const std::vector<CatalogueRow> kRows{
      "The target keeps the copy of a deleted topic."},
     {kOtherWarning, "warning", {}, kWarning, Writes::kYes, 8,
      "Any other warning."},
+    {kFarPrimary, "far-primary", {}, kProblem, Writes::kNo, 1,
+     "The far standby has taken over from the pair.",
+     "Point the applications to {}, or fail back"},
+    {kFarFenceLeft, "far-fence-left", {}, kProblem, Writes::kYes, 4,
+     "The far standby has fenced only the pair's standby.",
+     "Check the mirrors of {} and of the far standby, and finish the failback"},
 };
 // clang-format on
 

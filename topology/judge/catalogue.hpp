@@ -105,6 +105,8 @@ enum class FindingKind : std::uint8_t {
     kPairRemoved,
     kCopyOfDeletedTopic,
     kOtherWarning,
+    kFarPrimary,
+    kFarFenceLeft,
 };
 
 // A pair with a problem is not ready, and one with a risk is not protected.

@@ -7,6 +7,7 @@
 #include "common/runtime/task_group.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/hidden_topics.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
@@ -360,6 +361,7 @@ Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadli
     const ActiveEnds ends = co_await active_ends(pool, link, deadline);
     LinkStatus status = co_await status_of_ends(pool, ends.link, deadline);
     explain_target(link, ends, status);
+    co_await add_far_link_findings(pool, ends.link, status, deadline);
     if (!link.lease || status.is_taken() || status.rests) co_return status;
     const Link* there = reverse_link(pool.topology(), link);
     if (there != nullptr && status.state == LinkState::kUnknown &&

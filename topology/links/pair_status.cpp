@@ -10,6 +10,7 @@
 #include "topology/judge/reported_texts.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_histories.hpp"
@@ -579,6 +580,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     facts.standby_is_empty = !direction.is_known_to_witness_only &&
                              status.link->verdict != LinkHealth::kUnreachable &&
                              status.link->bound.empty();
+    co_await add_far_pair_findings(pool, pair, status, deadline);
     co_await check_rejoin(pool, pair, facts, status, deadline);
     judge_protection(pool.topology(), pair, facts, status);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)

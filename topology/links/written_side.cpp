@@ -60,9 +60,12 @@ Task<ActiveEnds> active_ends(ClusterPool& pool, const Link& link, Instant deadli
         const auto replicas = pool.topology().pair_links(link);
         const auto first = co_await ask_pair_member(pool, link.from.value, replicas, deadline);
         const auto second = co_await ask_pair_member(pool, link.or_from->value, replicas, deadline);
-        if (failover::primary_of(
-                standing_as_source(first, link), standing_as_source(second, link)
-            ) == failover::Primary::kSecond)
+        const auto primary =
+            failover::primary_of(standing_as_source(first, link), standing_as_source(second, link));
+        // A far standby must not take the pair's standby for its source while the primary is lost.
+        const bool second_is_lost = link.kind == LinkKind::kReplica &&
+                                    primary == failover::Primary::kNeither && first && !second;
+        if (primary == failover::Primary::kSecond || second_is_lost)
             std::swap(ends.link.from, *ends.link.or_from);
     }
     if (!link.or_to) co_return ends;

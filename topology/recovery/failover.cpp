@@ -13,6 +13,7 @@
 #include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/last_word.hpp"
 #include "topology/recovery/left_behind.hpp"
 
@@ -311,7 +312,9 @@ Task<Result<FailoverPlan>> plan_failover(
         co_return fail(
             ErrorCode::kInvalidRequest, "topics of an aggregate link are writable already: " + name
         );
-    const Link* const reverse = reverse_link(pool.topology(), link);
+    // A far standby takes over only through its own link, which fences both clusters of the pair.
+    const Link* const reverse = link.or_from ? nullptr : reverse_link(pool.topology(), link);
+    SEALANE_CO_CHECK(co_await check_far_failover(pool, link, options, deadline));
     // The target alone decides; a source that is gone holds nothing up.
     SEALANE_CO_TRY(const LinkStatus state, co_await newest_state(pool, link, reverse, deadline));
     FailoverPlan plan;
@@ -417,8 +420,10 @@ Task<Result<FailoverOutcome>> run_failover(
         outcome.verdict =
             failover::judge_loss(co_await read_takeover_facts(pool, link, before, limit));
     outcome.is_worse_than_planned = plan.verdict.is_none() && !outcome.verdict.in_sync;
+    if (!link.or_from) co_await release_pair_standby(pool, link, limit);
     if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;
     FenceOutcome fence = co_await fence_source(pool, link, limit);
+    co_await fence_pair_standby(pool, link, fence, limit);
     // After both steps the source is fenced only if both have fenced it.
     if (!plan.abandon || !fence.fenced) outcome.source = std::move(fence);
     if (!outcome.source.fenced || plan.abandon || co_await has_lost_records(pool, link))

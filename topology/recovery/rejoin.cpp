@@ -12,7 +12,9 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/kafka_rejoin.hpp"
 #include "topology/recovery/lease.hpp"
@@ -47,7 +49,7 @@ Result<RejoinClusters> clusters_of(ClusterPool& pool, const RejoinPlan& plan) {
 }
 
 bool is_standby_rejoin(const RejoinPlan& plan) {
-    return !plan.back.pair.empty() && plan.moved.target_follows();
+    return (!plan.back.pair.empty() || is_far_link(plan.back)) && plan.moved.target_follows();
 }
 
 client::SalvagedFailover failover_of(const RejoinPlan& plan) {
@@ -193,6 +195,9 @@ Task<Status> look(
     const auto exclude = [&](std::vector<SalvagePart>& parts) {
         return exclude_recoverable(at, plan, parts, timeout);
     };
+    if (after == client::RejoinAfter::kFailover &&
+        far_link_of(at.pool.topology(), plan.back) != nullptr)
+        after = client::RejoinAfter::kFarFailover;
     client::RejoinComparison& compared = plan;
     SEALANE_CO_TRY(compared, co_await steps.compare(std::move(fenced), exclude, after));
     if (plan.back.has_kafka())
@@ -361,13 +366,14 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
 
 Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instant deadline) {
     const Duration timeout = deadline - pool.world().now();
+    SEALANE_CO_CHECK(co_await check_far_ends(pool, link, deadline));
     SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
     auto plan = co_await plan_rejoin_after(
         client::RejoinAfter::kFailover, pool, link, std::move(state), deadline
     );
     const bool may_follow =
         plan ? plan->stage == Stage::kFollows : plan.error().code() == ErrorCode::kInvalidRequest;
-    if (link.pair.empty() || !may_follow) co_return plan;
+    if ((link.pair.empty() && !is_far_link(link)) || !may_follow) co_return plan;
     for (const Link* outward : {reverse_link(pool.topology(), link), &link}) {
         if (outward == nullptr) continue;
         auto planned = co_await plan_standby_rejoin(pool, *outward, timeout);
@@ -432,6 +438,7 @@ Task<Result<RejoinOutcome>> run_rejoin(
     SEALANE_CO_CHECK(co_await (
         plan.back.into_kafka ? resume_at_kafka(pool, plan, timeout) : steps.truncate(plan)
     ));
+    SEALANE_CO_CHECK(co_await truncate_pair_standby(pool, plan, pool.world().now() + timeout));
     if (plan.back.has_kafka())
         SEALANE_CO_CHECK(co_await forget_returned_topics(
             at.old_primary, plan.back.name.value, pool.world().now() + timeout

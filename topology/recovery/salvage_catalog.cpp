@@ -4,6 +4,7 @@
 #include "common/config/scalar.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/many_partitions.hpp"
+#include "topology/links/written_side.hpp"
 #include "topology/recovery/stranded_topics.hpp"
 
 #include <algorithm>
@@ -31,6 +32,15 @@ class CatalogReader {
         if (!reports.target) catalog_.silent_target = reports.target.error();
         catalog_.primary = current_primary(pool_.topology(), link, reports);
         SEALANE_CO_CHECK(co_await add_kept(link.from.value));
+        // The pair's other cluster may have been its primary at an earlier rejoin.
+        if (link.or_from) co_await pool_.call({link.or_from->value}, limit());
+        const bool reads_other = link.or_from && pool_.silent(link.or_from->value) == nullptr;
+        if (reads_other) SEALANE_CO_CHECK(co_await add_kept(link.or_from->value));
+        if (link.or_from && !reads_other)
+            catalog_.notes.push_back(
+                link.or_from->value +
+                " does not answer; it may have more salvage, or have produced some"
+            );
         if (reports.target) SEALANE_CO_CHECK(co_await add_kept(link.to.value));
         if (!reports.target && (stranded || catalog_.journals.empty()))
             co_return fail(reports.target.error());
@@ -53,6 +63,7 @@ class CatalogReader {
             AuthorityEpoch{stranded->authority_epoch}.source_writes())
             catalog_.primary = link.to.value;
         SEALANE_CO_CHECK(co_await read_journals(link.from.value));
+        if (reads_other) SEALANE_CO_CHECK(co_await read_journals(link.or_from->value));
         if (reports.target) SEALANE_CO_CHECK(co_await read_journals(link.to.value));
         for (auto& [key, tail] : tails_) catalog_.tails.push_back(std::move(tail));
         co_return std::move(catalog_);
@@ -272,7 +283,8 @@ bool SalvageCatalog::was_produced(const SalvageTail& tail, Offset offset) const 
 Task<Result<SalvageCatalog>> read_salvage_catalog(
     ClusterPool& pool, const Link& link, SalvageFilter filter, Duration patience
 ) {
-    CatalogReader reader(pool, link, std::move(filter), patience);
+    const Link active = co_await written_side(pool, link, pool.world().now() + patience);
+    CatalogReader reader(pool, active, std::move(filter), patience);
     co_return co_await reader.read();
 }
 

@@ -2,6 +2,8 @@
 
 #include "common/runtime/task_group.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/failover_report.hpp"
@@ -93,7 +95,9 @@ Task<std::optional<std::string>> upstream_primary(
 ) {
     for (const Link& inward : pool.topology().links) {
         const bool feeds = inward.to == link.from.value && inward.from.value != link.to.value;
-        if (!feeds || !replicate_same_topics(link, inward)) continue;
+        if (!feeds || reversed_far_link(pool.topology(), inward) != nullptr ||
+            !replicate_same_topics(link, inward))
+            continue;
         if (co_await primary_of(pool, inward, deadline) == inward.from.value)
             co_return inward.from.value;
     }
@@ -138,6 +142,21 @@ Task<Status> check_is_leaving(ClusterPool& pool, const Link& link, Instant deadl
 Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove& move) {
     const Link& link = *move.link;
     const Instant deadline = pool.world().now() + order.timeout;
+    if (const Link* far = far_link_of(pool.topology(), link)) {
+        const Link active = co_await written_side(pool, *far, deadline);
+        const auto primary = current_primary(
+            pool.topology(), active, co_await read_pair_reports(pool, active, deadline)
+        );
+        if (primary == (far == &link ? far->to : active.from).value) {
+            settle_move(move, MoveState::kElsewhere, "the primary is " + *primary);
+            co_return Status{};
+        }
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "a pair and its far standby change roles only with sealane link switchover or sealane "
+            "link failover"
+        );
+    }
     if (const auto upstream = co_await upstream_primary(pool, link, deadline)) {
         settle_move(move, MoveState::kElsewhere, link.from.value + " is a standby of " + *upstream);
         co_return Status{};
@@ -245,6 +264,11 @@ Result<SitePlan> site_moves(const Topology& topology, SiteOrder order) {
         if (link.kind != LinkKind::kReplica) continue;
         replicated.insert({link.from.value, link.to.value});
         if (!is_in_site(topology, link.from, site)) continue;
+        // One move stands for both failback links.
+        if (const Link* far = reversed_far_link(topology, link)) {
+            if (reverse_link(topology, *far) == &link) plan.moves.push_back(SiteMove{&link});
+            continue;
+        }
         const Link* const rival = rival_link(topology, link, site);
         const bool stays = is_in_site(topology, link.to, site);
         // The rival moves these topics, or this link's reverse link has reported them.

@@ -13,6 +13,7 @@
 #include "common/link/rejoin_steps.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/far_standby.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -32,7 +33,7 @@ class StandbyComparison {
         : primary_(primary), standby_(standby), plan_(plan), timeout_(timeout) {}
 
     Task<Status> run() {
-        SEALANE_CO_CHECK(co_await plan_namesakes());
+        if (!is_far_link(plan_.back)) SEALANE_CO_CHECK(co_await plan_namesakes());
         if (plan_.topics.empty()) SEALANE_CO_CHECK(co_await compare_copies());
         if (plan_.common.empty()) co_return Status{};
         SEALANE_CO_CHECK(co_await client::idle_groups(standby_, plan_.common, deadline()));
@@ -239,7 +240,11 @@ Task<Result<std::optional<RejoinPlan>>> plan_standby_rejoin(
         co_return std::nullopt;
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-    const auto pair = co_await primary->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+    const Pair* const source = is_far_link(link) ? source_pair_of(pool.topology(), link)
+                                                 : pool.topology().find_pair(link.pair);
+    if (source == nullptr) co_return std::nullopt;
+    const auto pair =
+        co_await primary->send_any(kafka::DescribePairRequest{source->name.value}, deadline);
     if (!pair || pair->error_code != ErrorCode::kNone || pair->route != kafka::kPairServes)
         co_return std::nullopt;
     std::vector<const Link*> links{&link};
@@ -247,7 +252,7 @@ Task<Result<std::optional<RejoinPlan>>> plan_standby_rejoin(
     RejoinPlan plan;
     plan.moved = std::move(statuses.front());
     if (plan.moved.state != LinkState::kRunning || plan.moved.is_taken() ||
-        !plan.moved.binds(config::pair_groups_log(link.pair)))
+        (!is_far_link(link) && !plan.moved.binds(config::pair_groups_log(link.pair))))
         co_return std::nullopt;
     plan.back = plan.link = link;
     std::swap(plan.link.from, plan.link.to);

@@ -23,6 +23,7 @@
 #include "topology/links/pair_risks.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/rejoin.hpp"
@@ -379,6 +380,7 @@ Task<Result<SwitchoverPlan>> plan_switchover(
             ErrorCode::kInvalidRequest,
             "topics of an aggregate link are writable already: " + link.name.value
         );
+    SEALANE_CO_CHECK(co_await check_far_switchover(pool, link, deadline));
     SEALANE_CO_TRY(const LinkStatus state, co_await witnessed_state(pool, link, deadline));
     if (!state.taken_back_by.empty())
         co_return fail(
@@ -451,6 +453,7 @@ Task<Result<SwitchoverOutcome>> run_switchover(
             co_await commit_final_offsets(pool, link, outcome.state, world.now() + timeout);
     outcome.took = world.now() - began;
     hooks.opened(outcome);
+    if (!link.or_from) co_await release_pair_standby(pool, link, world.now() + timeout);
     if (link.from_kafka)
         outcome.fence = (co_await fence_source(pool, link, world.now() + timeout)).text;
     const Link* const reverse = reverse_link(pool.topology(), link);
@@ -488,6 +491,7 @@ Task<Result<AbortOutcome>> abort_switchover(
                 return fence.link == link.name.value && !fence.topics.empty();
             });
         SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
+        if (link.or_from) co_await release_pair_standby(pool, link, deadline);
         SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
         co_return is_fenced ? AbortOutcome::kWithoutTarget : AbortOutcome::kOrderUnknown;
     }

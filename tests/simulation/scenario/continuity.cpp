@@ -8,6 +8,7 @@
 #include "topology/links/pair_access.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/links/written_side.hpp"
 #include "topology/recovery/site_report.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -208,7 +209,7 @@ class ContinuityRun {
             limit += kTakeOverWithin - 1s;
         } else {
             operate_site(SiteOrder::Kind::kFailover, round.interrupted_after);
-            may_lose_ = plan_.mode == PairMode::kAsynchronous;
+            may_lose_ = may_lose_ || plan_.mode == PairMode::kAsynchronous;
             if (std::exchange(doubted_failovers_, 0) > 0 && round.faults.empty())
                 result_.violations.push_back({"overstated-loss", "the standby was in sync"});
         }
@@ -218,6 +219,45 @@ class ContinuityRun {
                                    round.loss == PairRound::Loss::kReachedByClients;
         if (round.faults.empty() && !keeps_clients && !failed())
             expect("not-followed", applications_.await_acknowledgements(limit));
+    }
+    // `link` is empty for the failback link to the pair's current primary.
+    void operate_far(RecoveryCommand command, std::string link, Duration interrupted_after = {}) {
+        const std::string what =
+            std::string(name_of(command)) + " " + (link.empty() ? "back" : link);
+        const auto action = [command, link = std::move(link)](ClusterPool& pool) -> Task<Status> {
+            const topology::Topology& file = pool.topology();
+            const auto far =
+                co_await written_side(pool, *file.find_link("dr"), pool.world().now() + 20s);
+            const topology::Link& chosen =
+                *file.find_link(link.empty() ? "far->" + far.from.value : link);
+            SEALANE_CO_CHECK(co_await run_recovery_command(pool.world(), file, chosen, command));
+            co_return Status{};
+        };
+        operate(what, action, interrupted_after);
+    }
+    void visit_far(const PairRound& round) {
+        if (round.kind == PairRound::Kind::kFarFailover) {
+            for (const std::string site : {"alpha", "beta"})
+                sites_.cut(plan_.hosts_of("far"), plan_.hosts_of(site), round.lasts);
+            sites_.simulator().run_for(1s);
+            may_lose_ = true;
+            operate_far(RecoveryCommand::kFailover, "dr", round.interrupted_after);
+        } else {
+            operate_far(RecoveryCommand::kSwitchover, "dr", round.interrupted_after);
+        }
+        sites_.wait_until_faults_end();
+        sites_.simulator().run_for(5s);
+        if (!failed() && plan_.clients.contains("writer-0") &&
+            applications_.await_acknowledgements(3s))
+            result_.violations.push_back({"wrong-primary", "the pair accepts writes beside far"});
+        operate_far(RecoveryCommand::kRejoin, "dr");
+        operate_far(RecoveryCommand::kSwitchover, "", round.interrupted_after);
+        operate_far(RecoveryCommand::kRejoin, "");
+    }
+    // The far standby needs an operator only after the pair has lost records.
+    void await_far() {
+        if (may_lose_) operate_far(RecoveryCommand::kRejoin, "dr");
+        operate_far(RecoveryCommand::kStatus, "dr");
     }
     void strike(const PairRound& round) {
         switch (round.kind) {
@@ -239,12 +279,16 @@ class ContinuityRun {
                 return lose_site("region", round);
             case PairRound::Kind::kCutLine:
                 return sites_.cut(plan_.hosts_of("alpha"), plan_.hosts_of("beta"), round.lasts);
+            case PairRound::Kind::kFarSwitchover:
+            case PairRound::Kind::kFarFailover:
+                return visit_far(round);
         }
     }
 
     // Nothing: the round promises no limit.
     [[nodiscard]] std::optional<Duration> promised_pause(const PairRound& round) const {
-        if (!round.faults.empty() || round.kind == PairRound::Kind::kLosePrimary)
+        if (!round.faults.empty() || round.kind == PairRound::Kind::kLosePrimary ||
+            round.kind >= PairRound::Kind::kFarSwitchover)
             return std::nullopt;
         const bool lacks_standby =
             round.kind == PairRound::Kind::kLoseStandby || round.kind == PairRound::Kind::kCutLine;
@@ -291,6 +335,7 @@ class ContinuityRun {
         if (pause > promised_pause(round).value_or(pause))
             result_.violations.push_back({"long-pause", std::to_string(to_ms(pause)) + " ms"});
         check_leader_epochs();
+        if (plan_.has_far) await_far();
     }
 
     // Until the pair has one primary and a standby that could take over. Sets `primary_`.
@@ -356,6 +401,7 @@ std::optional<PairMode> pair_mode_of(std::string_view scenario) {
     if (scenario == "continuity") return PairMode::kAsynchronous;
     if (scenario == "synchronous") return PairMode::kSynchronous;
     if (scenario == "automatic") return PairMode::kAutomatic;
+    if (scenario == "far") return PairMode::kWithFar;
     return std::nullopt;
 }
 

@@ -74,6 +74,32 @@ void omit_from_pair_plan(ContinuityPlan& plan, const Omissions& omissions) {
     }
 }
 
+ContinuityPlan draw_with_far(Rng& rng, std::uint64_t seed, const ScenarioOptions& options) {
+    using enum PairRound::Kind;
+    ContinuityPlan plan;
+    plan.mode = static_cast<PairMode>(seed % 3);
+    plan.has_far = true;
+    plan.brokers = rng.chance(1, 8) ? 3 : 1;
+    if (options.brokers != 0) plan.brokers = options.brokers;
+    plan.clients = {"writer-0", "writer-1", rng.chance(1, 2) ? "txn-0" : "txn-1"};
+    std::vector kinds{
+        kSwitchover, kLosePrimary, kLosePrimary, kCutLine, kFarSwitchover, kFarSwitchover
+    };
+    // The rejoin after a failover needs the pair's groups to have no members.
+    if (rng.chance(1, 3)) {
+        kinds.insert(kinds.end(), 3, kFarFailover);
+    } else {
+        plan.clients.insert("member-0");
+    }
+    for (auto left = rng.between(2, 3); left > 0; --left) {
+        plan.rounds.push_back(draw_pair_round(rng, plan.mode, kinds));
+        plan.rounds.back().number = plan.rounds.size() - 1;
+    }
+    if (options.faults && rng.chance(1, 2)) add_pair_faults(rng, plan);
+    omit_from_pair_plan(plan, Omissions::parse(options.without).value_or(Omissions{}));
+    return plan;
+}
+
 std::string pair_round_text(const PairRound& round) {
     constexpr std::string_view kKinds[] = {
         "nothing",
@@ -84,7 +110,9 @@ std::string pair_round_text(const PairRound& round) {
         "the primary's site is",
         "the standby's site is",
         "the witness's site is",
-        "the line between the two is cut"
+        "the line between the two is cut",
+        "the far standby is switched to",
+        "the far standby takes over, cut off"
     };
     constexpr std::string_view kLosses[] = {
         "killed",
@@ -97,7 +125,7 @@ std::string pair_round_text(const PairRound& round) {
         "flapping"
     };
     std::string text(kKinds[static_cast<std::size_t>(round.kind)]);
-    if (round.kind >= PairRound::Kind::kLosePrimary && round.kind != PairRound::Kind::kCutLine)
+    if (round.kind >= PairRound::Kind::kLosePrimary && round.kind < PairRound::Kind::kCutLine)
         text += fmt::format(" {}", kLosses[static_cast<std::size_t>(round.loss)]);
     if (round.kind >= PairRound::Kind::kLosePrimary)
         text += fmt::format(" for {} ms", to_ms(round.lasts));
@@ -125,6 +153,7 @@ std::vector<std::string> ContinuityPlan::sites() const {
     std::vector<std::string> all{"alpha", "beta"};
     if (has_aggregate || mode == PairMode::kAutomatic) all.emplace_back("region");
     if (has_edge) all.emplace_back("edge");
+    if (has_far) all.emplace_back("far");
     return all;
 }
 
@@ -166,6 +195,10 @@ std::string ContinuityPlan::topology_file() const {
         links += fmt::format(
             "  - {{from: shop, to: region, kind: aggregate, topics: [{}]}}\n", kOrdersTopic
         );
+    if (has_far)
+        for (const std::string ends : {"name: dr, from: shop, to: far", "from: far, to: shop"})
+            links += "  - {" + ends +
+                     ", kind: replica, topics: [shop.*], groups: [shop.*, g-*], detection: 1s}\n";
     if (has_edge)
         links +=
             fmt::format("  - {{from: edge, to: shop, kind: aggregate, topics: [{}]}}\n", kFedTopic);
@@ -208,6 +241,7 @@ std::vector<std::string> ContinuityPlan::describe() const {
 
 ContinuityPlan draw_continuity(std::uint64_t seed, PairMode mode, const ScenarioOptions& options) {
     Rng rng(seed ^ 0x5c1e77a0d3b2f649ULL);
+    if (mode == PairMode::kWithFar) return draw_with_far(rng, seed, options);
     ContinuityPlan plan;
     plan.mode = mode;
     plan.brokers = rng.chance(1, 4) ? 3 : 1;

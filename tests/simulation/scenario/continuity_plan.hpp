@@ -12,6 +12,7 @@ enum class PairMode : std::uint8_t {
     kAsynchronous,
     kSynchronous,  // it never degrades, and the operator fails over
     kAutomatic,    // synchronous, with the cluster `region` as its witness
+    kWithFar,      // one of these three, drawn from the seed, with the far standby `far`
 };
 
 // The pair `shop` consists of the clusters alpha and beta.
@@ -32,7 +33,9 @@ struct PairRound {
         kLosePrimary,
         kLoseStandby,
         kLoseWitness,
-        kCutLine,  // between the two clusters of the pair
+        kCutLine,        // between the two clusters of the pair
+        kFarSwitchover,  // and back
+        kFarFailover,    // while the far site is cut off from the pair, and back
     };
     enum class Loss : std::uint8_t {
         kKilled,
@@ -60,6 +63,7 @@ struct ContinuityPlan {
     bool has_aggregate = false;
     bool has_edge = false;
     bool has_links = false;
+    bool has_far = false;
     // writer-N writes partition N, and txn-1 has an epoch for each transaction.
     std::set<std::string> clients;
     std::vector<PairRound> rounds;

@@ -189,6 +189,9 @@ std::vector<checker::Violation> PairApplications::judge(
     checker::Report report;
     for (const auto& [partition, log] : here.logs)
         if (partition.topic.starts_with("shop.")) check_same_log(partition, log, standby, report);
+    for (const auto& [partition, log] : here.logs)
+        if (plan_.has_far && partition.topic.starts_with("shop."))
+            check_same_log(partition, log, clusters.at("far"), report);
     check_once(orders, "at the primary", report);
     for (const PairWriter& writer : writers_)
         judge_pair_writer(

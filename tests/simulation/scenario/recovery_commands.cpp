@@ -3,6 +3,7 @@
 #include "topology/drill/drill_run.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/failover.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/switchover.hpp"
 
@@ -139,8 +140,11 @@ Task<Result<CommandReport>> run_recovery_command(
     const topology::Link& link,
     RecoveryCommand command
 ) {
-    ClusterPool pool(world, topology, mirror_addresses(topology));
-    auto report = co_await run_with_pool(pool, link, command);
+    topology::Topology oriented = topology;
+    ClusterPool pool(world, oriented, mirror_addresses(topology));
+    const Link& own = *oriented.find_link(link.name.value);
+    co_await orient_far_link(pool, oriented, own, step_deadline(pool));
+    auto report = co_await run_with_pool(pool, own, command);
     co_await pool.stop();
     co_return report;
 }

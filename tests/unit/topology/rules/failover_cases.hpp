@@ -30,6 +30,25 @@ mirrors:
   - {domain: w, address: "w1:9790"}
 )";
 
+// The pair with these links, and crossings to the cluster w and back.
+inline std::string automatic_with_links(const std::string& links) {
+    std::string crossings = "crossings: [";
+    for (const std::string ends : {"a, to: w", "b, to: w", "w, to: a", "w, to: b"})
+        crossings += "{from: " + ends + ", topics: ['*'], acls: true, why: x}, ";
+    return with(std::string(kAutomatic), "crossings: [", crossings) + "links:\n" + links;
+}
+
+inline std::vector<Case> far_cases() {
+    const std::string out = "  - {from: p, to: w, kind: replica, topics: [pay]}\n";
+    const std::string back = "  - {from: w, to: p, kind: replica, topics: [pay]}\n";
+    return {
+        {"FarStandbyIsHealthy", automatic_with_links(out + back), ""},
+        {"FarStandbyOfOneCluster", automatic_with_links(with(out, "from: p", "from: a")), "@1"},
+        {"FarStandbyWithAcls", automatic_with_links(with(out, "}", ", acls: true}") + back), "@2"},
+        {"FailbackOfOtherTopics", automatic_with_links(out + with(back, "p, kind: replica, topics: [pay", "a, kind: replica, topics: [x, pay")), "@3"},
+    };
+}
+
 inline std::vector<Case> failover_cases() {
     const auto changed = [](std::string_view part, std::string_view other) {
         return with(std::string(kAutomatic), part, other);

@@ -566,6 +566,7 @@ INSTANTIATE_TEST_SUITE_P(Schemas, BadTopology, testing::ValuesIn(schema_cases())
 INSTANTIATE_TEST_SUITE_P(Reach, BadTopology, testing::ValuesIn(reach_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(FarStandbys, BadTopology, testing::ValuesIn(far_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(
     PairListeners, BadTopology, testing::ValuesIn(pair_listener_cases()), kNameOfCase
 );
@@ -651,6 +652,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           pair_cases(),
           pair_listener_cases(),
           failover_cases(),
+          far_cases(),
           backup_cases(),
           reach_cases(),
           place_cases(),

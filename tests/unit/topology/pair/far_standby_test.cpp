@@ -1,0 +1,259 @@
+// The pair shop with a far standby. The cluster region is both the witness and the far standby.
+
+#include "topology/recovery/far_standby.hpp"
+
+#include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/recovery/failover.hpp"
+#include "topology/recovery/salvage_catalog.hpp"
+#include "topology/recovery/switchover.hpp"
+
+namespace sealane::topology::testing {
+namespace {
+
+constexpr const char* kFarLinks = R"(links:
+  - {name: dr, from: shop, to: region, kind: replica, topics: ["orders*", clicks], groups: ["*"], detection: 1s}
+  - {from: region, to: shop, kind: replica, topics: ["orders*", clicks], groups: ["*"], detection: 1s}
+)";
+
+// Runs each command with a new pool, as the command line does.
+struct FarOperator {
+    ThreeSites& sites;
+
+    Task<const Link*> open(std::string name) {
+        co_await reconnect(sites);
+        const Link* const link = sites.topology.find_link(name);
+        co_await orient_far_link(*sites.pool, sites.topology, *link, sites.soon());
+        co_return link;
+    }
+    Task<Status> switch_over(std::string name) {
+        const Link* const link = co_await open(std::move(name));
+        SEALANE_CO_TRY(const auto plan, co_await plan_switchover(*sites.pool, *link, sites.soon()));
+        SEALANE_CO_TRY(const auto done, co_await run_switchover(*sites.pool, plan, 30s));
+        co_await sites.sleep(5s);
+        co_return done.rejoin_error ? Status(fail(*done.rejoin_error)) : Status{};
+    }
+    Task<Status> fail_over(std::string name, FailoverOptions options = {}) {
+        const Link* const link = co_await open(std::move(name));
+        SEALANE_CO_TRY(
+            const auto plan, co_await plan_failover(*sites.pool, *link, options, sites.soon())
+        );
+        SEALANE_CO_CHECK(co_await run_failover(*sites.pool, plan, sites.soon()));
+        co_return Status{};
+    }
+    Task<std::int64_t> rejoin(std::string name) {
+        const Link* const link = co_await open(std::move(name));
+        const auto plan = must(co_await plan_rejoin(*sites.pool, *link, sites.soon()));
+        const auto done = must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+        co_await sites.sleep(8s);
+        co_return done.salvaged;
+    }
+    Task<void> write(std::string cluster, std::string text, TopicPartition to = kOrders) {
+        EXPECT_TRUE(co_await is_acknowledged(sites, cluster, text, std::move(to)))
+            << text << " at " << cluster;
+        co_await sites.sleep(4s);
+    }
+    Task<void> expect_refusal(std::string cluster) {
+        EXPECT_FALSE(co_await is_acknowledged(sites, cluster, "refused", kOrders, 2s)) << cluster;
+    }
+    Task<void> expect_everywhere(Texts values, TopicPartition partition = kOrders) {
+        co_await reconnect(sites);
+        for (const std::string cluster : {"korea", "tokyo", "region"})
+            EXPECT_EQ(co_await values_at(sites, cluster, partition), values) << cluster;
+    }
+    Task<void> apply_to_pair(void (SiteProcess::*action)()) {
+        for (const std::string site : {"korea", "tokyo"}) co_await sites.apply(site, action);
+    }
+};
+
+void play_far(const std::function<Task<void>(ThreeSites&, FarOperator&)>& script) {
+    ThreeSites(1, 1, kFarLinks).play([&script](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        co_await op.write("korea", "a");
+        co_await script(sites, op);
+    });
+}
+
+TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("korea->tokyo"));
+        co_await op.write("tokyo", "b");
+        must(co_await commit_at(sites, "tokyo", "pair:shop:billing", 2));
+        must(co_await op.switch_over("dr"));
+        EXPECT_EQ(co_await committed_at(sites, "region", "billing"), 2);
+        co_await op.expect_refusal("tokyo");
+        EXPECT_FALSE((co_await sites.status()).is_ready());
+        EXPECT_FALSE(co_await op.switch_over("tokyo->korea"));
+        co_await op.write("region", "c");
+        must(co_await commit_at(sites, "region", "billing", 3));
+        EXPECT_FALSE(co_await op.switch_over("region->korea"));
+        must(co_await op.switch_over("region->tokyo"));
+        co_await op.expect_refusal("region");
+        co_await sites.becomes_protected("tokyo");
+        must(co_await op.switch_over("tokyo->korea"));
+        EXPECT_EQ(co_await committed_at(sites, "korea", "pair:shop:billing"), 3);
+        must(co_await op.switch_over("dr"));
+        must(co_await op.switch_over("region->korea"));
+        co_await op.write("korea", "d");
+        co_await op.expect_everywhere({"a", "b", "c", "d"});
+    });
+}
+
+TEST(FarStandby, StaysThePrimaryThroughAFailoverWithinThePair) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        co_await op.write("region", "b");
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await op.expect_refusal("tokyo");
+        co_await op.write("region", "c");
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await op.expect_refusal("korea");
+        EXPECT_EQ(co_await op.rejoin("dr"), 0);
+        must(co_await op.switch_over("region->tokyo"));
+        co_await op.write("tokyo", "d");
+        co_await op.expect_everywhere({"a", "b", "c", "d"});
+    });
+}
+
+TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        co_await op.write("korea", "tail");
+        must(co_await commit_at(sites, "korea", "pair:shop:billing", 2));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_FALSE(co_await op.fail_over("dr")) << "tokyo is up";
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("region-m", &SiteProcess::start);
+        must(co_await op.fail_over("dr"));
+        co_await op.write("region", "b");
+        co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(15s);
+        co_await reconnect(sites);
+        co_await op.expect_refusal("korea");
+        EXPECT_EQ(co_await op.rejoin("dr"), 1);
+        must(co_await op.switch_over("region->korea"));
+        co_await op.write("korea", "c");
+        co_await op.expect_everywhere({"a", "b", "c"});
+        EXPECT_EQ(co_await committed_at(sites, "korea", "pair:shop:billing"), 1);
+        co_await sites.becomes_protected("korea");
+        must(co_await op.switch_over("korea->tokyo"));
+        const auto salvage = must(
+            co_await read_salvage_catalog(*sites.pool, *sites.topology.find_link("dr"), {}, 30s)
+        );
+        EXPECT_EQ(salvage.tails.size(), 1U);
+    });
+}
+
+TEST(FarStandby, RefillsAPairThatWasRebuiltWithEmptyDisks) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        must(co_await op.fail_over("dr"));
+        co_await op.write("region", "b");
+        for (const std::string host : {"korea-1", "tokyo-1"}) sites.disk(host).wipe();
+        // The witness would take the first cluster for a snapshot.
+        for (const Text& link : sites.pair().links) {
+            kafka::AlterMirrorLinkRequest release;
+            release.link_name = link.value;
+            release.operation = kafka::kLinkRelease;
+            must(co_await sites.cluster("region").send_any(release, sites.soon()));
+        }
+        co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(40s);
+        must(co_await op.switch_over("region->korea"));
+        co_await op.write("korea", "c");
+        co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, IsGivenUpByBothClustersWhenItIsLostAsThePrimary) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        co_await op.write("region", "b");
+        co_await sites.apply("region", &SiteProcess::crash);
+        must(co_await op.fail_over("region->korea"));
+        must(co_await op.switch_over("korea->tokyo"));
+        co_await op.write("tokyo", "c");
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(15s);
+        co_await op.expect_refusal("region");
+        co_await op.rejoin("dr");
+        co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, TakesOverAgainWhenThePairIsLostDuringTheFailback) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        kafka::AlterMirrorLinkRequest order;
+        order.link_name = "region->korea";
+        order.operation = kafka::kLinkSwitchOver;
+        must(co_await sites.cluster("korea").send_any(order, sites.soon()));
+        // The mirrors have delivered the fence of that switchover, and nothing more.
+        order.operation = kafka::kLinkFence;
+        order.authority_epoch = 1;
+        order.planned = true;
+        order.writer_cluster_id = sites.cluster("korea").metadata().cluster_id();
+        order.scope = scope_of(*sites.topology.find_link(order.link_name));
+        must(co_await sites.cluster("region").send_any(order, sites.soon()));
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        co_await op.expect_refusal("region");
+        must(co_await op.fail_over("dr"));
+        co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await op.expect_refusal("korea");
+        co_await op.write("region", "b");
+        must(co_await op.switch_over("region->korea"));
+        co_await op.write("korea", "c");
+        co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, SalvagesWhatAFailoverOfThePairHasLost) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        const TopicPartition clicks{"clicks", PartitionId(0)};
+        co_await op.write("korea", "a", clicks);
+        sites.cut("korea", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "lost", clicks));
+        co_await sites.sleep(1s);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await op.write("tokyo", "b", clicks);
+        co_await op.write("tokyo", "c", clicks);
+        const auto status = co_await ask_links(
+            *sites.pool, std::vector(1, sites.topology.find_link("dr")), sites.soon()
+        );
+        EXPECT_TRUE(status.front().has(FindingKind::kLogsDiverged));
+        EXPECT_EQ(co_await op.rejoin("dr"), 1);
+        EXPECT_EQ(co_await values_at(sites, "region", clicks), (Texts{"a", "b", "c"}));
+    });
+}
+
+TEST(FarStandby, ALinkFromOneClusterTakesOverOnlyAfterItsConversion) {
+    ThreeSites all(
+        1, 1, "links: [{name: dr, from: korea, to: region, kind: replica, topics: [orders]}]"
+    );
+    all.play([](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        co_await op.write("korea", "a");
+        EXPECT_FALSE(co_await op.switch_over("dr"));
+        EXPECT_FALSE(co_await op.fail_over("dr", {.force = true}));
+        // A new copy would lack this record.
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        must(co_await op.switch_over("korea->tokyo"));
+        sites.topology.links.front().or_from = sites.pair().clusters[1];
+        for (const std::string mirrors : {"tokyo-m", "region-m"}) {
+            co_await sites.apply(mirrors, &SiteProcess::crash);
+            co_await sites.apply(mirrors, &SiteProcess::start);
+        }
+        co_await sites.sleep(10s);
+        co_await op.write("tokyo", "b");
+        must(co_await op.switch_over("dr"));
+        EXPECT_EQ(co_await values_at(sites, "region", kOrders), (Texts{"a", "b"}));
+    });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing

@@ -1,0 +1,132 @@
+#include "topology/links/far_status.hpp"
+
+#include "common/link/link_order.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lag.hpp"
+#include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
+#include "topology/model/reverse_link.hpp"
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kFarFenceTimeout = 5s;
+
+Task<void> add_far_divergence(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    const auto source = pool.get(link.from.value);
+    const auto target = pool.get(link.to.value);
+    if (!source || !target) co_return;
+    const auto logs = co_await read_standby_logs(**source, **target, link, status, deadline);
+    if (!logs) co_return status.add(failed_request(pool, status.from, logs.error().to_string()));
+    for (const auto& [id, log] : *logs) {
+        if (log.has_original && !log.has_diverged()) continue;
+        const SuggestedCommand rejoin = suggested_rejoin(link);
+        status.drop([](const StatusFinding& one) {
+            return one.kind == FindingKind::kSourceTruncated;
+        });
+        co_return status.add(
+            {FindingKind::kLogsDiverged,
+             "",
+             id.to_string() + ": not replicated, because " + status.to +
+                 " has records that the pair has lost, as in a failover to " + status.from +
+                 ". To salvage them and continue, run: " + rejoin.text(),
+             rejoin}
+        );
+    }
+}
+
+// The next step of a failback. `far` leads from the pair's primary.
+Task<SuggestedCommand> failback_step(ClusterPool& pool, Link far, Instant deadline) {
+    const Link* const back = reverse_link(pool.topology(), far);
+    if (back == nullptr) co_return suggested_rejoin(far);
+    const auto state = co_await link_state(pool, *back, deadline);
+    const bool follows = state && state->state == LinkState::kRunning && !state->bound.empty();
+    co_return follows ? takeover_command("switchover", *back) : suggested_rejoin(far);
+}
+
+}  // namespace
+
+Task<Result<kafka::MirrorLinksResponse::Fence>> read_far_fence(
+    ClusterPool& pool, const Link& far, std::string cluster, Instant deadline
+) {
+    if (const Error* silent = pool.silent(cluster)) co_return fail(silent->in(cluster));
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+    const kafka::MirrorLinksRequest request{far.name.value, ""};
+    deadline = std::min(deadline, pool.world().now() + kFarFenceTimeout);
+    SEALANE_CO_TRY(auto report, co_await client::send_link_request(*there, request, deadline));
+    if (report.fences.empty()) co_return kafka::MirrorLinksResponse::Fence{};
+    co_return std::move(report.fences.front());
+}
+
+Task<void> add_far_link_findings(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    if (const Link* far = reversed_far_link(pool.topology(), link)) {
+        if (!status.lag_is_known) co_return;
+        const Link active = co_await written_side(pool, *far, deadline);
+        if (active.from == link.to.value) co_return;
+        status.rests = true;
+        status.partitions.clear();
+        status.stranded.reset();
+        status.findings.clear();
+        co_return status.add(
+            {FindingKind::kIdle, "", "idle: the pair's primary is " + active.from.value}
+        );
+    }
+    if (!is_far_link(link)) co_return;
+    if (status.lag_is_known && status.state == LinkState::kRunning && !status.is_taken())
+        co_await add_far_divergence(pool, link, status, deadline);
+    if (!status.writes_at_target()) co_return;
+    const std::string& other = link.or_from->value;
+    const auto fence = co_await read_far_fence(pool, link, other, deadline);
+    if (fence && fence->authority_epoch >= status.authority_epoch) co_return;
+    status.add(
+        {FindingKind::kSourceNotFenced,
+         other,
+         fence ? other + " is not fenced yet, and would accept writes as the pair's primary"
+               : unfenced_text(pool, other)}
+    );
+}
+
+Task<void> add_far_pair_findings(
+    ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
+) {
+    for (const Link& link : pool.topology().links) {
+        if (source_pair_of(pool.topology(), link) != &pair) continue;
+        const auto at_primary = co_await read_far_fence(pool, link, status.primary, deadline);
+        if (!at_primary) continue;  // other findings report a cluster that does not respond
+        if (!at_primary->topics.empty()) {
+            Link far = link;
+            far.from.value = status.primary;
+            SuggestedCommand step = takeover_command("switchover", link);
+            if (!at_primary->planned) step = co_await failback_step(pool, std::move(far), deadline);
+            status.add(
+                {FindingKind::kFarPrimary,
+                 link.to.value,
+                 "the pair refuses writes to the topics of link " + link.name.value + ", because " +
+                     link.to.value +
+                     (at_primary->planned ? " is taking over. To finish that, run: "
+                                          : " has taken over. To fail back, run: ") +
+                     step.text(),
+                 step}
+            );
+            continue;
+        }
+        const auto at_standby = co_await read_far_fence(pool, link, status.standby, deadline);
+        if (at_standby && !at_standby->topics.empty())
+            status.add(
+                {FindingKind::kFarFenceLeft,
+                 status.standby,
+                 status.standby + " is fenced by link " + link.name.value +
+                     ", and would refuse writes as the primary; see: " +
+                     SuggestedCommand{"link status"}.text()}
+            );
+    }
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,174 @@
+#include "topology/recovery/far_standby.hpp"
+
+#include "topology/links/far_status.hpp"
+#include "topology/links/link_topics.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
+#include "topology/model/reverse_link.hpp"
+#include "topology/recovery/fence.hpp"
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+namespace {
+
+Link from_other_cluster(Link far) {
+    std::swap(far.from, *far.or_from);
+    return far;
+}
+
+// The pair's own link that leads away from `far.from`.
+Result<const Link*> link_within_pair(const Topology& topology, const Link& far) {
+    const Pair* const pair = source_pair_of(topology, far);
+    if (pair == nullptr)
+        return fail(
+            ErrorCode::kBadConfig,
+            "link " + far.name.value + " selects no topic of its pair; run: " +
+                SuggestedCommand{"topology validate"}.text()
+        );
+    return topology.find_link(pair->links.at(pair->clusters[0] == far.from.value ? 0 : 1).value);
+}
+
+// Returns whether the takeover needs the checks of a far standby. One that has begun needs none.
+Task<Result<bool>> check_far_takeover(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Topology& topology = pool.topology();
+    // A rehearsal moves only its probes, over a link of their own.
+    if (link.name.value.ends_with(probe_link_of(""))) co_return false;
+    const Pair* const pair = source_pair_of(topology, link);
+    if (pair == nullptr && far_link_of(topology, link) == nullptr) co_return false;
+    SEALANE_CO_CHECK(co_await check_far_ends(pool, link, deadline));
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    if (state.is_taken() && state.taken_back_by.empty()) co_return false;
+    if (pair == nullptr || link.or_from) co_return true;
+    const std::string& name = link.name.value;
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "link " + name + " would fence only " + link.from.value +
+            ", and the other cluster of pair " + pair->name.value +
+            " could accept writes too. Nothing was changed.\n" +
+            (link.into_kafka
+                 ? "Stop the pair's producers, and run: " + link_command("promote", name)
+                 : "Give the link from: " + pair->name.value + " and name: \"" + name +
+                       "\", apply the topology to the hosts that are up, and rerun. Nothing is "
+                       "copied again.")
+    );
+}
+
+}  // namespace
+
+Task<void> orient_far_link(
+    ClusterPool& pool, Topology& topology, const Link& link, Instant deadline
+) {
+    const Link* const far = far_link_of(topology, link);
+    if (far == nullptr) co_return;
+    co_await pool.call({far->from.value, far->or_from->value}, deadline);
+    const Link active = co_await written_side(pool, *far, deadline);
+    for (Link& one : topology.links)
+        if (&one == far && one.from.value != active.from.value) std::swap(one.from, *one.or_from);
+}
+
+Task<Status> check_far_ends(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Link* const far = far_link_of(pool.topology(), link);
+    if (far == nullptr) co_return Status{};
+    const Link active = co_await written_side(pool, *far, deadline);
+    const std::string& primary = active.from.value;
+    if (far->from != primary)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            primary + " has become the pair's primary. Nothing was changed; rerun the command"
+        );
+    if (far == &link || link.to == primary) co_return Status{};
+    const Link* const back = reverse_link(pool.topology(), active);
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "the pair's primary is " + primary + ", not " + link.to.value + ". Nothing was changed. " +
+            (back != nullptr ? "Use link '" + back->name.value + "'"
+                             : "Name the pair as the target of link " + link.name.value)
+    );
+}
+
+Task<Status> check_far_switchover(ClusterPool& pool, const Link& link, Instant deadline) {
+    SEALANE_CO_TRY(const bool is_far, co_await check_far_takeover(pool, link, deadline));
+    if (!is_far) co_return Status{};
+    SEALANE_CO_TRY(
+        const Link* const inner,
+        link_within_pair(pool.topology(), *far_link_of(pool.topology(), link))
+    );
+    const auto asked = co_await ask_links(pool, std::vector(1, inner), deadline);
+    const LinkStatus& status = asked.front();
+    if (status.verdict == LinkHealth::kOk && !status.rests && !status.is_taken())
+        co_return Status{};
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "a switchover needs both clusters of pair " + inner->pair + ", but link " + status.link +
+            " is " + status.verdict_and_cause() +
+            ". Nothing was changed.\nRepair the pair, or stop the producers and run: " +
+            link_command("failover", link.name.value, " --force")
+    );
+}
+
+Task<Status> check_far_failover(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+) {
+    SEALANE_CO_TRY(const bool is_far, co_await check_far_takeover(pool, link, deadline));
+    if (!is_far || !link.or_from || options.force || pool.silent(link.from.value) == nullptr ||
+        pool.silent(link.or_from->value) != nullptr)
+        co_return Status{};
+    SEALANE_CO_TRY(const Link* const inner, link_within_pair(pool.topology(), link));
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        inner->to.value + " answers, so the pair can continue there: " +
+            takeover_command("failover", *inner).text() +
+            "\nTo give up the whole pair: " + link_command("failover", link.name.value, " --force")
+    );
+}
+
+Task<void> fence_pair_standby(
+    ClusterPool& pool, const Link& link, FenceOutcome& outcome, Instant deadline
+) {
+    if (!is_far_link(link)) co_return;
+    const Link other = from_other_cluster(link);
+    const FenceOutcome second = co_await fence_source(pool, other, deadline);
+    outcome.fenced = outcome.fenced && second.fenced;
+    outcome.text = second.text + ". " + outcome.text;
+}
+
+Task<void> release_pair_standby(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Link* const far = far_link_of(pool.topology(), link);
+    if (far == nullptr) co_return;
+    const Link other = from_other_cluster(*far);
+    const auto at_primary = co_await read_far_fence(pool, *far, far->from.value, deadline);
+    const auto at_standby = co_await read_far_fence(pool, *far, other.from.value, deadline);
+    if (at_primary && at_standby && at_primary->topics.empty() &&
+        at_primary->authority_epoch >= at_standby->authority_epoch)
+        (void)co_await take_back(pool, other, true, deadline);
+}
+
+Task<Status> truncate_pair_standby(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {
+    const Link* const far = reversed_far_link(pool.topology(), plan.back);
+    if (far == nullptr || plan.cuts_nothing || plan.cuts.empty()) co_return Status{};
+    SEALANE_CO_TRY(const Link* const inner, link_within_pair(pool.topology(), *far));
+    const auto unfinished = [inner](const Error& why) {
+        return Error(
+            why.code(),
+            inner->from.value + " has rejoined, but its standby " + inner->to.value +
+                " was not truncated (" + why.to_string() +
+                "). When it is up, run: " + suggested_rejoin(*inner).text()
+        );
+    };
+    if (const Error* silent = pool.silent(inner->to.value)) co_return fail(unfinished(*silent));
+    const auto state = co_await link_state(pool, *inner, deadline);
+    if (!state) co_return fail(unfinished(state.error()));
+    // The standby has only records of the primary, which has salvaged them.
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = inner->name.value;
+    request.operation = kafka::kLinkTruncateCopies;
+    request.expected_epoch = state->epoch;
+    request.ends = plan.cuts;
+    const auto done = co_await alter_link(pool, *inner, std::move(request), deadline);
+    co_return done ? Status{} : fail(unfinished(done.error()));
+}
+
+}  // namespace sealane::topology
