@@ -1,6 +1,7 @@
 #include "common/link/pair_of_clusters.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "common/failover/later_takeover.hpp"
 
 #include <algorithm>
 #include <map>
@@ -32,17 +33,6 @@ bool is_taken_back(const Link& link, const Fence& fence) {
     });
 }
 
-bool is_later_takeover(
-    const std::vector<kafka::MirrorLinkEnd>& ends, const std::vector<kafka::MirrorLinkEnd>& other
-) {
-    const auto epoch_of = [](const std::vector<kafka::MirrorLinkEnd>& all) {
-        LeaderEpoch epoch = kNoLeaderEpoch;
-        for (const kafka::MirrorLinkEnd& end : all) epoch = std::max(epoch, end.leader_epoch);
-        return epoch;
-    };
-    return epoch_of(other) != kNoLeaderEpoch && epoch_of(ends) > epoch_of(other);
-}
-
 const Fence* abandoning_fence(const Link& link, const kafka::MirrorLinksResponse& target) {
     if (!kafka::has_opened(link.state)) return nullptr;
     const Fence* own = nullptr;
@@ -50,7 +40,7 @@ const Fence* abandoning_fence(const Link& link, const kafka::MirrorLinksResponse
         if (!is_taken_back(link, fence)) continue;
         if (fence.link == link.name) {
             own = &fence;
-        } else if (is_later_takeover(fence.ends, link.ends) &&
+        } else if (failover::is_later_takeover(fence.ends, link.ends) &&
                    std::ranges::any_of(
                        fence.ends, config::is_pair_log, &kafka::MirrorLinkEnd::topic
                    )) {

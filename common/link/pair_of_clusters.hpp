@@ -21,12 +21,6 @@ namespace sealane::client {
     const kafka::MirrorLinksResponse::Link& link, const kafka::MirrorLinksResponse::Fence& fence
 );
 
-// Whether the takeover at these ends came after the `other` one. False if either is of an earlier
-// version, which did not record its leader epochs.
-[[nodiscard]] bool is_later_takeover(
-    const std::vector<kafka::MirrorLinkEnd>& ends, const std::vector<kafka::MirrorLinkEnd>& other
-);
-
 // The fence by which the source of a promoted link has continued without its target, or null. A
 // target that starts from a snapshot gets such a fence too, but the source's later takeover then
 // says where the logs diverge. `target` is the target's report.

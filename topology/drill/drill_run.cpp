@@ -228,7 +228,7 @@ class DrillSession {
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)
         );
         if (result_.phase > DrillPhase::kMove) {
-            if (!state.target_follows() && state.taken_back_by.empty()) co_return Status{};
+            if (!state.target_follows() && state.role() != ClusterRole::kFenced) co_return Status{};
             co_return fail(moved_meanwhile("an operator has failed back to " + result_.plan.primary)
             );
         }

@@ -229,9 +229,7 @@ Task<Result<AbortedDrill>> settle_link(
     SEALANE_CO_TRY(
         const LinkStatus state, co_await end_drill_switchover(pool, link, drill, deadline)
     );
-    const bool is_open =
-        state.state == LinkState::kPromoted || state.state == LinkState::kPromoting;
-    if (is_open && state.is_taken() && state.taken_back_by.empty())
+    if (state.has_taken_over())
         co_return co_await settle_takeover(pool, link, drill, source_answers, deadline);
     const bool may_be_down = drill.plan.scope == DrillScope::kEverything &&
                              drill.plan.move == DrillMove::kFailover &&

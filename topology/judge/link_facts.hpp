@@ -1,7 +1,7 @@
 #pragma once
 // What is known about a link, as a plain value, with the findings that follow from it.
 
-#include "common/failover/authority_epoch.hpp"
+#include "common/failover/role.hpp"
 #include "common/kafka/messages/mirror_scope.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 #include "common/kafka/records/link_position.hpp"
@@ -14,6 +14,8 @@
 #include <set>
 
 namespace sealane::topology {
+
+using ClusterRole = failover::Role::Kind;
 
 struct LinkMirror {
     std::string host;
@@ -128,13 +130,19 @@ struct LinkStatus {
     [[nodiscard]] std::string verdict_and_cause() const;
     // Whether the target has taken the right to write, or is about to.
     [[nodiscard]] bool is_taken() const { return AuthorityEpoch{authority_epoch}.target_writes(); }
-    [[nodiscard]] bool is_taking_over() const {
-        return state == LinkState::kPromoting && is_taken();
-    }
-    // As far as the target has heard.
-    [[nodiscard]] bool writes_at_target() const {
-        return state == LinkState::kPromoted && is_taken() && taken_back_by.empty();
-    }
+    // The target's role, as far as it has heard. Empty if it is silent or does not have the link.
+    [[nodiscard]] std::optional<ClusterRole> role() const;
+    [[nodiscard]] bool is_taking_over() const { return role() == ClusterRole::kTakingOver; }
+    [[nodiscard]] bool writes_at_target() const { return role() == ClusterRole::kPrimary; }
+    [[nodiscard]] bool has_taken_over() const { return is_taking_over() || writes_at_target(); }
+    // The target is taking over, detaching or rejoining.
+    [[nodiscard]] bool is_changing_role() const;
+    // The target may have records of its own: it is the primary, detached or fenced.
+    [[nodiscard]] bool has_opened() const;
+    [[nodiscard]] bool has_left_source() const { return is_changing_role() || has_opened(); }
+    [[nodiscard]] bool is_abandoned() const { return !closed.empty(); }
+    // The target was the primary of topics that this link does not replicate yet.
+    [[nodiscard]] bool lacks_moved_topics() const { return awaits_rejoin; }
     [[nodiscard]] bool target_follows() const {
         return state == LinkState::kRunning || state == LinkState::kPaused;
     }

@@ -4,9 +4,11 @@
 #include "common/config/log_start.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/certificate_facts.hpp"
+#include "topology/base/wave_name.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -218,7 +220,7 @@ void judge_link_state(LinkStatus& status) {
                  : "by " + status.changed_by + ", " + identity::to_utc_text(status.changed_at),
              SuggestedCommand{"link resume", {status.link}}}
         );
-    } else if (status.state == LinkState::kPromoted || status.state == LinkState::kPromoting) {
+    } else if (status.has_left_source()) {
         status.add({FindingKind::kPromoted});
     } else if (status.state == LinkState::kAbsent) {
         status.add(
@@ -296,9 +298,21 @@ LeaseStatus judge_held_lease(
     return {"held", std::move(words), held.target_left_ms, held.witness_left_ms, {}, {}};
 }
 
+std::string link_command(std::string_view verb, const std::string& link, std::string_view flags) {
+    SuggestedCommand command = command_for_link("link " + std::string(verb), link);
+    for (const auto name : std::views::split(flags, std::string_view(" --")))
+        if (!name.empty()) command.flags.push_back({std::string(name.begin(), name.end())});
+    return command.text();
+}
+
 SuggestedCommand takeover_command(const std::string& verb, const Link& link) {
-    return link.pair.empty() ? SuggestedCommand{"link " + verb, {link.name.value}}
+    return link.pair.empty() ? command_for_link("link " + verb, link.name.value)
                              : SuggestedCommand{"pair " + verb, {link.pair, link.to.value}};
+}
+
+std::string override_advice(const Link& link) {
+    return "stop the brokers of " + link.from.value + ", and run: " +
+           takeover_command("failover", link).with({{"force"}, {"other-side-is-off"}}).text();
 }
 
 SuggestedCommand suggested_rejoin(const Link& link) {

@@ -28,9 +28,17 @@ void judge_rpo(const Link& link, LinkStatus& status);
     const Topology& topology, const Link& link, const kafka::MirrorLeaseResponse& held
 );
 
+// The command that an operator types: "sealane link rejoin 'korea->tokyo'". `flags` are switches,
+// written as a literal: " --abort --force".
+[[nodiscard]] std::string link_command(
+    std::string_view verb, const std::string& link, std::string_view flags = ""
+);
+
 // The commands for a link name its pair, if it has one. `verb` is "failover" or "switchover".
 [[nodiscard]] SuggestedCommand takeover_command(const std::string& verb, const Link& link);
 [[nodiscard]] SuggestedCommand suggested_rejoin(const Link& link);
+// How to fail over to the link's target if its witness cannot consent. It continues "If ..., ".
+[[nodiscard]] std::string override_advice(const Link& link);
 // `pair` is empty for a link that belongs to none.
 [[nodiscard]] SuggestedCommand drill_abort_command(
     const std::string& link, const std::string& pair

@@ -172,7 +172,7 @@ void judge_pair_copies(PairStatus& status, const PairDirection& direction) {
         );
     const bool has_logs = status.link->binds(config::pair_groups_log(status.pair)) &&
                           status.link->binds(config::pair_transactions_log(status.pair));
-    if (status.link->verdict == LinkHealth::kOk && !status.link->awaits_rejoin && !has_logs)
+    if (status.link->verdict == LinkHealth::kOk && !status.link->lacks_moved_topics() && !has_logs)
         status.add(
             {FindingKind::kStandbyIncomplete,
              "",

@@ -105,7 +105,8 @@ class ProtectionJudge {
             );
         if (sync.state == SyncHealth::kInSync) return;
         sync.reason = state.reason;
-        const bool ends_by_itself = sync.state == SyncHealth::kAlone && !facts_.awaits_rejoin;
+        const bool ends_by_itself =
+            sync.state == SyncHealth::kAlone && !facts_.standby_must_rejoin();
         out_.add(
             {FindingKind::kOutOfSync,
              "",
@@ -309,7 +310,7 @@ class ProtectionJudge {
         LossForecast& lost = out_.if_lost;
         if (!facts_.standby_responds) {
             lost.text = "the outcome is unknown, because " + standby_ + " does not respond";
-        } else if (facts_.awaits_rejoin) {
+        } else if (facts_.standby_must_rejoin()) {
             lost.recovery = Recovery::kNone;
             lost.text = "the pair is down, because " + standby_ + " has not rejoined";
         } else if (facts_.standby_is_empty) {

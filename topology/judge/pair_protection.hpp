@@ -5,7 +5,7 @@
 #include "common/failover/loss.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
 #include "common/kafka/messages/pair_witness.hpp"
-#include "topology/judge/status_finding.hpp"
+#include "topology/judge/link_facts.hpp"
 #include "topology/model/topology.hpp"
 
 #include <array>
@@ -99,8 +99,8 @@ struct PairFacts {
     std::size_t primary = 0;                 // in Pair::clusters
     std::vector<kafka::SyncReport> reports;  // of the primary's brokers
     bool standby_responds = false;
-    bool awaits_rejoin = false;
-    bool has_lost_data = false;     // the primary says so
+    ClusterRole standby_role = ClusterRole::kStandby;  // see role_of_standby()
+    bool has_lost_data = false;                        // the primary says so
     bool standby_is_empty = false;  // it is new or rebuilt, and nothing is replicated to it yet
     std::optional<kafka::SyncState> noted_at_standby;  // it counts only without a witness
     std::optional<kafka::StandbyReport> at_standby;    // of the link from the primary
@@ -108,6 +108,9 @@ struct PairFacts {
     std::optional<kafka::WitnessAnswer> at_witness;
     std::int32_t authority_epoch = 0;  // of the link from the primary
 
+    [[nodiscard]] bool standby_must_rejoin() const {
+        return standby_role == ClusterRole::kFenced || standby_role == ClusterRole::kPrimary;
+    }
     // What the witness says now, or else what it last said to the standby's mirror. May be null.
     [[nodiscard]] const kafka::WitnessAnswer* witness() const;
     // The newest state in `reports`. May be null.

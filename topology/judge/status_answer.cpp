@@ -270,9 +270,7 @@ StatusAnswer answer_for_link(
     std::tie(answer.protection, answer.protection_text) =
         protection_by_link(outward, findings, primary.empty() ? link.from : primary, standby);
     const bool is_unfenced = inward != nullptr && inward->fence && !inward->fence->holds;
-    const bool is_detached = outward != nullptr && outward->state == LinkState::kPromoted &&
-                             !outward->is_taken() && !outward->has(FindingKind::kTargetAbandoned) &&
-                             !outward->has(FindingKind::kFailedBack);
+    const bool is_detached = outward != nullptr && outward->role() == ClusterRole::kDetached;
     if (answer.writes == Writes::kYes && is_detached)
         answer.writes_text += ", and so does the promoted " + standby + ", as an independent copy";
     if (answer.writes == Writes::kYes && is_unfenced) {

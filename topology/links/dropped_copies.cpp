@@ -55,7 +55,7 @@ Task<Result<std::string>> dropped_copy_advice(
     for (const kafka::MirrorLinkTopic& topic : dropped) {
         if (target->metadata().topic(topic.target_topic) == nullptr) continue;
         const Original original = co_await look_for_original(pool, link, topic, deadline);
-        const bool is_open = state.state == LinkState::kPromoted;
+        const bool is_open = state.has_opened();
         // The operator has chosen the copy.
         if (is_open && original == Original::kDeleted) continue;
         co_return advice_for(link, topic.target_topic, original, is_open);

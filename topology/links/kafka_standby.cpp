@@ -6,8 +6,8 @@
 #include "common/link/missing_records.hpp"
 #include "common/link/role_topic.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/base/wave_name.hpp"
 #include "topology/links/kafka_logs.hpp"
-#include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 

@@ -61,17 +61,6 @@ std::string unfenced_text(const ClusterPool& pool, const std::string& from) {
     return from + " does not answer; it will be fenced when it is back";
 }
 
-bool follows_again(
-    const std::vector<kafka::MirrorLinkTopic>& pinned, bool rejoined, const LinkStatus& moved
-) {
-    // A cluster with new disks begins to follow without a rejoin.
-    // With Kafka, the rejoin may have been that of an earlier wave.
-    return (rejoined && !moved.has_kafka) ||
-           std::ranges::any_of(pinned, [&moved](const kafka::MirrorLinkTopic& topic) {
-               return moved.binds(topic.target_topic);
-           });
-}
-
 Task<Result<bool>> follows_target(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 ) {
@@ -101,27 +90,15 @@ Task<void> look_at_fence(
         co_return;
     }
     // The handover offsets are not known yet, so nothing can be counted.
-    if (link.into_kafka && status.state == LinkState::kPromoting) {
+    if (link.into_kafka && status.is_taking_over()) {
         status.add({FindingKind::kFailingOver, "", link.to.value + " is taking over"});
         co_return;
     }
     const auto follows = co_await follows_target(pool, link, status, deadline);
-    if (follows && *follows) {
-        status.add({FindingKind::kSourceFollows, "", from + " follows " + link.to.value});
-        status.followed_over = reverse_link(pool.topology(), link)->name.value;
-        co_return;
-    }
+    if (follows && *follows)
+        co_return note_source_follows(*reverse_link(pool.topology(), link), status);
     const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
-    if (role && *role == SourceRole::kPrimaryAgain) {
-        status.taken_back_by = status.link;
-        status.add(
-            {FindingKind::kSourceNotFenced,
-             "",
-             "clients write to " + from + " again, which has abandoned " + link.to.value + "; " +
-                 link.to.value + " is not fenced yet: its clients may still be writing"}
-        );
-        co_return;
-    }
+    if (role && *role == SourceRole::kPrimaryAgain) co_return note_unheard_abandonment(status);
     const bool fenced = role && *role == SourceRole::kFenced;
     LossCount lost;
     for (const auto& [partition, count] : co_await count_lost_records(pool, link, status, deadline))

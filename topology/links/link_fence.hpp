@@ -15,10 +15,6 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Result<bool>> follows_target(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 );
-// The same from the topics of a reverse link that is not promoted, and whether it has rejoined.
-[[nodiscard]] bool follows_again(
-    const std::vector<kafka::MirrorLinkTopic>& pinned, bool rejoined, const LinkStatus& moved
-);
 // Names a failover of the link among all that it has had.
 [[nodiscard]] std::string wreck_name(const LinkStatus& status);
 

@@ -220,8 +220,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
             if (next == kNoOffset) next = start ? begin : Offset(0);
             // A synchronous topic's visible end follows the standby's by one confirmation.
             // After a promotion, the target has records of its own.
-            const bool is_synchronous =
-                link.synchronous.selects(topic.name) && state.state != LinkState::kPromoted;
+            const bool is_synchronous = link.synchronous.selects(topic.name) && !state.has_opened();
             const Offset last_end = is_synchronous ? std::max(end->offset, next) : end->offset;
             all.push_back({id, last_end, next, begin, topic.id});
         }

@@ -11,7 +11,7 @@ namespace sealane::topology {
 
 std::string lag_text(const LinkStatus& link) {
     // After a failover the two logs grow independently, so their difference is no lag.
-    if (link.state == LinkState::kPromoted && link.authority_epoch > 0) return "-";
+    if (link.has_opened() && link.authority_epoch > 0) return "-";
     if (link.kind == LinkKind::kBackup && link.lag_ms)
         return duration_text(std::chrono::milliseconds(*link.lag_ms));
     if (link.lag_is_known) return count_text(link.lag());
@@ -182,14 +182,6 @@ boost::json::object altered_json(const Link& link, const kafka::AlterMirrorLinkR
         {"epoch", answer.link_epoch},
         {"promoted_partitions", answer.promoted.size()}
     };
-}
-
-bool are_healthy(const std::vector<LinkStatus>& links) {
-    return std::ranges::all_of(links, [&links](const LinkStatus& one) {
-        return one.verdict == LinkHealth::kOk ||
-               (one.verdict == LinkHealth::kPromoted &&
-                std::ranges::count(links, one.followed_over, &LinkStatus::link) > 0);
-    });
 }
 
 }  // namespace sealane::topology

@@ -25,8 +25,4 @@ namespace sealane::topology {
     const Link& link, const kafka::AlterMirrorLinkResponse& answer
 );
 
-// Whether each link is OK, or is idle because its reverse link, which is among them, has taken
-// over.
-[[nodiscard]] bool are_healthy(const std::vector<LinkStatus>& links);
-
 }  // namespace sealane::topology

@@ -5,14 +5,13 @@
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/pair_of_clusters.hpp"
+#include "topology/base/wave_name.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
-#include "topology/links/wave_name.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/links/written_side.hpp"
 
 #include <algorithm>
-#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -209,13 +208,6 @@ Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant
     const Status read = co_await read_link_state(*target, link, status, deadline);
     if (!read) co_return fail(read.error().in(link.to.value));
     co_return status;
-}
-
-std::string link_command(std::string_view verb, const std::string& link, std::string_view flags) {
-    SuggestedCommand command = command_for_link("link " + std::string(verb), link);
-    for (const auto name : std::views::split(flags, std::string_view(" --")))
-        if (!name.empty()) command.flags.push_back({std::string(name.begin(), name.end())});
-    return command.text();
 }
 
 namespace {

@@ -105,8 +105,7 @@ Task<Status> read_lag(
     }
     status.lag_is_known = true;
     // After a promotion, the two clusters change their topics and logs independently.
-    if (status.state == LinkState::kPromoted || status.state == LinkState::kPromoting)
-        co_return Status{};
+    if (status.has_left_source()) co_return Status{};
     LinkTopicFacts facts{source.metadata().cluster_id()};
     for (const client::TopicInfo& topic : topics) {
         facts.at_source[topic.name] = topic.id;
@@ -138,7 +137,7 @@ Task<void> judge_way_back(
     if (link.kind != LinkKind::kReplica || there == nullptr) co_return;
     const auto other = co_await link_state(pool, *there, deadline);
     if (!other || other->bound.empty()) co_return;
-    const bool left = other->state == LinkState::kPromoted;
+    const bool left = other->has_opened();
     if (left && !other->is_taken()) co_return;
     status.rests = true;
     status.partitions.clear();
@@ -194,7 +193,7 @@ Task<void> explain_authority(
 ) {
     const std::string& from = link.from.value;
     const std::string& to = link.to.value;
-    if (status.switching_over) {
+    if (status.role() == ClusterRole::kCatchingUp) {
         status.add(
             {FindingKind::kSwitchingOver,
              "",
@@ -202,7 +201,7 @@ Task<void> explain_authority(
                  " has every record",
              takeover_command("switchover", link)}
         );
-    } else if (!status.closed.empty()) {
+    } else if (status.is_abandoned()) {
         const SuggestedCommand rejoin = suggested_rejoin(link);
         status.add(
             {FindingKind::kTargetAbandoned,
@@ -211,8 +210,8 @@ Task<void> explain_authority(
                  " follow: " + rejoin.text(),
              rejoin}
         );
-    } else if (!status.taken_back_by.empty()) {
-        std::string text = co_await failback_text(pool, link, status.taken_back_by, deadline);
+    } else if (status.role() == ClusterRole::kFenced) {
+        std::string text = co_await failback_text(pool, link, fencing_link(status), deadline);
         status.add({FindingKind::kFailedBack, "", std::move(text)});
     } else if (status.is_taking_over() && link.lease) {
         status.add(
@@ -326,8 +325,8 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
         if (partition.next != kNoOffset)
             status.expired += std::max<std::int64_t>(0, partition.source_start - partition.next);
     judge_link_state(status);
-    const bool may_be_idle =
-        (status.bound.empty() && (!status.rejoined || link.has_kafka())) || status.awaits_rejoin;
+    const bool may_be_idle = (status.bound.empty() && (!status.rejoined || link.has_kafka())) ||
+                             status.lacks_moved_topics();
     if (lag && status.state == LinkState::kRunning && may_be_idle)
         co_await judge_way_back(pool, link, status, deadline);
     if (lag && status.runs()) co_await check_source_is_primary(pool, link, status, deadline);
@@ -369,8 +368,7 @@ Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadli
         const auto is_for = [&link](const auto& topic) {
             return link.topics.selects(topic.target_topic);
         };
-        if (other && other->state != LinkState::kPromoted &&
-            std::ranges::any_of(other->bound, is_for))
+        if (other && !other->has_opened() && std::ranges::any_of(other->bound, is_for))
             co_return status;
     }
     status.lease = co_await lease_status(pool, link, deadline);

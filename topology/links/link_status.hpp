@@ -12,6 +12,7 @@
 #include "common/link/link_state.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/judge/link_findings.hpp"
+#include "topology/judge/standing.hpp"
 #include "topology/links/cluster_pool.hpp"
 #include "topology/links/link_mirrors.hpp"
 #include "topology/links/stranded_groups.hpp"
@@ -42,12 +43,6 @@ namespace sealane::topology {
 
 [[nodiscard]] runtime::Task<void> count_rights(
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
-);
-
-// The command that an operator types: "sealane link rejoin 'korea->tokyo'". `flags` are switches,
-// written as a literal: " --abort --force".
-[[nodiscard]] std::string link_command(
-    std::string_view verb, const std::string& link, std::string_view flags = ""
 );
 
 using client::send_link_order;

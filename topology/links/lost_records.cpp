@@ -98,7 +98,7 @@ std::map<TopicPartition, kafka::MirrorLinkEnd> shared_ends_of(const LinkStatus& 
     for (const LinkPartitionStatus& one : status.partitions) {
         if (!pinned.contains(one.topic_id)) {
             ends.erase(one.source);
-        } else if (status.state != LinkState::kPromoted) {
+        } else if (!status.has_opened()) {
             kafka::MirrorLinkEnd& end = ends[one.source];
             end.topic = one.source.topic;
             end.partition_index = one.source.partition;
@@ -140,7 +140,7 @@ Task<LossCounts> count_lost_records(
 ) {
     client::ClusterClient& source = **pool.get(link.from.value);
     client::ClusterClient& target = **pool.get(link.to.value);
-    const bool is_promoted = status.state == LinkState::kPromoted;
+    const bool is_promoted = status.has_opened();
     const auto ends = shared_ends_of(status);
     std::vector<client::SalvagePart> tails;
     std::map<TopicPartition, Offset> log_starts;

@@ -83,7 +83,7 @@ Task<std::vector<std::string>> two_histories_advice(
     );
     advice.push_back(
         "to keep the topics of " + to + " instead, and have the rejoin salvage the records of " +
-        from + ", run: " + failover_command(link).with({{"force"}}).text()
+        from + ", run: " + takeover_command("failover", link).with({{"force"}}).text()
     );
     co_return advice;
 }

@@ -27,15 +27,6 @@ std::string abandon_advice(const Link& link) {
 
 }  // namespace
 
-SuggestedCommand failover_command(const Link& link) {
-    return takeover_command("failover", link);
-}
-
-std::string override_advice(const Link& link) {
-    return "stop the brokers of " + link.from.value +
-           ", and run: " + failover_command(link).with({{"force"}, {"other-side-is-off"}}).text();
-}
-
 std::string awaited_consent_text(const Link& link) {
     return "witness " + link.witness->value + " has not consented to the failover yet. It does " +
            "when the lease of " + link.from.value + " has expired, if it runs with its mirror " +

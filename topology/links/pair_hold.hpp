@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/pair_sync_state.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/judge/link_findings.hpp"
 #include "topology/links/cluster_pool.hpp"
 
 namespace sealane::topology {
@@ -38,10 +39,6 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Status> check_source_is_current(
     ClusterPool& pool, const Link& link, Instant deadline
 );
-// The command that fails over to the link's target.
-[[nodiscard]] SuggestedCommand failover_command(const Link& link);
-// How to fail over to the link's target if its witness cannot consent. It continues "If ..., ".
-[[nodiscard]] std::string override_advice(const Link& link);
 // What the failover to the link's target waits for, and how to override that.
 [[nodiscard]] std::string awaited_consent_text(const Link& link);
 // What an operator can do when the target has taken over, and an offline log blocks the rejoin.

@@ -341,13 +341,6 @@ Task<void> check_second_mirrors(
     }
 }
 
-// `outward` is the link from the primary. From the second change of the primary on, it is still
-// promoted until the rejoin.
-bool standby_must_rejoin(const LinkStatus& outward, const PairDirection& direction) {
-    return outward.awaits_rejoin || !outward.taken_back_by.empty() ||
-           (outward.state == LinkState::kPromoted && direction.has_moved);
-}
-
 // The primary keeps the grant of its last failover through later switchovers.
 Task<bool> took_over_by_itself(
     ClusterPool& pool, const Pair& pair, const PairFacts& facts, Instant deadline
@@ -360,14 +353,11 @@ Task<bool> took_over_by_itself(
     co_return state && state->authority_epoch == grant.claim.authority_epoch;
 }
 
-std::optional<failover::RejoinPhase> rejoin_phase(
-    const LinkStatus& outward, const PairFacts& facts
-) {
+std::optional<failover::RejoinPhase> rejoin_phase(const PairFacts& facts) {
     using failover::RejoinPhase;
-    // Its leaders are truncating their logs.
-    if (outward.state == LinkState::kPromoting && !outward.is_taken()) return RejoinPhase::kSaved;
-    if (!facts.awaits_rejoin) return std::nullopt;
-    if (!outward.awaits_rejoin && outward.taken_back_by.empty()) return RejoinPhase::kUnfenced;
+    if (facts.standby_role == ClusterRole::kRejoining) return RejoinPhase::kSaved;
+    if (facts.standby_role == ClusterRole::kPrimary) return RejoinPhase::kUnfenced;
+    if (facts.standby_role != ClusterRole::kFenced) return std::nullopt;
     return facts.at_standby ? RejoinPhase{facts.at_standby->rejoin_phase} : RejoinPhase::kFenced;
 }
 
@@ -437,13 +427,13 @@ StatusFinding rejoin_problem(
 Task<void> check_rejoin(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, PairStatus& status, Instant deadline
 ) {
-    status.rejoin = rejoin_phase(*status.link, facts);
+    status.rejoin = rejoin_phase(facts);
     const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
     // After the first failover, the link shows the need for a rejoin only once its mirrors connect.
-    const bool may_be_old_primary = facts.awaits_rejoin || status.link->bound.empty();
+    const bool may_be_old_primary = facts.standby_must_rejoin() || status.link->bound.empty();
     if (facts.at_primary && facts.standby_responds && may_be_old_primary)
         co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, status, deadline);
-    if (!facts.awaits_rejoin) co_return;
+    if (!facts.standby_must_rejoin()) co_return;
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.add(rejoin_problem(status, facts, inward, is_automatic));
 }
@@ -575,7 +565,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     if (facts.at_standby && status.link->has(FindingKind::kLogsDiverged))
         facts.at_standby->coverage.weakness = "the logs of the two clusters differ";
     facts.authority_epoch = status.link->authority_epoch;
-    facts.awaits_rejoin = standby_must_rejoin(*status.link, direction);
+    facts.standby_role = role_of_standby(*status.link, direction.has_moved);
     facts.standby_is_empty = !direction.is_known_to_witness_only &&
                              status.link->verdict != LinkHealth::kUnreachable &&
                              status.link->bound.empty();

@@ -3,15 +3,10 @@
 // had rejoined. The source becomes the primary again, with the records that it had when it was
 // fenced.
 
+#include "topology/judge/next_step.hpp"
 #include "topology/recovery/fence.hpp"
 
 namespace sealane::topology {
-
-struct FailoverOptions {
-    bool force = false;              // also if the current primary is alive
-    bool other_side_is_off = false;  // the operator says so, in place of waiting for a lease
-    bool was_waived = false;  // the operator says that the primary continued without its standby
-};
 
 struct AbandonPlan {
     Link link;             // whose target is abandoned

@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "common/link/leases.hpp"
+#include "topology/base/wave_name.hpp"
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lease.hpp"
@@ -10,11 +11,11 @@
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
 #include "topology/links/shrunk_copies.hpp"
-#include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 #include "topology/recovery/left_behind.hpp"
+#include "topology/recovery/planning.hpp"
 
 #include <algorithm>
 
@@ -189,34 +190,23 @@ Task<Status> reopen_unfinished_waves(ClusterPool& pool, const Link& link, Instan
     co_return Status{};
 }
 
-// A failover fences a running primary at once, and opens the standby only when the witness
-// consents.
-Task<Status> check_witness_can_consent(ClusterPool& pool, const Link& link) {
-    if (!link.witness || link.pair.empty()) co_return Status{};
+Task<bool> standby_hears_witness(ClusterPool& pool, const Link& link) {
     const Instant deadline = pool.world().now() + kWitnessRespondsWithin;
     while (true) {
         const auto report = co_await standby_report(pool, link, pool.world().now() + kLastLook);
         // A standby without a claim does not call the witness, so its silence shows nothing.
         if (report && (report->hears_witness() || report->claim.authority_epoch == 0))
-            co_return Status{};
-        if (pool.world().now() >= deadline) break;
+            co_return true;
+        if (pool.world().now() >= deadline) co_return false;
         co_await pool.world().sleep(kLookAtSource);
     }
-    co_return fail(
-        ErrorCode::kInvalidRequest,
-        link.to.value + " gets no response from witness " + link.witness->value +
-            ", so a failover would leave no primary. Nothing was changed.\n"
-            "A switchover needs no witness: " +
-            SuggestedCommand{"pair switchover", {link.pair, link.to.value}}.text() +
-            "\nIf that is refused, " + override_advice(link)
-    );
 }
 
 Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     if (why.code() == ErrorCode::kPolicyViolation) co_return why;
     const Instant deadline = pool.world().now() + kLastLook;
     const auto state = co_await link_state(pool, link, deadline);
-    if (!state || state->state != LinkState::kPromoting) co_return why;
+    if (!state || !state->is_changing_role()) co_return why;
     std::string obstacle = co_await failover_obstacle(pool, link, *state, deadline);
     if (!obstacle.empty()) co_return Error(why.code(), std::move(obstacle));
     if (!link.witness || !state->awaits_witness) co_return why;
@@ -288,7 +278,7 @@ Task<void> add_consequences(
     plan.loss.emplace();
     plan.following = names_of_following_links(pool.topology(), link);
     // If the source has continued without the target, their offsets cannot be compared.
-    if (!state.taken_back_by.empty()) co_return;
+    if (state.role() == ClusterRole::kFenced) co_return;
     plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
     if (word) plan.loss->known = *std::move(word);
     co_await note_missing_copies(pool, plan);
@@ -306,60 +296,53 @@ Task<void> add_consequences(
 Task<Result<FailoverPlan>> plan_failover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 ) {
-    const std::string& name = link.name.value;
-    if (link.kind != LinkKind::kReplica)
-        co_return fail(
-            ErrorCode::kInvalidRequest, "topics of an aggregate link are writable already: " + name
-        );
+    SEALANE_CO_CHECK(check_is_replica(link));
     const Link* const reverse = reverse_link(pool.topology(), link);
     // The target alone decides; a source that is gone holds nothing up.
-    SEALANE_CO_TRY(const LinkStatus state, co_await newest_state(pool, link, reverse, deadline));
+    FailoverFacts facts;
+    SEALANE_CO_TRY(facts.state, co_await newest_state(pool, link, reverse, deadline));
+    facts.source_is_silent = pool.silent(link.from.value) != nullptr;
     FailoverPlan plan;
     plan.link = link;
     plan.options = options;
     plan.is_fenced_by_hand = is_fenced_by_hand(pool.topology(), link.from.value);
-    plan.has_begun = state.is_taken() && !state.switching_over && state.taken_back_by.empty();
-    plan.was_primary = plan.has_begun && state.writes_at_target();
-    // The link is still promoted from an earlier failback. Promoting it again would lose the
-    // offsets at which the two clusters diverged, which the reverse link knows.
-    const bool is_left_over = reverse != nullptr && state.taken_back_by == reverse->name.value;
-    plan.promotes = plan.has_begun || (!state.bound.empty() && !is_left_over);
-    if (plan.has_begun) {
-        // The source has rejoined since, so it may have taken over while the target was away.
-        const bool may_be_unheard = reverse != nullptr && pool.silent(link.from.value) != nullptr;
-        if (may_be_unheard && (co_await target_has_followed(pool, *reverse, deadline) ||
-                               co_await has_unheard_takeover(pool, *reverse, deadline))) {
-            SEALANE_CO_TRY(
-                plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
-            );
+    Source source;
+    const auto fetch = [&](FailoverFact fact) -> Task<Status> {
+        switch (fact) {
+            case FailoverFact::kLaterTakeover:
+                facts.may_have_later_takeover =
+                    co_await target_has_followed(pool, *reverse, deadline) ||
+                    co_await has_unheard_takeover(pool, *reverse, deadline);
+                break;
+            case FailoverFact::kAbandonment: {
+                SEALANE_CO_TRY(
+                    plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
+                );
+                facts.has_abandonment_plan = true;
+                break;
+            }
+            case FailoverFact::kSourceLife:
+                source = co_await look_at_source(pool, link, deadline);
+                facts.source = source.life;
+                facts.sign_of_life = source.sign;
+                break;
+            case FailoverFact::kWitness:
+                facts.witness_responds = co_await standby_hears_witness(pool, link);
+                break;
         }
-        co_return plan;
-    }
-    // Topics that the source has created since it took over are replicated, and promoted as usual.
-    if ((!plan.promotes || state.awaits_rejoin) && reverse != nullptr) {
-        SEALANE_CO_TRY(
-            plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
-        );
-    }
-    if (!plan.promotes && plan.abandon) co_return plan;
-    if (!plan.promotes)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + name + " has replicated no topic: there is nothing to fail over to"
-        );
-    Source source = co_await look_at_source(pool, link, deadline);
-    if (source.life != SourceLife::kLost && !options.force)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            source.sign + ", so no record has to be lost: " + link_command("switchover", name) +
-                "\nTo give up the records that are not replicated yet: " +
-                link_command("failover", name, " --force")
-        );
-    if (source.life == SourceLife::kAlive && !options.other_side_is_off)
-        SEALANE_CO_CHECK(co_await check_witness_can_consent(pool, link));
+        co_return Status{};
+    };
+    const auto step = [&] { return next_step(link, reverse, facts, options); };
+    SEALANE_CO_TRY(
+        const auto decision, co_await fetch_until_decided<FailoverDecision>(step, fetch)
+    );
+    plan.promotes = decision != FailoverDecision::kOnlyAbandon;
+    plan.was_primary = decision == FailoverDecision::kIsPrimary;
+    plan.has_begun = plan.was_primary || decision == FailoverDecision::kResume;
+    if (decision != FailoverDecision::kPromote) co_return plan;
     plan.source_text =
         source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
-    co_await add_consequences(pool, plan, state, std::move(source.word), deadline);
+    co_await add_consequences(pool, plan, facts.state, std::move(source.word), deadline);
     co_return plan;
 }
 

@@ -5,6 +5,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/time.hpp"
 #include "topology/judge/loss_count.hpp"
+#include "topology/judge/next_step.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -59,11 +60,6 @@ struct SourceSigns {
     bool answers = false;               // to whoever asks here
     std::optional<Duration> heard_ago;  // by the mirror, which may reach what we do not
     Duration watched{0};                // since we began to ask
-};
-enum class SourceLife : std::uint8_t {
-    kAlive,
-    kSilent,  // not long enough to be lost: to be asked again
-    kLost,
 };
 // `detection`: after this silence a source is lost.
 [[nodiscard]] SourceLife judge_source(const SourceSigns& signs, Duration detection);

@@ -44,7 +44,7 @@ Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Insta
         co_return fail(silent->in(source + " cannot continue alone, because it does not respond"));
     const auto state =
         co_await link_state(pool, link, std::min(deadline, pool.world().now() + kHolderPatience));
-    if (state && state->is_taken() && !state->switching_over && state->taken_back_by.empty())
+    if (state && state->has_taken_over())
         co_return fail(
             ErrorCode::kPolicyViolation,
             link.to.value + " is running and has taken over, so " + link.from.value +

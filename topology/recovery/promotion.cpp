@@ -69,7 +69,7 @@ Task<Result<Answer>> promote_link(ClusterPool& pool, const Link& link, Instant d
     if (!link.wave_of.empty())
         co_return co_await move_wave(pool, link, false, [] { return false; }, deadline);
     SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline));
-    const bool open = before.state != LinkState::kPromoted && before.state != LinkState::kPromoting;
+    const bool open = !before.has_left_source();
     if (open && before.state != LinkState::kAbsent && before.bound.empty()) {
         std::vector<const Link*> one{&link};
         const auto status = co_await ask_links(pool, std::move(one), deadline);

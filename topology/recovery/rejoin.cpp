@@ -8,7 +8,6 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/incomplete_copies.hpp"
-#include "common/link/pair_of_clusters.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -16,6 +15,7 @@
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/kafka_rejoin.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/planning.hpp"
 #include "topology/recovery/rejoin_acls.hpp"
 #include "topology/recovery/rejoin_differences.hpp"
 #include "topology/recovery/standby_rejoin.hpp"
@@ -65,55 +65,11 @@ client::SalvagedFailover salvaged_as(const RejoinPlan& plan) {
     return {plan.link.wave_of, failover.authority_epoch - 1, {}};
 }
 
-// `known` is the state of the link over which the old primary will follow, if it was just read.
-Task<Result<Stage>> find_stage(
-    const RejoinClusters& at, RejoinPlan& plan, std::optional<LinkStatus> known, Instant deadline
-) {
-    const std::string& old = plan.link.from.value;
-    if (!plan.moved.closed.empty()) co_return Stage::kNotBegun;
-    if (!plan.moved.taken_back_by.empty())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "clients write to " + old + " again; to let " + plan.link.to.value +
-                " follow: " + link_command("rejoin", plan.moved.taken_back_by)
-        );
-    if (plan.link.has_kafka() && plan.moved.state == LinkState::kPromoted && !plan.moved.is_taken())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "the promotion has left " + old + " writable. To fence it and let it follow: " +
-                (plan.link.wave_of.empty()
-                     ? link_command("failover", plan.link.name.value, " --force") +
-                           ", and rerun this command"
-                     : "run `sealane link switchover` with the same --topic")
-        );
-    if (plan.moved.state != LinkState::kPromoted || !plan.moved.is_taken() ||
-        plan.moved.ends.empty())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + plan.link.name.value + " is " + std::string(name_of(plan.moved.state)) +
-                ", but " + old + " has not been replaced as the primary by a switchover or failover"
-        );
-    if (!known) {
-        SEALANE_CO_TRY(known, co_await link_state(at.pool, plan.back, deadline));
-    }
-    const LinkStatus& back = *known;
-    plan.back_epoch = back.epoch;
-    if (back.state == LinkState::kPromoting && !plan.back.into_kafka) co_return Stage::kTruncating;
-    if (back.state == LinkState::kPromoted || !follows_again(back.bound, back.rejoined, plan.moved))
-        co_return Stage::kNotBegun;
-    if (back.state == LinkState::kRunning) co_return Stage::kFollows;
-    co_return fail(
-        ErrorCode::kInvalidRequest,
-        old + " follows " + plan.link.to.value + " already, but link " + plan.back.name.value +
-            " is " + std::string(name_of(back.state))
-    );
-}
-
 // Fences the old primary, and returns the topics that are fenced there.
 Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
     const RejoinClusters& at, const RejoinPlan& plan, client::RejoinAfter after, Instant deadline
 ) {
-    if (!plan.moved.closed.empty()) co_return plan.moved.closed;
+    if (plan.moved.is_abandoned()) co_return plan.moved.closed;
     FenceOutcome fence = co_await (
         after == client::RejoinAfter::kSwitchover
             ? fence_source(at.pool, plan.link, plan.moved, deadline)
@@ -171,7 +127,7 @@ std::int64_t offsets_to_salvage(const std::vector<SalvagePart>& parts) {
 Task<Status> exclude_recoverable(
     const RejoinClusters& at, RejoinPlan& plan, std::vector<SalvagePart>& parts, Duration timeout
 ) {
-    if (!plan.moved.closed.empty()) {
+    if (plan.moved.is_abandoned()) {
         const std::string takeover =
             plan.moved.link + "@" + std::to_string(plan.moved.authority_epoch - 1);
         SEALANE_CO_CHECK(co_await exclude_replayed(at.old_primary, takeover, parts, timeout));
@@ -285,6 +241,30 @@ Task<Status> name_followed_deletions(ClusterPool& pool, RejoinPlan& plan, Instan
     co_return Status{};
 }
 
+Task<Result<RejoinDecision>> decide_rejoin(
+    ClusterPool& pool, const Link& link, LinkStatus state, Instant deadline
+) {
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    RejoinFacts facts{std::move(state), pool.silent(link.from.value) != nullptr};
+    const auto fetch = [&](RejoinFact fact) -> Task<Status> {
+        if (fact == RejoinFact::kReverseState) {
+            SEALANE_CO_TRY(facts.reverse_state, co_await link_state(pool, *reverse, deadline));
+            co_return Status{};
+        }
+        SEALANE_CO_TRY(
+            const bool was_abandoned,
+            co_await fence_abandoned_target(pool, link, facts.state.authority_epoch, deadline)
+        );
+        facts.knows_of_abandonment = true;
+        if (!was_abandoned) co_return Status{};
+        facts.reverse_state.reset();
+        SEALANE_CO_TRY(facts.state, co_await link_state(pool, link, deadline));
+        co_return Status{};
+    };
+    const auto step = [&] { return next_step(link, reverse, facts); };
+    co_return co_await fetch_until_decided<RejoinDecision>(step, fetch);
+}
+
 // `state` is the link's.
 Task<Result<RejoinPlan>> plan_rejoin_after(
     client::RejoinAfter after,
@@ -300,60 +280,23 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
     plan.back_epoch = plan.moved.epoch;
     SEALANE_CO_TRY(const bool has_strays, co_await plan_stray_records(pool, plan, deadline));
     if (has_strays) co_return plan;
-    // After a failover and one back, both links of the pair name the same rejoin. Only the link
-    // whose target was abandoned knows where the clusters diverge.
-    const Link* const reverse = reverse_link(pool.topology(), link);
-    std::optional<LinkStatus> reverse_state;
-    if (reverse != nullptr && plan.moved.writes_at_target()) {
-        SEALANE_CO_TRY(reverse_state, co_await link_state(pool, *reverse, deadline));
-        if (!reverse_state->closed.empty() &&
-            (link.pair.empty() || !client::is_later_takeover(plan.moved.ends, reverse_state->ends)))
-            co_return co_await plan_rejoin(pool, *reverse, deadline);
-        SEALANE_CO_TRY(
-            const bool abandoned,
-            co_await fence_abandoned_target(pool, link, plan.moved.authority_epoch, deadline)
-        );
-        if (abandoned) {
-            reverse_state.reset();
-            SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
-            plan.back_epoch = plan.moved.epoch;
-        }
-    }
-    // A pair's rejoin names the link to its primary, which has not moved if the primary has
-    // abandoned the other cluster.
-    if (reverse != nullptr && !link.pair.empty() && !plan.moved.is_taken() &&
-        plan.moved.closed.empty() && pool.silent(link.from.value) == nullptr) {
-        SEALANE_CO_TRY(const LinkStatus other, co_await link_state(pool, *reverse, deadline));
-        if (!other.closed.empty()) co_return co_await plan_rejoin(pool, *reverse, deadline);
-    }
+    SEALANE_CO_TRY(
+        RejoinDecision decision, co_await decide_rejoin(pool, link, plan.moved, deadline)
+    );
+    // The command's own switchover has not replaced a cluster that the reverse link abandoned.
+    if (decision.moved.link != plan.moved.link) after = client::RejoinAfter::kFailover;
+    plan.stage = decision.stage;
+    plan.link = std::move(decision.link);
+    plan.back = std::move(decision.back);
+    plan.back_epoch = decision.back_epoch;
+    plan.moved = std::move(decision.moved);
     LinkStatus& moved = plan.moved;
-    const bool target_follows =
-        !moved.is_taken() && moved.authority_epoch > 0 &&
-        (moved.rejoined || !moved.bound.empty()) &&
-        (moved.state == LinkState::kRunning || moved.state == LinkState::kPromoting);
-    plan.shared = failover::shared_topics(moved.bound, moved.ends, !moved.closed.empty());
-    if (!moved.closed.empty()) {
-        // The source has continued without the target, which rejoins over the link itself.
-        std::swap(plan.link.from, plan.link.to);
-        moved.bound = moved.closed;
-    } else if (target_follows) {
-        std::swap(plan.link.from, plan.link.to);
-        plan.stage = Stage::kFollows;
-        co_return plan;
-    } else if (reverse != nullptr) {
-        plan.back = *reverse;
-    } else {
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "the topology has no replica link from " + link.to.value + " back to " +
-                link.from.value + "; add one with the same topics, apply the topology, and rerun"
-        );
-    }
-    SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
-    SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, std::move(reverse_state), deadline));
+    plan.shared = failover::shared_topics(moved.bound, moved.ends, moved.is_abandoned());
     plan.common = moved.ends;
-    if (plan.stage == Stage::kNotBegun)
-        SEALANE_CO_CHECK(with_disk_advice(co_await look(at, plan, deadline, after), plan.link));
+    if (moved.is_abandoned()) moved.bound = moved.closed;
+    if (plan.stage != Stage::kNotBegun) co_return plan;
+    SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
+    SEALANE_CO_CHECK(with_disk_advice(co_await look(at, plan, deadline, after), plan.link));
     co_return plan;
 }
 

@@ -3,6 +3,7 @@
 // runs client::Rejoin. Both steps may be rerun after an interruption at any point.
 
 #include "common/link/rejoin.hpp"
+#include "topology/judge/next_step.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/lost_records.hpp"
 #include "topology/recovery/salvage.hpp"
@@ -10,11 +11,7 @@
 namespace sealane::topology {
 
 struct RejoinPlan : client::RejoinComparison {
-    enum class Stage : std::uint8_t {
-        kNotBegun,
-        kTruncating,  // an earlier run has salvaged everything
-        kFollows,
-    };
+    using Stage = RejoinStage;
     Stage stage = Stage::kNotBegun;
     Link link;         // from the old primary to the new one
     Link back;         // from the new primary to the old one

@@ -43,7 +43,7 @@ Task<Result<OldCopy>> find_copy(
 }
 
 Status check_is_not_promoted(const Link& link, const LinkStatus& state) {
-    if (state.state != LinkState::kPromoted && state.state != LinkState::kPromoting) return {};
+    if (!state.has_left_source()) return {};
     return fail(
         ErrorCode::kInvalidRequest,
         "link " + link.name.value + " is " + std::string(name_of(state.state))

@@ -110,7 +110,7 @@ Task<void> check_left_primary(
     const LinkStatus status = co_await link_status(pool, link, deadline);
     if (!status.writes_at_target()) co_return;
     move.needs_rejoin =
-        status.followed_over.empty() && reverse_link(pool.topology(), link) != nullptr;
+        !status.has(FindingKind::kSourceFollows) && reverse_link(pool.topology(), link) != nullptr;
     if (pool.silent(link.from.value) != nullptr) co_return;
     if (order.kind == SiteOrder::Kind::kFailover) co_await tell_of_move(pool, link, deadline);
     if (order.kind == SiteOrder::Kind::kSwitchover && move.needs_rejoin)
@@ -118,7 +118,7 @@ Task<void> check_left_primary(
 }
 
 bool is_changing_primary(const LinkStatus& state) {
-    return state.switching_over || state.state == LinkState::kPromoting;
+    return state.role() == ClusterRole::kCatchingUp || state.is_changing_role();
 }
 
 // For a link whose clusters have reported no primary. Fails unless the reason is a switchover over

@@ -3,7 +3,6 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/log_start.hpp"
-#include "common/config/name_scope.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -25,6 +24,7 @@
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/planning.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/wave.hpp"
 
@@ -42,8 +42,7 @@ constexpr Duration kMirrorNoticesRejoin = 5s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
 bool has_moved(const LinkStatus& state, std::int32_t epoch) {
-    return state.state == LinkState::kPromoted && state.is_taken() &&
-           state.authority_epoch >= epoch;
+    return state.has_opened() && state.is_taken() && state.authority_epoch >= epoch;
 }
 
 bool is_called_off(const LinkStatus& state, std::int32_t epoch) {
@@ -101,33 +100,8 @@ Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant dea
 
 Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) {
     const LinkStatus status = co_await settled_status(pool, link, deadline);
-    for (const LinkPartitionStatus& partition : status.partitions)
-        if (!status.binds(partition.source.topic))
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                partition.source.topic +
-                    " is not replicated yet, so its clients would find nothing at " + link.to.value
-            );
-    // Its copy would come to life again at the new primary.
-    if (!status.deleted.empty())
-        co_return fail(ErrorCode::kInvalidRequest, status.warnings.front());
-    SEALANE_CO_TRY(const auto dropped, co_await dropped_copy_advice(pool, link, status, deadline));
-    if (!dropped.empty())
-        co_return fail(ErrorCode::kInvalidRequest, "nothing was changed: " + dropped);
-    const bool is_close = status.verdict == LinkHealth::kOk && status.lag_is_known;
-    if (is_close && !link.pair.empty() &&
-        !config::scope_covers(status.scope, config::pair_groups_log(link.pair)))
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "the mirrors do not replicate the groups and transactions of pair " + link.pair +
-                " yet. Nothing was changed. Run: " + SuggestedCommand{"topology apply"}.text()
-        );
-    if (is_close) co_return Status{};
-    co_return fail(
-        ErrorCode::kInvalidRequest,
-        link.to.value + " does not follow " + link.from.value + " closely: link " +
-            link.name.value + " is " + status.verdict_and_cause()
-    );
+    const auto dropped = co_await dropped_copy_advice(pool, link, status, deadline);
+    co_return judge_closeness(link, status, dropped);
 }
 
 // The error names a log that its leader does not serve, or serves only to readers.
@@ -178,7 +152,7 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
                            SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
         if (name == link.from.value)
             text += "\nTo move without that log, after a preview of the loss, run: " +
-                    failover_command(link).with({{"force"}}).text();
+                    takeover_command("failover", link).with({{"force"}}).text();
         co_return fail(ErrorCode::kInvalidRequest, std::move(text));
     }
     co_return Status{};
@@ -255,13 +229,10 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
     if (config::follows_log_start(link.pair, link.topic_policy))
         text += "If " + link.from.value + " has lost them to a snapshot instead, salvage them: " +
                 SuggestedCommand{"pair rejoin", {link.pair}}.text() + "\n";
-    const SuggestedCommand command =
-        link.pair.empty() ? SuggestedCommand{"link switchover", {link.name.value}}
-                          : SuggestedCommand{"pair switchover", {link.pair, link.to.value}};
     return {
         ErrorCode::kInvalidRequest,
         text + "To delete these copies and switch over: " +
-            command.with({{"delete-stale-copies"}}).text()
+            takeover_command("switchover", link).with({{"delete-stale-copies"}}).text()
     };
 }
 
@@ -299,6 +270,53 @@ Task<Status> check_kafka_fence(ClusterPool& pool, const Link& link, Instant dead
         ErrorCode::kInvalidRequest,
         from + " cannot be fenced with ACLs: " + fits.error().to_string() + ". Nothing was changed."
     );
+}
+
+// Also fills `plan.blocked_writes`.
+Task<Status> check_source_can_hand_over(ClusterPool& pool, SwitchoverPlan& plan, Instant deadline) {
+    const Link& link = plan.link;
+    SEALANE_CO_TRY(plan.blocked_writes, co_await find_blocked_writes(pool, link, deadline));
+    SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    const auto links = co_await client::send_link_request(*client, std::move(request), deadline);
+    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return fail(cannot_be_fenced(link, " does not serve the mirror API"));
+    co_return Status{};
+}
+
+Task<Status> run_switchover_check(
+    ClusterPool& pool,
+    SwitchoverCheck check,
+    const SwitchoverFacts& facts,
+    StaleCopies stale,
+    SwitchoverPlan& plan,
+    Instant deadline
+) {
+    const Link& link = plan.link;
+    const Link& whole = link.wave_of.empty() ? link : *pool.topology().find_link(link.wave_of);
+    switch (check) {
+        case SwitchoverCheck::kSourceIsCurrent:
+            co_return co_await check_source_is_current(pool, link, deadline);
+        case SwitchoverCheck::kTargetIsClose:
+            co_return co_await check_close(pool, whole, deadline);
+        case SwitchoverCheck::kLogsAreOnline:
+            co_return co_await check_logs_are_online(pool, link, facts.state);
+        case SwitchoverCheck::kClientsCanFollow:
+            co_return co_await check_clients_can_follow(pool, link, deadline);
+        case SwitchoverCheck::kKafkaCanBeFenced:
+            co_return co_await check_kafka_fence(pool, link, deadline);
+        case SwitchoverCheck::kSourceCanHandOver:
+            co_return co_await check_source_can_hand_over(pool, plan, deadline);
+        case SwitchoverCheck::kStaleCopiesExplain:
+            break;
+    }
+    SEALANE_CO_TRY(
+        plan.stale_copies, co_await find_stale_copies(pool, link, facts.state, deadline)
+    );
+    if (plan.stale_copies.empty()) co_return facts.checks.at(SwitchoverCheck::kTargetIsClose);
+    if (stale == StaleCopies::kRefuse) co_return fail(has_stale_copies(plan));
+    co_return Status{};
 }
 
 // Names the producer, transaction or ACL at a Kafka source that a switchover waits for.
@@ -374,52 +392,22 @@ std::string switchover_notice(const Topology& topology, const Link& link) {
 Task<Result<SwitchoverPlan>> plan_switchover(
     ClusterPool& pool, const Link& link, Instant deadline, StaleCopies stale
 ) {
-    if (link.kind != LinkKind::kReplica)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "topics of an aggregate link are writable already: " + link.name.value
-        );
-    SEALANE_CO_TRY(const LinkStatus state, co_await witnessed_state(pool, link, deadline));
-    if (!state.taken_back_by.empty())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "clients write to " + link.from.value + " again, and " + link.to.value +
-                " does not follow yet: " + link_command("rejoin", state.taken_back_by)
-        );
-    SwitchoverPlan plan{
-        link,
-        state.switching_over || state.is_taken(),
-        state.authority_epoch + (state.is_taken() ? 0 : 1)
+    SEALANE_CO_CHECK(check_is_replica(link));
+    SwitchoverFacts facts;
+    SEALANE_CO_TRY(facts.state, co_await witnessed_state(pool, link, deadline));
+    SwitchoverPlan plan{link};
+    const auto fetch = [&](SwitchoverCheck check) -> Task<Status> {
+        Status result = co_await run_switchover_check(pool, check, facts, stale, plan, deadline);
+        facts.checks.emplace(check, std::move(result));
+        facts.source_is_silent = pool.silent(link.from.value) != nullptr;
+        co_return Status{};
     };
-    if (!link.wave_of.empty()) {
-        plan.has_begun = plan.has_begun && !state.bound.empty();
-        if (state.bound.empty())
-            SEALANE_CO_CHECK(
-                co_await check_close(pool, *pool.topology().find_link(link.wave_of), deadline)
-            );
-        if (!plan.has_begun) SEALANE_CO_CHECK(co_await check_kafka_fence(pool, link, deadline));
-        co_return plan;
-    }
-    if (plan.has_begun) co_return plan;
-    SEALANE_CO_CHECK(co_await check_source_is_current(pool, link, deadline));
-    const Status close = co_await check_close(pool, link, deadline);
-    if (!close && pool.silent(link.from.value) != nullptr) co_return fail(close.error());
-    SEALANE_CO_CHECK(co_await check_logs_are_online(pool, link, state));
-    SEALANE_CO_CHECK(co_await check_clients_can_follow(pool, link, deadline));
-    if (!close) {
-        SEALANE_CO_TRY(plan.stale_copies, co_await find_stale_copies(pool, link, state, deadline));
-        if (plan.stale_copies.empty()) co_return fail(close.error());
-        if (stale == StaleCopies::kRefuse) co_return fail(has_stale_copies(plan));
-    }
-    SEALANE_CO_CHECK(co_await check_kafka_fence(pool, link, deadline));
-    if (link.from_kafka) co_return plan;
-    SEALANE_CO_TRY(plan.blocked_writes, co_await find_blocked_writes(pool, link, deadline));
-    SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
-    kafka::MirrorLinksRequest request;
-    request.link_name = link.name.value;
-    const auto links = co_await client::send_link_request(*client, std::move(request), deadline);
-    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion)
-        co_return fail(cannot_be_fenced(link, " does not serve the mirror API"));
+    const auto step = [&] { return next_step(link, facts); };
+    SEALANE_CO_TRY(
+        const auto decision, co_await fetch_until_decided<SwitchoverDecision>(step, fetch)
+    );
+    plan.has_begun = decision.has_begun;
+    plan.authority_epoch = decision.authority_epoch;
     co_return plan;
 }
 

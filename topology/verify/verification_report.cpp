@@ -127,7 +127,7 @@ runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant de
         const auto other = co_await link_state(pool, reverse, deadline);
         if (other && other->writes_at_target()) co_return false;
     }
-    co_return status.rests || !status.followed_over.empty();
+    co_return status.rests || status.has(FindingKind::kSourceFollows);
 }
 
 std::vector<const Link*> links_to_verify(
