@@ -99,6 +99,9 @@ std::string pair_failback_text(const Order& order, const DrillResult& result) {
         (result.primary_follows || order.in_demo ? "" : " when " + plan.primary + " is back") +
         ":\n";
     if (order.in_demo) text += "  " + SuggestedCommand{"demo up"}.text() + "\n";
+    // A failback leads to the first of the pair's clusters.
+    if (order.pool.topology().find_pair(plan.pair)->clusters[0] == plan.primary)
+        return text + "  " + SuggestedCommand{"pair failback", {plan.pair}}.text();
     if (!result.primary_follows && !plan.awaits_takeover())
         text += "  " + SuggestedCommand{"pair rejoin", {plan.pair}}.text() + "\n";
     return text + "  " + SuggestedCommand{"pair switchover", {plan.pair, plan.primary}}.text();
@@ -386,7 +389,7 @@ Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool) {
         **link,
         plan.value_or(name_drill(context, topology, **link)),
         {},
-        drills_home()
+        asked.has("topology") ? drills_home() : demo_home(asked).directory() + "/drills"
     };
     const auto login = sasl_options(asked);
     if (!login) co_return refused(login.error());

@@ -436,8 +436,7 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
             co_await commit_final_offsets(session.pool, link, state, session.deadline());
         for (const std::string& warning : warnings) note("warning: " + warning);
     }
-    const MissingAtTarget missing =
-        co_await find_missing(session.pool, link, promoted, session.deadline());
+    const MissingAtTarget missing = co_await find_missing(session.pool, link, session.deadline());
     if (json) {
         boost::json::object out = altered_json(link, promoted);
         boost::json::array topics;

@@ -48,7 +48,7 @@ inline constexpr ErrorCode kDrillWasDismissed = ErrorCode::kFencedInstanceId;
 
 struct AbortedDrill {
     std::string text;          // it names the primary
-    bool writes_wait = false;  // at the standby that has taken over
+    bool writes_wait = false;  // the primary is not seen to acknowledge writes
 };
 // Gives up the link's open drill: aborts a switchover whose target has not opened, finishes any
 // other, and closes the drill. A run that is still alive can order nothing afterwards.

@@ -7,7 +7,9 @@
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology {
@@ -113,10 +115,7 @@ Task<Result<std::string>> void_drill_orders(
     ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
 ) {
     if (!drill.may_order_move()) co_return "";
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = link.name.value;
-    request.operation = kafka::kLinkVoidOrders;
-    const auto voided = co_await alter_link(pool, link, std::move(request), deadline);
+    const auto voided = co_await order_link(pool, link, kafka::kLinkVoidOrders, deadline);
     if (voided) co_return "";
     if (voided.error().code() != ErrorCode::kInvalidRequest) co_return fail(voided.error());
     co_return "; " + link.to.value + " runs an earlier version, so a suspended run on " +
@@ -142,43 +141,52 @@ Task<void> finish_drill_switchover(ClusterPool& pool, const Link& link, Instant 
         (void)co_await run_switchover(pool, *plan, (deadline - pool.world().now()) / 3);
 }
 
-Task<bool> continues_alone(client::ClusterClient& primary, const Link& link, Instant deadline) {
+// Returns nothing unless the primary reports that it replicates synchronously.
+Task<std::optional<kafka::SyncPhase>> sync_phase_at(
+    client::ClusterClient& primary, const Link& link, Instant deadline
+) {
     const auto pair = co_await primary.send_any(kafka::DescribePairRequest{link.pair}, deadline);
-    co_return pair && pair->error_code == ErrorCode::kNone &&
-        pair->sync.state.phase() == kafka::SyncPhase::kAlone;
+    if (!pair || pair->error_code != ErrorCode::kNone || !pair->sync.state.is_on())
+        co_return std::nullopt;
+    co_return pair->sync.state.phase();
 }
 
 // Reports outlive a mirror by seconds, so this waits for the standby as an offset commit does.
-Task<bool> standby_confirms(ClusterPool& pool, const PairStatus& status) {
-    const auto primary = pool.get(status.primary);
-    if (!primary) co_return false;
-    kafka::DescribePairRequest request{status.pair};
+Task<bool> standby_confirms(client::ClusterClient& primary, const Link& link) {
+    kafka::DescribePairRequest request{link.pair};
     request.awaited.push_back({kafka::kOffsetsCommitted});
     const auto response =
-        co_await (*primary)->send_any(std::move(request), pool.world().now() + kStatusTimeout);
+        co_await primary.send_any(std::move(request), primary.world().now() + kStatusTimeout);
     co_return response && response->error_code == ErrorCode::kNone;
 }
 
-// A synchronous pair acknowledges writes only if its link works, or if its primary is alone.
+// A primary needs its lease. In a synchronous pair it also needs its standby, unless it is alone.
+Task<bool> acknowledges_writes(ClusterPool& pool, const Link& outward) {
+    const Instant limit = pool.world().now() + kStatusTimeout;
+    if (outward.lease && (co_await lease_status(pool, outward, limit)).has_expired())
+        co_return false;
+    if (outward.synchronous.include.empty()) co_return true;
+    client::ClusterClient& primary = **pool.get(outward.from.value);
+    const auto phase = co_await sync_phase_at(primary, outward, limit);
+    if (phase == kafka::SyncPhase::kInSync) co_return co_await standby_confirms(primary, outward);
+    co_return phase == kafka::SyncPhase::kAlone;
+}
+
+// `link` leads from the primary.
 Task<AbortedDrill> with_write_check(
     ClusterPool& pool, const Link& link, std::string text, Instant deadline
 ) {
-    const Pair* const pair = pool.topology().find_pair(link.pair);
-    if (pair == nullptr || link.synchronous.include.empty()) co_return AbortedDrill{text};
     runtime::World& world = pool.world();
     const Instant limit =
         world.now() + std::min<Duration>(kLongestWaitForWrites, (deadline - world.now()) / 3);
     for (;;) {
-        const PairStatus now = co_await pair_status(pool, *pair, world.now() + kStatusTimeout);
-        if (now.sync.state == SyncHealth::kAlone) co_return AbortedDrill{text};
-        if (now.sync.state == SyncHealth::kInSync && co_await standby_confirms(pool, now))
-            co_return AbortedDrill{text};
+        if (co_await acknowledges_writes(pool, link)) co_return AbortedDrill{text};
         if (world.now() >= limit) break;
         co_await world.sleep(kReadStatusEvery);
     }
     co_return AbortedDrill{
         text + ", but the standby is not seen to confirm writes, so they may wait; see: " +
-            SuggestedCommand{"pair status"}.text(),
+            SuggestedCommand{link.pair.empty() ? "link status" : "pair status"}.text(),
         true
     };
 }
@@ -203,12 +211,13 @@ Task<Result<AbortedDrill>> settle_takeover(
     if (source_answers && (co_await follows_target(pool, link, state, deadline)).value_or(false)) {
         // The new primary goes first, or the reverse link would replicate the topic again.
         co_await remove_probes(**pool.get(to), **pool.get(from), drill.plan.probes.topic, deadline);
-        co_return co_await with_write_check(pool, link, moved + from + " follows it", deadline);
+        co_return co_await with_write_check(
+            pool, *reverse_link(pool.topology(), link), moved + from + " follows it", deadline
+        );
     }
-    const std::string rejoin =
-        "to let " + from + " follow: " + link_command("rejoin", link.name.value);
+    const std::string rejoin = "to let " + from + " follow: " + suggested_rejoin(link).text();
     if (link.synchronous.include.empty() ||
-        co_await continues_alone(**pool.get(to), link, deadline))
+        co_await sync_phase_at(**pool.get(to), link, deadline) == kafka::SyncPhase::kAlone)
         co_return AbortedDrill{moved + rejoin};
     co_return AbortedDrill{
         to + " has taken over, but its synchronous writes wait for " + from + " (see " +

@@ -128,16 +128,21 @@ ReadinessCheck judge_room(const std::string& standby, const std::vector<BrokerRo
 }
 
 ReadinessCheck judge_lag(
-    std::int64_t records, std::optional<Duration> behind, const Objectives& objectives
+    std::int64_t records,
+    std::optional<Duration> behind,
+    bool may_be_older,
+    const Objectives& objectives
 ) {
     ReadinessCheck check{"lag", Verdict::kOk, fmt::format("{} records", records), ""};
-    if (behind) check.what += fmt::format(", {} ms", to_ms(*behind));
+    if (behind)
+        check.what += fmt::format(", {}{} ms", may_be_older ? "at least " : "", to_ms(*behind));
     if (!objectives.rpo) {
         check.what += "; the link has no objective";
         return check;
     }
     check.what += fmt::format("; objective {} ms", to_ms(*objectives.rpo));
-    if (records > 0 && !behind) check.verdict = Verdict::kUnknown;
+    // A lower bound can prove that the objective is missed, but not that it is met.
+    if (records > 0 && (!behind || may_be_older)) check.verdict = Verdict::kUnknown;
     if (behind && *behind > *objectives.rpo) check.verdict = Verdict::kFailed;
     if (check.verdict == Verdict::kUnknown)
         check.mend =

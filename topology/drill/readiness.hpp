@@ -44,8 +44,12 @@ struct BrokerRoom {
 );
 
 // `behind`: the age of the oldest record that is not there yet, if anybody knows.
+// With `may_be_older`, it is a lower bound.
 [[nodiscard]] ReadinessCheck judge_lag(
-    std::int64_t records, std::optional<Duration> behind, const Objectives& objectives
+    std::int64_t records,
+    std::optional<Duration> behind,
+    bool may_be_older,
+    const Objectives& objectives
 );
 
 struct GroupsSeen {

@@ -268,10 +268,9 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
     std::optional<Duration> behind;
     if (status.lag() == 0) behind = Duration(0);
     const auto word = co_await ask_last_word(pool, link, deadline);
-    // A lower bound can prove that the objective is missed, but not that it is met.
-    const bool is_missed = word && link.objectives.rpo && word->span() > *link.objectives.rpo;
-    if (word && !behind && (is_missed || !word->may_be_older())) behind = word->span();
-    checks.push_back(judge_lag(status.lag(), behind, link.objectives));
+    const bool may_be_older = word && !behind && word->may_be_older();
+    if (word && !behind) behind = word->span();
+    checks.push_back(judge_lag(status.lag(), behind, may_be_older, link.objectives));
 }
 
 void check_offsite_copies(const Topology& topology, const Link& link, Checks& checks) {

@@ -91,6 +91,7 @@ enum class FindingKind : std::uint8_t {
     kWaiverUnheard,
     kFailoverLostRecords,
     kOutOfSync,
+    kSyncUnknown,
     kLossPossible,
     kOnHold,
     kFailedOverRecently,

@@ -59,4 +59,18 @@ bool LinkStatus::has_dropped(const std::string& source_topic) const {
            !config::scope_covers(scope, source_topic) && binds(source_topic);
 }
 
+bool LinkStatus::is_comparable(const std::string& source_topic) const {
+    using enum FindingKind;
+    return std::ranges::none_of(findings, [&source_topic](const StatusFinding& one) {
+        if (one.kind == kSourceReplaced || one.kind == kSourceEmptied) return true;
+        return (one.kind == kTopicRecreated || one.kind == kTopicExists ||
+                one.kind == kSourceTruncated) &&
+               (one.subject.empty() || one.subject == source_topic);
+    });
+}
+
+bool LinkStatus::may_be_own_salvage(const std::string& topic) const {
+    return config::is_cluster_local(topic) && !binds(topic);
+}
+
 }  // namespace sealane::topology

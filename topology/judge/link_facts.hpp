@@ -53,6 +53,10 @@ struct LeaseStatus {
     std::int32_t witness_left_ms = 0;
     std::optional<SuggestedCommand> remedy = std::nullopt;  // the command that `words` names
     std::optional<FindingKind> fault = FindingKind::kLeaseUnknown;  // empty while the lease is held
+
+    [[nodiscard]] bool has_expired() const {
+        return fault && catalogue_row(*fault).writes == Writes::kNo;
+    }
 };
 
 struct LinkStatus {
@@ -151,6 +155,10 @@ struct LinkStatus {
     [[nodiscard]] bool covers(const Link& declared, const std::string& source_topic) const;
     // Whether the topic was removed from the running link while the target still has its copy.
     [[nodiscard]] bool has_dropped(const std::string& source_topic) const;
+    // False if a finding says that the target's topic is no copy of what the source has now.
+    [[nodiscard]] bool is_comparable(const std::string& source_topic) const;
+    // Each of two clusters with links in both directions may have its own salvage of that name.
+    [[nodiscard]] bool may_be_own_salvage(const std::string& topic) const;
 };
 
 }  // namespace sealane::topology

@@ -75,7 +75,7 @@ class ProtectionJudge {
         if (!is_synchronous()) return;
         if (facts_.reports.empty()) {
             out_.add(
-                {FindingKind::kOutOfSync,
+                {FindingKind::kSyncUnknown,
                  "",
                  primary_ + " does not tell whether " + standby_ + " is in sync"}
             );
@@ -294,7 +294,12 @@ class ProtectionJudge {
                 return StatusFinding{
                     FindingKind::kNoAutomaticFailover,
                     "",
-                    "witness " + pair_.witness->value + " does not have " + standby_ + " as in sync"
+                    "witness " + pair_.witness->value + " does not have " + standby_ +
+                        " as in sync" +
+                        (out_.sync.state == SyncHealth::kInSync
+                             ? "; if this lasts, check that no replaced host of " + standby_ +
+                                   " runs"
+                             : "")
                 };
         }
     }
@@ -327,7 +332,7 @@ class ProtectionJudge {
         }
         if (is_synchronous() && out_.risks.empty())
             out_.add(
-                {FindingKind::kOutOfSync, "", standby_ + " is not known to be ready to take over"}
+                {FindingKind::kSyncUnknown, "", standby_ + " is not known to be ready to take over"}
             );
         return false;
     }

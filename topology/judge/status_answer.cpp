@@ -71,6 +71,12 @@ WritesAnswer writes_by_findings(
     return {worst, primary + " accepts writes"};
 }
 
+// Views of the other cluster resume a few seconds later than records when a mirror restarts.
+bool lacks_only_views(const PairStatus& status) {
+    return !status.at_primary.hears_other && status.sync.state == SyncHealth::kInSync &&
+           status.link && status.link->runs() && !status.has(FindingKind::kWritesStalled);
+}
+
 WritesAnswer writes_of_pair(const PairStatus& status, StatusFindings findings) {
     const std::string& primary = status.primary;
     if (status.primary_is_silent && status.at_standby.hears_other)
@@ -79,11 +85,24 @@ WritesAnswer writes_of_pair(const PairStatus& status, StatusFindings findings) {
             "the primary " + primary + " does not respond to this machine, but " + status.standby +
                 " still hears it"
         };
+    // The operator's machine may be on the wrong side of a network partition.
+    if (status.primary_is_silent && status.has(FindingKind::kUnheardTakeover))
+        return {
+            Writes::kUnknown, primary + " has taken over, but does not respond to this machine"
+        };
+    if (first_finding(findings, FindingKind::kPrimaryIsolated) != nullptr &&
+        is_unreachable(findings, status.standby))
+        return {
+            Writes::kUnknown,
+            primary + " refuses writes; " + status.standby +
+                " may have taken over and accept them, but does not respond to this machine"
+        };
     // The primary reports a stall only after a producer has tried to write.
     const bool needs_standby =
         status.sync.state == SyncHealth::kInSync || status.sync.state == SyncHealth::kLeaving;
     if (needs_standby &&
-        (status.sync.state == SyncHealth::kLeaving || !status.at_primary.hears_other ||
+        (status.sync.state == SyncHealth::kLeaving ||
+         (!status.at_primary.hears_other && !lacks_only_views(status)) ||
          first_finding(findings, FindingKind::kPaused) != nullptr ||
          first_finding(findings, FindingKind::kCannotCommit, status.standby) != nullptr))
         findings.push_back({FindingKind::kWritesStalled});
@@ -99,6 +118,12 @@ WritesAnswer writes_of_pair(const PairStatus& status, StatusFindings findings) {
     if (some_refuse ||
         first_finding(findings, FindingKind::kCertificateInvalid, primary) != nullptr)
         return {Writes::kPartly, "clients cannot use every broker of " + primary};
+    if (lacks_only_views(status))
+        return {
+            Writes::kUnknown,
+            primary + " has not heard " + status.standby +
+                " lately, so synchronous writes may wait; rerun this command"
+        };
     return answer;
 }
 
@@ -147,11 +172,20 @@ ProtectionAnswer protection_of_pair(const PairStatus& status, const StatusFindin
         protection_by_link(&*status.link, findings, status.primary, status.standby);
     if (answer.first > Protected::kAtRisk) return answer;
     if (!status.at_primary.hears_other)
-        return {Protected::kNo, status.primary + " has no contact with " + status.standby};
+        return {
+            lacks_only_views(status) ? Protected::kAtRisk : Protected::kNo,
+            status.primary + " has no contact with " + status.standby
+        };
     if (status.sync.state == SyncHealth::kAsynchronous) return answer;
     if (!is_in_sync)
         return {
             Protected::kNo, status.standby + " is out of sync, so a failover would lose records"
+        };
+    if (status.if_lost.loss == Loss::kUnreplicated)
+        return {
+            Protected::kAtRisk,
+            status.primary + " has " + status.standby +
+                " as in sync, but a failover cannot prove that, and may lose records"
         };
     return {
         answer.first,
@@ -192,7 +226,16 @@ StatusAnswer answer_for_findings(std::string name, const StatusFindings& finding
     const auto first = std::ranges::find_if(answer.causes, [](const StatusCause& one) {
         return one.finding.is_fault() || !one.symptoms.empty();
     });
-    if (first != answer.causes.end()) answer.next = step_for(first->finding);
+    if (first == answer.causes.end()) return answer;
+    answer.next = step_for(first->finding);
+    // A switchover cannot finish without the mirrors.
+    const StatusFinding* const mirror = first_finding(findings, FindingKind::kMirrorDown);
+    if (first->finding.kind == FindingKind::kSwitchingOver && mirror != nullptr)
+        answer.next = {
+            answer.next.urgency,
+            step_for(*mirror).advice + ", and resume the switchover",
+            first->finding.remedy
+        };
     return answer;
 }
 
@@ -255,6 +298,12 @@ StatusAnswer answer_for_link(
             if (one.kind != FindingKind::kMirrorDown ||
                 first_finding(findings, one.kind) == nullptr)
                 findings.push_back(one);
+    const bool is_detached = outward != nullptr && outward->role() == ClusterRole::kDetached;
+    // The reverse link meets the primary's own topics, which the operator must not remove.
+    if (is_detached)
+        std::erase_if(findings, [](const auto& one) {
+            return one.kind == FindingKind::kTopicExists;
+        });
     for (StatusFinding& one : findings)
         if (one.kind == FindingKind::kClusterUnreachable)
             one.text.insert(0, one.subject + " does not answer: ");
@@ -270,7 +319,11 @@ StatusAnswer answer_for_link(
     std::tie(answer.protection, answer.protection_text) =
         protection_by_link(outward, findings, primary.empty() ? link.from : primary, standby);
     const bool is_unfenced = inward != nullptr && inward->fence && !inward->fence->holds;
-    const bool is_detached = outward != nullptr && outward->role() == ClusterRole::kDetached;
+    if (is_detached && answer.next.advice.empty())
+        answer.next = {
+            kNeedsNoAction - 1,
+            "If the copies stay independent, remove their links from the topology file"
+        };
     if (answer.writes == Writes::kYes && is_detached)
         answer.writes_text += ", and so does the promoted " + standby + ", as an independent copy";
     if (answer.writes == Writes::kYes && is_unfenced) {

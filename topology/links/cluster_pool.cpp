@@ -1,6 +1,8 @@
 #include "topology/links/cluster_pool.hpp"
 
+#include "common/client/handshake.hpp"
 #include "common/runtime/task_group.hpp"
+#include "common/telemetry/http.hpp"
 #include "topology/links/cluster_access.hpp"
 
 #include <algorithm>
@@ -13,16 +15,10 @@ using runtime::Task;
 // A dead broker is left for the next one within seconds, and a dead cluster for the others.
 constexpr Duration kConnectPatience = 2s;
 constexpr Duration kCallPatience = 5s;
-constexpr Duration kHealthyClusterRespondsWithin = 750ms;
+constexpr Duration kHealthyClusterRespondsWithin = 250ms;
 
-Task<bool> accepts_connection(runtime::World& world, runtime::Endpoint address, Instant deadline) {
-    const auto stream =
-        co_await world.network().connect(std::move(address), std::nullopt, deadline);
-    if (stream) (*stream)->close();
-    co_return stream.has_value();
-}
-
-// A client tries its bootstrap addresses in turn, so its silence may be that of one host.
+// A client tries its bootstrap addresses in turn, so its silence may be that of one host. The
+// kernel accepts connections for a frozen process, so only a handshake shows that a broker runs.
 Task<Status> survey_cluster(client::ClusterClient& cluster, Instant deadline) {
     runtime::World& world = cluster.world();
     const Instant began = world.now();
@@ -32,11 +28,9 @@ Task<Status> survey_cluster(client::ClusterClient& cluster, Instant deadline) {
     for (const runtime::Endpoint& address : cluster.options().bootstrap)
         probes.spawn([&]() -> Task<void> {
             if (!co_await probes.sleep(kHealthyClusterRespondsWithin)) co_return;
-            const auto& map = cluster.options().address_map;
-            if (co_await accepts_connection(
-                    world, map.contains(address) ? map.at(address) : address, limit
-                ))
-                is_alive = true;
+            const Status greeted =
+                co_await client::try_handshake(world, cluster.options(), address, limit);
+            if (greeted || greeted.error().code() == ErrorCode::kTlsFailed) is_alive = true;
         });
     Status responded = co_await cluster.refresh({}, limit);
     co_await probes.stop_and_join();
@@ -90,7 +84,7 @@ Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline)
     for (const auto& mirror : mirrors_)
         calls.spawn([&]() -> Task<void> {
             const auto address = runtime::Endpoint::parse(mirror.second);
-            if (address && !co_await accepts_connection(world_, *address, limit))
+            if (address && !co_await telemetry::http_get(world_, *address, "/healthz", limit))
                 lost_mirrors_.insert(mirror.second);
         });
     co_await calls.join();

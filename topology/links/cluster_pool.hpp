@@ -34,9 +34,9 @@ class ClusterPool {
     // Asks all of them at once whether they answer, each for a few seconds at most; those that do
     // not are silent() until the next call.
     [[nodiscard]] runtime::Task<void> call(std::set<std::string> clusters, Instant deadline);
-    // For a status command. Gives up on the clusters, and on the mirrors, whose addresses accept no
-    // connection within 2 s. They are not called again, so a lost site costs that time once. A
-    // cluster that is merely slow gets as long as in call().
+    // For a status command. Gives up on the clusters and mirrors that send no response within 2 s.
+    // They are not called again, so a lost site costs that time once. A cluster with a broker that
+    // completes a handshake gets as long as in call().
     [[nodiscard]] runtime::Task<void> survey(std::set<std::string> clusters, Instant deadline);
     // Returns null unless survey() has given up on the cluster.
     [[nodiscard]] const Error* given_up(const std::string& cluster) const {

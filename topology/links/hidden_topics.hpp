@@ -9,6 +9,14 @@
 
 namespace sealane::topology {
 
+// The answer is known once check_not_hidden() has asked for the topic.
+[[nodiscard]] inline bool is_hidden_by_acls(
+    client::ClusterClient& source, const std::string& name
+) {
+    return source.metadata().topic(name) == nullptr &&
+           source.metadata().topic_error(name) == ErrorCode::kTopicAuthorizationFailed;
+}
+
 // Fails if the source hides a topic that the link has replicated. `listed` are those that it shows.
 [[nodiscard]] inline runtime::Task<Status> check_not_hidden(
     client::ClusterClient& source,
@@ -25,8 +33,7 @@ namespace sealane::topology {
     if (missing.empty()) co_return Status{};
     SEALANE_CO_CHECK(co_await source.refresh(missing, deadline));
     for (const std::string& name : missing)
-        if (source.metadata().topic(name) == nullptr &&
-            source.metadata().topic_error(name) == ErrorCode::kTopicAuthorizationFailed)
+        if (is_hidden_by_acls(source, name))
             co_return fail(
                 ErrorCode::kTopicAuthorizationFailed,
                 name + ": the ACLs of " + link.from.value +

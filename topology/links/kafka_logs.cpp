@@ -74,8 +74,8 @@ class KafkaLogs {
         for (const client::TopicInfo& topic : topics) {
             const std::string& name = topic.name;
             if (source_.metadata().topic(name) != nullptr || status_.binds(name) ||
-                !reverse.topics.selects(name) || config::is_cluster_local(name) ||
-                name.starts_with(audit::kProbeTopicPrefix))
+                !status_.is_comparable(name) || !reverse.topics.selects(name) ||
+                config::is_cluster_local(name) || name.starts_with(audit::kProbeTopicPrefix))
                 continue;
             for (const auto& partition : topic.partitions)
                 places.emplace(TopicPartition{name, partition.id}, client::StartAt::latest());
@@ -114,18 +114,21 @@ class KafkaLogs {
 
 }  // namespace
 
-Task<Result<std::string>> check_kafka_logs(
+Task<Status> judge_kafka_logs(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     KafkaLogs logs(*source, *target, status, deadline);
-    SEALANE_CO_TRY(std::string cause, co_await logs.find_lost_ends());
-    if (!cause.empty() || link.kind != LinkKind::kReplica) co_return cause;
+    SEALANE_CO_TRY(std::string lost, co_await logs.find_lost_ends());
+    if (!lost.empty()) status.add({FindingKind::kTargetLostRecords, status.to, std::move(lost)});
     const Link* const reverse = reverse_link(pool.topology(), link);
     // Between two waves, both clusters have topics of their own.
-    if (reverse == nullptr || !status.drilled.empty()) co_return cause;
-    co_return co_await logs.find_own_topics(link, *reverse);
+    if (link.kind != LinkKind::kReplica || reverse == nullptr || !status.drilled.empty())
+        co_return Status{};
+    SEALANE_CO_TRY(std::string own, co_await logs.find_own_topics(link, *reverse));
+    if (!own.empty()) status.add({FindingKind::kStandbyWritten, status.to, std::move(own)});
+    co_return Status{};
 }
 
 }  // namespace sealane::topology

@@ -6,9 +6,9 @@
 
 namespace sealane::topology {
 
-// Returns the cause if the target's logs are not what the link has made them, and else an empty
-// text. Records that the target has lost from the end of a log are added to the lag.
-[[nodiscard]] runtime::Task<Result<std::string>> check_kafka_logs(
+// Adds a finding if the target's logs are not what the link has made them. Records that the target
+// has lost from the end of a log are added to the lag.
+[[nodiscard]] runtime::Task<Status> judge_kafka_logs(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 );
 

@@ -50,16 +50,15 @@ Task<Result<std::map<std::string, std::string>>> find_topics_awaiting_rejoin(
     co_return waves;
 }
 
-// Returns whether it has set the verdict.
-Task<bool> judge_waves(ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline) {
-    if (!status.lag_is_known) co_return false;
+Task<void> judge_waves(ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline) {
+    if (!status.lag_is_known) co_return;
     const auto waves = co_await find_topics_awaiting_rejoin(pool, link, status, deadline);
-    if (waves ? waves->empty() : status.verdict != LinkHealth::kOk) co_return false;
+    if (waves ? waves->empty() : status.verdict != LinkHealth::kOk) co_return;
     if (!waves) {
         status.add(
             {FindingKind::kCheckFailed, "", waves.error().in("checking the waves").to_string()}
         );
-        co_return true;
+        co_return;
     }
     const auto& [topic, wave] = *waves->begin();
     const SuggestedCommand rejoin = command_for_link("link rejoin", wave);
@@ -70,7 +69,6 @@ Task<bool> judge_waves(ClusterPool& pool, const Link& link, LinkStatus& status, 
              " does not follow yet; run: " + rejoin.text(),
          rejoin}
     );
-    co_return true;
 }
 
 }  // namespace
@@ -115,46 +113,35 @@ Task<Result<std::vector<client::SalvagePart>>> find_stray_records(
     co_return parts;
 }
 
-Task<void> judge_kafka_standby(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+namespace {
+
+Task<void> judge_standby_fence(
+    client::ClusterClient& standby, const Link& link, LinkStatus& status, Instant deadline
+) {
+    std::vector<kafka::MirrorLinkTopic> topics = status.bound;
+    std::erase_if(topics, [&link](const auto& one) {
+        return !link.topics.selects(one.source_topic);
+    });
+    const Status fenced = co_await client::check_fenced(standby, std::move(topics), deadline);
+    if (fenced) co_return;
+    status.add(
+        {FindingKind::kStandbyNotFenced,
+         status.to,
+         client::unfenced_standby_text(link.to.value, fenced.error())}
+    );
+}
+
+Task<void> judge_stray_records(
+    client::ClusterClient& standby, const Link& link, LinkStatus& status, Instant deadline
 ) {
     constexpr std::int64_t kMostCounted = 100'000;
-    if (co_await judge_waves(pool, link, status, deadline)) co_return;
-    const auto standby = pool.get(link.to.value);
-    if (!status.kept || !standby || !status.target_follows() || status.bound.empty()) co_return;
-    if (status.lag_is_known && !status.rests) {
-        const auto damage = co_await check_kafka_logs(pool, link, status, deadline);
-        if (status.verdict != LinkHealth::kBroken && (!damage || !damage->empty())) {
-            status.add(
-                {damage ? FindingKind::kTargetLostRecords : FindingKind::kCheckFailed,
-                 status.to,
-                 damage ? *damage
-                        : damage.error().in("checking the logs of " + status.to).to_string()}
-            );
-        }
-    }
-    if (!link.into_kafka) co_return;
-    const auto strays = co_await find_stray_records(**standby, status, deadline);
-    if (strays && strays->empty()) {
-        if (!status.runs() || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
-        std::vector<kafka::MirrorLinkTopic> topics = status.bound;
-        std::erase_if(topics, [&link](const auto& one) {
-            return !link.topics.selects(one.source_topic);
-        });
-        const Status fenced = co_await client::check_fenced(**standby, std::move(topics), deadline);
-        if (fenced) co_return;
-        status.add(
-            {FindingKind::kStandbyNotFenced,
-             status.to,
-             client::unfenced_standby_text(link.to.value, fenced.error())}
-        );
-        co_return;
-    }
+    const auto strays = co_await find_stray_records(standby, status, deadline);
+    if (strays && strays->empty()) co_return;
     std::string what = "records";
     if (strays) {
         const client::SalvagePart& first = strays->front();
         const auto count = co_await client::count_missing_records(
-            **standby, first, first.to, deadline - pool.world().now(), kMostCounted
+            standby, first, first.to, deadline - standby.world().now(), kMostCounted
         );
         if (count)
             what = (*count == kMostCounted ? "at least " : "") + count_text(*count) + " records";
@@ -170,6 +157,27 @@ Task<void> judge_kafka_standby(
              ". Stop them. To salvage their records and resume: " + rejoin.text(),
          rejoin}
     );
+}
+
+}  // namespace
+
+Task<void> judge_kafka_standby(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    co_await judge_waves(pool, link, status, deadline);
+    const auto standby = pool.get(link.to.value);
+    if (!status.kept || !standby || !status.target_follows() || status.bound.empty()) co_return;
+    if (link.into_kafka) co_await judge_stray_records(**standby, link, status, deadline);
+    if (link.into_kafka && !status.has(FindingKind::kTargetNotRejoined) &&
+        !is_fenced_by_hand(pool.topology(), link.to.value))
+        co_await judge_standby_fence(**standby, link, status, deadline);
+    if (status.rests || (!status.lag_is_known && !status.has(FindingKind::kTopicHidden))) co_return;
+    if (const Status read = co_await judge_kafka_logs(pool, link, status, deadline); !read)
+        status.add(
+            {FindingKind::kCheckFailed,
+             status.to,
+             read.error().in("checking the logs of " + status.to).to_string()}
+        );
 }
 
 Task<void> add_reversed_topics(

@@ -55,8 +55,7 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
     const auto held = co_await least_lease(pool, link, deadline);
     if (!held) co_return LeaseStatus{"unknown", unknown + ": " + held.error().to_string()};
     LeaseStatus lease = judge_held_lease(pool.topology(), link, *held);
-    const bool has_expired = lease.fault && catalogue_row(*lease.fault).writes == Writes::kNo;
-    if (has_expired && co_await has_unheard_takeover(pool, link, deadline))
+    if (lease.has_expired() && co_await has_unheard_takeover(pool, link, deadline))
         co_return LeaseStatus{
             .state = "expired",
             .words = unheard_takeover_text(link),

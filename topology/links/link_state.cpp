@@ -63,7 +63,7 @@ Task<Result<bool>> read_kept_state(
         for (const auto& fence : answer->fences) {
             // A drill moves only its probes, and that says nothing about who is the primary.
             if (fence.link.ends_with(probe_link_of(""))) continue;
-            if (fence.link.contains("/wave:") && link.wave_of.empty()) continue;
+            if (fence.link.contains(kWaveInfix) && link.wave_of.empty()) continue;
             const bool is_closed =
                 kafka::has_opened(found.state) && client::is_taken_back(found, fence);
             if (is_closed && (fence.link != found.name || abandoned_by != nullptr))
@@ -248,6 +248,20 @@ Task<Result<Answer>> alter_link(
     auto answer = co_await send_link_order(*target, std::move(request), deadline);
     const bool is_silent = !answer && client::is_transient_for_order(answer.error().code());
     co_return is_silent ? fail(answer.error().in(link.to.value)) : answer;
+}
+
+Task<Result<Answer>> order_link(
+    ClusterPool& pool,
+    const Link& link,
+    std::int8_t operation,
+    Instant deadline,
+    std::int32_t expected_epoch
+) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = operation;
+    request.expected_epoch = expected_epoch;
+    return alter_link(pool, link, std::move(request), deadline);
 }
 
 }  // namespace sealane::topology

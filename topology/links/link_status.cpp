@@ -1,7 +1,7 @@
 #include "topology/links/link_status.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/name_scope.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
@@ -75,6 +75,30 @@ Task<Status> compare_pair_logs(
     co_return Status{};
 }
 
+// The source's topics that a Kafka standby has by itself. The link adopts one that has no records.
+Task<Result<std::set<std::string>>> used_topics_at_kafka(
+    client::ClusterClient& target,
+    const LinkTopicFacts& facts,
+    const LinkStatus& status,
+    Instant deadline
+) {
+    std::set<std::string> unbound;
+    for (const auto& [name, id] : facts.at_source) unbound.insert(name);
+    for (const kafka::MirrorLinkTopic& bound : status.bound) unbound.erase(bound.source_topic);
+    if (unbound.empty()) co_return unbound;
+    SEALANE_CO_CHECK(co_await target.refresh(unbound, deadline));
+    std::map<TopicPartition, client::StartAt> places;
+    for (const std::string& name : unbound)
+        if (const client::TopicInfo* const topic = target.metadata().topic(name);
+            topic != nullptr && !status.may_be_own_salvage(name))
+            for (const client::PartitionInfo& partition : topic->partitions)
+                places.emplace(TopicPartition{name, partition.id}, client::StartAt::latest());
+    std::set<std::string> used;
+    for (const auto& [log, end] : co_await client::list_offsets(target, places, false, deadline))
+        if (end && end->offset > Offset(0)) used.insert(log.topic);
+    co_return used;
+}
+
 Task<Status> read_lag(
     client::ClusterClient& source,
     client::ClusterClient& target,
@@ -90,20 +114,17 @@ Task<Status> read_lag(
     SEALANE_CO_TRY(
         status.partitions, co_await read_partitions(source, target, link, topics, status, deadline)
     );
-    // Each cluster of a pair may have a salvage of its own under the same name.
     if (reverse_link_exists)
         std::erase_if(status.partitions, [&](const LinkPartitionStatus& one) {
             const std::string& topic = one.source.topic;
-            return config::is_cluster_local(topic) && !status.binds(topic) &&
-                   target.metadata().topic(topic) != nullptr;
+            return status.may_be_own_salvage(topic) && target.metadata().topic(topic) != nullptr;
         });
     if (const Status shown = co_await check_not_hidden(source, link, status, topics, deadline);
         !shown) {
         if (shown.error().code() != ErrorCode::kTopicAuthorizationFailed) co_return shown;
         status.add({FindingKind::kTopicHidden, "", shown.error().detail()});
-        co_return Status{};
     }
-    status.lag_is_known = true;
+    status.lag_is_known = !status.has(FindingKind::kTopicHidden);
     // After a promotion, the two clusters change their topics and logs independently.
     if (status.has_left_source()) co_return Status{};
     LinkTopicFacts facts{source.metadata().cluster_id()};
@@ -111,13 +132,24 @@ Task<Status> read_lag(
         facts.at_source[topic.name] = topic.id;
         if (target.metadata().topic(topic.name) != nullptr) facts.at_target.insert(topic.name);
     }
+    if (link.into_kafka && !status.bound.empty() && status.drilled.empty()) {
+        SEALANE_CO_TRY(
+            facts.at_target, co_await used_topics_at_kafka(target, facts, status, deadline)
+        );
+    }
+    // A hidden topic must not be taken for a deleted one.
+    if (status.has(FindingKind::kTopicHidden))
+        for (const kafka::MirrorLinkTopic& bound : status.bound)
+            if (is_hidden_by_acls(source, bound.source_topic))
+                facts.at_source.emplace(bound.source_topic, bound.source_topic_id);
     judge_link_topics(link, facts, status);
     if (status.has(FindingKind::kSourceReplaced) || status.has(FindingKind::kSourceEmptied))
         co_return Status{};
+    Status compared;
     if (status.state == LinkState::kRunning && !status.is_taken() && !link.pair.empty())
-        SEALANE_CO_CHECK(co_await compare_pair_logs(source, target, link, status, deadline));
+        compared = co_await compare_pair_logs(source, target, link, status, deadline);
     judge_link_offsets(link, status);
-    co_return Status{};
+    co_return compared;
 }
 
 // A topic with records that the link has not begun to replicate; empty if there is none.
@@ -332,7 +364,7 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
     if (lag && status.runs()) co_await check_source_is_primary(pool, link, status, deadline);
     const bool mirror_is_known =
         pool.mirrors().contains(std::string(pool.topology().domain_of(link.to.value)));
-    if (lag && status.verdict == LinkHealth::kOk) {
+    if (lag && status.runs()) {
         // A mirror knows nothing of the lag of a topic that it does not see.
         const std::string unseen = unbound_with_records(status);
         if (!mirror_is_known || !unseen.empty()) co_await measure_rpo(pool, link, status, deadline);

@@ -53,4 +53,13 @@ using client::send_link_order;
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
 );
 
+// The same for an operation without arguments. `expected_epoch` is the link's epoch, or -1 for any.
+[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> order_link(
+    ClusterPool& pool,
+    const Link& link,
+    std::int8_t operation,
+    Instant deadline,
+    std::int32_t expected_epoch = -1
+);
+
 }  // namespace sealane::topology

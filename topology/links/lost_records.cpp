@@ -161,7 +161,8 @@ Task<LossCounts> count_lost_records(
         tail_starts[one.source] = from;
     }
     if (tails.empty()) co_return counts;
-    if (is_promoted)
+    // Aggregate links do not follow a target that has only detached.
+    if (is_promoted && status.is_taken())
         if (auto refetched = co_await find_refetched(pool, link, std::move(tail_starts), deadline))
             for (client::SalvagePart& tail : tails) tail.refetched = (*refetched)[tail.partition];
     deadline = std::min(deadline, pool.world().now() + kLongestLossCount);

@@ -118,7 +118,7 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
     for (const json::value& name : missing->get_array())
         if (name.is_string()) names.insert(name.get_string());
     for (const LinkPartitionStatus& one : status.partitions) {
-        if (!names.contains(one.source.topic)) continue;
+        if (!names.contains(one.source.topic) || !status.is_comparable(one.source.topic)) continue;
         status.add(
             {FindingKind::kTopicHidden,
              one.source.topic,
@@ -132,10 +132,11 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
 void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
     // A fault that the clusters show has a finding already, with a remedy that fits the topology.
     const LinkHealth known = status.verdict;
-    if (!should_move(status) && known != LinkHealth::kStalled) return;
-    take_lag(entry, status);
-    if (role == "producer") take_limit_and_warnings(entry, status);
-    if (role == "consumer") add_source_warnings(entry, status);
+    const bool is_stopped = known == LinkHealth::kBroken || known == LinkHealth::kPaused;
+    if (!should_move(status) && known != LinkHealth::kStalled && !is_stopped) return;
+    if (!is_stopped) take_lag(entry, status);
+    if (!is_stopped && role == "producer") take_limit_and_warnings(entry, status);
+    if (!is_stopped && role == "consumer") add_source_warnings(entry, status);
     judge_hidden_topics(entry, status);
     const json::value* rights = entry.if_contains("acls");
     if (rights != nullptr && rights->is_object())
@@ -169,7 +170,9 @@ void judge_half(
     if (entry != nullptr) {
         // Both halves report a lost connection, and the first report is the one that counts.
         const bool is_explained =
-            status.has(FindingKind::kMirrorDown) || status.has(FindingKind::kLinkStalled);
+            status.has(FindingKind::kMirrorDown) || status.has(FindingKind::kLinkStalled) ||
+            status.has(FindingKind::kSourceLost) || status.has(FindingKind::kTargetLost) ||
+            status.has(FindingKind::kLinkBroken) || status.has(FindingKind::kTopicHidden);
         if (!is_explained || should_move(status)) judge_entry(*entry, role, status);
         return;
     }
@@ -260,6 +263,20 @@ void merge_second_page(std::optional<json::value>& page, std::optional<json::val
     }
 }
 
+// Returns nothing if the mirror does not serve the page, and null if the page is not JSON.
+Task<std::optional<json::value>> fetch_mirror_page(
+    runtime::World& world, std::string address, std::string path, Instant deadline
+) {
+    constexpr std::size_t kLargestMirrorPage = 64U << 20U;
+    const auto to = runtime::Endpoint::parse(address);
+    if (!to) co_return std::nullopt;
+    const auto page = co_await telemetry::http_get(world, *to, path, deadline, kLargestMirrorPage);
+    if (!page || page->status != 200) co_return std::nullopt;
+    boost::system::error_code broken;
+    json::value document = json::parse(page->body, broken);
+    co_return broken ? json::value() : std::move(document);
+}
+
 MirrorAddresses addresses_for(
     const Topology& topology, const std::vector<const Link*>& links, const MirrorAddresses& known
 ) {
@@ -293,14 +310,8 @@ MirrorAddresses mirror_addresses(const Topology& topology) {
 Task<std::optional<json::value>> ask_mirror(
     runtime::World& world, std::string address, Instant deadline
 ) {
-    const auto to = runtime::Endpoint::parse(address);
-    if (!to) co_return std::nullopt;
     const Instant limit = std::min(deadline, world.now() + kMirrorPatience);
-    const auto page = co_await telemetry::http_get(world, *to, "/status", limit);
-    if (!page || page->status != 200) co_return std::nullopt;
-    boost::system::error_code broken;
-    json::value document = json::parse(page->body, broken);
-    co_return broken ? json::value() : std::move(document);
+    return fetch_mirror_page(world, std::move(address), "/status", limit);
 }
 
 std::vector<std::string> addresses_in(const MirrorAddresses& known, std::string_view domain) {
@@ -317,7 +328,6 @@ Task<std::optional<json::object>> ask_leading_mirror(
     std::string target,
     Instant deadline
 ) {
-    constexpr std::size_t kLargestLinksPage = 64U << 20U;
     const auto knowledge = [](const json::object& entry) {
         const json::value* const partitions = entry.if_contains("partitions");
         const bool has_list = partitions != nullptr && partitions->is_array();
@@ -330,14 +340,9 @@ Task<std::optional<json::object>> ask_leading_mirror(
     runtime::TaskGroup requests(world);
     for (const std::string& address : addresses)
         requests.spawn([&]() -> Task<void> {
-            const auto to = runtime::Endpoint::parse(address);
-            if (!to) co_return;
-            const auto page =
-                co_await telemetry::http_get(world, *to, "/links", deadline, kLargestLinksPage);
-            if (!page || page->status != 200) co_return;
-            boost::system::error_code broken;
-            const json::value document = json::parse(page->body, broken);
-            const json::object* const entry = entry_of(document, link, "producer", target);
+            const auto page = co_await fetch_mirror_page(world, address, "/links", deadline);
+            if (!page) co_return;
+            const json::object* const entry = entry_of(*page, link, "producer", target);
             if (entry != nullptr && (!leading || knowledge(*entry) > knowledge(*leading)))
                 leading = *entry;
         });
@@ -393,8 +398,7 @@ void add_mirror_word(
         judge_half(domain, addresses.at(domain), page->second, role, status);
     }
     judge_rpo(*link, status);
-    if (link->or_to && status.verdict == LinkHealth::kOk)
-        judge_standby_half(topology, *link, pages, status);
+    if (link->or_to && status.runs()) judge_standby_half(topology, *link, pages, status);
     const auto page = pages.find(std::string(topology.domain_of(status.to)));
     if (page == pages.end() || !page->second) return;
     if (const json::object* const entry =
@@ -417,9 +421,11 @@ Task<void> judge_stored_report(
     const std::string domain(pool.topology().domain_of(status.to));
     const bool is_stopped =
         status.verdict == LinkHealth::kBroken || status.verdict == LinkHealth::kPaused;
-    if (addresses.contains(domain) || status.rests || (!status.runs() && !is_stopped)) co_return;
-    // Of a stopped link, only the age of the report matters.
-    if (is_stopped) deadline = std::min(deadline, pool.world().now() + 1s);
+    const bool is_active = status.target_follows() && !status.bound.empty();
+    if (addresses.contains(domain) || status.rests || !(status.runs() || is_stopped || is_active))
+        co_return;
+    // A link that has a fault does not wait for a first report.
+    if (!status.runs()) deadline = std::min(deadline, pool.world().now() + 1s);
     client::ClusterClient& target = **pool.get(status.to);
     client::LinkNotebook notebook(target, status.link);
     const std::optional<kafka::LinkReport>& report = notebook.notes().report;
@@ -432,7 +438,7 @@ Task<void> judge_stored_report(
              pool.world().now() < last_try && co_await target.pause(250ms));
     const std::string mirror = "the mirror of domain " + domain;
     if (!read || !report) {
-        if (is_stopped) co_return;
+        if (!status.runs()) co_return;
         std::string text =
             "only the records were checked, because no status of " + mirror + " can be read at " +
             status.to + (read ? "" : " (" + read.error().to_string() + ")") +
@@ -459,6 +465,8 @@ Task<void> judge_stored_report(
         );
         co_return;
     }
+    // A stored report is older than the finding that the link is stalled or unreachable.
+    if (!status.runs() && !is_stopped) co_return;
     json::object entry{{"verdict", report->verdict}, {"cause", report->cause}};
     entry["warnings"] = json::array(report->warnings.begin(), report->warnings.end());
     entry["missing_topics"] =
@@ -524,13 +532,17 @@ Task<std::vector<LinkStatus>> gather_links_once(
     }
     co_await questions.join();
     for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
+    runtime::TaskGroup measurements(pool.world());
     for (std::size_t i = 0; i < links.size(); ++i) {
         if (all[i].verdict != LinkHealth::kOk || all[i].lag() == 0 ||
             !lacks_age_of_lag(pool.topology(), pages, all[i]))
             continue;
-        co_await measure_rpo(pool, *links[i], all[i], deadline);
-        judge_rpo(*links[i], all[i]);
+        measurements.spawn([&, i]() -> Task<void> {
+            co_await measure_rpo(pool, *links[i], all[i], deadline);
+            judge_rpo(*links[i], all[i]);
+        });
     }
+    co_await measurements.join();
     co_return all;
 }
 

@@ -112,7 +112,8 @@ void add_unreachable_peers(const SiteRisks& site, bool both_respond, PairProtect
              "at " + site.cluster + ", the mirror on " + host + " cannot reach " + names +
                  "; check both ends and the network" +
                  (has_spare
-                      ? ", or stop it so that another mirror of " + site.cluster + " takes over"
+                      ? ". If the other end runs, stop this mirror so that another mirror of " +
+                            site.cluster + " takes over"
                       : "")}
         );
     }

@@ -123,7 +123,7 @@ Task<void> check_pair_brokers(
             if (side != facts.primary) facts.noted_at_standby = response->primary_sync;
         }
         StatusFindings found = judge_pair_broker(response, pair, side, name == status.primary);
-        if (found.empty() && name == status.primary) {
+        if (response && name == status.primary) {
             std::string damage =
                 co_await damage_at_primary(**cluster, broker, pair, status.standby);
             if (!damage.empty())
@@ -242,7 +242,8 @@ Task<void> compare_pair_topics(
         const std::string& topic = entry.first;
         return !at_primary.contains(topic) && !link.binds(topic) && !link.drilled.contains(topic);
     });
-    if (stray != at_standby.end() && link.verdict == LinkHealth::kOk && !link.bound.empty())
+    if (stray != at_standby.end() && link.role() == ClusterRole::kStandby && !link.rests &&
+        !link.bound.empty() && link.is_comparable(stray->first))
         status.add(
             {FindingKind::kStaleCopy,
              stray->first,

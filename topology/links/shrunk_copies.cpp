@@ -268,7 +268,8 @@ class ShrunkCopies {
                 &one, {target_topic_of(link_, one.source.topic), one.source.partition}, {}, {}
             };
             const client::TopicInfo* const topic = target_.metadata().topic(copy.target.topic);
-            if (topic == nullptr || one.source_start == kNoOffset || one.next <= one.source_start)
+            if (topic == nullptr || one.source_start == kNoOffset || one.next <= one.source_start ||
+                !status_.is_comparable(one.source.topic))
                 continue;
             if (status_.kept) copy.position = status_.kept->position_in(origin_of(one), topic->id);
             if (status_.kept && copy.position.ranges.empty()) continue;
@@ -494,8 +495,9 @@ Task<void> judge_copies(
     LinkStatus& status,
     Instant deadline
 ) {
-    if (!link.pair.empty() || !status.lag_is_known || status.rests || !status.target_follows() ||
-        status.is_taken() || status.verdict == LinkHealth::kBroken)
+    if (!link.pair.empty() || status.partitions.empty() || status.rests ||
+        !status.target_follows() || status.is_taken() ||
+        status.has(FindingKind::kTargetLostRecords))
         co_return;
     client::ClusterClient& source = **pool.get(status.from);
     client::ClusterClient& target = **pool.get(status.to);
@@ -515,7 +517,7 @@ Task<void> judge_copies(
         if (status.verdict != LinkHealth::kOk || code == ErrorCode::kTopicAuthorizationFailed ||
             code == ErrorCode::kClusterAuthorizationFailed ||
             code == ErrorCode::kUnsupportedVersion)
-            co_return status.warnings.push_back(std::move(text));
+            co_return status.add({FindingKind::kOtherWarning, status.to, std::move(text)});
         co_return status.add({FindingKind::kCheckFailed, status.to, std::move(text)});
     }
     status.add({FindingKind::kTargetLostRecords, status.to, *cause});
@@ -524,11 +526,14 @@ Task<void> judge_copies(
 Task<void> CompactionWatch::judge(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {
-    if (status.verdict != LinkHealth::kOk && status.verdict != LinkHealth::kLagging) co_return;
+    if (!status.lag_is_known || status.rests || !status.target_follows() ||
+        status.has(FindingKind::kTargetLostRecords))
+        co_return;
     if (pool.world().now() >= next_sample_) {
         co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
         if (status.verdict != LinkHealth::kUnreachable) next_sample_ = pool.world().now() + 60s;
-        cause_ = status.verdict == LinkHealth::kBroken ? status.cause : "";
+        const auto* const lost = first_finding(status.findings, FindingKind::kTargetLostRecords);
+        cause_ = lost == nullptr ? "" : lost->text;
     } else if (!cause_.empty()) {
         status.add({FindingKind::kTargetLostRecords, status.to, cause_});
     }

@@ -85,14 +85,11 @@ Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus s
 
 // Returns the cause if the target may lack records below its position, and else an empty text.
 Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStatus status) {
-    if (!link.has_kafka())
-        status.drop([](const StatusFinding& one) {
-            return one.row().verdict == LinkHealth::kBroken;
-        });
     const Instant deadline = pool.world().now() + kCountPatience;
-    co_await judge_copies(pool, link, find_trimmed_copy, status, deadline);
     co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
-    co_return status.verdict == LinkHealth::kBroken ? status.verdict_and_cause() : "";
+    const bool may_lack = link.has_kafka() ? status.verdict == LinkHealth::kBroken
+                                           : status.has(FindingKind::kTargetLostRecords);
+    co_return may_lack ? status.verdict_and_cause() : "";
 }
 
 std::vector<std::string> names_of_following_links(const Topology& topology, const Link& link) {

@@ -1,7 +1,7 @@
 #include "topology/recovery/promotion.hpp"
 
-#include "common/client/list_offsets.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/links/lost_records.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/wave.hpp"
 
@@ -15,41 +15,27 @@ using Answer = kafka::AlterMirrorLinkResponse;
 
 constexpr Duration kSourcePatience = 10s;
 
-Task<Result<MissingAtTarget>> ask_source(
-    client::ClusterClient& source, const Link& link, const Answer& answer, Instant deadline
-) {
-    SEALANE_CO_TRY(const auto topics, co_await carried_topics(source, link, deadline));
+Task<Result<MissingAtTarget>> ask_source(ClusterPool& pool, const Link& link, Instant deadline) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
+    SEALANE_CO_TRY(const auto topics, co_await carried_topics(*source, link, deadline));
     MissingAtTarget missing;
-    std::map<TopicPartition, client::StartAt> asked;
+    std::vector<client::TopicInfo> opened;
     for (const client::TopicInfo& topic : topics) {
-        const bool opened = std::ranges::any_of(answer.promoted, [&topic](const auto& one) {
-            return one.topic == topic.name;
-        });
-        if (!opened) missing.topics.push_back(topic.name);
+        if (std::ranges::count(state.ends, topic.name, &kafka::MirrorLinkEnd::topic) > 0)
+            opened.push_back(topic);
+        else
+            missing.topics.push_back(topic.name);
     }
-    for (const auto& opened : answer.promoted)
-        asked.emplace(
-            TopicPartition{opened.topic, opened.partition_index}, client::StartAt::latest()
-        );
-    const auto ends = co_await client::list_offsets(source, std::move(asked), false, deadline);
-    missing.records = 0;
-    for (const auto& opened : answer.promoted) {
-        const auto& end = ends.at({opened.topic, opened.partition_index});
-        if (!end) co_return fail(end.error());
-        *missing.records += std::max<std::int64_t>(0, end->offset - opened.end_offset);
-    }
+    SEALANE_CO_TRY(
+        state.partitions, co_await read_partitions(*source, *target, link, opened, state, deadline)
+    );
+    LossCount lost;
+    for (const auto& [partition, count] : co_await count_lost_records(pool, link, state, deadline))
+        lost += count;
+    missing.records = lost.estimate();
     co_return missing;
-}
-
-Task<Result<Answer>> in_source_offsets(
-    ClusterPool& pool, const Link& link, Answer answer, Instant deadline
-) {
-    if (!link.into_kafka) co_return answer;
-    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
-    answer.promoted.clear();
-    for (const kafka::MirrorLinkEnd& end : state.ends)
-        answer.promoted.push_back({end.topic, end.partition_index, end.end_offset});
-    co_return answer;
 }
 
 }  // namespace
@@ -80,22 +66,14 @@ Task<Result<Answer>> promote_link(ClusterPool& pool, const Link& link, Instant d
                 (cause.empty() ? "" : ": " + cause)
         );
     }
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = link.name.value;
-    request.operation = kafka::kLinkPromote;
-    co_return co_await alter_link(pool, link, std::move(request), deadline);
+    co_return co_await order_link(pool, link, kafka::kLinkPromote, deadline);
 }
 
-Task<MissingAtTarget> find_missing(
-    ClusterPool& pool, const Link& link, const Answer& promoted, Instant deadline
-) {
+Task<MissingAtTarget> find_missing(ClusterPool& pool, const Link& link, Instant deadline) {
     const Instant limit = std::min(deadline, pool.world().now() + kSourcePatience);
     co_await pool.call({link.from.value}, limit);
-    const auto source = pool.get(link.from.value);
-    if (source && pool.silent(link.from.value) == nullptr) {
-        auto found = co_await in_source_offsets(pool, link, promoted, limit);
-        Result<MissingAtTarget> missing = fail(ErrorCode::kNotFound);
-        if (found) missing = co_await ask_source(**source, link, *found, limit);
+    if (pool.silent(link.from.value) == nullptr) {
+        auto missing = co_await ask_source(pool, link, limit);
         if (missing) co_return *std::move(missing);
     }
     MissingAtTarget missing;

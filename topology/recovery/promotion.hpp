@@ -18,10 +18,7 @@ struct MissingAtTarget {
     ClusterPool& pool, const Link& link, Instant deadline
 );
 [[nodiscard]] runtime::Task<MissingAtTarget> find_missing(
-    ClusterPool& pool,
-    const Link& link,
-    const kafka::AlterMirrorLinkResponse& promoted,
-    Instant deadline
+    ClusterPool& pool, const Link& link, Instant deadline
 );
 
 }  // namespace sealane::topology

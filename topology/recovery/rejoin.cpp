@@ -428,6 +428,8 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     if (plan.back.acls)
         text += "The ACLs of these topics and groups become those of " + now + ".\n";
     if (plan.back.has_kafka()) return text + kafka_rejoin_text(plan);
+    if (offsets == 0 && plan.refetched == 0)
+        return text + old + " will follow " + now + " over link " + plan.back.name.value + ".";
     return text + old + " will be truncated to where " + now +
            " took over, and will follow it over link " + plan.back.name.value + ".";
 }

@@ -49,20 +49,6 @@ bool is_called_off(const LinkStatus& state, std::int32_t epoch) {
     return !state.is_taken() && state.authority_epoch > epoch;
 }
 
-Task<Result<kafka::AlterMirrorLinkResponse>> order(
-    ClusterPool& pool,
-    const Link& link,
-    std::int8_t operation,
-    Instant deadline,
-    std::int32_t expected_epoch = -1
-) {
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = link.name.value;
-    request.operation = operation;
-    request.expected_epoch = expected_epoch;
-    return alter_link(pool, link, std::move(request), deadline);
-}
-
 Error cannot_be_fenced(const Link& link, std::string_view why) {
     const std::string& from = link.from.value;
     return {
@@ -421,7 +407,7 @@ Task<Result<SwitchoverOutcome>> run_switchover(
     if (!plan.has_begun)
         SEALANE_CO_CHECK(co_await declare_if_kafka(pool, link.from.value, world.now() + timeout));
     if (!plan.has_begun && link.wave_of.empty())
-        SEALANE_CO_CHECK(co_await order(
+        SEALANE_CO_CHECK(co_await order_link(
             pool, link, kafka::kLinkSwitchOver, world.now() + timeout, plan.expected_epoch
         ));
     const Instant began = world.now();
@@ -488,7 +474,7 @@ Task<Result<AbortOutcome>> abort_switchover(
                 "nothing was changed, because no primary would remain: " + link.from.value
             ));
     }
-    SEALANE_CO_CHECK(co_await order(
+    SEALANE_CO_CHECK(co_await order_link(
         pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
     ));
     // If this fails, the link's mirrors lift the fence a second later.

@@ -95,8 +95,7 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
     const auto topics = co_await admin.list_topics(deadline);
     if (!topics) co_return;
     for (const client::TopicInfo& topic : *topics)
-        if (config::is_cluster_local(topic.name) && !state->binds(topic.name))
-            link.topics.exclude.push_back({topic.name, {}});
+        if (state->may_be_own_salvage(topic.name)) link.topics.exclude.push_back({topic.name, {}});
 }
 
 // The result is null if the ledger cannot be read.

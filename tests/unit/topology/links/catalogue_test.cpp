@@ -66,6 +66,17 @@ TEST(Catalogue, APairThatServesNoClientsIsNotReady) {
     }
 }
 
+TEST(Catalogue, MissingViewsAloneDoNotShowThatWritesAreBlocked) {
+    PairStatus status;
+    status.primary = "a";
+    status.link.emplace().conclude();
+    status.at_primary = {1, 0, false};
+    status.sync.state = SyncHealth::kInSync;
+    EXPECT_EQ(answer_for_pair(status).writes, Writes::kUnknown);
+    status.link->add({FindingKind::kMirrorDown, "b"});
+    EXPECT_EQ(answer_for_pair(status).writes, Writes::kPartly);
+}
+
 TEST(Catalogue, TheManualAndTheAlertsShareItsCodes) {
     const std::string page = file_in_tree("ops/docs/replication/troubleshooting.md");
     std::set<std::string> codes;

@@ -1,15 +1,20 @@
 // What the status says in simulated outages. transcripts/ has its output on a terminal. The first
 // three lines are compared, apart from their numbers. SEALANE_RECORD=1 rewrites the files.
 
+#include "common/client/access_rights.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/status_overview.hpp"
+#include "topology/model/kafka_fencing.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/promotion.hpp"
 
 #include <fstream>
+#include <random>
 #include <sstream>
 
 namespace sealane::topology::testing {
@@ -34,8 +39,40 @@ void expect_transcript(const std::string& name, const std::string& text) {
 
 LinkStatus with_codes_for_texts(LinkStatus link) {
     for (StatusFinding& one : link.findings) one.text = one.row().code;
+    for (std::string& warning : link.warnings) warning = "warning";
     link.conclude();
     return link;
+}
+
+// The link's verdict, and what each recovery command would do. -1 is a refusal.
+std::vector<int> decisions_from(
+    const Topology& topology, const LinkStatus& status, const LinkStatus& back
+) {
+    const Link& link = *topology.find_link(status.link);
+    const Link* const reverse = reverse_link(topology, link);
+    std::vector<int> decisions{static_cast<int>(status.verdict)};
+    for (const SourceLife life : {SourceLife::kAlive, SourceLife::kLost}) {
+        const FailoverFacts facts{status, false, false, true, life, status.cause, true};
+        const auto step = next_step(link, reverse, facts, {});
+        decisions.push_back(step ? static_cast<int>(std::get<FailoverDecision>(*step)) : -1);
+    }
+    SwitchoverFacts facts{status, true};
+    facts.checks[SwitchoverCheck::kSourceIsCurrent] = Status{};
+    facts.checks[SwitchoverCheck::kTargetIsClose] = judge_closeness(link, status, "");
+    const auto switchover = next_step(link, facts);
+    decisions.push_back(switchover ? static_cast<int>(switchover->index()) : -1);
+    const auto rejoin = next_step(link, reverse, RejoinFacts{status, false, back, true});
+    decisions.push_back(rejoin ? static_cast<int>(std::get<RejoinDecision>(*rejoin).stage) : -1);
+    return decisions;
+}
+
+void expect_no_plan_from_texts(
+    const Topology& topology, const LinkStatus& link, const LinkStatus& back
+) {
+    EXPECT_EQ(
+        decisions_from(topology, with_codes_for_texts(link), with_codes_for_texts(back)),
+        decisions_from(topology, link, back)
+    );
 }
 
 void expect_no_decision_from_texts(const Pair& pair, const PairStatus& status) {
@@ -49,6 +86,8 @@ void expect_no_decision_from_texts(const Pair& pair, const PairStatus& status) {
     EXPECT_EQ(
         status_answer_json(answer_for_pair(coded)), status_answer_json(answer_for_pair(status))
     );
+    EXPECT_EQ(coded.is_ready(), status.is_ready());
+    EXPECT_EQ(coded.is_protected(), status.is_protected());
     EXPECT_EQ(pair_failover_text(coded), pair_failover_text(status));
     EXPECT_EQ(is_ready_for_switchover(pair, coded), is_ready_for_switchover(pair, status));
 }
@@ -72,6 +111,7 @@ Task<StatusAnswer> expect_pair_status(ThreeSites& sites, std::string name, Write
     expect_transcript(name, answers_text(seen.answers) + pair_summary_text(seen.pairs));
     const PairStatus& status = seen.pairs.front();
     expect_no_decision_from_texts(sites.pair(), status);
+    if (status.link) expect_no_plan_from_texts(sites.topology, *status.link, {});
     EXPECT_EQ(seen.answers.front().writes, writes) << name;
     EXPECT_TRUE(writes == Writes::kYes || !status.is_ready()) << name;
     EXPECT_THAT(pair_status_text(seen.pairs), Not(::testing::ContainsRegex("(link|pair) waive")))
@@ -93,11 +133,67 @@ Task<void> let_mirror_report(PairBench& b) {
     co_await b.set_running(b.bench.mirror(), true);
 }
 
-Task<std::string> expect_link_status(PairBench& b, std::string name) {
+Task<void> add_topic_acl(
+    PairBench& b,
+    std::string cluster,
+    std::string topic,
+    std::string principal,
+    identity::AclPermission permission = identity::AclPermission::kAllow
+) {
+    const identity::AclEntry entry{
+        identity::ResourceType::kTopic,
+        std::move(topic),
+        identity::PatternType::kLiteral,
+        std::move(principal),
+        "*",
+        identity::AclOperation::kAll,
+        permission
+    };
+    must(co_await client::add_acls(b.bench.cluster(cluster), std::vector(1, entry), b.soon()));
+}
+
+enum class Clusters : std::uint8_t { kSealane, kKafka };
+
+// Brokers that do not serve the mirror API stand in for Kafka. They keep their roles in a topic,
+// and are fenced with ACLs.
+void play_links(Clusters clusters, const std::function<Task<void>(PairBench&)>& script) {
+    PairBench b;
+    if (clusters == Clusters::kKafka) {
+        b.bench.simulator().run_for(1s);
+        b.bench.heed_rights();
+        for (mirror::HalfConfig& half : b.bench.mirror_config().halves) {
+            half.into_kafka = true;
+            half.is_reverse = half.link == "back" && half.role == mirror::HalfRole::kProducer;
+            half.fence_principal = "User:ANONYMOUS";
+        }
+        b.bench.mirror().crash();
+        for (Cluster& cluster : b.topology.clusters) {
+            cluster.kind = ClusterKind::kKafka;
+            cluster.fence = KafkaFence::kAcls;
+            cluster.security = ListenerSecurity::kPlain;
+            cluster.bootstrap = {{cluster.name.value, 9092}};
+            cluster.brokers.clear();
+            b.bench.broker(cluster.name.value).crash();
+            b.bench.broker(cluster.name.value).start();
+        }
+        mark_kafka_links(b.topology);
+        b.bench.mirror().start();
+    }
+    b.run([&script](PairBench& bench) -> Task<void> {
+        co_await let_mirror_report(bench);
+        if (bench.link("link").has_kafka())
+            for (const char* cluster : {"source", "target"})
+                co_await add_topic_acl(bench, cluster, "*", "User:ANONYMOUS");
+        co_await script(bench);
+    });
+}
+
+Task<StatusOverview> status_of_both_links(PairBench& b) {
     StatusScope scope;
     scope.links = {&b.link("link"), &b.link("back")};
-    const StatusOverview seen = co_await run_status(b.world(), b.topology, scope);
-    expect_transcript(name, answers_text(seen.answers) + link_table_text(seen.links));
+    StatusOverview seen = co_await run_status(b.world(), b.topology, scope);
+    expect_no_plan_from_texts(b.topology, seen.links[0], seen.links[1]);
+    expect_no_plan_from_texts(b.topology, seen.links[1], seen.links[0]);
     const std::vector coded{
         with_codes_for_texts(seen.links[0]), with_codes_for_texts(seen.links[1])
     };
@@ -106,6 +202,13 @@ Task<std::string> expect_link_status(PairBench& b, std::string name) {
         status_answer_json(answer_for_link(coded[0], &coded[1], seen.answers.at(0).primary)),
         status_answer_json(seen.answers.at(0))
     );
+    co_return seen;
+}
+
+Task<std::string> expect_link_status(PairBench& b, std::string name) {
+    const StatusOverview seen = co_await status_of_both_links(b);
+    name.insert(0, b.link("link").has_kafka() ? "kafka-" : "link-");
+    expect_transcript(name, answers_text(seen.answers) + link_table_text(seen.links));
     co_return link_status_text(seen.links);
 }
 
@@ -135,7 +238,9 @@ TEST(StatusAtNight, AdvisesNoWaiverBehindACutLine) {
             sites.cut_operator(site);
         }
         co_await sites.sleep(30s);
-        co_await expect_pair_status(sites, "pair-primary-isolated", Writes::kNo);
+        co_await expect_pair_status(sites, "pair-primary-isolated", Writes::kUnknown);
+        co_await reconnect(sites);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "refused", kOrders, 3s));
         sites.cut_operator("korea");
         co_await expect_pair_status(sites, "pair-nothing-responds", Writes::kUnknown);
     });
@@ -187,46 +292,163 @@ TEST(StatusAtNight, TellsALostLineFromALostStandby) {
     });
 }
 
-TEST(StatusAtNight, NamesEveryFaultOfALink) {
-    PairBench().run([](PairBench& b) -> Task<void> {
-        co_await let_mirror_report(b);
+TEST(StatusAtNight, DoesNotWaitForAFrozenSite) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::pause);
+        co_await sites.sleep(30s);
+        co_await expect_pair_status(sites, "pair-old-primary-frozen", Writes::kYes);
+    });
+}
+
+class StatusOfLinks : public ::testing::TestWithParam<Clusters> {};
+INSTANTIATE_TEST_SUITE_P(
+    SealaneAndKafka, StatusOfLinks, ::testing::Values(Clusters::kSealane, Clusters::kKafka)
+);
+
+TEST_P(StatusOfLinks, NamesEveryFault) {
+    play_links(GetParam(), [](PairBench& b) -> Task<void> {
         for (const char* topic : {"orders", "orders-test"})
             co_await b.bench.create("source", topic, 1);
         co_await b.write("source", kOrders, {"a"});
         co_await b.replicate();
-        co_await expect_link_status(b, "link-healthy");
+        co_await expect_link_status(b, "healthy");
         client::Admin admin(b.bench.cluster("source"));
         must(co_await admin.delete_topic("orders-test", b.soon()));
         co_await b.bench.create("source", "orders-test", 1);
         co_await b.stop_mirror();
         co_await b.bench.sleep(60s);
         const auto both = ::testing::AllOf(HasSubstr("recreated"), HasSubstr("[mirror-down"));
-        EXPECT_THAT(co_await expect_link_status(b, "link-recreated-topic-dead-mirror"), both);
-        kafka::AlterMirrorLinkRequest pause;
-        pause.link_name = "link";
-        pause.operation = kafka::kLinkPause;
-        must(co_await alter_link(*b.pool, b.link("link"), pause, b.soon()));
+        EXPECT_THAT(co_await expect_link_status(b, "recreated-topic-dead-mirror"), both);
+        must(co_await order_link(*b.pool, b.link("link"), kafka::kLinkPause, b.soon()));
         const LinkStatus paused = co_await link_status(*b.pool, b.link("link"), b.soon());
         EXPECT_EQ(paused.verdict, LinkHealth::kPaused);
         EXPECT_THAT(link_status_text({paused}), HasSubstr("recreated"));
     });
 }
 
-TEST(StatusAtNight, FollowsTheFailoverOfALink) {
-    PairBench().run([](PairBench& b) -> Task<void> {
-        co_await let_mirror_report(b);
+TEST_P(StatusOfLinks, FollowsAFailover) {
+    play_links(GetParam(), [](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", "orders", 1);
         co_await b.stop_mirror();
         co_await b.write("source", kOrders, {"a", "b"});
         co_await b.set_running(b.bench.broker("source"), false);
-        co_await expect_link_status(b, "link-primary-lost");
+        co_await expect_link_status(b, "primary-lost");
         co_await b.lose_primary();
-        co_await expect_link_status(b, "link-failed-over");
+        co_await expect_link_status(b, "failed-over");
         co_await b.restart("source");
-        co_await expect_link_status(b, "link-awaits-rejoin");
+        co_await expect_link_status(b, "awaits-rejoin");
         co_await b.rejoin();
         co_await b.bench.sleep(20s);
-        co_await expect_link_status(b, "link-rejoined");
+        co_await expect_link_status(b, "rejoined");
+    });
+}
+
+TEST_P(StatusOfLinks, FollowsPlannedChanges) {
+    play_links(GetParam(), [](PairBench& b) -> Task<void> {
+        const auto order = [&b](std::int8_t operation) {
+            return order_link(*b.pool, b.link("link"), operation, b.soon());
+        };
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.write("source", kOrders, {"a"});
+        co_await b.replicate();
+        must(co_await order(kafka::kLinkPause));
+        co_await expect_link_status(b, "paused");
+        must(co_await order(kafka::kLinkResume));
+        co_await b.set_running(b.bench.broker("target"), false);
+        co_await expect_link_status(b, "standby-lost");
+        co_await b.restart("target");
+        co_await b.stop_mirror();
+        must(co_await order(kafka::kLinkSwitchOver));
+        co_await b.bench.sleep(60s);
+        co_await expect_link_status(b, "switchover-without-mirror");
+        co_await b.set_running(b.bench.mirror(), true);
+        co_await b.switch_over("link");
+        co_await b.switch_over("back");
+        co_await b.bench.sleep(20s);
+        co_await expect_link_status(b, "failed-back");
+    });
+    play_links(GetParam(), [](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.replicate();
+        must(co_await promote_link(*b.pool, b.link("link"), b.soon()));
+        co_await expect_link_status(b, "detached");
+    });
+}
+
+TopicPartition partition_for(FindingKind fault) {
+    return {"orders-" + std::string(catalogue_row(fault).code), PartitionId(0)};
+}
+
+// Causes the fault in a topic of its own, while the mirror is stopped.
+Task<void> cause_fault(PairBench& b, FindingKind fault) {
+    using enum FindingKind;
+    const TopicPartition own = partition_for(fault);
+    client::Admin source(b.bench.cluster("source"));
+    client::Admin target(b.bench.cluster("target"));
+    if (fault == kTopicRecreated || fault == kCopyOfDeletedTopic)
+        must(co_await source.delete_topic(own.topic, b.soon()));
+    if (fault == kTopicRecreated || fault == kTopicExists)
+        co_await b.bench.create("source", own.topic, 1);
+    if (fault == kRecordsExpired) {
+        co_await b.write("source", own, {"c", "d"});
+        EXPECT_TRUE(co_await source.delete_records(own, Offset(3), b.soon()));
+    }
+    if (fault == kTargetLostRecords)
+        EXPECT_TRUE(co_await target.delete_records(own, Offset(1), b.soon()));
+    if (fault == kPaused)
+        must(co_await order_link(*b.pool, b.link("link"), kafka::kLinkPause, b.soon()));
+    if (fault == kTopicHidden)
+        co_await add_topic_acl(
+            b, "source", own.topic, "User:ANONYMOUS", identity::AclPermission::kDeny
+        );
+    if (fault == kStandbyNotFenced) co_await add_topic_acl(b, "target", own.topic, "User:app");
+    if (fault == kStandbyWritten || fault == kTopicExists) {
+        co_await b.bench.create("target", own.topic, 1);
+        co_await b.write("target", own, {"stray"});
+    }
+}
+
+Task<void> expect_faults_named(PairBench& b, std::set<FindingKind> faults) {
+    co_await b.bench.create("source", "orders", 1);
+    for (const FindingKind fault : faults) {
+        if (fault == FindingKind::kTopicExists || fault == FindingKind::kStandbyWritten) continue;
+        co_await b.bench.create("source", partition_for(fault).topic, 1);
+        co_await b.write("source", partition_for(fault), {"a", "b"});
+    }
+    co_await b.stop_mirror();
+    for (const FindingKind fault : faults) co_await cause_fault(b, fault);
+    // The mirror stays off, because it would repair some faults. Its last report is still recent.
+    co_await b.bench.sleep(faults.contains(FindingKind::kMirrorDown) ? 60s : 1s);
+    const std::string text = answers_text((co_await status_of_both_links(b)).answers);
+    for (const FindingKind fault : faults)
+        EXPECT_THAT(text, HasSubstr("[" + std::string(catalogue_row(fault).code)));
+}
+
+// The catalogue's test covers the printing of any two findings. This one covers their detection.
+TEST_P(StatusOfLinks, FindsBothOfTwoFaults) {
+    using enum FindingKind;
+    std::vector faults{kTopicRecreated, kCopyOfDeletedTopic, kRecordsExpired, kPaused, kMirrorDown};
+    // A Sealane standby refuses writes and trims, and only the stand-ins have an authorizer.
+    if (GetParam() == Clusters::kKafka)
+        faults.insert(
+            faults.end(),
+            {kTargetLostRecords, kTopicExists, kStandbyWritten, kTopicHidden, kStandbyNotFenced}
+        );
+    for (const FindingKind first : faults)
+        for (const FindingKind second : faults)
+            if (first < second)
+                play_links(GetParam(), [=](PairBench& b) {
+                    return expect_faults_named(b, {first, second});
+                });
+}
+
+TEST_P(StatusOfLinks, NamesWhatTheMirrorReportsOfABrokenLink) {
+    play_links(GetParam(), [](PairBench& b) -> Task<void> {
+        co_await expect_faults_named(b, {FindingKind::kTopicRecreated});
+        co_await b.set_running(b.bench.mirror(), true);
+        b.bench.network().cut("mirror", "source");
+        co_await b.bench.sleep(60s);
+        co_await expect_link_status(b, "recreated-topic-mirror-cut-off");
     });
 }
 
@@ -241,6 +463,26 @@ Task<void> begin_orders(PairBench& b, client::TransactionalProducer& producer, i
     EXPECT_TRUE(co_await producer.write(std::move(parts), b.soon()));
 }
 
+Task<LossCount> missed_by_reader(PairBench& b) {
+    const Texts written = co_await b.read("source", kOrders);
+    co_return LossCount{std::ssize(written) - std::ssize(co_await b.read("target", kOrders))};
+}
+
+// Fails over, and compares the prompt, the outcome, the status and the rejoin with a reader.
+Task<void> expect_same_counts(PairBench& b) {
+    const Link& link = b.link("link");
+    const auto plan = must(co_await plan_failover(*b.pool, link, {.force = true}, b.soon()));
+    const auto outcome = must(co_await run_failover(*b.pool, plan, b.soon()));
+    const std::string missed = (co_await missed_by_reader(b)).text();
+    EXPECT_THAT(failover_plan_text(plan), HasSubstr("Lost: " + missed));
+    EXPECT_EQ(outcome.left_behind.transform(&LossCount::text), missed);
+    EXPECT_THAT((co_await link_status(*b.pool, link, b.soon())).cause, HasSubstr("; " + missed));
+    co_await b.set_running(b.bench.mirror(), true);
+    RejoinPlan rejoin = must(co_await plan_rejoin(*b.pool, link, b.soon()));
+    co_await add_differences(*b.pool, rejoin, b.soon());
+    EXPECT_THAT(rejoin_plan_text(rejoin), HasSubstr(": " + missed));
+}
+
 Task<void> expect_one_count(PairBench& b, bool is_replicated, bool commits) {
     co_await b.bench.create("source", "orders", 1);
     client::TransactionalProducer producer(b.bench.cluster("source"), "me", 60s);
@@ -252,20 +494,8 @@ Task<void> expect_one_count(PairBench& b, bool is_replicated, bool commits) {
     // A new epoch aborts the open transaction.
     must(co_await (commits ? producer.commit(b.soon()) : producer.begin_anew(b.soon())));
     co_await b.bench.sleep(1s);
-    const Link& link = b.link("link");
-    const auto plan = must(co_await plan_failover(*b.pool, link, {.force = true}, b.soon()));
-    const auto outcome = must(co_await run_failover(*b.pool, plan, b.soon()));
-    const Texts written = co_await b.read("source", kOrders);
-    const Texts kept = co_await b.read("target", kOrders);
-    const std::string missed = std::to_string(written.size() - kept.size()) + " records";
-    EXPECT_EQ(missed, commits ? "502 records" : "2 records");
-    EXPECT_THAT(failover_plan_text(plan), HasSubstr("Lost: " + missed));
-    EXPECT_EQ(outcome.left_behind.transform(&LossCount::text), missed);
-    EXPECT_THAT((co_await link_status(*b.pool, link, b.soon())).cause, HasSubstr("; " + missed));
-    co_await b.set_running(b.bench.mirror(), true);
-    RejoinPlan rejoin = must(co_await plan_rejoin(*b.pool, link, b.soon()));
-    co_await add_differences(*b.pool, rejoin, b.soon());
-    EXPECT_THAT(rejoin_plan_text(rejoin), HasSubstr(": " + missed));
+    co_await expect_same_counts(b);
+    EXPECT_EQ((co_await missed_by_reader(b)).records, commits ? 502 : 2);
 }
 
 TEST(OneCountOfLoss, EqualsWhatAReaderMisses) {
@@ -274,6 +504,47 @@ TEST(OneCountOfLoss, EqualsWhatAReaderMisses) {
             PairBench().run([=](PairBench& b) {
                 return expect_one_count(b, is_replicated, commits);
             });
+}
+
+// Two transactional producers and a plain one write, and the mirror stops at a random step.
+Task<void> write_random_history(PairBench& b, std::uint32_t seed) {
+    std::mt19937 random(seed);
+    co_await b.bench.create("source", "orders", 1);
+    client::TransactionalProducer first(b.bench.cluster("source"), "first", 60s);
+    client::TransactionalProducer second(b.bench.cluster("source"), "second", 60s);
+    const std::array producers{&first, &second};
+    std::array<bool, 2> is_open{};
+    const auto last_replicated = random() % 10;
+    for (std::size_t step = 0; step < 12 || is_open[0] || is_open[1]; ++step) {
+        const std::size_t who = random() % 3;
+        if (who == 2) {
+            co_await b.write("source", kOrders, {"a"});
+        } else if (std::exchange(is_open.at(who), !is_open.at(who))) {
+            auto& producer = *producers.at(who);
+            must(co_await (
+                random() % 3 == 0 ? producer.begin_anew(b.soon()) : producer.commit(b.soon())
+            ));
+        } else {
+            co_await begin_orders(b, *producers.at(who), static_cast<int>(1 + (random() % 20)));
+        }
+        if (step == last_replicated) co_await b.stop_mirror();
+    }
+    co_await b.bench.sleep(1s);
+}
+
+TEST_P(StatusOfLinks, CountsWhatAReaderMissesAfterRandomHistories) {
+    for (std::uint32_t seed = 1; seed <= 12; ++seed)
+        play_links(GetParam(), [seed](PairBench& b) -> Task<void> {
+            SCOPED_TRACE(seed);
+            co_await write_random_history(b, seed);
+            if (seed % 3 != 0) {
+                co_await expect_same_counts(b);
+                co_return;
+            }
+            must(co_await promote_link(*b.pool, b.link("link"), b.soon()));
+            const auto missing = co_await find_missing(*b.pool, b.link("link"), b.soon());
+            EXPECT_EQ(missing.records, (co_await missed_by_reader(b)).records);
+        });
 }
 
 TEST(OneCountOfLoss, IsARangeBehindAnOpenTransaction) {
