@@ -75,7 +75,7 @@ class ProtectionJudge {
         if (!is_synchronous()) return;
         if (facts_.reports.empty()) {
             out_.add(
-                {FindingKind::kOutOfSync,
+                {FindingKind::kSyncUnknown,
                  "",
                  primary_ + " does not tell whether " + standby_ + " is in sync"}
             );
@@ -105,7 +105,8 @@ class ProtectionJudge {
             );
         if (sync.state == SyncHealth::kInSync) return;
         sync.reason = state.reason;
-        const bool ends_by_itself = sync.state == SyncHealth::kAlone && !facts_.awaits_rejoin;
+        const bool ends_by_itself =
+            sync.state == SyncHealth::kAlone && !facts_.standby_must_rejoin();
         out_.add(
             {FindingKind::kOutOfSync,
              "",
@@ -293,7 +294,12 @@ class ProtectionJudge {
                 return StatusFinding{
                     FindingKind::kNoAutomaticFailover,
                     "",
-                    "witness " + pair_.witness->value + " does not have " + standby_ + " as in sync"
+                    "witness " + pair_.witness->value + " does not have " + standby_ +
+                        " as in sync" +
+                        (out_.sync.state == SyncHealth::kInSync
+                             ? "; if this lasts, check that no replaced host of " + standby_ +
+                                   " runs"
+                             : "")
                 };
         }
     }
@@ -309,7 +315,7 @@ class ProtectionJudge {
         LossForecast& lost = out_.if_lost;
         if (!facts_.standby_responds) {
             lost.text = "the outcome is unknown, because " + standby_ + " does not respond";
-        } else if (facts_.awaits_rejoin) {
+        } else if (facts_.standby_must_rejoin()) {
             lost.recovery = Recovery::kNone;
             lost.text = "the pair is down, because " + standby_ + " has not rejoined";
         } else if (facts_.standby_is_empty) {
@@ -326,7 +332,7 @@ class ProtectionJudge {
         }
         if (is_synchronous() && out_.risks.empty())
             out_.add(
-                {FindingKind::kOutOfSync, "", standby_ + " is not known to be ready to take over"}
+                {FindingKind::kSyncUnknown, "", standby_ + " is not known to be ready to take over"}
             );
         return false;
     }

@@ -12,6 +12,7 @@
 #include "common/link/link_state.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/judge/link_findings.hpp"
+#include "topology/judge/standing.hpp"
 #include "topology/links/cluster_pool.hpp"
 #include "topology/links/link_mirrors.hpp"
 #include "topology/links/stranded_groups.hpp"
@@ -44,18 +45,21 @@ namespace sealane::topology {
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 );
 
-// The command that an operator types: "sealane link rejoin 'korea->tokyo'". `flags` are switches,
-// written as a literal: " --abort --force".
-[[nodiscard]] std::string link_command(
-    std::string_view verb, const std::string& link, std::string_view flags = ""
-);
-
 using client::send_link_order;
 
 // One AlterMirrorLink at the link's target; a refusal is an error. A pause or resume goes to both
 // targets of a link that has two, so that it outlasts a failover.
 [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> alter_link(
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
+);
+
+// The same for an operation without arguments. `expected_epoch` is the link's epoch, or -1 for any.
+[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> order_link(
+    ClusterPool& pool,
+    const Link& link,
+    std::int8_t operation,
+    Instant deadline,
+    std::int32_t expected_epoch = -1
 );
 
 }  // namespace sealane::topology

@@ -40,7 +40,7 @@ Task<Result<bool>> check_far_takeover(ClusterPool& pool, const Link& link, Insta
     if (pair == nullptr && far_link_of(topology, link) == nullptr) co_return false;
     SEALANE_CO_CHECK(co_await check_far_ends(pool, link, deadline));
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
-    if (state.is_taken() && state.taken_back_by.empty()) co_return false;
+    if (state.has_taken_over() || state.role() == ClusterRole::kCatchingUp) co_return false;
     if (pair == nullptr || link.or_from) co_return true;
     const std::string& name = link.name.value;
     co_return fail(

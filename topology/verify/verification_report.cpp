@@ -95,8 +95,7 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
     const auto topics = co_await admin.list_topics(deadline);
     if (!topics) co_return;
     for (const client::TopicInfo& topic : *topics)
-        if (config::is_cluster_local(topic.name) && !state->binds(topic.name))
-            link.topics.exclude.push_back({topic.name, {}});
+        if (state->may_be_own_salvage(topic.name)) link.topics.exclude.push_back({topic.name, {}});
 }
 
 // The result is null if the ledger cannot be read.
@@ -127,7 +126,7 @@ runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant de
         const auto other = co_await link_state(pool, reverse, deadline);
         if (other && other->writes_at_target()) co_return false;
     }
-    co_return status.rests || !status.followed_over.empty();
+    co_return status.rests || status.has(FindingKind::kSourceFollows);
 }
 
 std::vector<const Link*> links_to_verify(

@@ -142,7 +142,7 @@ Task<Result<CommandReport>> run_recovery_command(
 ) {
     topology::Topology oriented = topology;
     ClusterPool pool(world, oriented, mirror_addresses(topology));
-    const Link& own = *oriented.find_link(link.name.value);
+    const Link& own = !link.or_from ? link : *oriented.find_link(link.name.value);
     co_await orient_far_link(pool, oriented, own, step_deadline(pool));
     auto report = co_await run_with_pool(pool, own, command);
     co_await pool.stop();

@@ -45,7 +45,11 @@ inline std::vector<Case> far_cases() {
         {"FarStandbyIsHealthy", automatic_with_links(out + back), ""},
         {"FarStandbyOfOneCluster", automatic_with_links(with(out, "from: p", "from: a")), "@1"},
         {"FarStandbyWithAcls", automatic_with_links(with(out, "}", ", acls: true}") + back), "@2"},
-        {"FailbackOfOtherTopics", automatic_with_links(out + with(back, "p, kind: replica, topics: [pay", "a, kind: replica, topics: [x, pay")), "@3"},
+        {"FailbackOfOtherTopics",
+         automatic_with_links(
+             out + with(back, "p, kind: replica, topics: [pay", "a, kind: replica, topics: [x, pay")
+         ),
+         "@3"},
     };
 }
 
