@@ -690,7 +690,8 @@ class DrillSession {
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
-    if (far_link_of(pool.topology(), link) != nullptr)
+    if (source_pair_of(pool.topology(), link) != nullptr ||
+        far_link_of(pool.topology(), link) != nullptr)
         co_return fail(
             ErrorCode::kInvalidRequest,
             "drills do not support a pair's far standby. Nothing was changed. To test it, run: " +

@@ -28,10 +28,16 @@ const Pair* source_pair_of(const Topology& topology, const Link& link) {
     return nullptr;
 }
 
-void add_listed_link(Link link, std::vector<Link>& links) {
-    // The three clusters each have a salvage of their own.
-    if (link.kind == LinkKind::kReplica && (link.or_from || link.or_to))
+void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link>& links) {
+    // The three clusters each have a salvage of their own, and the copy of a drill's probe topic
+    // would outlast the drill.
+    if (link.kind == LinkKind::kReplica && (link.or_from || link.or_to)) {
         link.topics.exclude.push_back({"salvage.*", link.topics.mark});
+        for (const Pair& pair : pairs)
+            if (pair.clusters[0] == (link.or_from ? link.from : link.to).value)
+                link.topics.exclude.push_back({"drill." + pair.name.value + ".*", link.topics.mark}
+                );
+    }
     if (link.kind != LinkKind::kReplica || !link.or_to) return links.push_back(std::move(link));
     const std::string arrow = link.from.value + "->";
     const std::string prefix =

@@ -20,6 +20,6 @@ namespace sealane::topology {
 [[nodiscard]] const Pair* source_pair_of(const Topology& topology, const Link& link);
 
 // Adds the link. A replica link to a pair becomes one link to each of its clusters.
-void add_listed_link(Link link, std::vector<Link>& links);
+void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link>& links);
 
 }  // namespace sealane::topology

@@ -729,7 +729,7 @@ void read_parts(ObjectReader& r, Topology& topology) {
         if (const Node* kind = item.peek("kind"); kind != nullptr && kind->scalar == "backup")
             read_backup_link(item, topology);
         else
-            add_listed_link(read_link(item, topology), listed);
+            add_listed_link(read_link(item, topology), topology.pairs, listed);
     });
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });

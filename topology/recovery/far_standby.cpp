@@ -1,7 +1,6 @@
 #include "topology/recovery/far_standby.hpp"
 
 #include "topology/links/far_status.hpp"
-#include "topology/links/link_topics.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
@@ -34,8 +33,6 @@ Result<const Link*> link_within_pair(const Topology& topology, const Link& far) 
 // Returns whether the takeover needs the checks of a far standby. One that has begun needs none.
 Task<Result<bool>> check_far_takeover(ClusterPool& pool, const Link& link, Instant deadline) {
     const Topology& topology = pool.topology();
-    // A rehearsal moves only its probes, over a link of their own.
-    if (link.name.value.ends_with(probe_link_of(""))) co_return false;
     const Pair* const pair = source_pair_of(topology, link);
     if (pair == nullptr && far_link_of(topology, link) == nullptr) co_return false;
     SEALANE_CO_CHECK(co_await check_far_ends(pool, link, deadline));
@@ -85,7 +82,9 @@ Task<Status> check_far_ends(ClusterPool& pool, const Link& link, Instant deadlin
         ErrorCode::kInvalidRequest,
         "the pair's primary is " + primary + ", not " + link.to.value + ". Nothing was changed. " +
             (back != nullptr ? "Use link '" + back->name.value + "'"
-                             : "Name the pair as the target of link " + link.name.value)
+                             : "Name the pair as the target of link " + link.name.value) +
+            ".\nIf the failback has ended, and only the rejoin is left: " +
+            link_command("rejoin", far->name.value)
     );
 }
 

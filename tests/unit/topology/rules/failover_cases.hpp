@@ -43,13 +43,25 @@ inline std::vector<Case> far_cases() {
     const std::string back = "  - {from: w, to: p, kind: replica, topics: [pay]}\n";
     return {
         {"FarStandbyIsHealthy", automatic_with_links(out + back), ""},
-        {"FarStandbyOfOneCluster", automatic_with_links(with(out, "from: p", "from: a")), "@1"},
-        {"FarStandbyWithAcls", automatic_with_links(with(out, "}", ", acls: true}") + back), "@2"},
+        {"FarStandbyOfOneCluster",
+         automatic_with_links(with(out, "from: p", "from: a")),
+         "t.yaml:9:66: warning[T005]: crossing b->w: no link uses it; remove it\n"
+         "t.yaml:9:119: warning[T005]: crossing w->a: no link uses it; remove it\n"
+         "t.yaml:9:172: warning[T005]: crossing w->b: no link uses it; remove it\n"
+         "t.yaml:25:12: warning[T062]: link a->w: it reads only one cluster of pair p, so it stops "
+         "when a is lost, and w cannot take over; write from: p and name: \"a->w\"; nothing is "
+         "copied again\n"},
+        {"FarStandbyWithAcls",
+         automatic_with_links(with(out, "}", ", acls: true}") + back),
+         "t.yaml:25:58: error[T063]: link a->w: a link between a pair and its far standby "
+         "replicates no ACLs; remove acls, and create the ACLs at w\n"},
         {"FailbackOfOtherTopics",
          automatic_with_links(
              out + with(back, "p, kind: replica, topics: [pay", "a, kind: replica, topics: [x, pay")
          ),
-         "@3"},
+         "t.yaml:9:172: warning[T005]: crossing w->b: no link uses it; remove it\n"
+         "t.yaml:26:45: error[T064]: link w->a: topics such as 'x' are outside link a->w; name the "
+         "pair under to, and give both links the same topics\n"},
     };
 }
 
