@@ -1,6 +1,7 @@
 #include "common/link/pair_of_clusters.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "common/failover/later_takeover.hpp"
 
 #include <algorithm>
 #include <map>
@@ -20,27 +21,24 @@ bool is_other_topic(const Link& link, const kafka::MirrorLinkTopic& fenced) {
     });
 }
 
+bool includes_pair_log(const std::vector<kafka::MirrorLinkTopic>& topics) {
+    return std::ranges::any_of(topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic);
+}
+
 }  // namespace
 
 // In a pair a topic has the same name on both sides.
 bool is_taken_back(const Link& link, const Fence& fence) {
+    // The roles within a pair are independent of those between the pair and its far standby.
+    if (fence.writer_cluster_id != link.source_cluster_id &&
+        includes_pair_log(link.topics) != includes_pair_log(fence.topics))
+        return false;
     return std::ranges::any_of(fence.topics, [&link](const kafka::MirrorLinkTopic& fenced) {
         const auto bound = std::ranges::find(
             link.topics, fenced.source_topic, &kafka::MirrorLinkTopic::target_topic
         );
         return bound != link.topics.end() && !is_other_topic(link, fenced);
     });
-}
-
-bool is_later_takeover(
-    const std::vector<kafka::MirrorLinkEnd>& ends, const std::vector<kafka::MirrorLinkEnd>& other
-) {
-    const auto epoch_of = [](const std::vector<kafka::MirrorLinkEnd>& all) {
-        LeaderEpoch epoch = kNoLeaderEpoch;
-        for (const kafka::MirrorLinkEnd& end : all) epoch = std::max(epoch, end.leader_epoch);
-        return epoch;
-    };
-    return epoch_of(other) != kNoLeaderEpoch && epoch_of(ends) > epoch_of(other);
 }
 
 const Fence* abandoning_fence(const Link& link, const kafka::MirrorLinksResponse& target) {
@@ -50,7 +48,7 @@ const Fence* abandoning_fence(const Link& link, const kafka::MirrorLinksResponse
         if (!is_taken_back(link, fence)) continue;
         if (fence.link == link.name) {
             own = &fence;
-        } else if (is_later_takeover(fence.ends, link.ends) &&
+        } else if (failover::is_later_takeover(fence.ends, link.ends) &&
                    std::ranges::any_of(
                        fence.ends, config::is_pair_log, &kafka::MirrorLinkEnd::topic
                    )) {

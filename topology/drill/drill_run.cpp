@@ -11,6 +11,7 @@
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_loss.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/switchover.hpp"
 
@@ -228,7 +229,7 @@ class DrillSession {
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)
         );
         if (result_.phase > DrillPhase::kMove) {
-            if (!state.target_follows() && state.taken_back_by.empty()) co_return Status{};
+            if (!state.target_follows() && state.role() != ClusterRole::kFenced) co_return Status{};
             co_return fail(moved_meanwhile("an operator has failed back to " + result_.plan.primary)
             );
         }
@@ -689,6 +690,13 @@ class DrillSession {
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
+    if (source_pair_of(pool.topology(), link) != nullptr ||
+        far_link_of(pool.topology(), link) != nullptr)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "drills do not support a pair's far standby. Nothing was changed. To test it, run: " +
+                link_command("switchover", link.name.value)
+        );
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
     DrillSession drill(pool, link, *primary, *standby, std::move(state), std::move(hooks));

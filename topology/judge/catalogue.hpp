@@ -91,6 +91,7 @@ enum class FindingKind : std::uint8_t {
     kWaiverUnheard,
     kFailoverLostRecords,
     kOutOfSync,
+    kSyncUnknown,
     kLossPossible,
     kOnHold,
     kFailedOverRecently,
@@ -105,6 +106,9 @@ enum class FindingKind : std::uint8_t {
     kPairRemoved,
     kCopyOfDeletedTopic,
     kOtherWarning,
+    // Findings of a pair with a far standby.
+    kFarPrimary,
+    kFarFenceLeft,
 };
 
 // A pair with a problem is not ready, and one with a risk is not protected.

@@ -1,7 +1,7 @@
 #pragma once
 // What is known about a link, as a plain value, with the findings that follow from it.
 
-#include "common/failover/authority_epoch.hpp"
+#include "common/failover/role.hpp"
 #include "common/kafka/messages/mirror_scope.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 #include "common/kafka/records/link_position.hpp"
@@ -14,6 +14,8 @@
 #include <set>
 
 namespace sealane::topology {
+
+using ClusterRole = failover::Role::Kind;
 
 struct LinkMirror {
     std::string host;
@@ -51,6 +53,10 @@ struct LeaseStatus {
     std::int32_t witness_left_ms = 0;
     std::optional<SuggestedCommand> remedy = std::nullopt;  // the command that `words` names
     std::optional<FindingKind> fault = FindingKind::kLeaseUnknown;  // empty while the lease is held
+
+    [[nodiscard]] bool has_expired() const {
+        return fault && catalogue_row(*fault).writes == Writes::kNo;
+    }
 };
 
 struct LinkStatus {
@@ -129,13 +135,19 @@ struct LinkStatus {
     [[nodiscard]] std::string verdict_and_cause() const;
     // Whether the target has taken the right to write, or is about to.
     [[nodiscard]] bool is_taken() const { return AuthorityEpoch{authority_epoch}.target_writes(); }
-    [[nodiscard]] bool is_taking_over() const {
-        return state == LinkState::kPromoting && is_taken();
-    }
-    // As far as the target has heard.
-    [[nodiscard]] bool writes_at_target() const {
-        return state == LinkState::kPromoted && is_taken() && taken_back_by.empty();
-    }
+    // The target's role, as far as it has heard. Empty if it is silent or does not have the link.
+    [[nodiscard]] std::optional<ClusterRole> role() const;
+    [[nodiscard]] bool is_taking_over() const { return role() == ClusterRole::kTakingOver; }
+    [[nodiscard]] bool writes_at_target() const { return role() == ClusterRole::kPrimary; }
+    [[nodiscard]] bool has_taken_over() const { return is_taking_over() || writes_at_target(); }
+    // The target is taking over, detaching or rejoining.
+    [[nodiscard]] bool is_changing_role() const;
+    // The target may have records of its own: it is the primary, detached or fenced.
+    [[nodiscard]] bool has_opened() const;
+    [[nodiscard]] bool has_left_source() const { return is_changing_role() || has_opened(); }
+    [[nodiscard]] bool is_abandoned() const { return !closed.empty(); }
+    // The target was the primary of topics that this link does not replicate yet.
+    [[nodiscard]] bool lacks_moved_topics() const { return awaits_rejoin; }
     [[nodiscard]] bool target_follows() const {
         return state == LinkState::kRunning || state == LinkState::kPaused;
     }
@@ -144,6 +156,10 @@ struct LinkStatus {
     [[nodiscard]] bool covers(const Link& declared, const std::string& source_topic) const;
     // Whether the topic was removed from the running link while the target still has its copy.
     [[nodiscard]] bool has_dropped(const std::string& source_topic) const;
+    // False if a finding says that the target's topic is no copy of what the source has now.
+    [[nodiscard]] bool is_comparable(const std::string& source_topic) const;
+    // Each of two clusters with links in both directions may have its own salvage of that name.
+    [[nodiscard]] bool may_be_own_salvage(const std::string& topic) const;
 };
 
 }  // namespace sealane::topology
