@@ -216,6 +216,26 @@ void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fenc
     for (auto& [name, topic] : topics) fence.topics.push_back(std::move(topic));
 }
 
+Result<Records> follow_pair_scope(const Image& image, const kafka::TopicScope& scope) {
+    Records records;
+    if (scope.empty()) return records;
+    const FenceTable fences = FenceTable::of(image);
+    for (const auto& [link, fence] : fences.fences()) {
+        const auto is_common_log = [&](const std::string& name) {
+            return config::is_pair_log(name) && config::scope_covers(scope, name) &&
+                   config::scope_covers(fence.scope, name);
+        };
+        if (fence.scope == scope ||
+            std::ranges::none_of(scope.patterns.front().include, is_common_log))
+            continue;
+        Fence changed = fence;
+        changed.scope = scope;
+        SEALANE_TRY(auto record, record_of(changed));
+        records.push_back(std::move(record));
+    }
+    return records;
+}
+
 Result<Records> release_scope(const Image& image, const std::string& link) {
     const FenceTable fences = FenceTable::of(image);
     const auto known = fences.fences().find(link);

@@ -100,6 +100,11 @@ using FenceView = ImageView<FenceTable>;
 // under another link's fence (a drill's probes) stay with that one.
 void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fence);
 
+// Gives a pair's fence the patterns with which the pair's link into this cluster registers. The
+// fence stands as long as this cluster is the standby, and must not keep names that the pair has
+// given up.
+[[nodiscard]] Result<Records> follow_pair_scope(const Image& image, const kafka::TopicScope& scope);
+
 // Lets clients create topics in the scope of the link's fence again. Fenced topics stay fenced.
 [[nodiscard]] Result<Records> release_scope(const Image& image, const std::string& link);
 

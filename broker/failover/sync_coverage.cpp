@@ -26,7 +26,10 @@ std::string weakness_of(const TopicState& copy, const TopicConfig& defaults) {
     if (config.flush != FlushMode::kSynced)
         return copy.name +
                " has sealane.flush=os, so the standby confirms records that are not on its disks";
-    if (config.unclean_leader_election)
+    bool has_followers = false;
+    for (std::size_t i = 0; i < copy.partitions.size(); ++i)
+        has_followers = has_followers || copy.partitions[i].replicas.size() > 1;
+    if (config.unclean_leader_election && has_followers)
         return copy.name + " has unclean.leader.election.enable=true at the standby";
     for (std::size_t i = 0; i < copy.partitions.size(); ++i)
         for (const auto& [replica, tail] : copy.partitions[i].tails)
@@ -54,7 +57,7 @@ kafka::SyncCoverage sync_coverage(
     coverage.deleted_copy = deleted_synchronous_copy(image, link);
     for (const kafka::MirrorLinkTopic& bound : link.topics) {
         const std::string& name = bound.target_topic;
-        const bool is_data = !config::is_cluster_local(name);
+        const bool is_data = !config::is_reserved_topic(name);
         // The copy of a topic that was removed from the link stays bound until it is deleted.
         if (is_data && !link.scope.empty() && !config::scope_covers(link.scope, name)) continue;
         const bool is_synchronous =

@@ -80,7 +80,7 @@ Result<Records> continue_alone(const Image& image, const std::string& taken, Wal
 bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {
     if (!state.is_on()) return false;
     return is_coordinator_log_of(state.terms.pair, topic) ||
-           config::covers_topic(state.terms.topics, topic);
+           config::makes_synchronous(state.terms.topics, topic);
 }
 
 bool is_synchronous_copy(const Image& image, const std::string& link, std::string_view topic) {

@@ -180,6 +180,10 @@ LinkDecision register_link(
         std::ranges::move(
             void_restart_check(image, before->name), std::back_inserter(decision.records)
         );
+    if (!joins) return decision;
+    auto fences = follow_pair_scope(image, request.scope);
+    if (!fences) return broker::refuse(fences.error().code(), fences.error().detail());
+    std::ranges::move(*fences, std::back_inserter(decision.records));
     return decision;
 }
 

@@ -9,6 +9,7 @@
 #include "broker/failover/sync_table.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "broker/metadata/settle_images.hpp"
+#include "broker/pair/view_settings.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/config/pair_logs.hpp"
@@ -253,6 +254,7 @@ std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
 void Pair::encode_view(PairRole role) {
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
     identities_.add_to(view);
+    if (role.is_primary) add_settings(view, *image_, services_.file_config.topic_defaults);
     view.deleted_topics = deleted_topics(role);
     for (const std::string& link : config().links)
         view.seen_mark =

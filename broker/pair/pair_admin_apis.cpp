@@ -1,8 +1,6 @@
-// Topics and their settings on a pair listener. Applications such as Kafka Streams manage their own
-// topics. Everything else is administered through the ordinary listeners of each cluster.
+// Changes of topics on a pair listener, and the way of every change to the controller.
 
 #include "broker/pair/pair_apis.hpp"
-#include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/topics.hpp"
 
 namespace sealane::broker {
@@ -23,11 +21,6 @@ Task<Result<BufferSlice>> pass_to_controller(
     co_return response.joined();
 }
 
-void to_own_ids(const PairConfig& pair, std::vector<BrokerId>& shown) {
-    for (BrokerId& id : shown)
-        id = id.value < pair.node_id_offset ? kNoBroker : BrokerId(id.value - pair.node_id_offset);
-}
-
 // The pair's ACLs have allowed the request. The controller would ask the cluster's ACLs about a
 // principal that they do not know, so the broker passes the request on as its own.
 void act_as_broker(const BrokerConfig& config, RequestContext& context) {
@@ -37,55 +30,58 @@ void act_as_broker(const BrokerConfig& config, RequestContext& context) {
     if (!principals.empty()) context.principal = principals.front();
 }
 
-template <class Request>
-void assign_to_own_ids(const PairConfig& pair, Request& request) {
-    if constexpr (std::is_same_v<Request, kafka::CreateTopicsRequest>) {
-        for (auto& topic : request.topics)
-            for (auto& partition : topic.assignments) to_own_ids(pair, partition.broker_ids);
-    } else if constexpr (std::is_same_v<Request, kafka::CreatePartitionsRequest>) {
-        for (auto& topic : request.topics)
-            if (topic.assignments)
-                for (auto& partition : *topic.assignments) to_own_ids(pair, partition.broker_ids);
-    }
-}
-
-// Outside the primary the connection is closed, and the client looks for the controller again.
-template <class Request>
-Task<PairReply> change_at_primary(
-    Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
+Task<PairReply> pair_create_topics(
+    Pair& pair, const ApiEntry& ordinary, RequestContext context, kafka::CreateTopicsRequest request
 ) {
-    if (co_await pair.await_route(context.received) != PairRoute::kServe)
-        co_return pair.turn_away();
-    assign_to_own_ids(pair.config(), request);
-    if (pair.config().acls) act_as_broker(pair.services().config, context);
-    const std::int16_t version = context.api_version;
-    auto bytes = kafka::encode(request, version);
-    if (bytes) bytes = co_await pass_to_controller(ordinary, std::move(context), *std::move(bytes));
-    if (!bytes) co_return std::move(bytes).error();
-    auto response = kafka::decode<typename Request::Response>(*std::move(bytes), version);
-    if (!response) co_return std::move(response).error();
-    co_return *std::move(response);
+    for (auto& topic : request.topics)
+        for (auto& partition : topic.assignments) to_own_ids(pair.config(), partition.broker_ids);
+    return change_at_primary(pair, ordinary, std::move(context), std::move(request));
 }
 
-template <class... Requests>
-void add_changes(const PairApis& apis) {
-    (apis.add_waiting<Requests>(change_at_primary<Requests>), ...);
+Task<PairReply> pair_create_partitions(
+    Pair& pair,
+    const ApiEntry& ordinary,
+    RequestContext context,
+    kafka::CreatePartitionsRequest request
+) {
+    for (auto& topic : request.topics)
+        if (topic.assignments)
+            for (auto& partition : *topic.assignments)
+                to_own_ids(pair.config(), partition.broker_ids);
+    return change_at_primary(pair, ordinary, std::move(context), std::move(request));
 }
 
 }  // namespace
 
+void to_own_ids(const PairConfig& pair, std::vector<BrokerId>& shown) {
+    for (BrokerId& id : shown)
+        id = id.value < pair.node_id_offset ? kNoBroker : BrokerId(id.value - pair.node_id_offset);
+}
+
+Task<PairReply> run_at_controller(
+    Pair& pair,
+    const ApiEntry& ordinary,
+    RequestContext context,
+    AnyMessage request,
+    AnyMessage response
+) {
+    if (co_await pair.await_route(context.received) != PairRoute::kServe)
+        co_return pair.turn_away();
+    if (pair.config().acls) act_as_broker(pair.services().config, context);
+    const std::int16_t version = context.api_version;
+    const auto body = request.view().encode_chain(version);
+    if (!body) co_return body.error();
+    auto bytes = co_await pass_to_controller(ordinary, std::move(context), body->joined());
+    if (!bytes) co_return std::move(bytes).error();
+    const Status read = kafka::decode_prefix_into(response.get(), response.view(), *bytes, version);
+    if (!read) co_return read.error();
+    co_return std::move(response);
+}
+
 void add_pair_admin_apis(const PairApis& apis) {
-    add_changes<
-        kafka::CreateTopicsRequest,
-        kafka::DeleteTopicsRequest,
-        kafka::CreatePartitionsRequest,
-        kafka::AlterConfigsRequest,
-        kafka::IncrementalAlterConfigsRequest>(apis);
-    // Clients ask any broker. The standby has the settings that the link has replicated.
-    apis.add<kafka::DescribeConfigsRequest>(
-        [](Pair&, const ApiEntry& entry, RequestContext context, kafka::DescribeConfigsRequest asked
-        ) { return entry.decoded(std::move(context), std::move(asked)); }
-    );
+    apis.add_waiting<kafka::CreateTopicsRequest>(pair_create_topics);
+    apis.add_waiting<kafka::CreatePartitionsRequest>(pair_create_partitions);
+    apis.add_waiting<kafka::DeleteTopicsRequest>(change_at_primary<kafka::DeleteTopicsRequest>);
 }
 
 }  // namespace sealane::broker

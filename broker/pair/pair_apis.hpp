@@ -17,6 +17,31 @@ using PairReply = ReplyOf<AnyMessage>;
     runtime::Task<PairReply> handler, std::function<void(AnyMessage&)> change
 );
 
+// Runs the request at the primary's active controller. It must name nothing outside the pair, and
+// only this cluster's own node IDs. A broker outside the primary closes the connection, and the
+// client tries another one. `response` is an empty one of the right type.
+[[nodiscard]] runtime::Task<PairReply> run_at_controller(
+    Pair& pair,
+    const ApiEntry& ordinary,
+    RequestContext context,
+    AnyMessage request,
+    AnyMessage response
+);
+template <class Request>
+[[nodiscard]] runtime::Task<PairReply> change_at_primary(
+    Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
+) {
+    return run_at_controller(
+        pair,
+        ordinary,
+        std::move(context),
+        std::move(request),
+        AnyMessage::make<typename Request::Response>()
+    );
+}
+// The reverse of PairConfig::shown. The other cluster's IDs become ones that no broker here has.
+void to_own_ids(const PairConfig& pair, std::vector<BrokerId>& shown);
+
 struct PairApis {
     Pair& pair;
     ApiRegistry& registry;
@@ -62,6 +87,9 @@ struct PairApis {
 void add_pair_discovery_apis(const PairApis& apis);  // where brokers, leaders and coordinators are
 void add_pair_data_apis(const PairApis& apis);       // what leaders serve
 void add_pair_coordinator_apis(const PairApis& apis);  // groups and transactions
-void add_pair_admin_apis(const PairApis& apis);        // topics and their settings
+void add_pair_admin_apis(const PairApis& apis);        // creating, growing and deleting topics
+void add_pair_config_apis(const PairApis& apis);       // settings of topics and brokers
+void add_pair_partition_apis(const PairApis& apis);    // replicas, elections and reassignments
+void add_pair_security_apis(const PairApis& apis);     // users, ACLs and quotas
 
 }  // namespace sealane::broker

@@ -8,6 +8,7 @@
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
 
 namespace sealane::broker {
@@ -73,6 +74,36 @@ void groups_elsewhere(const std::vector<std::string>& groups, std::vector<Result
     }
 }
 
+// Clients ask every listed broker, and join the lists. While neither cluster serves the pair,
+// empty lists would tell them that nothing exists.
+template <class Request>
+Task<PairReply> list_at_primary(
+    Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
+) {
+    const PairRoute route = co_await pair.await_route(context.received);
+    if (route == PairRoute::kServe)
+        co_return co_await ordinary.decoded(std::move(context), std::move(request));
+    typename Request::Response response;
+    const PairFacts facts = pair.facts();
+    if (is_current_primary(facts) || (facts.other && !facts.other->is_primary))
+        response.error_code = ErrorCode::kCoordinatorLoadInProgress;
+    co_return response;
+}
+
+void add_transaction_administration(const PairApis& apis) {
+    apis.add_at_primary<kafka::DescribeTransactionsRequest>([](const auto& request) {
+        kafka::DescribeTransactionsResponse response;
+        for (const std::string& id : request.transactional_ids) {
+            auto& state = response.transaction_states.emplace_back();
+            state.transactional_id = id;
+            state.error_code = kCoordinatedElsewhere;
+        }
+        return response;
+    });
+    apis.add_waiting<
+        kafka::ListTransactionsRequest>(list_at_primary<kafka::ListTransactionsRequest>);
+}
+
 void add_group_administration(const PairApis& apis) {
     apis.add_at_primary<kafka::DescribeGroupsRequest>([](const auto& request) {
         kafka::DescribeGroupsResponse response;
@@ -89,10 +120,7 @@ void add_group_administration(const PairApis& apis) {
         groups_elsewhere(request.groups_names, response.results);
         return response;
     });
-    // Clients ask every listed broker, and join the lists.
-    apis.add_at_primary<kafka::ListGroupsRequest>([](const auto&) {
-        return kafka::ListGroupsResponse{};
-    });
+    apis.add_waiting<kafka::ListGroupsRequest>(list_at_primary<kafka::ListGroupsRequest>);
 }
 
 // An idempotent producer asks any broker for its id.
@@ -146,6 +174,7 @@ void add_pair_coordinator_apis(const PairApis& apis) {
     apis.add_at_primary<TxnOffsetCommitRequest>(commit_elsewhere<TxnOffsetCommitRequest>);
     apis.add<kafka::OffsetFetchRequest>(pair_offset_fetch);
     add_group_administration(apis);
+    add_transaction_administration(apis);
     apis.add<kafka::InitProducerIdRequest>(pair_init_producer);
     apis.add_at_primary<kafka::AddPartitionsToTxnRequest>(add_elsewhere);
 }

@@ -180,6 +180,21 @@ kafka::OffsetForLeaderEpochResponse epochs_elsewhere(
     return response;
 }
 
+kafka::DescribeProducersResponse producers_elsewhere(const kafka::DescribeProducersRequest& request
+) {
+    kafka::DescribeProducersResponse response;
+    for (const auto& topic : request.topics) {
+        auto& refused = response.topics.emplace_back();
+        refused.name = topic.name;
+        for (const PartitionId partition : topic.partition_indexes) {
+            auto& one = refused.partitions.emplace_back();
+            one.partition_index = partition;
+            one.error_code = kLedElsewhere;
+        }
+    }
+    return response;
+}
+
 }  // namespace
 
 Task<PairReply> reply_now(PairReply reply) {
@@ -211,6 +226,7 @@ void add_pair_data_apis(const PairApis& apis) {
     apis.add_at_primary<
         kafka::DeleteRecordsRequest>(partitions_elsewhere<kafka::DeleteRecordsRequest>);
     apis.add_at_primary<kafka::OffsetForLeaderEpochRequest>(epochs_elsewhere);
+    apis.add_at_primary<kafka::DescribeProducersRequest>(producers_elsewhere);
 }
 
 }  // namespace sealane::broker

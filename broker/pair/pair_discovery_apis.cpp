@@ -1,12 +1,15 @@
-// Metadata, DescribeCluster and FindCoordinator on a pair listener. The primary amends its ordinary
-// response, and the standby responds from the primary's view.
+// Metadata, DescribeTopicPartitions, DescribeCluster and FindCoordinator on a pair listener. The
+// primary amends its ordinary response, and the standby responds from the primary's view.
 
+#include "broker/api/security/access.hpp"
+#include "broker/api/topic_page.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/metadata.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::broker {
 namespace {
@@ -105,6 +108,81 @@ PairReply redirect_metadata(
     return response;
 }
 
+void show_topic_page(Pair& pair, kafka::DescribeTopicPartitionsResponse& response) {
+    const PairConfig& config = pair.config();
+    for (auto& topic : response.topics) {
+        for (auto& one : topic.partitions) {
+            one.leader_id = config.shown(one.leader_id);
+            for (auto* ids :
+                 {&one.replica_nodes,
+                  &one.isr_nodes,
+                  &one.offline_replicas,
+                  &*one.eligible_leader_replicas,
+                  &*one.last_known_elr})
+                for (BrokerId& id : *ids) id = config.shown(id);
+        }
+    }
+}
+
+PairReply redirect_topic_page(
+    Pair& pair,
+    const RequestContext& /*context*/,
+    const kafka::DescribeTopicPartitionsRequest& request
+) {
+    const PairView& primary = pair.other_view();
+    const auto describe = [&primary](const PairView::Partition& partition) {
+        PagedPartition row;
+        row.leader_id = partition.leader;
+        row.leader_epoch = partition.leader_epoch;
+        row.replica_nodes = partition.replicas;
+        row.isr_nodes = partition.isr;
+        row.eligible_leader_replicas = partition.elr;
+        row.last_known_elr = partition.last_known_elr;
+        for (const BrokerId replica : partition.replicas)
+            if (broker_in(primary, replica) == nullptr) row.offline_replicas.push_back(replica);
+        return row;
+    };
+    const auto find = [&primary](const std::string& name) { return topic_in(primary, name); };
+    return topic_page(
+        request, std::views::transform(primary.topics, &PairView::Topic::name), find, describe
+    );
+}
+
+// For a request without names. It lists the primary's topics that the client may see.
+void name_visible_topics(
+    Pair& pair,
+    PairRoute route,
+    const RequestContext& context,
+    kafka::DescribeTopicPartitionsRequest& request
+) {
+    const auto add = [&](const std::string& name) {
+        if (pair.services().access.would_allow(
+                context, AclOperation::kDescribe, ResourceType::kTopic, name
+            ))
+            request.topics.emplace_back().name = name;
+    };
+    if (route == PairRoute::kRedirect) {
+        for (const PairView::Topic& topic : pair.other_view().topics) add(topic.name);
+    } else {
+        for (const auto& [name, topic] : pair.services().metadata.image()->topics()) add(name);
+    }
+}
+
+Task<PairReply> pair_topic_page(
+    Pair& pair,
+    const ApiEntry& ordinary,
+    RequestContext context,
+    kafka::DescribeTopicPartitionsRequest request
+) {
+    const PairRoute route = co_await pair.await_route(context.received);
+    if (route == PairRoute::kClose) co_return pair.turn_away();
+    if (request.topics.empty()) name_visible_topics(pair, route, context, request);
+    if (request.topics.empty()) co_return kafka::DescribeTopicPartitionsResponse{};
+    co_return co_await discover(
+        pair, ordinary, std::move(context), std::move(request), show_topic_page, redirect_topic_page
+    );
+}
+
 void show_cluster(Pair& pair, kafka::DescribeClusterResponse& response) {
     if (response.error_code != ErrorCode::kNone) return;
     for (auto& broker : response.brokers) broker.broker_id = pair.config().shown(broker.broker_id);
@@ -162,6 +240,7 @@ PairReply redirect_coordinators(
 
 void add_pair_discovery_apis(const PairApis& apis) {
     add_discovery<kafka::MetadataRequest>(apis, show_metadata, redirect_metadata);
+    apis.add_waiting<kafka::DescribeTopicPartitionsRequest>(pair_topic_page);
     add_discovery<kafka::DescribeClusterRequest>(apis, show_cluster, redirect_cluster);
     add_discovery<kafka::FindCoordinatorRequest>(apis, show_coordinators, redirect_coordinators);
 }

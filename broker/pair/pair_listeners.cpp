@@ -26,6 +26,9 @@ void add_client_apis(Pair& pair, ApiRegistry& registry) {
     add_pair_data_apis(apis);
     add_pair_coordinator_apis(apis);
     add_pair_admin_apis(apis);
+    add_pair_config_apis(apis);
+    add_pair_partition_apis(apis);
+    add_pair_security_apis(apis);
     // The access rules also keep clients within the pair, so they hold without an authorizer too.
     guard_apis(registry, services);
     registry.enforce_access();

@@ -134,7 +134,9 @@ PairView make_pair_view(
                 {reachable_leader(view, pair, state.leader),
                  state.leader_epoch,
                  shown_ids(pair, state.replicas),
-                 shown_ids(pair, state.isr)}
+                 shown_ids(pair, state.isr),
+                 shown_ids(pair, state.elr),
+                 shown_ids(pair, state.last_known_elr)}
             );
         }
         view.topics.push_back(std::move(shown));

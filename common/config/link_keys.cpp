@@ -1,5 +1,6 @@
 #include "common/config/link_keys.hpp"
 
+#include "common/config/pair_settings.hpp"
 #include "common/config/scalar.hpp"
 
 #include <algorithm>
@@ -15,10 +16,10 @@ constexpr std::int64_t kHighestBandwidth = 1LL << 40U;
 void read_excluded_settings(ObjectReader& reader, TopicPolicy& policy) {
     reader.optional("exclude", policy.exclude);
     for (const std::string& glob : policy.exclude) {
-        const auto matches = [&glob](const ReplicatedSetting& setting) {
-            return glob_matches(glob, setting.name);
-        };
-        if (std::ranges::any_of(kReplicatedSettings, matches)) continue;
+        const auto matches = [&glob](std::string_view name) { return glob_matches(glob, name); };
+        if (std::ranges::any_of(kReplicatedSettings, matches, &ReplicatedSetting::name) ||
+            std::ranges::any_of(kPairTopicSettings, matches))
+            continue;
         reader.wrong(
             "exclude",
             "'" + glob + "' matches no setting that links replicate",

@@ -89,8 +89,12 @@ LinkDirection decide_direction(const Topics& source, const TargetTopics& target)
     }
     for (const Topics::Topic& topic : source.topics) {
         if (target.pinned.contains(topic.name)) continue;
+        const bool is_in_scope =
+            std::ranges::any_of(source.reverse_links, [&topic](const ReverseLink& reverse) {
+                return config::scope_covers(reverse.scope, topic.name);
+            });
         // Each cluster may have a salvage of its own under the same name.
-        const bool stays_local = config::is_cluster_local(topic.name) &&
+        const bool stays_local = config::is_cluster_local(topic.name) && !is_in_scope &&
                                  !config::is_pair_log(topic.name) &&
                                  !source.reverse_links.empty() &&
                                  (target.pinned.empty() || target.topics.contains(topic.name));

@@ -83,7 +83,8 @@ inline constexpr auto kOtherTopicSettings = std::to_array<std::string_view>({
 // A setting as the target has it.
 struct TargetSetting {
     std::string value;
-    bool own = false;  // set on the topic, not taken from the cluster
+    bool own = false;             // set on the topic, not taken from the cluster
+    bool equals_default = false;  // it is known that a reset would keep the value
 };
 using TargetSettings = std::map<std::string, TargetSetting>;
 

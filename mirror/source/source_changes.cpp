@@ -219,7 +219,7 @@ Task<Status> SourceChanges::add_log_starts(Changes& frame) {
     for (const std::string& name : metadata.topic_names()) {
         const client::TopicInfo* const topic = metadata.topic(name);
         if (topic == nullptr || !trimmed.contains(name) || !config::covers_topic(scope, name) ||
-            !config::covers_topic(frame.synchronous, name))
+            !config::makes_synchronous(frame.synchronous, name))
             continue;
         ids[name] = topic->id;
         for (const client::PartitionInfo& partition : topic->partitions)

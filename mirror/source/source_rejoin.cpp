@@ -1,6 +1,7 @@
 #include "mirror/source/source_rejoin.hpp"
 
 #include "common/config/name_scope.hpp"
+#include "common/config/pair_settings.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 #include "common/link/new_primary.hpp"
@@ -94,13 +95,15 @@ Task<Status> SourceRejoin::change(RejoinRequest request, Instant deadline) {
             {taken.link.name, taken.link.authority_epoch, request.missing_records}, deadline
         );
     const std::string& name = request.topic.name;
-    if (taken.is_compared || config::is_cluster_local(name) ||
+    if (taken.is_compared || config::is_reserved_topic(name) ||
         !config::scope_covers(taken.link.scope, name))
         co_return fail(ErrorCode::kPolicyViolation, "only an operator may add this topic");
     client::NewTopic topic{name, request.topic.partition_count, -1, {}};
     for (const Topics::Config& setting :
          carried_settings(request.topic.configs, TargetKind::kSealane))
         topic.configs[setting.name] = setting.value;
+    for (const auto& [key, value] : request.topic.configs)
+        if (config::is_pair_topic_setting(key)) topic.configs[key] = value;
     co_return co_await primary.ensure_topic(std::move(topic), deadline);
 }
 

@@ -5,6 +5,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/explicit_settings.hpp"
 #include "mirror/link/link_direction.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/source/source_session.hpp"
@@ -130,7 +131,9 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
     const auto read = co_await client::read_topic_settings(
         context_.cluster,
         std::move(names),
-        carried_setting_names(context_.half.copies_all_topic_settings),
+        with_pair_settings(
+            carried_setting_names(context_.half.copies_all_topic_settings), context_.half.pair
+        ),
         context_.world.now() + kPatience,
         &forbidden_settings_
     );
@@ -146,7 +149,9 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
             const bool stays_here = !setting.own && context_.half.copies_all_topic_settings;
             const bool is_compared = config::is_retention_setting(key) ||
                                      (!context_.half.pair.empty() && config::is_pair_minimum(key));
-            if (is_compared && (setting.is_default || stays_here))
+            const bool is_inherited = !context_.half.pair.empty() && !setting.own &&
+                                      (!setting.is_default || key == kAlwaysReportedByPairs);
+            if (is_inherited || (is_compared && (setting.is_default || stays_here)))
                 retention_defaults_[name].push_back({key, setting.value});
             if (setting.is_default) continue;
             set.push_back({key, setting.value});

@@ -24,8 +24,8 @@ Task<Result<failover::LinkEnds>> check_joining_logs(LinkBoard& board, const Chan
     std::map<TopicPartition, Offset> confirmed;
     for (const auto& [key, carried] : board.copies) {
         const TopicPartition partition{key.first, key.second};
-        const bool is_synchronous =
-            config::is_pair_log(key.first) || config::covers_topic(frame.synchronous, key.first);
+        const bool is_synchronous = config::is_pair_log(key.first) ||
+                                    config::makes_synchronous(frame.synchronous, key.first);
         const auto& cause = carried.copy.cause();
         // A rehearsal takes its probes out of the link.
         if (is_synchronous && cause && cause->cause == Cause::kTruncated &&

@@ -169,7 +169,7 @@ Task<Status> GroupKeeper::confirm(const Changes& frame) {
         const auto topic = board_.topics.find(one.which.source.topic);
         // A stopped topic has no copy to which its offsets would apply.
         if (topic != board_.topics.end() && topic->second.cause) return false;
-        return config::covers_topic(frame.synchronous, one.which.source.topic);
+        return config::makes_synchronous(frame.synchronous, one.which.source.topic);
     };
     const Error unplaced(
         ErrorCode::kBusy, "the standby does not serve a partition of the group yet"

@@ -2,8 +2,10 @@
 
 #include "common/base/text.hpp"
 #include "common/client/topic_settings.hpp"
+#include "common/kafka/messages/configs.hpp"
 #include "common/link/copy_notes.hpp"
 #include "common/link/link_order.hpp"
+#include "mirror/link/explicit_settings.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -123,6 +125,29 @@ std::string unapplied_text(
     );
 }
 
+// Returns the cluster's defaults, which the synonyms of any topic's settings show. The result is
+// empty if they cannot be read.
+Task<std::map<std::string, std::string>> read_topic_defaults(
+    client::ClusterClient& cluster, std::string topic, Instant deadline
+) {
+    constexpr std::int8_t kSetOnTopic = 1;
+    kafka::DescribeConfigsRequest request;
+    request.include_synonyms = true;
+    request.resources.push_back(
+        {static_cast<std::int8_t>(client::ConfigResource::Type::kTopic),
+         std::move(topic),
+         std::nullopt}
+    );
+    const auto response = co_await cluster.send_any(std::move(request), deadline);
+    std::map<std::string, std::string> defaults;
+    if (!response || response->results.empty()) co_return defaults;
+    for (const auto& setting : response->results.front().configs)
+        for (const auto& synonym : setting.synonyms)
+            if (synonym.source != kSetOnTopic && synonym.value)
+                defaults.emplace(setting.name, *synonym.value);
+    co_return defaults;
+}
+
 }  // namespace
 
 // Even a link without `sync` gives a topic that it creates the source's settings.
@@ -143,8 +168,10 @@ Task<Result<std::string>> TopicKeeper::fit_settings(
     // The source was still the standby when it reported these settings, so they may be older than
     // the target's. Its next report has the new roles.
     if (topic.is_copy && half.kind == LinkKind::kReplica) co_return "";
-    if (there != now.settings.end() && !topic.settings_unknown && !topic.settings_forbidden)
+    if (there != now.settings.end() && !topic.settings_unknown && !topic.settings_forbidden) {
+        if (!half.pair.empty()) co_return co_await replicate_pair_settings(topic, there->second);
         co_return co_await carry_settings(topic, there->second, now.shared.contains(target));
+    }
     const config::TopicPolicy& policy = policy_for(topic, half.topic_policy);
     const bool is_forbidden = topic.settings_forbidden || now.forbidden.contains(target);
     CarriedTopic& carried = board_.topics[topic.name];
@@ -168,6 +195,20 @@ Task<Result<std::string>> TopicKeeper::fit_settings(
             )
         );
     co_return "";
+}
+
+Task<Result<std::string>> TopicKeeper::replicate_pair_settings(
+    const Topics::Topic& topic, TargetSettings there
+) {
+    const std::vector<SettingChange> changes = to_match_explicit(topic, policy_of(topic), there);
+    SEALANE_CO_TRY(
+        const Refusals refused, co_await change_settings(target_of(topic.name), changes)
+    );
+    for (const auto& [name, value] : changes)
+        if (there.contains(name) && !refused.contains(name)) there.at(name).own = value.has_value();
+    SEALANE_CO_TRY(std::string warning, co_await carry_settings(topic, there, false));
+    if (warning.empty()) warning = refusal_text(refused, board_.context.half.cluster);
+    co_return warning;
 }
 
 std::vector<SettingChange> TopicKeeper::changes_from_source(
@@ -366,8 +407,10 @@ Task<void> TopicKeeper::read_settings(const std::vector<Topics::Topic>& topics, 
             names.push_back(carried->second.target);
     }
     if (names.empty()) co_return;
-    std::vector<std::string> keys =
-        carried_setting_names(board_.context.half.copies_all_topic_settings);
+    std::vector<std::string> keys = with_pair_settings(
+        carried_setting_names(board_.context.half.copies_all_topic_settings),
+        board_.context.half.pair
+    );
     for (const auto& [key, value] : board_.context.half.topic_policy.overrides)
         if (std::ranges::find(keys, key) == keys.end()) keys.push_back(key);
     const auto read = co_await client::read_topic_settings(
@@ -382,6 +425,18 @@ Task<void> TopicKeeper::read_settings(const std::vector<Topics::Topic>& topics, 
     for (const auto& [name, settings] : *read)
         for (const auto& [key, setting] : settings)
             now.settings[name][key] = {setting.value, setting.own};
+    // A standby with a retention of its own must not depend on its cluster's defaults.
+    if (!board_.follows_log_start()) co_return;
+    const auto pinned = std::ranges::find_if(topics, [&](const Topics::Topic& topic) {
+        return read->contains(topic.name) && has_pinned_default(topic, now.settings[topic.name]);
+    });
+    if (pinned == topics.end()) co_return;
+    const auto defaults = co_await read_topic_defaults(
+        board_.context.cluster, pinned->name, board_.world().now() + kPatience
+    );
+    for (const auto& [name, settings] : *read)
+        for (auto& [key, setting] : now.settings[name])
+            setting.equals_default = defaults.contains(key) && defaults.at(key) == setting.value;
 }
 
 }  // namespace sealane::mirror

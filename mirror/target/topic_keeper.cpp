@@ -414,7 +414,7 @@ Status TopicKeeper::confirm(const Changes& frame) {
         for (auto& [name, topic] : board_.topics) topic.compared = false;
     }
     const auto is_wanted = [&](const std::string& name) {
-        return changed.contains(name) && config::covers_topic(frame.synchronous, name);
+        return changed.contains(name) && config::makes_synchronous(frame.synchronous, name);
     };
     std::string differing;
     std::set<std::string> unlisted;

@@ -138,6 +138,10 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<Result<std::string>> carry_settings(
         const Topics::Topic& topic, const TargetSettings& there, bool shared
     );
+    // carry_settings() for the link of a pair.
+    [[nodiscard]] runtime::Task<Result<std::string>> replicate_pair_settings(
+        const Topics::Topic& topic, TargetSettings there
+    );
     [[nodiscard]] Status take_made(const Topics::Topic& topic, const Status& made);
     [[nodiscard]] config::TopicPolicy policy_of(const Topics::Topic& topic) const;
     [[nodiscard]] std::vector<SettingChange> changes_from_source(

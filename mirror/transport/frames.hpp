@@ -303,8 +303,9 @@ struct Topics {
         // Settings that such a link overrides or does not copy, and which therefore must not flow
         // back. The values are those that this link's target had; an empty one is the default.
         std::vector<Config> local_configs = {};
-        std::vector<Config> defaults = {};  // of the retention settings that are not copied
-        bool settings_forbidden = false;    // the mirror lacks the permission to read them
+        // Of the retention settings that are not copied. A pair also lists the inherited `configs`.
+        std::vector<Config> defaults = {};
+        bool settings_forbidden = false;  // the mirror lacks the permission to read them
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Id", m.id, kafka::Since{0});

@@ -11,7 +11,7 @@ sealane_client_library(sealane_topology_cli
             debug_commands.cpp events_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
             everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
-            everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/topic_removal.cpp
+            everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/pair_setting_forms.cpp everyday/topic_removal.cpp
             backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp backup_drill_command.cpp
     DEPS sealane_topology_backup sealane_topology_console sealane_topology_verify gflags)
 

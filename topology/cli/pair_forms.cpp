@@ -12,6 +12,7 @@
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/model/internal_topics.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -41,7 +42,7 @@ Task<ExitCode> run_as(CommandContext context, Invocation invocation, CommandBody
 }
 
 bool is_topic_of(const Pair& pair, const std::string& topic) {
-    return pair.topics.selects(topic) && !config::is_cluster_local(topic);
+    return selection_covers(pair.topics, topic);
 }
 
 // An ordinary listener knows a pair's groups under qualified names.
@@ -62,9 +63,11 @@ Result<Invocation> at_cluster(
             return fail(
                 ErrorCode::kBadConfig,
                 "pair " + pair.name.value + " does not replicate " + topic +
-                    (config::is_cluster_local(topic)
+                    (config::is_reserved_topic(topic)
                          ? ", because such a topic belongs to one cluster; use --cluster"
-                         : "; add it to the pair's topics, or use --cluster")
+                     : topic.starts_with("__") ? "; add a pattern that begins with __ to the "
+                                                 "pair's topics, or use --cluster"
+                                               : "; add it to the pair's topics, or use --cluster")
             );
         if (command.arguments != "TOPIC ...") break;
     }

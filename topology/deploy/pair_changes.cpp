@@ -8,6 +8,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -80,7 +81,7 @@ class PairComparison {
         SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(pair_look_deadline(pool_)));
         std::set<std::string> names;
         for (const client::TopicInfo& topic : topics)
-            if (!config::is_cluster_local(topic.name)) names.insert(topic.name);
+            if (!config::is_reserved_topic(topic.name)) names.insert(topic.name);
         co_return names;
     }
 
@@ -190,7 +191,7 @@ class PairComparison {
         std::set<std::string> dropped;
         for (const std::string& topic : *topics) {
             const bool was_covered = config::scope_covers(link.scope, topic);
-            if (pair.topics.selects(topic) == was_covered) continue;
+            if (selection_covers(pair.topics, topic) == was_covered) continue;
             if (!was_covered && !copies.contains(topic)) captured.insert(topic);
             if (was_covered && copies.contains(topic)) dropped.insert(topic);
         }

@@ -9,6 +9,7 @@
 #include "topology/drill/certificate_trial.hpp"
 #include "topology/drill/client_access.hpp"
 #include "topology/drill/topic_dependencies.hpp"
+#include "topology/model/internal_topics.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <algorithm>
@@ -92,7 +93,7 @@ Task<Result<PrimaryApplications>> read_applications(
     PrimaryApplications found;
     std::vector<std::string> names;
     for (const client::TopicInfo& one : topics) {
-        if (one.internal || one.name.starts_with("__") || one.name.starts_with("salvage."))
+        if (one.internal || is_internal_to(link, one.name) || one.name.starts_with("salvage."))
             continue;
         PrimaryTopic& topic = found.topics[one.name];
         topic.of_this_link = link.topics.selects(one.name);

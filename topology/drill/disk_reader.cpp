@@ -5,6 +5,7 @@
 #include "common/config/scalar.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/drill/readiness.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
 
@@ -97,7 +98,7 @@ Task<ReadinessCheck> check_standby_disks(ClusterPool& pool, const Link& link, In
     if (standby.of_brokers.empty()) co_return judge_room(name, {});
     ClusterDisks primary = co_await read_cluster_disks(pool, link.from.value, deadline);
     std::erase_if(primary.sizes, [&link](const auto& entry) {
-        return entry.first.topic.starts_with("__") || !link.topics.selects(entry.first.topic);
+        return is_internal_to(link, entry.first.topic) || !link.topics.selects(entry.first.topic);
     });
     auto growth = co_await read_growth(**pool.get(name), standby.sizes, deadline);
     // Partitions that the standby has not created yet take at least one replica's worth.

@@ -302,6 +302,9 @@ const std::vector<CatalogueRow> kRows{
      "The target keeps the copy of a deleted topic."},
     {kOtherWarning, "warning", {}, kWarning, Writes::kYes, 8,
      "Any other warning."},
+    {kSettingsDiffer, "settings-differ", {}, kWarning, Writes::kYes, 7,
+     "The clusters of a pair have different defaults or limits.",
+     "Give both clusters the same value of {}"},
 };
 // clang-format on
 

@@ -105,6 +105,7 @@ enum class FindingKind : std::uint8_t {
     kPairRemoved,
     kCopyOfDeletedTopic,
     kOtherWarning,
+    kSettingsDiffer,
 };
 
 // A pair with a problem is not ready, and one with a risk is not protected.

@@ -55,7 +55,7 @@ bool LinkStatus::covers(const Link& declared, const std::string& source_topic) c
 }
 
 bool LinkStatus::has_dropped(const std::string& source_topic) const {
-    return !scope.empty() && !config::is_cluster_local(source_topic) &&
+    return !scope.empty() && !config::is_reserved_topic(source_topic) &&
            !config::scope_covers(scope, source_topic) && binds(source_topic);
 }
 

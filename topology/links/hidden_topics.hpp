@@ -2,6 +2,7 @@
 // A broker does not list a topic that ACLs hide, so it looks deleted until it is asked for by name.
 
 #include "topology/links/link_status.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <set>
 #include <string>
@@ -19,7 +20,7 @@ namespace sealane::topology {
 ) {
     std::set<std::string> missing;
     for (const kafka::MirrorLinkTopic& bound : status.bound)
-        if (link.topics.selects(bound.source_topic) && !bound.source_topic.starts_with("__"))
+        if (link.topics.selects(bound.source_topic) && !is_internal_to(link, bound.source_topic))
             missing.insert(bound.source_topic);
     for (const client::TopicInfo& topic : listed) missing.erase(topic.name);
     if (missing.empty()) co_return Status{};

@@ -7,6 +7,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/model/internal_topics.hpp"
 #include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
@@ -74,7 +75,7 @@ class KafkaLogs {
         for (const client::TopicInfo& topic : topics) {
             const std::string& name = topic.name;
             if (source_.metadata().topic(name) != nullptr || status_.binds(name) ||
-                !reverse.topics.selects(name) || config::is_cluster_local(name) ||
+                !selection_covers(reverse.topics, name) ||
                 name.starts_with(audit::kProbeTopicPrefix))
                 continue;
             for (const auto& partition : topic.partitions)

@@ -9,6 +9,7 @@
 #include "common/link/incomplete_copies.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/links/link_topics.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -155,7 +156,8 @@ Task<Result<std::vector<client::TopicInfo>>> carried_topics(
     client::Admin admin(source);
     SEALANE_CO_TRY(auto topics, co_await admin.list_topics(deadline));
     std::erase_if(topics, [&](const client::TopicInfo& topic) {
-        return topic.internal || topic.name.starts_with("__") || !running.covers(link, topic.name);
+        return topic.internal || is_internal_to(link, topic.name) ||
+               !running.covers(link, topic.name);
     });
     co_return topics;
 }

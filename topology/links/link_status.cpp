@@ -94,7 +94,7 @@ Task<Status> read_lag(
     if (reverse_link_exists)
         std::erase_if(status.partitions, [&](const LinkPartitionStatus& one) {
             const std::string& topic = one.source.topic;
-            return config::is_cluster_local(topic) && !status.binds(topic) &&
+            return config::is_reserved_topic(topic) && !status.binds(topic) &&
                    target.metadata().topic(topic) != nullptr;
         });
     if (const Status shown = co_await check_not_hidden(source, link, status, topics, deadline);

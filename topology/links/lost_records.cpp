@@ -148,7 +148,7 @@ Task<LossCounts> count_lost_records(
     LossCounts counts;
     for (const LinkPartitionStatus& one : status.partitions) {
         const auto end = ends.find(one.source);
-        if (end == ends.end() && config::is_cluster_local(one.source.topic)) continue;
+        if (end == ends.end() && config::is_reserved_topic(one.source.topic)) continue;
         const Offset start = std::max(one.source_start, Offset(0));
         const bool is_empty = link.into_kafka && one.source_start == one.source_end;
         const Offset shared = end == ends.end() || is_empty ? start : end->second.end_offset;

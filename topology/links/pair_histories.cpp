@@ -6,6 +6,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
 #include <map>
@@ -44,7 +45,7 @@ Task<Result<bool>> has_pair_records(
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     std::map<TopicPartition, client::StartAt> ends;
     for (const client::TopicInfo& topic : topics)
-        if (!topic.name.starts_with("__") && link.topics.selects(topic.name))
+        if (!is_internal_to(link, topic.name) && link.topics.selects(topic.name))
             for (const client::PartitionInfo& partition : topic.partitions)
                 ends[{topic.name, partition.id}] = client::StartAt::latest();
     const auto found = co_await client::list_offsets(cluster, std::move(ends), false, deadline);

@@ -16,6 +16,8 @@
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/pair_risks.hpp"
+#include "topology/links/pair_settings.hpp"
+#include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
 
@@ -207,8 +209,8 @@ Task<Result<std::map<std::string, Uuid>>> pair_topic_ids(
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     std::map<std::string, Uuid> ids;
     for (const client::TopicInfo& topic : topics)
-        if (!config::is_cluster_local(topic.name) &&
-            (pair.topics.selects(topic.name) || link.binds(topic.name)))
+        if (!config::is_reserved_topic(topic.name) &&
+            (selection_covers(pair.topics, topic.name) || link.binds(topic.name)))
             ids[topic.name] = topic.id;
     co_return ids;
 }
@@ -586,6 +588,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     co_await check_dropped_copies(pool, pair, direction, status, deadline);
     co_await check_second_mirrors(pool, pair, facts, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
+    co_await compare_pair_settings(pool, status, deadline);
     judge_pair_copies(status, direction);
     judge_pair_service(status);
     co_return status;

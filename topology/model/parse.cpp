@@ -12,6 +12,7 @@
 #include "topology/model/hosts.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
+#include "topology/model/pair_options.hpp"
 #include "topology/model/parse_contents.hpp"
 #include "topology/model/parse_security.hpp"
 #include "topology/model/text_codec.hpp"
@@ -656,7 +657,10 @@ void read_pair(ObjectReader& r, Topology& topology) {
     read_shaping(r, link, true);
     read_failover(r, pair, link);
     read_synchronous(r, pair, link);
+    std::vector<BrokerOption> options;
+    read_options(r, options);
     if (!has_clusters) return;
+    add_pair_options(r, pair, options, topology);
     for (const std::size_t from : {0U, 1U}) {
         link.name = pair.links.at(from);
         link.from = pair.clusters.at(from);

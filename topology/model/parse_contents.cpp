@@ -1,5 +1,6 @@
 #include "topology/model/parse_contents.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "topology/model/text_codec.hpp"
 
 #include <algorithm>
@@ -48,7 +49,7 @@ void check_topic(
         r.wrong(
             "name", "'" + name + "' is not a valid topic name", "use letters, digits, '.', '_', '-'"
         );
-    if (name.starts_with("__"))
+    if (name.starts_with("__") && config::is_reserved_topic(name))
         r.wrong("name", "the brokers create '" + name + "' themselves", "leave it out");
     const auto is_it = [&name](const WantedTopic& other) { return other.name == name; };
     if (std::ranges::any_of(others, is_it))

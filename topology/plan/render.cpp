@@ -4,6 +4,7 @@
 #include "topology/model/access_files.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/internal_topics.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/name_sets.hpp"
@@ -21,7 +22,6 @@ namespace {
 using config::yaml_quote;
 
 constexpr std::size_t kUnixPathMax = 107;  // sun_path of unix(7), without its NUL
-constexpr std::string_view kInternalTopics = "__*";
 
 std::string resolved(const std::string& path, const RenderOptions& options) {
     if (options.base_dir.empty() || path.starts_with('/')) return path;
@@ -396,7 +396,7 @@ std::string half_block(
     const bool producer = role == Role::kProducer;
     std::vector<Text> exclude = link.topics.exclude;
     // A cluster's own bookkeeping never leaves it.
-    exclude.push_back({std::string(kInternalTopics), {}});
+    for (const std::string& glob : internal_topic_globs(link)) exclude.push_back({glob, {}});
     std::string out = "  - link: " + yaml_quote(link.name.value) + "\n";
     out += std::string("    role: ") + (producer ? "producer" : "consumer") + "\n";
     out += "    cluster: " + yaml_quote(producer ? link.to.value : link.from.value) + "\n";

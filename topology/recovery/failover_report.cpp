@@ -81,7 +81,7 @@ std::string in_sync_text(const FailoverPlan& plan) {
     if (plan.verdict.coverage.is_complete) return text;
     LastWord rest = plan.loss->known;
     const auto is_kept = [&plan](const std::string& topic) {
-        return topic.starts_with("__") ||
+        return config::is_pair_log(topic) ||
                config::patterns_select(plan.verdict.coverage.patterns, topic);
     };
     std::erase_if(rest.partitions, [&](const auto& one) { return is_kept(one.partition.topic); });

@@ -5,6 +5,7 @@
 #include "common/link/leases.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/model/internal_topics.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -63,7 +64,7 @@ Task<Status> check_has_pairs_data(ClusterPool& pool, const Link& link, Instant d
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     for (const client::TopicInfo& topic : topics)
         if (config::is_log_of_pair(topic.name, link.pair) ||
-            (!config::is_cluster_local(topic.name) && pair->topics.selects(topic.name)))
+            selection_covers(pair->topics, topic.name))
             co_return Status{};
     co_return fail(
         ErrorCode::kPolicyViolation,

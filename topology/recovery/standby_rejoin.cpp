@@ -13,6 +13,7 @@
 #include "common/link/rejoin_steps.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/internal_topics.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -59,9 +60,10 @@ class StandbyComparison {
         SEALANE_CO_TRY(const auto originals, co_await connected_.topics(deadline()));
         std::erase_if(namesakes, [&](const auto& entry) {
             const auto& [name, shape] = entry;
-            return config::is_cluster_local(name) || config::is_drill_topic(name) ||
-                   !plan_.moved.covers(plan_.back, name) || plan_.moved.binds(name) ||
-                   !originals.contains(name) || originals.at(name).id == shape.id;
+            return config::is_reserved_topic(name) || is_internal_to(plan_.back, name) ||
+                   config::is_drill_topic(name) || !plan_.moved.covers(plan_.back, name) ||
+                   plan_.moved.binds(name) || !originals.contains(name) ||
+                   originals.at(name).id == shape.id;
         });
         plan_.topics = failover::plan_rejoin_topics(
             namesakes, originals, {}, [](const std::string&) { return true; }

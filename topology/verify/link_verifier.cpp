@@ -10,6 +10,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
+#include "topology/model/internal_topics.hpp"
 #include "topology/verify/compare_aggregate.hpp"
 #include "topology/verify/compare_contents.hpp"
 #include "topology/verify/compare_digests.hpp"
@@ -225,7 +226,7 @@ class LinkVerification {
         if (!link_.pair.empty())
             SEALANE_CO_CHECK(co_await read_link_state(target_, link_, running, deadline()));
         std::erase_if(topics, [this, &running](const client::TopicInfo& topic) {
-            const bool is_selected = !topic.internal && !topic.name.starts_with("__") &&
+            const bool is_selected = !topic.internal && !is_internal_to(link_, topic.name) &&
                                      running.covers(link_, topic.name);
             return !is_selected && !config::is_log_of_pair(topic.name, link_.pair);
         });

@@ -95,7 +95,7 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
     const auto topics = co_await admin.list_topics(deadline);
     if (!topics) co_return;
     for (const client::TopicInfo& topic : *topics)
-        if (config::is_cluster_local(topic.name) && !state->binds(topic.name))
+        if (config::is_reserved_topic(topic.name) && !state->binds(topic.name))
             link.topics.exclude.push_back({topic.name, {}});
 }
 

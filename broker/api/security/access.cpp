@@ -44,13 +44,17 @@ bool is_super(const RequestContext& context) {
 }
 
 // A pair listener offers nothing of the cluster but the pair's topics and groups, whatever the ACLs
-// say and also without an authorizer.
+// say and also without an authorizer. The cluster resource stands for the pair there, but not in
+// the operations that would cover every topic or make the client a broker.
 bool is_within(
     const PairConfig& pair, AclOperation operation, ResourceType type, std::string_view name
 ) {
     if (type == ResourceType::kTopic) return pair.has_topic(name);
     if (type == ResourceType::kGroup) return pair.has_group(name);
-    return type == ResourceType::kTransactionalId || operation == AclOperation::kIdempotentWrite;
+    if (type != ResourceType::kCluster) return type == ResourceType::kTransactionalId;
+    using enum AclOperation;
+    return operation == kIdempotentWrite || operation == kDescribe || operation == kAlter ||
+           operation == kDescribeConfigs || operation == kAlterConfigs;
 }
 
 // The topics that it may read hold no records of applications.

@@ -2,6 +2,7 @@
 
 #include "broker/api/configs/config_decisions.hpp"
 #include "broker/api/security/rules.hpp"
+#include "broker/config/pair_config.hpp"
 #include "common/kafka/messages/configs.hpp"
 
 namespace sealane::broker {
@@ -15,6 +16,18 @@ bool may(const Asker& asker, AclOperation operation, std::int8_t type, const std
     if (type == kTopicResource) return asker.topic(operation, name);
     if (type == kGroupResource) return asker.group(operation, name);
     return asker.cluster(operation);
+}
+
+// The settings of brokers also hold outside the pair, so its clients may only read them.
+bool is_closed_to_pairs(AclOperation operation, std::int8_t type) {
+    if (type == kBrokerResource) return operation != AclOperation::kDescribeConfigs;
+    return type != kTopicResource && type != kGroupResource;
+}
+
+std::string closed_to_pairs_text(const PairConfig& pair) {
+    return "A pair listener does not administer brokers. Use an ordinary listener, or change both "
+           "clusters with: sealane cluster config set --pair=" +
+           pair.name;
 }
 
 template <class Answer, class Resource>
@@ -39,13 +52,22 @@ void guard_resources(
          answers](const RequestContext& context, Request& request) -> AccessVerdict {
             const Asker asker(services, context);
             auto denied = take_denied(request.resources, [&](const auto& resource) {
+                if (context.pair != nullptr &&
+                    is_closed_to_pairs(operation, resource.resource_type))
+                    return false;
                 return may(asker, operation, resource.resource_type, resource.resource_name);
             });
             if (denied.empty()) return {};
             AccessVerdict verdict;
-            verdict.amend_with<Response>([denied = std::move(denied), answers](Response& response) {
+            verdict.amend_with<Response>([denied = std::move(denied),
+                                          answers,
+                                          operation,
+                                          pair = context.pair](Response& response) {
                 for (const auto& resource : denied) {
-                    refuse_resource((response.*answers).emplace_back(), resource);
+                    auto& answer = (response.*answers).emplace_back();
+                    refuse_resource(answer, resource);
+                    if (pair != nullptr && is_closed_to_pairs(operation, resource.resource_type))
+                        answer.error_message = closed_to_pairs_text(*pair);
                 }
             });
             return verdict;

@@ -110,13 +110,14 @@ using PagesRequest = kafka::DescribeTopicPartitionsRequest;
 using PagesResponse = kafka::DescribeTopicPartitionsResponse;
 
 // Without names: exactly the topics that the principal may see, so that pages have their size.
+// A pair's handler chooses them itself, because the standby may lack topics of the primary.
 AccessVerdict pages_rule(
     const Services& services, const RequestContext& context, PagesRequest& request
 ) {
     const Asker asker(services, context);
     std::vector<PagesRequest::TopicRequest> denied;
     AccessVerdict verdict;
-    if (request.topics.empty()) {
+    if (request.topics.empty() && context.pair == nullptr) {
         for (const auto& [name, topic] : services.metadata.image()->topics()) {
             if (asker.sees_topic(name)) request.topics.emplace_back().name = name;
         }
@@ -129,7 +130,7 @@ AccessVerdict pages_rule(
             return asker.topic(AclOperation::kDescribe, topic.name);
         });
     }
-    const bool none_left = request.topics.empty();
+    const bool none_left = request.topics.empty() && !denied.empty();
     const auto amend = [&services, context, denied = std::move(denied)](PagesResponse& response) {
         const Asker again(services, context);
         for (auto& topic : response.topics) {

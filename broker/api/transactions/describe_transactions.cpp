@@ -78,10 +78,11 @@ bool is_wanted(const ListTransactionsRequest& wire, const Transaction& transacti
     return transaction.started.ms >= 0 && now.ms - transaction.started.ms > wire.duration_filter;
 }
 
-// Pair listeners do not serve ListTransactions.
-Task<Result<transactions::TransactionCoordinator::Listed>> transactions_of_all(
-    const TransactionCoordinators& coordinators
+Task<Result<transactions::TransactionCoordinator::Listed>> transactions_on_listener(
+    const TransactionCoordinators& coordinators, const RequestContext& context
 ) {
+    if (context.pair != nullptr)
+        co_return co_await coordinators.of_listener(context)->coordinator.list();
     transactions::TransactionCoordinator::Listed listed;
     for (const TransactionServicesPtr& services : coordinators.all()) {
         SEALANE_CO_TRY(auto some, co_await services->coordinator.list());
@@ -94,7 +95,7 @@ Task<Result<transactions::TransactionCoordinator::Listed>> transactions_of_all(
 }
 
 Task<Reply<ListTransactionsResponse>> list(
-    TransactionCoordinatorsPtr coordinators, ListTransactionsRequest wire
+    TransactionCoordinatorsPtr coordinators, RequestContext context, ListTransactionsRequest wire
 ) {
     ListTransactionsResponse response;
     for (const std::string& state : wire.state_filters)
@@ -109,7 +110,7 @@ Task<Reply<ListTransactionsResponse>> list(
         }
         pattern = *std::move(parsed);
     }
-    const auto all = co_await transactions_of_all(*coordinators);
+    const auto all = co_await transactions_on_listener(*coordinators, context);
     if (!all) {
         response.error_code = wire_code(all.error());
         co_return response;
@@ -141,8 +142,10 @@ void add_list_transactions(ApiRegistry& registry, TransactionCoordinatorsPtr all
     registry.add_waiting<ListTransactionsRequest>(
         {0, 2},
         [all](
-            RequestContext /*context*/, ListTransactionsRequest request
-        ) -> Task<Reply<ListTransactionsResponse>> { return list(all, std::move(request)); }
+            RequestContext context, ListTransactionsRequest request
+        ) -> Task<Reply<ListTransactionsResponse>> {
+            return list(all, std::move(context), std::move(request));
+        }
     );
 }
 

@@ -45,16 +45,29 @@ struct PairView {
         }
         friend bool operator==(const Broker&, const Broker&) = default;
     };
+    struct Setting {
+        std::string name;
+        std::string value;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, Since{0});
+            io.field("Value", m.value, Since{0});
+        }
+        friend bool operator==(const Setting&, const Setting&) = default;
+    };
     struct Partition {
         BrokerId leader = kNoBroker;  // kNoBroker or one of Brokers
         LeaderEpoch leader_epoch = kNoLeaderEpoch;
         std::vector<BrokerId> replicas;
         std::vector<BrokerId> isr;
+        std::vector<BrokerId> elr = {};
+        std::vector<BrokerId> last_known_elr = {};
         static void fields(auto& io, auto& m) {
             io.field("Leader", m.leader, Since{0});
             io.field("LeaderEpoch", m.leader_epoch, Since{0});
             io.field("Replicas", m.replicas, Since{0});
             io.field("Isr", m.isr, Since{0});
+            io.field("Elr", m.elr, Since{0}, Tagged{0});
+            io.field("LastKnownElr", m.last_known_elr, Since{0}, Tagged{1});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };
@@ -62,10 +75,14 @@ struct PairView {
         std::string name;
         Uuid id;
         std::vector<Partition> partitions;
+        std::vector<Setting> settings = {};  // the explicit ones
+        std::int32_t default_min_isr = 0;    // it depends on the number of replicas
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
             io.field("Id", m.id, Since{0});
             io.field("Partitions", m.partitions, Since{0});
+            io.field("Settings", m.settings, Since{0}, Tagged{0});
+            io.field("DefaultMinIsr", m.default_min_isr, Since{0}, Tagged{1});
         }
         friend bool operator==(const Topic&, const Topic&) = default;
     };
@@ -92,6 +109,9 @@ struct PairView {
     bool is_impaired = false;    // some partition of the pair cannot commit here
     std::int64_t seen_mark = 0;  // the highest SyncState::mark of the other cluster
     bool needs_join = false;     // this standby has restarted, perhaps from a snapshot
+    bool has_settings = false;   // older brokers report neither defaults nor settings of topics
+    std::vector<Setting> file_defaults = {};     // under the names that topics use
+    std::vector<Setting> dynamic_defaults = {};  // under the names that brokers use
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
         io.field("NodeIdOffset", m.node_id_offset, Since{0});
@@ -109,6 +129,9 @@ struct PairView {
         io.field("DeletedTopics", m.deleted_topics, Since{0}, Tagged{73});
         io.field("SeenMark", m.seen_mark, Since{0}, Tagged{530});
         io.field("NeedsJoin", m.needs_join, Since{0}, Tagged{531});
+        io.field("HasSettings", m.has_settings, Since{0}, Tagged{1018});
+        io.field("FileDefaults", m.file_defaults, Since{0}, Tagged{1019});
+        io.field("DynamicDefaults", m.dynamic_defaults, Since{0}, Tagged{1020});
     }
     friend bool operator==(const PairView&, const PairView&) = default;
 };

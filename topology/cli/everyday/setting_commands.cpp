@@ -3,6 +3,7 @@
 #include "common/config/problems.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/everyday/pair_setting_forms.hpp"
 #include "topology/cli/everyday/setting_changes.hpp"
 #include "topology/cli/output.hpp"
 
@@ -138,14 +139,18 @@ Task<Result<ExitCode>> set_broker_settings(ClusterSession& session) {
     const bool is_one = invocation.has("broker");
     const client::ConfigResource resource{broker.type, is_one ? broker.name : ""};
     const std::string what = is_one ? "broker " + broker.name : "all brokers";
-    co_return co_await change_settings(session, resource, broker, what, std::move(changes));
+    std::vector<std::string> names;
+    for (const client::ConfigChange& change : changes) names.push_back(change.key);
+    auto code = co_await change_settings(session, resource, broker, what, std::move(changes));
+    if (code) note_one_sided_change(session, names);
+    co_return code;
 }
 
 }  // namespace
 
 std::vector<CommandSpec> setting_commands() {
     return {
-        cluster_command({
+        reading_at_primary(cluster_command({
             .words = "config list",
             .summary = "List the settings of a broker",
             .details = "Without --broker, the broker with the lowest ID is asked. SOURCE is "
@@ -154,8 +159,8 @@ std::vector<CommandSpec> setting_commands() {
                        "changed in the broker's file.",
             .flags = {"broker", "all"},
             .body = list_broker_settings,
-        }),
-        cluster_command({
+        })),
+        reading_at_primary(cluster_command({
             .words = "config get",
             .arguments = "NAME",
             .summary = "Print the value of one broker setting",
@@ -163,19 +168,21 @@ std::vector<CommandSpec> setting_commands() {
             .arguments_min = 1,
             .arguments_max = 1,
             .body = get_broker_setting,
-        }),
-        cluster_command({
+        })),
+        changing_both_clusters(cluster_command({
             .words = "config set",
             .arguments = "[NAME=VALUE ...]",
             .summary = "Change settings of all brokers, or of one, while they run",
             .details =
                 "sealane cluster config set log.retention.ms=86400000 --unset=log.retention.bytes\n"
                 "One setting may also be written as NAME VALUE. A change outlasts restarts and "
-                "overrides the files.",
+                "overrides the files.\n"
+                "With --pair, it changes both clusters of the pair, and so also their topics "
+                "outside the pair.",
             .flags = {"broker", "unset"},
             .arguments_max = kBrokerSettingsMax,
             .body = set_broker_settings,
-        }),
+        })),
     };
 }
 

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/kafka/messages/sasl.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/links/pair_identities.hpp"
 #include "topology/links/pair_status.hpp"
@@ -325,6 +326,40 @@ TEST(PairIdentity, TheUsersOfThePairAndOfEachClusterAreSeparate) {
             code_of(co_await application.describe_topic("payroll", pair.soon())),
             ErrorCode::kTopicAuthorizationFailed
         ) << "the pair's ACL for every topic ends at the pair's topics";
+    });
+}
+
+TEST(PairIdentity, ThePairsAdministratorWorksOnThePairListenerWithAnyClientId) {
+    GuardedPair(GuardedPair::Clusters::kWithAuthorizer).play([](GuardedPair& pair) -> Task<void> {
+        co_await pair.add_user("source", "manager", "secret");
+        client::ClientOptions options =
+            pair.log_in(pair_address("source"), "manager", "secret").options();
+        options.client_id = "__pair.another";
+        client::ClusterClient& tool = pair.connect(options);
+        const std::vector acls{allow("billing", ResourceType::kTopic, "orders")};
+        EXPECT_EQ(
+            code_of(co_await client::add_acls(tool, acls, pair.soon())),
+            ErrorCode::kClusterAuthorizationFailed
+        );
+        const std::vector grant{allow("manager", ResourceType::kCluster, "kafka-cluster")};
+        must(co_await client::add_acls(pair.admin("source"), grant, pair.soon()));
+        must(co_await client::add_acls(tool, acls, pair.soon()));
+        must(co_await client::set_scram_password(tool, "billing", "word", pair.soon()));
+        EXPECT_EQ(co_await pair.access("target", "billing", "word"), ErrorCode::kNone);
+        client::ClusterClient& standby = pair.log_in(pair_address("target"), "manager", "secret");
+        const kafka::DescribeUserScramCredentialsRequest users;
+        EXPECT_EQ(must(co_await standby.send_any(users, pair.soon())).results.size(), 2U);
+        // The credentials of the cluster's own users stay out of reach.
+        must(co_await client::set_scram_password(
+            pair.bench.cluster("source"), "local", "word", pair.soon()
+        ));
+        kafka::AlterUserScramCredentialsRequest copy;
+        copy.upsertions.push_back({"local", 2, kafka::kCopyClusterCredential, {}, {}});
+        client::ClusterClient& primary = pair.log_in(pair_address("source"), "manager", "secret");
+        EXPECT_EQ(
+            must(co_await primary.send_any(copy, pair.soon())).results.at(0).error_code,
+            ErrorCode::kUnacceptableCredential
+        );
     });
 }
 

@@ -271,8 +271,8 @@ TEST(LossVerdict, BelievesTheOperatorAboutAWaiver) {
 }
 
 TEST(LossVerdict, SeesSettingsThatTheTopologyFileDoesNotHave) {
-    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        must(co_await configure_orders(sites, "tokyo", "unclean.leader.election.enable", "true"));
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "unclean.leader.election.enable", "true"));
         EXPECT_THAT((co_await sites.status()).risks, Contains(HasSubstr("unclean.leader")));
         must(co_await configure_orders(sites, "korea", "sealane.flush", "os"));
         co_await sites.sleep(3s);

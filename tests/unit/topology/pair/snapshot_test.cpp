@@ -745,9 +745,8 @@ TEST(LossVerdict, NamesAnUncleanElectionAtTheStandby) {
         must(co_await topics.create_topic({two.topic, 1, -1, {}}, sites.soon()));
         // Broker 1 misses a record that broker 2, the only other replica, confirms.
         must(co_await admin.reassign({{two, std::vector{BrokerId(2), BrokerId(1)}}}, sites.soon()));
-        client::Admin settings(sites.cluster("tokyo"));
         const client::ConfigChange change{.key = "min.insync.replicas", .value = "1"};
-        must(co_await settings.alter_configs({.name = two.topic}, {change}, sites.soon()));
+        must(co_await topics.alter_configs({.name = two.topic}, {change}, sites.soon()));
         co_await sites.apply("tokyo-1", &SiteProcess::crash);
         co_await sites.sleep(15s);
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "confirmed", two));
