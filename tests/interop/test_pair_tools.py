@@ -104,13 +104,13 @@ def compare_queries(single, pair, name):
 
 @pytest.mark.long
 @pytest.mark.root
-def test_kafka_tools_at_a_pair(jars, sandboxed, stage, bench, reader):
+def test_kafka_tools_at_a_pair(jars, sandboxed, stage, workspace, reader):
     sites = Sites(reader, brokers=1)
     sites.become_a_pair_with_scram(second_addresses=False, synchronous=["*"])
     reader.do(f"sealane acl add --pair={PAIR} --allow-principal=User:{USER} --operation=all --cluster-wide")
-    broker = bench.broker("single", AUTHORIZER).start()
+    broker = workspace.broker("single", AUTHORIZER).start()
     retention = "cluster", "config", "set", "log.retention.ms=7776000000"
-    bench.must(*retention, f"--bootstrap={broker.address()}")
+    workspace.must(*retention, f"--bootstrap={broker.address()}")
     assert f"--pair={PAIR}" in sites.must(*retention, "--cluster=korea")
     assert "log.retention.ms" in "".join(sites.status()["warnings"])
     sites.must(*retention, f"--pair={PAIR}")

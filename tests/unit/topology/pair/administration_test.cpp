@@ -152,7 +152,8 @@ TEST(PairAdministration, BothSitesGiveThePrimarysAnswers) {
         EXPECT_EQ(described.results.at(2).configs.at(0).name, "log.retention.ms");
         kafka::DescribeTopicPartitionsRequest pages;
         pages.response_partition_limit = 2;
-        pages.cursor = (co_await ask_both(pair, pages)).next_cursor;
+        const auto next = (co_await ask_both(pair, pages)).next_cursor.value();
+        pages.cursor = {next.topic_name, next.partition_index};
         const auto page = co_await ask_both(pair, pages);
         EXPECT_FALSE(page.next_cursor);
         EXPECT_EQ(page.topics.at(0).partitions.at(1).leader_id, kAtTarget);
@@ -295,7 +296,7 @@ TEST(PairAdministration, APatternCanAskForNamesWithTwoUnderscores) {
         co_await sites.apply("korea", &ThreeSites::Process::crash);
         co_await sites.sleep(40s);
         EXPECT_EQ(
-            must(co_await log_range(sites.cluster("tokyo"), heartbeat, false, sites.soon())).end,
+            must(co_await log_range(sites.cluster("tokyo"), heartbeat, false, sites.soon())).to,
             Offset(1)
         );
         co_await sites.apply("korea", &ThreeSites::Process::start);
