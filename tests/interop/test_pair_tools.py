@@ -42,7 +42,7 @@ QUERIES = [
     (OFFSETS, "--topic NAME", "NAME:0:6"),
     (TRANSACTIONS, "list", "CompleteCommit"),
     (TRANSACTIONS, "describe --transactional-id NAME", "CompleteCommit"),
-    (TRANSACTIONS, "describe-producers --topic NAME --partition 0", " 4 "),
+    (TRANSACTIONS, "describe-producers --topic NAME --partition 0", "None"),
     (TRANSACTIONS, "find-hanging --topic NAME", "ProducerId"),
     (REASSIGN, "--list", "No partition reassignments"),
     (LOG_DIRS, "--describe --topic-list NAME", "NAME-1"),

@@ -1,6 +1,7 @@
 #include "mirror/link/topic_settings.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "mirror/link/explicit_settings.hpp"
 
 #include <gtest/gtest.h>
 
@@ -11,6 +12,16 @@ using Settings = std::vector<Topics::Config>;
 using Changes = std::vector<SettingChange>;
 
 const Settings kCompacted{{"cleanup.policy", "compact"}, {"retention.ms", "5"}};
+
+TEST(ExplicitSettings, AreResetOnlyIfTheSourceReportsThemAndThePolicyFollows) {
+    Topics::Topic source;
+    const TargetSettings there{{"min.insync.replicas", {"3", true}}};
+    EXPECT_TRUE(to_match_explicit(source, {}, there).empty());
+    source.defaults = {{"min.insync.replicas", "2"}};
+    const std::vector<SettingChange> reset{{"min.insync.replicas", std::nullopt}};
+    EXPECT_EQ(to_match_explicit(source, {}, there), reset);
+    EXPECT_TRUE(to_match_explicit(source, {.exclude = {"min.*"}}, there).empty());
+}
 
 TEST(TopicSettings, CarriesWhatAReaderSees) {
     const Settings source{
