@@ -106,6 +106,7 @@ enum class FindingKind : std::uint8_t {
     kPairRemoved,
     kCopyOfDeletedTopic,
     kOtherWarning,
+    kSettingsDiffer,
     // Findings of a pair with a far standby.
     kFarPrimary,
     kFarFenceLeft,

@@ -7,6 +7,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/model/internal_topics.hpp"
 #include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
@@ -74,8 +75,8 @@ class KafkaLogs {
         for (const client::TopicInfo& topic : topics) {
             const std::string& name = topic.name;
             if (source_.metadata().topic(name) != nullptr || status_.binds(name) ||
-                !status_.is_comparable(name) || !reverse.topics.selects(name) ||
-                config::is_cluster_local(name) || name.starts_with(audit::kProbeTopicPrefix))
+                !status_.is_comparable(name) || !selection_covers(reverse.topics, name) ||
+                name.starts_with(audit::kProbeTopicPrefix))
                 continue;
             for (const auto& partition : topic.partitions)
                 places.emplace(TopicPartition{name, partition.id}, client::StartAt::latest());
