@@ -96,6 +96,7 @@ Task<RawReply> ApiRegistry::serve(const Served& api, RequestContext context, Buf
             finish.amend = std::move(verdict.amend);
         }
     }
+    if (observer_ && context.connection != 0) observer_(context, request);
     AnyReply reply = co_await api.handler(std::move(context), std::move(request));
     if (metered) finish.rest = meter_->charge(asked, size, meter_->now() - begin);
     AnyReply::Form form = std::move(reply).take();

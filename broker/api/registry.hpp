@@ -123,6 +123,9 @@ class ApiRegistry {
     void enforce_access() { enforced_ = true; }
     // Told of what is served; outlives the registry's handlers.
     void set_meter(RequestMeter* meter) { meter_ = meter; }
+    // Sees each decoded request of a connection after its access rule, and before its handler.
+    using Observer = std::function<void(const RequestContext& context, AnyMessage& request)>;
+    void set_observer(Observer observer) { observer_ = std::move(observer); }
     // Replicas compare themselves with their leader's by an API of mirrors.
     void let_nodes_use(kafka::ApiKey key) {
         entries_.at(static_cast<std::int16_t>(key)).serves_nodes = true;
@@ -174,6 +177,7 @@ class ApiRegistry {
     std::map<std::int16_t, ApiEntry> entries_;
     RequestMeter* meter_ = nullptr;
     bool enforced_ = false;
+    Observer observer_;
 };
 
 // Owner: this folder. Data path, topics, metadata, cluster.

@@ -197,6 +197,7 @@ class Broker::Impl {
 
     void collect(runtime::MetricSink& sink) const {
         server_.collect(sink);
+        clients_.collect(sink, world_.now(), world_.wall());
         health_.collect(sink);
         step_down_.collect(sink);
         saturation_.collect(sink);
@@ -251,6 +252,7 @@ class Broker::Impl {
         register_security_apis(registry_, services_);
         pairs_.register_apis(registry_);
         step_down_.register_api(registry_);
+        track_clients();
         guard_apis(registry_, services_);
         registry_.set_meter(&quotas_);
         add_envelope(
@@ -268,6 +270,7 @@ class Broker::Impl {
         server_.on_connection_closed([this](std::uint64_t connection) {
             controller_duties_.on_connection_closed(connection);
             quotas_.forget(connection);
+            clients_.close(connection);
         });
         services_.fetch_metadata_log = [this](
                                            RequestContext, kafka::FetchRequest request
@@ -290,6 +293,32 @@ class Broker::Impl {
             metadata_loss_.record_epoch();
             for (const auto& callback : services_.on_active) callback();
         });
+    }
+
+    ClientTable::Ports client_table_ports() {
+        return {
+            .peer = [this](std::uint64_t connection) { return server_.client_peer(connection); },
+            .topic_name =
+                [this](const Uuid& id) {
+                    const auto& image = metadata_.image();
+                    const auto topic = image == nullptr ? nullptr : image->topic(id);
+                    return topic == nullptr ? std::string() : topic->name;
+                },
+        };
+    }
+
+    void track_clients() {
+        const auto record = std::bind_front(&ClientTable::record, &clients_);
+        registry_.set_observer(record);
+        pairs_.set_observer(record);
+        registry_.add<kafka::DescribeClientsRequest>(
+            {0, 0},
+            [this](
+                RequestContext, kafka::DescribeClientsRequest request
+            ) -> Task<Reply<kafka::DescribeClientsResponse>> {
+                co_return clients_.describe(request, world_.now(), world_.wall());
+            }
+        );
     }
 
     ServerPorts server_ports() {
@@ -535,6 +564,7 @@ class Broker::Impl {
     Services services_;
     AuditLog audit_{services_};
     PairListeners pairs_{services_};
+    ClientTable clients_{client_table_ports()};
     Server server_;
     Forwarding forwarding_;
     Admission admission_;

@@ -3,6 +3,7 @@
 #include "broker/api/registry.hpp"
 #include "broker/audit/change_events.hpp"
 #include "common/base/own_topics.hpp"
+#include "common/kafka/messages/clients.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
@@ -18,6 +19,7 @@ bool only_reads_status(const RequestContext& context, const BufferSlice& body) {
         case kafka::kMirrorLinksApi:
         case kafka::kMirrorTranslateApi:
         case kafka::kMirrorRunsApi:
+        case kafka::kDescribeClientsApi:
             return true;
         case kafka::kDescribePairApi: {
             const auto request =

@@ -152,6 +152,10 @@ void PairListeners::register_apis(ApiRegistry& ordinary) {
     services_.metric_sources.push_back(this);
 }
 
+void PairListeners::set_observer(const ApiRegistry::Observer& observer) {
+    for (auto& [name, listener] : listeners_) listener.registry.set_observer(observer);
+}
+
 void PairListeners::set_detour(ApiRegistry& ordinary, ApiRegistry::Detour detour) {
     for (auto& [name, listener] : listeners_)
         detour = with_confirmation(listener.pair->changes(), std::move(detour));

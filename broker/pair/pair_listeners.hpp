@@ -28,6 +28,7 @@ class PairListeners final : public runtime::MetricSource {
     void register_apis(ApiRegistry& ordinary);
     // Sets it in `ordinary` too.
     void set_detour(ApiRegistry& ordinary, ApiRegistry::Detour detour);
+    void set_observer(const ApiRegistry::Observer& observer);
     [[nodiscard]] const ApiRegistry& registry_of(const std::string& pair) const;
     [[nodiscard]] PairAdmission admission_of(const std::string& pair) const;
 

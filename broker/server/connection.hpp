@@ -72,6 +72,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void finish();
     [[nodiscard]] bool idle() const { return queue_.size() == 0; }
     [[nodiscard]] const runtime::Peer& peer() const { return stream_->peer(); }
+    [[nodiscard]] const runtime::Stream& stream() const { return *stream_; }
     [[nodiscard]] const std::string& listener() const { return listener_; }
     // Whether another node of the cluster has sent a request on it.
     [[nodiscard]] bool is_of_node() const { return of_node_; }

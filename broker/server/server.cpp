@@ -310,6 +310,15 @@ std::map<std::string, std::size_t> Server::connections_by_listener() const {
     return open;
 }
 
+std::optional<ClientPeer> Server::client_peer(std::uint64_t connection) const {
+    const auto found = connections_.find(connection);
+    if (found == connections_.end() || found->second->is_of_node()) return std::nullopt;
+    const runtime::Stream& stream = found->second->stream();
+    ClientPeer peer{ip_of(stream.peer())};
+    if (stream.peer().tls) peer.certificate = runtime::peer_checks_of(world_).validity_of(stream);
+    return peer;
+}
+
 void Server::collect_security(runtime::MetricSink& sink) const {
     const auto number = [](auto value) { return static_cast<double>(value); };
     sink.gauge(

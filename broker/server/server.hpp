@@ -3,6 +3,7 @@
 // serve() begins accepting; stop() answers what is in flight for a short while, then closes.
 
 #include "broker/config/broker_config.hpp"
+#include "broker/server/client_table.hpp"
 #include "broker/server/connection.hpp"
 #include "common/runtime/metrics.hpp"
 
@@ -57,6 +58,8 @@ class Server final : public runtime::MetricSource {
     [[nodiscard]] std::optional<runtime::Endpoint> endpoint(std::string_view listener) const;
     [[nodiscard]] const ServerFigures& figures() const { return figures_; }
     [[nodiscard]] std::map<std::string, std::size_t> connections_by_listener() const;
+    // Returns nothing if the connection has ended, or comes from another node.
+    [[nodiscard]] std::optional<ClientPeer> client_peer(std::uint64_t connection) const;
     void collect(runtime::MetricSink& sink) const override;
 
  private:

@@ -5,19 +5,25 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 
 namespace sealane::config {
 
 Result<std::string> read_text_file(const std::string& file, std::size_t limit) {
-    std::ifstream stream(file, std::ios::binary);
     std::string text;
     std::array<char, 16384> piece{};
-    while (stream && text.size() <= limit) {
+    // A pipe or a device has no size, so the loop checks the limit too.
+    std::error_code no_size;
+    bool is_too_large = std::filesystem::file_size(file, no_size) > limit && !no_size;
+    std::ifstream stream(file, std::ios::binary);
+    while (stream && !is_too_large) {
         stream.read(piece.data(), piece.size());
-        text.append(piece.data(), static_cast<std::size_t>(stream.gcount()));
+        const auto count = static_cast<std::size_t>(stream.gcount());
+        is_too_large = text.size() + count > limit;
+        if (!is_too_large) text.append(piece.data(), count);
     }
-    if (text.size() > limit)
+    if (is_too_large)
         return fail(
             ErrorCode::kBadConfig,
             file + ": the file is larger than " + format_bytes(static_cast<std::int64_t>(limit))

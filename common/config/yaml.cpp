@@ -6,9 +6,11 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include <map>
 #include <ranges>
 #include <set>
 #include <sstream>
+#include <utility>
 
 namespace sealane::config {
 
@@ -33,22 +35,25 @@ class TreeBuilder final : public YAML::EventHandler {
 
     void OnDocumentStart(const YAML::Mark&) override {}
     void OnDocumentEnd() override {}
-    void OnNull(const YAML::Mark& mark, YAML::anchor_t) override {
+    void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
         Node node;
         node.mark = mark_of(mark);
-        add(std::move(node));
+        add(std::move(node), anchor);
     }
-    void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override {
-        problems_.add(mark_of(mark), {}, "aliases (*name) are not allowed", "write the value out");
-        OnNull(mark, 0);
-    }
-    void OnAnchor(const YAML::Mark& mark, const std::string& name) override {
-        problems_.add(
-            mark_of(mark), {}, "anchors (&" + name + ") are not allowed", "write the value out"
-        );
+    void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+        const auto found = anchored_.find(anchor);
+        if (found == anchored_.end())
+            abandon(mark_of(mark), "an alias cannot be part of its own anchor");
+        count_copy(found->second, mark_of(mark), open_.size());
+        Node copy = found->second;
+        copy.mark = mark_of(mark);
+        add(std::move(copy), YAML::NullAnchor);
     }
     void OnScalar(
-        const YAML::Mark& mark, const std::string& tag, YAML::anchor_t, const std::string& value
+        const YAML::Mark& mark,
+        const std::string& tag,
+        YAML::anchor_t anchor,
+        const std::string& value
     ) override {
         check_tag(mark, tag);
         Node node;
@@ -56,28 +61,36 @@ class TreeBuilder final : public YAML::EventHandler {
         node.mark = mark_of(mark);
         node.scalar = value;
         node.quoted = tag == "!";
-        add(std::move(node));
+        add(std::move(node), anchor);
     }
     void OnSequenceStart(
-        const YAML::Mark& mark, const std::string& tag, YAML::anchor_t, YAML::EmitterStyle::value
+        const YAML::Mark& mark,
+        const std::string& tag,
+        YAML::anchor_t anchor,
+        YAML::EmitterStyle::value
     ) override {
-        open(mark, tag, Node::Kind::kSequence);
+        open(mark, tag, anchor, Node::Kind::kSequence);
     }
     void OnSequenceEnd() override { close(); }
     void OnMapStart(
-        const YAML::Mark& mark, const std::string& tag, YAML::anchor_t, YAML::EmitterStyle::value
+        const YAML::Mark& mark,
+        const std::string& tag,
+        YAML::anchor_t anchor,
+        YAML::EmitterStyle::value
     ) override {
-        open(mark, tag, Node::Kind::kMapping);
+        open(mark, tag, anchor, Node::Kind::kMapping);
     }
     void OnMapEnd() override { close(); }
 
  private:
+    enum class Expects : std::uint8_t { kKey, kValue, kMergedValue, kIgnoredValue };
     // A sequence or mapping whose end has not come yet.
     struct Open {
         Node node;
         std::set<std::string> keys;
-        bool has_key = false;    // mapping: a key waits for its value
-        bool keep_value = true;  // false: the key was refused
+        YAML::anchor_t anchor = YAML::NullAnchor;
+        Expects expects = Expects::kKey;
+        std::vector<Node> merged;
         std::string key;
         Mark key_mark;
     };
@@ -86,33 +99,65 @@ class TreeBuilder final : public YAML::EventHandler {
         if (tag.empty() || tag == "?" || tag == "!") return;
         problems_.add(mark_of(mark), {}, "tags (" + tag + ") are not allowed", "leave it out");
     }
-    void count(Mark mark) {
-        if (++nodes_ <= kYamlNodesMax) return;
-        problems_.add(
-            mark, {}, "the file has more than " + std::to_string(kYamlNodesMax) + " values"
-        );
+    [[noreturn]] void abandon(Mark mark, const std::string& why) {
+        problems_.add(mark, {}, why);
         throw Abandoned{};
     }
-    void open(const YAML::Mark& mark, const std::string& tag, Node::Kind kind) {
-        check_tag(mark, tag);
-        if (open_.size() >= static_cast<std::size_t>(kYamlDepthMax)) {
-            problems_.add(
-                mark_of(mark), {}, "nested deeper than " + std::to_string(kYamlDepthMax) + " levels"
-            );
-            throw Abandoned{};
+    void count(Mark mark) {
+        if (++nodes_ > kYamlNodesMax)
+            abandon(mark, "the file has more than " + std::to_string(kYamlNodesMax) + " values");
+    }
+    void check_depth(Mark mark, std::size_t depth) {
+        if (depth >= static_cast<std::size_t>(kYamlDepthMax))
+            abandon(mark, "nested deeper than " + std::to_string(kYamlDepthMax) + " levels");
+    }
+    // Aliases of aliases grow exponentially, so each copy counts against the limits before it is
+    // made.
+    void count_copy(const Node& node, Mark at, std::size_t depth) {
+        count(at);
+        if (node.kind == Node::Kind::kSequence || node.kind == Node::Kind::kMapping)
+            check_depth(at, depth);
+        copied_bytes_ += node.scalar.size();
+        if (copied_bytes_ > kYamlBytesMax)
+            abandon(at, "anchors and aliases expand to more than " + format_bytes(kYamlBytesMax));
+        for (const Node& item : node.items) count_copy(item, at, depth + 1);
+        for (const NodeEntry& entry : node.entries) {
+            copied_bytes_ += entry.key.size();
+            count_copy(entry.value, at, depth + 1);
         }
+    }
+    void open(
+        const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor, Node::Kind kind
+    ) {
+        check_tag(mark, tag);
+        check_depth(mark_of(mark), open_.size());
         Open next;
         next.node.kind = kind;
         next.node.mark = mark_of(mark);
+        next.anchor = anchor;
         open_.push_back(std::move(next));
     }
     void close() {
-        Node node = std::move(open_.back().node);
+        Open done = std::move(open_.back());
         open_.pop_back();
-        add(std::move(node));
+        for (Node& source : done.merged) merge(source, done);
+        add(std::move(done.node), done.anchor);
     }
-    void add(Node node) {
+    // The mapping's own keys take precedence, and then those of earlier sources.
+    void merge(Node& source, Open& into) {
+        if (source.kind != Node::Kind::kMapping)
+            problems_.add(
+                source.mark, {}, "a merge key (<<) takes a mapping, or a list of mappings"
+            );
+        for (NodeEntry& entry : source.entries)
+            if (into.keys.insert(entry.key).second) into.node.entries.push_back(std::move(entry));
+    }
+    void add(Node node, YAML::anchor_t anchor) {
         count(node.mark);
+        if (anchor != YAML::NullAnchor) {
+            count_copy(node, node.mark, 0);
+            anchored_[anchor] = node;
+        }
         if (open_.empty()) {
             root_ = std::move(node);
             return;
@@ -120,20 +165,27 @@ class TreeBuilder final : public YAML::EventHandler {
         Open& parent = open_.back();
         if (parent.node.kind == Node::Kind::kSequence) {
             parent.node.items.push_back(std::move(node));
-        } else if (!parent.has_key) {
+        } else if (parent.expects == Expects::kKey) {
             take_key(parent, node);
         } else {
-            parent.has_key = false;
-            if (!parent.keep_value) return;
+            take_value(parent, std::move(node));
+        }
+    }
+    static void take_value(Open& parent, Node node) {
+        const Expects role = std::exchange(parent.expects, Expects::kKey);
+        if (role == Expects::kValue) {
             parent.node.entries.push_back({std::move(parent.key), parent.key_mark, std::move(node)}
             );
+        } else if (role == Expects::kMergedValue && node.kind == Node::Kind::kSequence) {
+            parent.merged = std::move(node.items);
+        } else if (role == Expects::kMergedValue) {
+            parent.merged.push_back(std::move(node));
         }
     }
     void take_key(Open& parent, const Node& node) {
-        parent.has_key = true;
         parent.key_mark = node.mark;
         parent.key = node.scalar;
-        parent.keep_value = false;
+        parent.expects = Expects::kIgnoredValue;
         if (node.scalar.contains(kNoBreakSpace) && !node.quoted) {
             problems_.add(
                 node.mark, {}, "this key has a no-break space (U+00A0)", "use ordinary spaces"
@@ -142,8 +194,6 @@ class TreeBuilder final : public YAML::EventHandler {
             problems_.add(
                 node.mark, {}, std::string("a key must be text, this is ") + describe(node.kind)
             );
-        } else if (node.scalar == "<<" && !node.quoted) {
-            problems_.add(node.mark, {}, "merge keys (<<) are not allowed", "write the keys out");
         } else if (!parent.keys.insert(node.scalar).second) {
             problems_.add(
                 node.mark,
@@ -151,15 +201,19 @@ class TreeBuilder final : public YAML::EventHandler {
                 "key '" + node.scalar + "' is here a second time",
                 "keep one of the two"
             );
-        } else {
-            parent.keep_value = true;
+        } else if (node.scalar == "<<" && !node.quoted) {
+            parent.expects = Expects::kMergedValue;
+        } else if (open_.size() > 1 || !node.scalar.starts_with("x-")) {
+            parent.expects = Expects::kValue;
         }
     }
 
     Problems& problems_;
     Node root_;
     std::vector<Open> open_;
+    std::map<YAML::anchor_t, Node> anchored_;
     std::size_t nodes_ = 0;
+    std::size_t copied_bytes_ = 0;
 };
 
 // The library guesses encodings; only UTF-8 without NUL gets as far as that.

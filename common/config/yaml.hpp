@@ -1,6 +1,7 @@
 #pragma once
 // YAML text to a Node tree (YAML 1.2 as far as yaml-cpp reads it), strictly: one document, unique
-// keys that are plain scalars, no anchors, aliases, tags or merge keys, bounded depth and size. The
+// keys that are plain scalars, no tags, bounded depth and size. Aliases and merge keys are
+// expanded. Top-level keys that begin with "x-" only hold anchors, and are dropped. This is the
 // only place that knows the YAML library.
 
 #include "common/config/node.hpp"

@@ -19,6 +19,11 @@ struct Authority {
     std::string key_fingerprint;  // stays the same when the CA's certificate is renewed
 };
 
+struct CertificateValidity {
+    WallTime not_before;
+    WallTime not_after;
+};
+
 // How a listener judges client certificates, in addition to its TlsIdentity.
 struct ClientRules {
     std::string refused_principal = {};        // refused although its CA is trusted
@@ -44,6 +49,8 @@ class PeerChecks {
     [[nodiscard]] virtual std::vector<Authority> authorities_of(const Stream& stream) = 0;
     // The CAs that `tls.ca_file` holds now.
     [[nodiscard]] virtual Result<std::vector<Authority>> authorities_in(const TlsIdentity& tls) = 0;
+    // Returns nothing if the peer presented no certificate.
+    [[nodiscard]] virtual std::optional<CertificateValidity> validity_of(const Stream& stream) = 0;
 };
 
 [[nodiscard]] PeerChecks& peer_checks_of(World& world);

@@ -79,4 +79,8 @@ Result<std::vector<Authority>> RoamingNetwork::authorities_in(const TlsIdentity&
     return checks_.authorities_in(tls);
 }
 
+std::optional<CertificateValidity> RoamingNetwork::validity_of(const Stream& stream) {
+    return checks_.validity_of(dynamic_cast<const RoamingStream&>(stream).inner());
+}
+
 }  // namespace sealane::runtime

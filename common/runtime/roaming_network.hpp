@@ -37,6 +37,7 @@ class RoamingNetwork final : public Network, public Resolver, public PeerChecks 
     [[nodiscard]] bool has_spoken(const Stream& accepted) override;
     [[nodiscard]] std::vector<Authority> authorities_of(const Stream& stream) override;
     [[nodiscard]] Result<std::vector<Authority>> authorities_in(const TlsIdentity& tls) override;
+    [[nodiscard]] std::optional<CertificateValidity> validity_of(const Stream& stream) override;
 
  private:
     Shards& shards_;

@@ -243,6 +243,13 @@ std::vector<runtime::Authority> AsioNetwork::authorities_of(const runtime::Strea
     return secured->peer_authorities();
 }
 
+std::optional<runtime::CertificateValidity> AsioNetwork::validity_of(const runtime::Stream& stream
+) {
+    const auto* secured = dynamic_cast<const TlsStream*>(&stream);
+    if (secured == nullptr || !secured->is_established()) return std::nullopt;
+    return secured->peer_validity();
+}
+
 Result<std::vector<runtime::Authority>> AsioNetwork::authorities_in(const runtime::TlsIdentity& tls
 ) {
     SEALANE_TRY(const TlsContext context, contexts_.get(tls, TlsRole::kClient));

@@ -55,6 +55,9 @@ class AsioNetwork final : public runtime::Network,
     [[nodiscard]] Result<std::vector<runtime::Authority>> authorities_in(
         const runtime::TlsIdentity& tls
     ) override;
+    [[nodiscard]] std::optional<runtime::CertificateValidity> validity_of(
+        const runtime::Stream& stream
+    ) override;
 
  private:
     [[nodiscard]] runtime::Task<Result<std::vector<SocketAddress>>> addresses_of(

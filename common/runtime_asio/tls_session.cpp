@@ -248,6 +248,13 @@ std::string TlsSession::peer_principal() const {
     return identity::facts_of(*certificate).principal();
 }
 
+std::optional<runtime::CertificateValidity> TlsSession::peer_validity() const {
+    const X509* certificate = SSL_get0_peer_certificate(ssl_);
+    if (certificate == nullptr) return std::nullopt;
+    const identity::CertificateFacts facts = identity::facts_of(*certificate);
+    return runtime::CertificateValidity{facts.not_before, facts.not_after};
+}
+
 std::vector<runtime::Authority> TlsSession::peer_authorities() const {
     const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_);
     const int count = sk_X509_num(chain);

@@ -58,6 +58,7 @@ class TlsSession {
     [[nodiscard]] std::string peer_principal() const;
     // After the handshake: the CAs of the verified chain, the issuer first.
     [[nodiscard]] std::vector<runtime::Authority> peer_authorities() const;
+    [[nodiscard]] std::optional<runtime::CertificateValidity> peer_validity() const;
     // Whether `now` would accept the peer's certificate, dates left aside. Without one: yes.
     [[nodiscard]] Status still_trusted(SSL_CTX& now) const;
 

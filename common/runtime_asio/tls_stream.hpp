@@ -44,6 +44,9 @@ class TlsStream final : public runtime::Stream {
     [[nodiscard]] std::vector<runtime::Authority> peer_authorities() const {
         return session_->peer_authorities();
     }
+    [[nodiscard]] std::optional<runtime::CertificateValidity> peer_validity() const {
+        return session_->peer_validity();
+    }
     [[nodiscard]] bool peer_has_spoken() const { return peer_has_spoken_; }
     [[nodiscard]] bool is_established() const { return established_; }
     [[nodiscard]] SocketStream& socket() { return *plain_; }

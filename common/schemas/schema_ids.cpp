@@ -41,7 +41,7 @@ Status for_each_id(
             if (!(is_key ? framing.keys : framing.values) || !part || part->empty() ||
                 record->offset < from)
                 continue;
-            if (begins_with_id(*part) && !has_id_header(*record, is_key)) {
+            if (schema_id_of(*record, is_key)) {
                 SEALANE_CHECK(visit(IdUse{record->offset, is_key}, part->data() + 1));
             } else if (!framing.copies_unframed) {
                 return fail(
@@ -78,6 +78,12 @@ MutableBuffer with_records(const kafka::RecordBatch& batch, kafka::Codec codec, 
 }
 
 }  // namespace
+
+std::optional<SchemaId> schema_id_of(const kafka::Record& record, bool is_key) {
+    const auto& part = is_key ? record.key : record.value;
+    if (!part || !begins_with_id(*part) || has_id_header(record, is_key)) return std::nullopt;
+    return load_be<SchemaId>(part->data() + 1);
+}
 
 Result<std::map<SchemaId, IdUse>> ids_in(
     const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from

@@ -3,12 +3,16 @@
 // payload. Null and empty keys and values have none. No error quotes a record. A core.
 
 #include "common/config/service_access.hpp"
+#include "common/kafka/records/record.hpp"
 #include "common/kafka/records/record_batch.hpp"
 #include "common/schemas/schema.hpp"
 
 #include <map>
 
 namespace sealane::schemas {
+
+// Returns nothing if that part of the record does not begin with an ID.
+[[nodiscard]] std::optional<SchemaId> schema_id_of(const kafka::Record& record, bool is_key);
 
 struct IdUse {
     Offset offset;

@@ -92,6 +92,13 @@ groups:
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires soon"
           description: >-
             Renew it with `sealane domain issue`, and deploy it with `sealane topology apply`. For ca.crt or chain.pem, rotate the CA.
+      - alert: SealaneClientCertificateExpiresSoon
+        expr: max by (principal) (sealane_client_certificate_needs_renewal) == 1
+        labels: {severity: warning}
+        annotations:
+          runbook_url: ops/docs/cluster/administration.md#connected-clients
+          summary: "The client certificate of {{ $labels.principal }} expires soon"
+          description: Renew it, and restart the application. `sealane client list` shows its hosts and the date.
       - alert: SealaneTlsFilesUnusable
         expr: sealane_tls_files_unusable == 1
         for: 2m

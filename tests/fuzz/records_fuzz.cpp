@@ -9,6 +9,9 @@
 #include "common/kafka/records/produce_validation.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/schemas/schema_ids.hpp"
+#include "common/schemas/avro.hpp"
+
+#include <boost/json/parse.hpp>
 
 #include <cstdint>
 
@@ -75,6 +78,21 @@ BufferSlice with_right_checksum(ByteView bytes) {
     return std::move(block).freeze();
 }
 
+// The first line is a schema, and the rest is a value.
+void read_as_avro(std::string_view text) {
+    constexpr std::size_t kJsonLimit = 1U << 16U;
+    const std::size_t end = text.find('\n');
+    const auto schema = schemas::parse_avro_schema({std::string(text.substr(0, end))});
+    if (!schema || end == std::string_view::npos) return;
+    const auto json = schemas::avro_to_json(*schema, text.substr(end + 1), kJsonLimit);
+    if (!json) return;
+    boost::json::parse_options options;
+    options.max_depth = schemas::kAvroDepthMax;
+    boost::system::error_code broken;
+    (void)boost::json::parse(*json, broken, {}, options);
+    SEALANE_ASSERT(!broken && json->size() <= kJsonLimit && !json->contains('\n'));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -82,6 +100,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const ByteView bytes = std::as_bytes(std::span(data, size));
     walk(BufferSlice::copy_of(bytes), Truncation::kIsError);
     walk(BufferSlice::copy_of(bytes), Truncation::kIsEnd);
+    read_as_avro(BufferSlice::copy_of(bytes).text());
     const auto codec = static_cast<Codec>(data[0] % 5);
     const auto plain = decompress(codec, bytes.subspan(1), kLimit);
     SEALANE_ASSERT(!plain || plain->size() <= kLimit);

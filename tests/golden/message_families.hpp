@@ -4,6 +4,7 @@
 #include "common/kafka/messages/acls.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/brokers.hpp"
+#include "common/kafka/messages/clients.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/consumer_group_records.hpp"
@@ -277,6 +278,8 @@ using Mirror = MessageList<
     MirrorLeaseResponse,
     AlterMirrorLeaseRequest,
     AlterMirrorLeaseResponse,
+    DescribeClientsRequest,
+    DescribeClientsResponse,
     NodeStatusRequest,
     NodeStatusResponse,
     PairView,

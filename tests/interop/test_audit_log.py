@@ -153,6 +153,7 @@ def test_events_that_cannot_be_stored_are_reported_and_survive_a_crash(start_clu
     code, output = cluster.sealane("events", "--exit-code")
     assert code == 10
     assert re.search("(?s)topic.create +OK.*payments.*audit.gap", output)
+    wait_for("a gap that has ended is no warning", lambda: "has had no gap since" in cluster.sealane("events")[1])
 
 
 @pytest.fixture
@@ -212,6 +213,7 @@ def check_commands_take_the_pair(reader):
 
 def check_viewer(reader):
     bob = "--topology=bob/topology.yaml"
+    reader.expect(f"sealane client list --cluster=east --internal {bob}", "sealane-cli User:CN=bob,O=east ...")
     reader.until(f"sealane status --exit-code {bob} && echo fine", "^fine")
     reader.expect(f"sealane events orders --exit-code {bob}", "... east topic.create OK User:CN=operator,O=east ...")
     for command in ("topic consume orders --exit", "topic produce orders --file=main.conf", "topic delete orders --yes"):

@@ -223,6 +223,15 @@ std::map<std::string, std::string> Timeline::gaps() const {
     return all;
 }
 
+const audit::Event* Timeline::closed_gap(const std::string& cluster) const {
+    const auto found = positions_.find(cluster);
+    if (gaps_.contains(cluster) || found == positions_.end() || !found->second.last_gap)
+        return nullptr;
+    Position without = found->second;
+    without.last_gap.reset();
+    return past_gap(without).empty() ? &*found->second.last_gap : nullptr;
+}
+
 void Timeline::add(const std::string& cluster, Offset offset, audit::Event event) {
     if (event.time < filter_.since || !event_contains(cluster, event, filter_.text)) return;
     if (filter_.selects && !filter_.selects(cluster, event)) return;

@@ -44,6 +44,9 @@ class Timeline {
     [[nodiscard]] std::vector<TimelineEntry> entries() const;
     // Why the events of a cluster may be missing, by cluster.
     [[nodiscard]] std::map<std::string, std::string> gaps() const;
+    // The event that records the cluster's last gap, if nothing else is wrong with its log. The log
+    // is then complete since that event. Otherwise null.
+    [[nodiscard]] const audit::Event* closed_gap(const std::string& cluster) const;
     // Whether any cluster's log could be read, even with gaps.
     [[nodiscard]] bool has_read_any() const { return !positions_.empty(); }
     [[nodiscard]] bool is_truncated() const { return is_truncated_; }

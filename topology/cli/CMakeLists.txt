@@ -12,6 +12,7 @@ sealane_client_library(sealane_topology_cli
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
             everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/topic_removal.cpp
+            everyday/client_commands.cpp everyday/record_printer.cpp everyday/topic_patterns.cpp pair_choice.cpp pair_namesakes.cpp
             backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp backup_drill_command.cpp
     DEPS sealane_topology_backup sealane_topology_console sealane_topology_verify gflags)
 

@@ -71,9 +71,16 @@ Error which_cluster(const Topology& topology, const std::string& typed) {
             ErrorCode::kBadConfig,
             "no cluster '" + typed + "' in " + topology.file + "; " + config::suggest(typed, known)
         };
+    std::string pairs;
+    for (const Pair& pair : topology.pairs)
+        pairs +=
+            (pairs.empty()
+                 ? "; for a pair's topics, groups and users, --pair=NAME (or SEALANE_PAIR), one of "
+                 : ", ") +
+            pair.name.value;
     return {
         ErrorCode::kBadConfig,
-        "which cluster? --cluster=NAME (or SEALANE_CLUSTER), one of " + names +
+        "which cluster? --cluster=NAME (or SEALANE_CLUSTER), one of " + names + pairs +
             "; for another broker, -b HOST:PORT (or SEALANE_BOOTSTRAP)"
     };
 }

@@ -1,6 +1,8 @@
 // The command table: each noun's file contributes its rows.
 
 #include "topology/cli/commands.hpp"
+#include "topology/cli/everyday/client_commands.hpp"
+#include "topology/cli/pair_choice.hpp"
 #include "topology/cli/pair_forms.hpp"
 
 #include <algorithm>
@@ -23,7 +25,9 @@ std::vector<CommandSpec> all_commands() {
     for (auto* rows :
          {&backup_commands, &status_commands, &events_commands, &debug_commands, &profile_commands})
         std::ranges::move((*rows)(), std::back_inserter(table));
+    table.push_back(client_list_command());
     add_pair_forms(table);
+    add_pair_choice(table);
     return table;
 }
 

@@ -5,6 +5,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/pair_choice.hpp"
 #include "topology/cli/parse.hpp"
 #include "topology/cli/profiles.hpp"
 #include "topology/cli/spellings.hpp"
@@ -97,13 +98,24 @@ std::vector<std::string> names_in_topology(const Invocation& invocation, const s
     return names;
 }
 
+// Both clusters have the pair's topics, and finding the primary would take too long.
+Invocation at_any_cluster_of_pair(Invocation invocation) {
+    if (!has_topology(invocation)) return invocation;
+    const auto topology = load_topology(topology_file(invocation).value_or(""));
+    if (const Pair* const pair = topology ? targeted_pair(invocation, *topology) : nullptr)
+        invocation.flags["cluster"] = {pair->clusters[0].value};
+    return invocation;
+}
+
 Task<std::vector<std::string>> look_up_names(runtime::World& world, const Completion& wanted) {
     std::vector<std::string> names;
     if (wanted.kind == "PROFILE") {
         const Profiles saved = load_profiles().value_or(Profiles{});
         for (const auto& entry : saved.all) names.push_back(entry.first);
     } else if (wanted.kind == "TOPIC" || wanted.kind == "GROUP") {
-        auto chosen = choose_cluster(wanted.invocation);
+        auto chosen = choose_cluster(
+            wanted.kind == "TOPIC" ? at_any_cluster_of_pair(wanted.invocation) : wanted.invocation
+        );
         if (!chosen) co_return names;
         client::ClusterClient cluster(world, std::move(chosen->options));
         const Instant deadline = world.now() + kCompletionTimeout;

@@ -6,6 +6,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/drill_evidence.hpp"
 #include "topology/cli/drill_plan.hpp"
+#include "topology/cli/everyday/client_commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -336,6 +337,8 @@ Task<ExitCode> move_clusters(Order order) {
     if (!co_await has_open_drill(order)) {
         Status works = co_await check_can_move(order);
         if (!works) co_return co_await refuse_drill(order, works.error());
+        if (!order.context.invocation.enabled("probes-only"))
+            co_await warn_of_clients_left_behind(order.pool, order.link);
         if (const auto end = co_await confirm_move(order)) co_return *end;
         // The primary may have changed while the question waited.
         if (!order.context.invocation.enabled("yes")) works = co_await check_can_move(order);

@@ -2,6 +2,7 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/flags.hpp"
+#include "topology/cli/pair_choice.hpp"
 #include "topology/cli/profiles.hpp"
 
 #include <algorithm>
@@ -11,7 +12,7 @@
 namespace sealane::topology {
 namespace {
 
-constexpr std::array<std::string_view, 3> kByTopology{"topology", "cluster", "listener"};
+constexpr std::array<std::string_view, 4> kByTopology{"topology", "cluster", "listener", "pair"};
 
 bool is_by_topology(std::string_view flag) {
     return std::ranges::find(kByTopology, flag) != kByTopology.end();
@@ -30,10 +31,17 @@ std::string value_of_variable(const std::string& name) {
 
 Profile flags_of_variables() {
     Profile flags;
-    for (const std::string& flag : with_access())
+    for (const std::string& flag : with_access({"pair"}))
         if (std::string value = value_of_variable(variable_of(flag)); !value.empty())
             flags[flag] = std::move(value);
     return flags;
+}
+
+// A cluster, link or drill that was named already takes precedence over an inherited pair.
+bool inherits_pair(const CommandSpec& command, const Invocation& invocation) {
+    if (command.words == "drill run")
+        return invocation.arguments.empty() && !invocation.has("link");
+    return targets_pair_or_cluster(command) && !invocation.has("cluster");
 }
 
 void add_missing_flags(const CommandSpec& command, const Profile& more, Invocation& invocation) {
@@ -45,7 +53,9 @@ void add_missing_flags(const CommandSpec& command, const Profile& more, Invocati
     };
     const bool only_topology = typed(true) || invocation.has("pair");
     const bool only_addresses = typed(false);
+    const bool takes_pair = inherits_pair(command, invocation) && !more.contains("bootstrap");
     for (const auto& [flag, value] : more) {
+        if (flag == "pair" && !takes_pair) continue;
         const bool other_way = is_by_topology(flag) ? only_addresses : only_topology;
         if (!other_way && command.takes(flag) && !invocation.has(flag))
             invocation.flags[flag].push_back(value);

@@ -1,6 +1,6 @@
 #pragma once
 // Which cluster a command works on, where its flags do not say: the variables SEALANE_CLUSTER,
-// SEALANE_TOPOLOGY, SEALANE_BOOTSTRAP and so on (one for each flag of with_access()), or a profile.
+// SEALANE_PAIR, SEALANE_TOPOLOGY and so on (one for each flag of with_access()), or a profile.
 
 #include "topology/base/suggested_command.hpp"
 #include "topology/cli/command.hpp"

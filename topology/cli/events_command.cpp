@@ -101,8 +101,18 @@ ExitCode print_timeline(const Invocation& invocation, const Timeline& timeline) 
             kMostEventsShown,
             " events are shown; export all with: sealane topic consume __sealane_audit --exit"
         ));
-    for (const auto& [cluster, why] : timeline.gaps())
-        note("warning: events of " + cluster + " may be missing: " + why);
+    for (const auto& [cluster, why] : timeline.gaps()) {
+        // Unless a period or a check was asked for, a gap that has ended is only history.
+        const audit::Event* const closed = timeline.closed_gap(cluster);
+        if (closed != nullptr && !invocation.has("since") && !invocation.enabled("exit-code")) {
+            note(
+                "The log of " + cluster + " has had no gap since " + utc_text(closed->time) + " (" +
+                closed->details + ")."
+            );
+        } else {
+            note("warning: events of " + cluster + " may be missing: " + why);
+        }
+    }
     if (timeline.gaps().empty()) return ExitCode::kOk;
     if (!timeline.has_read_any()) return ExitCode::kUnreachable;
     return invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;

@@ -135,6 +135,27 @@ DEFINE_bool(
     tombstone, false, "write an empty value as null, which deletes its key in a compacted topic"
 );
 DEFINE_string(template, "", "TEXT: print each record in this form, as in '%p %o %k %v\\n'");
+DEFINE_string(shift_by, "", "COUNT: move each committed offset by this much, as in 1 or -10");
+DEFINE_string(
+    input, "text", "text|json: json reads the lines that `topic consume --output=json` prints"
+);
+DEFINE_string(decode, "", "key,value: print these parts as JSON if they begin with a schema ID");
+DEFINE_string(
+    registry, "", "URL: decode with this schema registry; default: the cluster's schema_registry"
+);
+DEFINE_string(registry_user, "", "USER: log in to the schema registry as this user");
+DEFINE_string(registry_secret_file, "", "FILE: the password of --registry-user (mode 0600)");
+DEFINE_string(
+    registry_ca, "", "FILE: trust this certificate authority (PEM) for the schema registry"
+);
+DEFINE_string(principal, "", "PRINCIPAL: only the ACLs that apply to this principal; repeatable");
+DEFINE_bool(internal, false, "also list Sealane's own mirrors, commands and consoles");
+DEFINE_bool(kubernetes, false, "run on Kubernetes, with NAME=COUNT brokers in the namespace NAME");
+DEFINE_string(
+    dns_domain,
+    "",
+    "DOMAIN: with --kubernetes, advertise names in this DNS domain instead of those of pods"
+);
 DEFINE_int64(last, 0, "COUNT: print only the newest COUNT, and exit");
 DEFINE_int64(add, 0, "COUNT: add this many partitions");
 DEFINE_int64(broker, -1, "ID: only this broker");
@@ -266,6 +287,17 @@ constexpr std::array kNames = {
     "header",
     "tombstone",
     "template",
+    "shift_by",
+    "input",
+    "decode",
+    "registry",
+    "registry_user",
+    "registry_secret_file",
+    "registry_ca",
+    "principal",
+    "internal",
+    "kubernetes",
+    "dns_domain",
     "last",
     "add",
     "broker",

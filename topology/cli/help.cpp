@@ -27,7 +27,7 @@ struct HelpGroup {
 };
 constexpr std::array kHelpGroups{
     HelpGroup{"Get started", "demo status events console profile"},
-    HelpGroup{"Topics and consumers", "topic group transaction"},
+    HelpGroup{"Topics and consumers", "topic group transaction client"},
     HelpGroup{"Clusters", "cluster topology"},
     HelpGroup{"Security", "user acl quota domain"},
     HelpGroup{"Replication and disaster recovery", "pair site link drill salvage backup"},

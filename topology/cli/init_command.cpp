@@ -20,6 +20,8 @@ using runtime::Task;
 
 constexpr const char* kInitExample =
     "sealane topology init pair east=e1,e2,e3 west=w1,w2,w3 third=t1";
+constexpr const char* kKubernetesExample =
+    "sealane topology init pair east=3 west=3 third=1 --kubernetes";
 
 std::vector<std::string> host_list(std::string text) {
     std::ranges::replace(text, ',', ' ');
@@ -88,6 +90,12 @@ Task<Result<Starter>> read_starter(CommandContext context) {
         SEALANE_CO_TRY(const auto site, parse_name_value(invocation.arguments[i]));
         starter.sites.push_back({site.first, host_list(site.second)});
     }
+    starter.on_kubernetes = invocation.enabled("kubernetes");
+    starter.dns_domain = invocation.text("dns-domain");
+    if (starter.sites.empty() && starter.on_kubernetes)
+        co_return fail(
+            ErrorCode::kBadConfig, std::string("name the sites, as in: ") + kKubernetesExample
+        );
     if (starter.sites.empty()) SEALANE_CO_CHECK(co_await ask_for_sites(context, starter));
     for (const std::string& text : invocation.list("mirror")) {
         SEALANE_CO_TRY(const auto mirror, parse_name_value(text));
@@ -124,20 +132,22 @@ Task<Status> write_starter(CommandContext context) {
     const Findings findings = judge(topology);
     for (const Finding& finding : findings) note(to_string(finding, file));
     if (has_errors(findings)) co_return fail(ErrorCode::kBadConfig, file + " was not written");
-    for (const StarterSite& site : starter.sites)
-        if (!site.is_kafka() && site.hosts.size() == 2)
+    for (const Cluster& cluster : topology.clusters)
+        if (cluster.brokers.size() == 2)
             note(
-                "warning: " + site.name +
+                "warning: " + cluster.name.value +
                 " has two brokers; a cluster needs three to survive the loss of any one host"
             );
     std::ofstream out(file);
     out << text;
     out.close();
     if (!out) co_return fail(ErrorCode::kIo, "cannot write " + file);
+    const SuggestedCommand deploy =
+        starter.on_kubernetes ? SuggestedCommand{"topology render", {file}, {{"to", "releases"}}}
+                              : SuggestedCommand{"topology apply", {file}};
     note(
         "Wrote " + file + ". Review it, and then run:\n  " +
-        SuggestedCommand{"domain init", {file}}.text({}) + "\n  " +
-        SuggestedCommand{"topology apply", {file}}.text({})
+        SuggestedCommand{"domain init", {file}}.text({}) + "\n  " + deploy.text({})
     );
     co_return Status{};
 }
@@ -154,7 +164,7 @@ std::vector<CommandSpec> init_commands() {
         {.words = "topology init",
          .arguments = "[pair|aggregate|kafka|cluster] [NAME=HOSTS ...]",
          .summary = "Write a first topology.yaml from host names",
-         .details = std::string(kInitExample) +
+         .details = std::string(kInitExample) + "\n" + kKubernetesExample +
                     "\nA pair has a primary, a standby and optionally a witness, which makes it "
                     "synchronous with automatic\n"
                     "failover. `aggregate` takes the sources and then the target. `kafka` takes a "
@@ -162,7 +172,7 @@ std::vector<CommandSpec> init_commands() {
                     "Hosts with ports are an existing Apache Kafka cluster, which needs --mirror. "
                     "Without hosts, the\n"
                     "command asks for them.",
-         .flags = {"to", "pair", "topics", "mirror", "plaintext-kafka"},
+         .flags = {"to", "pair", "topics", "mirror", "plaintext-kafka", "kubernetes", "dns-domain"},
          .arguments_max = 100,
          .body = init_topology}
     };

@@ -2,6 +2,7 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/confirmed_plan.hpp"
+#include "topology/cli/everyday/client_commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
@@ -281,6 +282,7 @@ Task<Status> show_switchover(const LinkSession& session, const SwitchoverPlan& p
         " is the primary."
     );
     if (!plan.blocked_writes.empty()) note("warning: " + plan.blocked_writes);
+    co_await warn_of_clients_left_behind(session.pool, link);
     co_return Status{};
 }
 

@@ -3,6 +3,7 @@
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/link/leases.hpp"
+#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
@@ -58,7 +59,7 @@ Result<Invocation> at_cluster(
         qualify(invocation.arguments.front());
     if (!command.arguments.starts_with("TOPIC")) return invocation;
     for (const std::string& topic : invocation.arguments) {
-        if (!is_topic_of(pair, topic))
+        if (!is_topic_pattern(topic) && !is_topic_of(pair, topic))
             return fail(
                 ErrorCode::kBadConfig,
                 "pair " + pair.name.value + " does not replicate " + topic +
@@ -198,7 +199,8 @@ Result<std::function<bool(const std::string&)>> topics_of_chosen_pair(const Comm
 void add_pair_forms(std::vector<CommandSpec>& table) {
     for (CommandSpec& command : table) {
         if (!command.words.starts_with("topic ") && !command.words.starts_with("group ") &&
-            !command.words.starts_with("transaction ") && command.words != "backup restore")
+            !command.words.starts_with("transaction ") && command.words != "backup restore" &&
+            command.words != "client list")
             continue;
         command.flags.emplace_back("pair");
         command.body = [plain = command](CommandContext context) {

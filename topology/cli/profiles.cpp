@@ -30,7 +30,7 @@ std::filesystem::path profiles_file() {
 
 Result<Profile> parse_profile(const boost::json::value& flags) {
     if (!flags.is_object()) return fail(ErrorCode::kBadConfig, "expected an object of flags");
-    const std::vector<std::string> known = with_access();
+    const std::vector<std::string> known = with_access({"pair"});
     Profile profile;
     for (const auto& entry : flags.get_object()) {
         const std::string flag(entry.key());

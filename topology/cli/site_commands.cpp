@@ -3,6 +3,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/confirmed_plan.hpp"
+#include "topology/cli/everyday/client_commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
@@ -43,6 +44,9 @@ Task<ExitCode> move_site(CommandContext context, ClusterPool& pool, SiteOrder or
     if (std::ranges::any_of(plan->moves, &SiteMove::is_new)) {
         const std::string text = site_plan_text(*plan);
         note(std::string_view(text).substr(0, text.size() - 1));
+        for (const SiteMove& move : plan->moves)
+            if (move.is_new() && order.kind == SiteOrder::Kind::kSwitchover)
+                co_await warn_of_clients_left_behind(pool, *move.link);
         const std::string verb = order.kind == SiteOrder::Kind::kFailover ? "Fail" : "Switch";
         const auto end = co_await confirm_plan<SitePlan>(
             context,

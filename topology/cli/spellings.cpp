@@ -145,6 +145,7 @@ Result<CommandFlags> as_output_template(const std::string& value) {
 
 // Of rpk's input formats, those that are one record on each line.
 Result<CommandFlags> as_input_format(const std::string& value) {
+    if (value == "json") return CommandFlags{{"input", value}};
     const std::string format = without_escapes(value);
     if (format == "%v\n") return CommandFlags{};
     if (format.size() > 5 && format.starts_with("%k") && format.ends_with("%v\n")) {
@@ -156,6 +157,13 @@ Result<CommandFlags> as_input_format(const std::string& value) {
         ErrorCode::kBadConfig,
         R"(each line is one record, so the formats are '%v\n' and '%k SEPARATOR %v\n')"
     );
+}
+
+Result<CommandFlags> as_decoded_parts(const std::string& value) {
+    if (value == "avro") return CommandFlags{{"decode", "key,value"}};
+    if (value == "key=avro" || value == "value=avro")
+        return CommandFlags{{"decode", value.substr(0, value.find('='))}};
+    return fail(ErrorCode::kBadConfig, "the deserializers are avro, key=avro and value=avro");
 }
 
 Result<CommandFlags> as_pattern_type(const std::string& value) {
@@ -180,6 +188,8 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"topic consume", "--num", "count"},
     {"topic consume", "--from-beginning", ""},
     {"topic consume", "--read-committed", "isolation", as_read_committed},
+    {"topic consume", "-r", "registry"},
+    {"topic consume", "-s", "decode", as_decoded_parts},
     {"topic consume", "-C", ""},
     {"topic consume", "-u", ""},
     {"topic produce", "-f", "key-separator", as_input_format},

@@ -121,7 +121,14 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(auto topics, co_await admin.list_topics(session.deadline));
     SEALANE_CO_TRY(const auto is_chosen, topics_of_chosen_pair(session.context));
-    std::erase_if(topics, [&is_chosen](const auto& topic) { return !is_chosen(topic.name); });
+    const std::vector<std::string>& patterns = session.context.invocation.arguments;
+    std::erase_if(topics, [&](const client::TopicInfo& topic) {
+        const auto matches = [&topic](const std::string& glob) {
+            return config::glob_matches(glob, topic.name);
+        };
+        return !is_chosen(topic.name) ||
+               (!patterns.empty() && std::ranges::none_of(patterns, matches));
+    });
     const auto ranges = co_await extents(session, partitions_of(topics));
     std::optional<Error> unknown;
     Table table({"TOPIC", "PARTITIONS", "OFFSETS", "INTERNAL"});
@@ -240,7 +247,12 @@ CommandSpec consume_command() {
             "--template knows %t topic, %p partition, %o offset, %k key, %v or %s value, "
             "%K and %V their lengths,\n"
             "%h headers, and %d or %T timestamp. With --output=json, each record is one "
-            "line of JSON.",
+            "line of JSON.\n"
+            "A pattern such as 'orders.*' stands for the topics that match it at the start.\n"
+            "--decode and --registry read Avro and JSON Schema. With --output=json, they add "
+            "key_decoded and\n"
+            "value_decoded. A record that cannot be decoded is printed as it is, and the command "
+            "fails at its end.",
         .flags = with_access(
             {"partition",
              "offset",
@@ -251,7 +263,12 @@ CommandSpec consume_command() {
              "count",
              "exit",
              "key-separator",
-             "template"}
+             "template",
+             "decode",
+             "registry",
+             "registry-user",
+             "registry-secret-file",
+             "registry-ca"}
         ),
         .arguments_min = 1,
         .arguments_max = kTopicArgumentsMax,
@@ -275,12 +292,13 @@ std::vector<CommandSpec> topic_commands() {
          .arguments_max = kTopicArgumentsMax,
          .body = on_cluster(create)},
         {.words = "topic list",
-         .arguments = "",
+         .arguments = "[PATTERN ...]",
          .summary = "List topics with their partitions and offsets",
          .details = "OFFSETS is the distance from the start to the end of the logs. It exceeds the "
                     "number of records if\n"
                     "the topic is compacted or has transactions.",
          .flags = with_access(),
+         .arguments_max = kTopicArgumentsMax,
          .body = on_cluster(list_topics)},
         {.words = "topic describe",
          .arguments = "TOPIC",
@@ -293,9 +311,13 @@ std::vector<CommandSpec> topic_commands() {
         {.words = "topic produce",
          .arguments = "TOPIC",
          .summary = "Write lines of a file or of standard input as records",
-         .details = "echo paid | sealane topic produce orders --key=1017 --header=source=shop",
+         .details = "echo paid | sealane topic produce orders --key=1017 --header=source=shop\n"
+                    "--input=json keeps each record's key, value and headers. The record gets a "
+                    "new timestamp, and its key\n"
+                    "or --partition chooses the partition.",
          .flags = with_access(
              {"file",
+              "input",
               "key",
               "key-separator",
               "header",

@@ -4,13 +4,11 @@
 #include "common/client/group_consumer.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/cli/everyday/offset_choice.hpp"
-#include "topology/cli/everyday/record_template.hpp"
+#include "topology/cli/everyday/record_printer.hpp"
+#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topic_records.hpp"
-#include "topology/cluster/record_json.hpp"
 #include "topology/recovery/record_stream.hpp"
-
-#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <deque>
@@ -30,58 +28,8 @@ constexpr Duration kWaitForNewPartitions = 1s;
 // --last keeps its records in memory.
 constexpr std::int64_t kLastRecordsMax = 100'000;
 
-// Prints records in the form that the flags ask for, up to --count.
-class RecordPrinter {
- public:
-    static Result<RecordPrinter> create(const Invocation& invocation) {
-        RecordPrinter printer;
-        printer.json_ = invocation.json();
-        printer.separator_ = invocation.text("key-separator");
-        if (invocation.number("count") < 0)
-            return fail(ErrorCode::kBadConfig, "--count must not be negative");
-        if (invocation.number("count") > 0)
-            printer.left_ = static_cast<std::size_t>(invocation.number("count"));
-        if (invocation.has("template")) {
-            SEALANE_TRY(printer.template_, RecordTemplate::parse(invocation.text("template")));
-        }
-        return printer;
-    }
-
-    // Drops from `records` those beyond --count. A terminal gets what it can show, and anything
-    // else gets the bytes.
-    void print_records(std::vector<ConsumerRecord>& records) {
-        records.resize(std::min(records.size(), left_));
-        left_ -= records.size();
-        std::string out;
-        for (const ConsumerRecord& record : records) out += text_of(record);
-        if (json_) {
-            print_json_text(out);
-        } else if (on_terminal()) {
-            print(out);
-        } else {
-            print_bytes(out);
-        }
-    }
-    [[nodiscard]] bool is_done() const { return left_ == 0 || output_error(); }
-
- private:
-    [[nodiscard]] std::string text_of(const ConsumerRecord& read) const {
-        if (json_) return boost::json::serialize(record_json(read)) + "\n";
-        if (template_) return template_->text_of(read);
-        std::string line;
-        if (!separator_.empty() && read.record.key)
-            line.append(read.record.key->text()).append(separator_);
-        if (read.record.value) line.append(read.record.value->text());
-        return line + "\n";
-    }
-
-    bool json_ = false;
-    std::string separator_;
-    std::optional<RecordTemplate> template_;
-    std::size_t left_ = SIZE_MAX;
-};
-
 struct ReadPlan {
+    std::vector<std::string> topics;
     std::vector<TopicPartition> partitions;
     OffsetChoice from;
     std::optional<PartitionOffsets> ends;  // nothing: wait for new records
@@ -115,8 +63,9 @@ Task<Result<ReadPlan>> plan_read(ClusterSession& session) {
     }
     if (!range.until && (invocation.enabled("exit") || invocation.has("last")))
         range.until = OffsetChoice{StartAt::latest()};
-    ReadPlan plan{{}, range.from, std::nullopt};
-    SEALANE_CO_TRY(plan.partitions, co_await chosen_partitions_of(session, invocation.arguments));
+    ReadPlan plan{{}, {}, range.from, std::nullopt};
+    SEALANE_CO_TRY(plan.topics, co_await named_topics(session));
+    SEALANE_CO_TRY(plan.partitions, co_await chosen_partitions_of(session, plan.topics));
     if (range.until) {
         SEALANE_CO_TRY(plan.ends, co_await find_offsets(session, plan.partitions, *range.until));
     }
@@ -153,8 +102,9 @@ Error stuck(const client::Consumer& consumer, const PartitionOffsets& ends) {
 }
 
 // Partitions that were added since the command began are read from their beginning.
-Task<void> assign_new_partitions(ClusterSession& session, client::Consumer& consumer) {
-    const std::vector<std::string>& names = session.context.invocation.arguments;
+Task<void> assign_new_partitions(
+    ClusterSession& session, client::Consumer& consumer, const std::vector<std::string>& names
+) {
     const std::set<std::string> topics(names.begin(), names.end());
     const Instant deadline = session.context.world.now() + kWaitForNewPartitions;
     if (!co_await session.cluster.refresh(topics, deadline)) co_return;
@@ -188,7 +138,7 @@ Task<Status> read_from_offsets(
     Instant next_look = world.now() + kLookForNewPartitions;
     while (!session.context.interrupted() && !printer.is_done()) {
         if (follows_topics && world.now() >= next_look) {
-            co_await assign_new_partitions(session, consumer);
+            co_await assign_new_partitions(session, consumer, plan.topics);
             next_look = world.now() + kLookForNewPartitions;
         }
         if (plan.ends) {
@@ -199,7 +149,7 @@ Task<Status> read_from_offsets(
         SEALANE_CO_TRY(auto records, co_await consumer.poll(world.now() + kPollForRecords));
         if (records.empty()) continue;
         drop_beyond_ends(plan, records);
-        printer.print_records(records);
+        SEALANE_CO_CHECK(co_await printer.print_records(records));
         SEALANE_CO_TRY(deadline, command_deadline(session.context));
     }
     co_return Status{};
@@ -286,7 +236,7 @@ Task<Status> read_newest(ClusterSession& session, ReadPlan plan, RecordPrinter& 
     co_await runtime::for_each_at_once<TopicPartition>(session.context.world, plan.partitions, add);
     SEALANE_CO_CHECK(status);
     std::vector<ConsumerRecord> records(newest.begin(), newest.end());
-    printer.print_records(records);
+    SEALANE_CO_CHECK(co_await printer.print_records(records));
     co_return Status{};
 }
 
@@ -371,7 +321,7 @@ Task<Status> read_as_member(
             auto records, co_await member.poll(session.context.world.now() + kPollForRecords)
         );
         drop_beyond_ends(plan, records);
-        printer.print_records(records);
+        SEALANE_CO_CHECK(co_await printer.print_records(records));
         SEALANE_CO_CHECK(co_await commit_as_member(session, member, offsets_after_printed(records))
         );
         if (!records.empty()) continue;
@@ -391,7 +341,7 @@ Task<Status> read_in_group(ClusterSession& session, ReadPlan plan, RecordPrinter
         );
     client::GroupOptions options;
     options.group_id = session.context.invocation.text("group");
-    options.topics = session.context.invocation.arguments;
+    options.topics = plan.topics;
     options.auto_commit = false;
     options.consumer.isolation = chosen_isolation(session.context.invocation);
     options.without_commit = plan.from.place;
@@ -406,7 +356,7 @@ Task<Status> read_in_group(ClusterSession& session, ReadPlan plan, RecordPrinter
 Task<Result<ExitCode>> consume_records(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     begin_json_lines();
-    SEALANE_CO_TRY(RecordPrinter printer, RecordPrinter::create(invocation));
+    SEALANE_CO_TRY(RecordPrinter printer, RecordPrinter::create(session));
     SEALANE_CO_TRY(ReadPlan plan, co_await plan_read(session));
     Status status{};
     if (invocation.has("group")) {
@@ -423,6 +373,12 @@ Task<Result<ExitCode>> consume_records(ClusterSession& session) {
     if (output_error() && output_error() != std::errc::broken_pipe)
         co_return fail(
             ErrorCode::kIo, "cannot write to standard output: " + output_error().message()
+        );
+    if (printer.undecoded() > 0)
+        co_return fail(
+            ErrorCode::kMalformed,
+            count_text(printer.undecoded()) +
+                " key(s) or value(s) could not be decoded, and were printed as they are"
         );
     co_return ExitCode::kOk;
 }

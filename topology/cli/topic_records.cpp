@@ -8,6 +8,7 @@
 #include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/interruption.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cluster/record_json.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -46,8 +47,18 @@ struct RecordShape {
     std::vector<kafka::RecordHeader> headers;
     bool empty_is_null = false;
     std::optional<PartitionId> partition;
+    bool is_json = false;
 
-    [[nodiscard]] kafka::Record record_of(std::string_view line, WallTime now) const {
+    [[nodiscard]] Result<kafka::Record> record_of(std::string_view line, WallTime now) const {
+        if (!is_json) return record_of_text(line, now);
+        SEALANE_TRY(kafka::Record record, parse_record_json(line));
+        record.timestamp = now;
+        if (!record.key && key) record.key = BufferSlice::copy_of(*key);
+        record.headers.insert(record.headers.end(), headers.begin(), headers.end());
+        return record;
+    }
+
+    [[nodiscard]] kafka::Record record_of_text(std::string_view line, WallTime now) const {
         auto at = separator.empty() ? std::string_view::npos : line.find(separator);
         std::size_t length = separator.size();
         if (unescaped_separator != separator && line.find(unescaped_separator) < at) {
@@ -68,6 +79,14 @@ struct RecordShape {
 
 Result<RecordShape> record_shape(const Invocation& invocation) {
     RecordShape shape;
+    shape.is_json = invocation.text("input") == "json";
+    if (!shape.is_json && invocation.text("input") != "text")
+        return fail(ErrorCode::kBadConfig, "--input is text or json");
+    if (shape.is_json && (invocation.has("key-separator") || invocation.has("tombstone")))
+        return fail(
+            ErrorCode::kBadConfig,
+            "--input=json cannot be combined with --key-separator or --tombstone"
+        );
     shape.separator = invocation.text("key-separator");
     shape.unescaped_separator = without_escapes(shape.separator);
     if (invocation.has("key")) shape.key = invocation.text("key");
@@ -158,14 +177,14 @@ Task<Status> queue_lines(
         if (session.context.interrupted()) lines.stop_reading();
         SEALANE_CO_TRY(const auto line, lines.next());
         if (!line) co_return Status{};
+        auto record = shape.record_of(*line, world.wall());
+        if (!record)
+            co_return fail(record.error().in("line " + std::to_string(outcomes.queued() + 1)));
         SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
         SEALANE_CO_TRY(
             auto delivery,
             co_await producer.enqueue(
-                invocation.arguments.front(),
-                shape.partition,
-                shape.record_of(*line, world.wall()),
-                limit
+                invocation.arguments.front(), shape.partition, *std::move(record), limit
             )
         );
         outcomes.add(std::move(delivery));

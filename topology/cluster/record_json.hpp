@@ -11,5 +11,8 @@ namespace sealane::topology {
 // "value"}]}. What is there is text or null; bytes that are no UTF-8 stand as base64 under
 // "key_base64", "value_base64" instead.
 [[nodiscard]] boost::json::object record_json(const client::ConsumerRecord& record);
+// The reverse, for one line. It reads only the key, the value and the headers. A missing value is
+// an error, because a tombstone would delete its key. Fails with kInvalidRecord.
+[[nodiscard]] Result<kafka::Record> parse_record_json(std::string_view line);
 
 }  // namespace sealane::topology

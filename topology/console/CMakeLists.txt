@@ -2,7 +2,7 @@
 set(page index.html
     style/base.css style/map.css style/parts.css style/timeline.css
     script/start.js script/live.js script/elements.js script/words.js script/chart.js
-    script/map.js script/overview.js script/link.js script/cluster.js script/topic.js script/groups.js
+    script/map.js script/overview.js script/link.js script/cluster.js script/topic.js script/groups.js script/clients.js
     script/drills.js script/confirm.js script/problems.js script/pairs.js script/records.js script/events.js)
 set(PAGE_FILES)
 foreach(file IN LISTS page)
@@ -22,7 +22,7 @@ configure_file(page_files.hpp.in ${CMAKE_BINARY_DIR}/generated/topology/console/
 sealane_client_library(sealane_topology_console
     SOURCES broker_metrics.cpp cluster_figures.cpp console_board.cpp console_changes.cpp console_guard.cpp
             console_pages.cpp console_rows.cpp console_state.cpp difference_watch.cpp drill_watch.cpp
-            groups_answer.cpp lag_history.cpp link_answer.cpp records_answer.cpp
+            clients_answer.cpp groups_answer.cpp lag_history.cpp link_answer.cpp records_answer.cpp
             pair_rows.cpp pair_watch.cpp record_search.cpp topic_answer.cpp timeline_watch.cpp
     DEPS sealane_topology_audit sealane_topology_demo sealane_topology_drill)
 target_include_directories(sealane_topology_console PUBLIC ${CMAKE_BINARY_DIR}/generated)

@@ -1,5 +1,6 @@
 #include "topology/console/console_pages.hpp"
 
+#include "topology/console/clients_answer.hpp"
 #include "topology/console/groups_answer.hpp"
 #include "topology/console/link_answer.hpp"
 #include "topology/console/page_files.hpp"
@@ -102,6 +103,7 @@ void ConsolePages::serve_on(telemetry::AdminServer& server) {
     server.handle_late("/v1/link/groups", asks(answer_link_groups));
     server.handle_late("/v1/groups", asks(answer_groups));
     server.handle_late("/v1/group", asks(answer_group));
+    server.handle_late("/v1/clients", asks(answer_clients));
     server.handle_late("/v1/topic", asks(answer_topic));
     server.handle_late("/v1/records", late([this](HttpRequest request) {
                            return records_.answer(std::move(request));

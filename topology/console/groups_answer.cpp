@@ -5,6 +5,7 @@
 #include "common/client/group_membership.hpp"
 #include "common/client/groups_committed.hpp"
 #include "common/config/pair_logs.hpp"
+#include "topology/cluster/group_lag.hpp"
 #include "topology/links/link_topics.hpp"
 
 #include <algorithm>
@@ -13,46 +14,14 @@ namespace sealane::topology {
 namespace {
 
 namespace json = boost::json;
-using client::GroupOffsets;
 using runtime::Task;
 
 constexpr Duration kGroupsPatience = 8s;
 constexpr std::size_t kGroupsShown = 500;
 constexpr std::size_t kPartitionsShown = 500;
 
-using Ends = std::map<TopicPartition, Result<client::PartitionLag>>;
-using Committed = std::map<std::string, Result<GroupOffsets>>;
-
-Task<Ends> ends_of(client::ClusterClient& cluster, const Committed& groups, Instant deadline) {
-    client::CommittedOffsets asked;
-    for (const auto& [group, offsets] : groups) {
-        if (!offsets) continue;
-        for (const auto& [partition, offset] : *offsets) asked[partition].push_back(offset.offset);
-    }
-    co_return co_await client::list_lags(cluster, std::move(asked), deadline);
-}
-
-std::optional<std::int64_t> lag_of(
-    const Ends& ends, const TopicPartition& partition, Offset committed
-) {
-    const auto end = ends.find(partition);
-    if (end == ends.end() || !end->second) return std::nullopt;
-    return std::max<std::int64_t>(0, end->second->records.at(committed));
-}
-
-// The sum is unknown if the end of one partition is.
-std::optional<std::int64_t> lag_of(const Ends& ends, const GroupOffsets& offsets) {
-    std::int64_t sum = 0;
-    for (const auto& [partition, committed] : offsets) {
-        const auto lag = lag_of(ends, partition, committed.offset);
-        if (!lag) return std::nullopt;
-        sum += *lag;
-    }
-    return sum;
-}
-
 // Keeps only the offsets of the topic, and only the groups that have some or could not be asked.
-void narrow_to_topic(Committed& groups, const std::string& topic) {
+void narrow_to_topic(OffsetsByGroup& groups, const std::string& topic) {
     for (auto& [group, offsets] : groups)
         if (offsets)
             std::erase_if(*offsets, [&topic](const auto& one) { return one.first.topic != topic; });
@@ -105,10 +74,10 @@ Task<Result<json::object>> answer_groups(ConsoleState& state, telemetry::HttpReq
     const std::string match = request.parameter("match");
     for (const auto& group : listed)
         if (group.group_id.contains(match)) names.push_back(group.group_id);
-    Committed committed = co_await client::fetch_all_committed(*cluster, names, deadline);
+    OffsetsByGroup committed = co_await client::fetch_all_committed(*cluster, names, deadline);
     if (const std::string topic = request.parameter("topic"); !topic.empty())
         narrow_to_topic(committed, topic);
-    const Ends ends = co_await ends_of(*cluster, committed, deadline);
+    const PartitionLags ends = co_await read_partition_lags(*cluster, committed, deadline);
     json::array rows;
     for (const auto& group : listed) {
         if (!committed.contains(group.group_id)) continue;
@@ -120,7 +89,7 @@ Task<Result<json::object>> answer_groups(ConsoleState& state, telemetry::HttpReq
             {"lag", nullptr}
         };
         if (offsets) row["partitions"] = offsets->size();
-        if (offsets) row["lag"] = number_or_null(lag_of(ends, *offsets));
+        if (offsets) row["lag"] = number_or_null(consumer_lag(ends, *offsets));
         rows.push_back(std::move(row));
     }
     const std::size_t total = rows.size();
@@ -137,10 +106,11 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
     const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*cluster);
     SEALANE_CO_TRY(const auto group, co_await admin.describe_group(name, deadline));
-    const Committed committed = co_await client::fetch_all_committed(*cluster, {name}, deadline);
+    const OffsetsByGroup committed =
+        co_await client::fetch_all_committed(*cluster, {name}, deadline);
     const auto& offsets = committed.at(name);
     if (!offsets) co_return fail(offsets.error());
-    const Ends ends = co_await ends_of(*cluster, committed, deadline);
+    const PartitionLags ends = co_await read_partition_lags(*cluster, committed, deadline);
     std::map<TopicPartition, std::string> owners;
     json::array members = member_rows(group, owners);
     json::array rows;
@@ -153,7 +123,7 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
             {"partition", partition.partition.value},
             {"committed", offset.offset.value},
             {"end", has_end ? json::value(end->second->end.value) : json::value()},
-            {"lag", number_or_null(lag_of(ends, partition, offset.offset))},
+            {"lag", number_or_null(consumer_lag(ends, partition, offset.offset))},
             {"client", owner != owners.end() ? json::value(owner->second) : json::value()}
         });
     }
@@ -161,7 +131,7 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
     co_return json::object{
         {"name", name},
         {"state", group.group_state},
-        {"lag", number_or_null(lag_of(ends, *offsets))},
+        {"lag", number_or_null(consumer_lag(ends, *offsets))},
         {"members", std::move(members)},
         {"offsets", worst("lag", std::move(rows), kPartitionsShown)},
         {"offsets_total", total}
@@ -192,8 +162,8 @@ Task<Result<json::object>> answer_link_groups(ConsoleState& state, telemetry::Ht
             copies.push_back(link->group_prefix + plain);
         }
     }
-    const Committed here = co_await client::fetch_all_committed(*source, names, deadline);
-    const Committed there = co_await client::fetch_all_committed(*target, copies, deadline);
+    const OffsetsByGroup here = co_await client::fetch_all_committed(*source, names, deadline);
+    const OffsetsByGroup there = co_await client::fetch_all_committed(*target, copies, deadline);
     const bool same_offsets = link->kind == LinkKind::kReplica;
     json::array rows;
     for (std::size_t i = 0; i < names.size(); ++i) {

@@ -5,6 +5,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
+#include "topology/cluster/record_decoder.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
 #include "topology/console/record_search.hpp"
@@ -292,6 +293,40 @@ Task<Result<json::object>> read_rows(
     co_return json::object{{"records", std::move(rows)}, {"cut", found.cut}};
 }
 
+// Adds the JSON of keys and values that have a schema, as text so that numbers keep their digits.
+Task<void> add_decoded_parts(
+    runtime::World& world, config::RegistryAccess registry, json::array& rows
+) {
+    RecordDecoder decoder(world, std::move(registry), {.keys = true, .values = true});
+    const Instant deadline = world.now() + kRecordsPatience;
+    for (json::value& one : rows) {
+        json::object& row = one.as_object();
+        const auto record = parse_record_json(json::serialize(row));
+        if (!record) continue;
+        Result<DecodedRecord> decoded =
+            fail(ErrorCode::kDeadlineExceeded, "the schema registry is too slow");
+        if (world.now() < deadline) decoded = co_await decoder.decode(*record, 4 * kValueShown);
+        if (!decoded) {
+            row["value_problem"] = decoded.error().detail();
+            continue;
+        }
+        const auto add = [&row](const std::string& name, const std::optional<DecodedPart>& part) {
+            if (!part) return;
+            row[name + "_schema_id"] = part->schema_id;
+            if (row.at(name + "_bytes").to_number<std::size_t>() > kValueShown) {
+                row[name + "_problem"] =
+                    "it is too large for the console; use sealane topic consume";
+            } else if (part->json) {
+                row[name + "_json"] = *part->json;
+            } else {
+                row[name + "_problem"] = part->json.error().detail();
+            }
+        };
+        add("key", decoded->key);
+        add("value", decoded->value);
+    }
+}
+
 }  // namespace
 
 Task<Result<json::object>> RecordAnswers::answer(telemetry::HttpRequest request) {
@@ -311,6 +346,11 @@ Task<Result<json::object>> RecordAnswers::answer(telemetry::HttpRequest request)
         --searches_;
     }
     if (!rows) co_return rows;
+    const Cluster* const declared = state_.topology().find_cluster(request.parameter("cluster"));
+    if (declared != nullptr && declared->schema_registry)
+        co_await add_decoded_parts(
+            cluster->world(), *declared->schema_registry, rows->at("records").as_array()
+        );
     json::array partitions;
     for (const auto& [partition, span] : spans)
         partitions.push_back(json::object{

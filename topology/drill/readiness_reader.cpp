@@ -13,6 +13,7 @@
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/drill/application_reader.hpp"
+#include "topology/drill/client_readiness.hpp"
 #include "topology/drill/disk_reader.hpp"
 #include "topology/drill/group_places.hpp"
 #include "topology/drill/offsite_copies.hpp"
@@ -348,6 +349,8 @@ Task<std::vector<ReadinessCheck>> check_readiness(
     co_await check_groups(pool, link, checks, deadline);
     checks.push_back(co_await check_standby_disks(pool, link, deadline));
     for (ReadinessCheck& check : co_await check_applications(pool, link, deadline))
+        checks.push_back(std::move(check));
+    for (ReadinessCheck& check : co_await check_connected_clients(pool, link))
         checks.push_back(std::move(check));
     check_way_back(pool.topology(), link, checks);
     check_offsite_copies(pool.topology(), link, checks);

@@ -4,6 +4,7 @@
 #include "common/config/yaml.hpp"
 #include "common/identity/ip_address.hpp"
 #include "topology/base/ascii_case.hpp"
+#include "topology/model/pair.hpp"
 
 #include <algorithm>
 #include <set>
@@ -44,6 +45,7 @@ Status check_site_names(const Starter& starter) {
                 ErrorCode::kBadConfig,
                 "apps is the domain of the pair's clients; give the site another name"
             );
+        if (starter.on_kubernetes) continue;
         for (const std::string& host : site.hosts) {
             if (host.find_first_not_of("0123456789.") == std::string::npos &&
                 !identity::canonical_address(host))
@@ -65,6 +67,13 @@ Status check_sites(const Starter& starter) {
     const std::size_t count = starter.sites.size();
     const auto refuse = [](std::string why) { return fail(ErrorCode::kBadConfig, std::move(why)); };
     const bool has_kafka = std::ranges::any_of(starter.sites, &StarterSite::is_kafka);
+    if (!starter.dns_domain.empty() && (!starter.on_kubernetes || !is_dns_name(starter.dns_domain)))
+        return refuse("--dns-domain needs --kubernetes, and a name such as example.com");
+    const auto has_mirror_host = [](const StarterSite& site) { return !site.mirror_host.empty(); };
+    if (starter.on_kubernetes && (has_kafka || std::ranges::any_of(starter.sites, has_mirror_host)))
+        return refuse(
+            "--kubernetes takes neither Apache Kafka nor --mirror; add those to the file afterwards"
+        );
     if (starter.kind == "pair") {
         if (count < 2 || count > 3)
             return refuse(
@@ -127,6 +136,63 @@ std::string starter_clusters(const Starter& starter) {
     return mirrors.empty() ? text : text + "mirrors:\n" + mirrors;
 }
 
+Result<std::string> starter_pods(const Starter& starter, const StarterSite& site) {
+    constexpr std::int64_t kMostPods = 100;
+    const std::int64_t count =
+        site.hosts.size() == 1 ? config::parse_int(site.hosts.front()).value_or(0) : 0;
+    if (count < 1 || count > kMostPods)
+        return fail(
+            ErrorCode::kBadConfig,
+            concat(
+                "with --kubernetes, give each site 1 to ",
+                kMostPods,
+                " brokers, as in ",
+                site.name,
+                "=3"
+            )
+        );
+    const std::string name = starter_word(site.name);
+    std::string text =
+        concat("  - name: ", name, "\n    domain: ", name, "\n    datacenter: ", name);
+    text += concat("\n    voters: ", count < 3 ? "[1]" : "[1, 2, 3]", "\n    brokers:\n");
+    for (std::int64_t id = 1; id <= count; ++id) {
+        const std::string address =
+            concat("kafka-", id, ".", site.name, ".", starter.dns_domain, ":9093");
+        text += concat("      - {id: ", id);
+        if (!starter.dns_domain.empty())
+            text += ", listeners: [{name: tls, advertised: " + starter_word(address) + "}]";
+        text += "}\n";
+    }
+    return text;
+}
+
+Result<std::string> starter_kubernetes(const Starter& starter) {
+    std::string datacenters = "datacenters:\n";
+    std::string clusters = "clusters:\n";
+    std::string mirrors =
+        "mirrors:  # Set mirror.external.type in the chart, and point each name to that Service.\n";
+    if (!starter.dns_domain.empty())
+        clusters =
+            "clusters:  # Set external.enabled in the chart, and point each name to that broker's "
+            "Service.\n";
+    for (const StarterSite& site : starter.sites) {
+        const std::string name = starter_word(site.name);
+        datacenters += concat("  - {name: ", name, ", kubernetes: {namespace: ", name, "}}\n");
+        SEALANE_TRY(const std::string pods, starter_pods(starter, site));
+        clusters += pods;
+        const std::string address = concat("mirror.", site.name, ".", starter.dns_domain, ":9790");
+        mirrors += concat(
+            "  - {domain: ",
+            name,
+            ", address: \"0.0.0.0:9790\", advertised: ",
+            starter_word(address),
+            "}\n"
+        );
+    }
+    if (starter.dns_domain.empty() || starter.kind == "cluster") mirrors.clear();
+    return datacenters + clusters + mirrors;
+}
+
 constexpr std::string_view kCrossingsHeading =
     "crossings:  # Only these topics may leave their security domain.\n";
 
@@ -154,8 +220,11 @@ std::string starter_pair(const Starter& starter) {
     text += "    clusters: " + starter_list({sites[0].name, sites[1].name}) +
             "  # The first one starts as the primary. Never change the order.\n";
     text += "    topics: " + starter_list(topics) + "\n";
+    text += "    clients: {domain: apps";
+    if (!starter.dns_domain.empty())
+        text += ", advertised: " + starter_word("kafka-{id}.{cluster}." + starter.dns_domain);
     text +=
-        "    clients: {domain: apps}  # Applications connect to ports 9095 and 9096 with "
+        "}  # Applications connect to ports 9095 and 9096 with "
         "certificates of this domain.\n";
     if (sites.size() == 2)
         return text +
@@ -210,8 +279,13 @@ Result<std::string> starter_file(const Starter& starter) {
         "version: 1\nname: production  # Cluster IDs derive from it. Choose it before the first "
         "apply.\n";
     text += "domains: " + starter_list(domains, "{name: ", "}") + "  # Each has its own CA.\n";
-    text +=
-        "datacenters: " + starter_list(names, "{name: ", "}") + "\n" + starter_clusters(starter);
+    if (starter.on_kubernetes) {
+        SEALANE_TRY(const std::string places, starter_kubernetes(starter));
+        text += places;
+    } else {
+        text += "datacenters: " + starter_list(names, "{name: ", "}") + "\n" +
+                starter_clusters(starter);
+    }
     if (starter.kind == "cluster") return text;
     return text + (starter.kind == "pair" ? starter_pair(starter) : starter_links(starter));
 }

@@ -21,6 +21,9 @@ struct Starter {
     std::string pair = "main";
     std::vector<std::string> topics = {"*"};
     bool kafka_has_tls = true;
+    // Each site then has the number of its brokers in the place of hosts.
+    bool on_kubernetes = false;
+    std::string dns_domain = {};  // empty: processes advertise the names of their pods
 };
 
 // kBadConfig if the sites do not fit the kind. Names are judged when the text is parsed.

@@ -104,6 +104,10 @@ class SimWorld final : public runtime::World,
     runtime::Task<Result<std::vector<std::string>>> addresses(std::string host, Instant deadline)
         override;
     // PeerChecks
+    [[nodiscard]] std::optional<runtime::CertificateValidity>
+    validity_of(const runtime::Stream& /*stream*/) override {
+        return std::nullopt;  // simulated certificates have no dates
+    }
     runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_expecting(
         runtime::Endpoint to, runtime::TlsIdentity tls, std::string server_name, Instant deadline
     ) override;

@@ -124,6 +124,24 @@ Result<std::vector<AclEntry>> entries_of(const Invocation& invocation) {
     return entries;
 }
 
+bool applies_to(const AclEntry& entry, const Resource& resource) {
+    if (entry.resource_type != resource.type) return false;
+    if (entry.pattern_type == PatternType::kPrefixed)
+        return resource.name.starts_with(entry.resource_name);
+    return entry.resource_name == "*" || entry.resource_name == resource.name;
+}
+
+bool is_listed(const AclEntry& entry, const Invocation& invocation) {
+    const std::vector<std::string> principals = principals_of(invocation, "principal");
+    if (!principals.empty() && entry.principal != "User:*" &&
+        std::ranges::count(principals, entry.principal) == 0)
+        return false;
+    const std::vector<Resource> resources = resources_of(invocation);
+    return resources.empty() || std::ranges::any_of(resources, [&entry](const Resource& one) {
+               return applies_to(entry, one);
+           });
+}
+
 Task<Result<ExitCode>> list_rules(ClusterSession& session) {
     Table table({"PRINCIPAL", "MAY", "OPERATION", "RESOURCE", "NAME", "FROM"});
     boost::json::array rows;
@@ -132,6 +150,7 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
         co_await client::read_acls(session.cluster, ResourceType::kAny, session.deadline)
     );
     for (const AclEntry& entry : entries) {
+        if (!is_listed(entry, session.context.invocation)) continue;
         const bool prefixed = entry.pattern_type == PatternType::kPrefixed;
         const std::string may = entry.permission == AclPermission::kAllow ? "allow" : "deny";
         table.row(
@@ -230,8 +249,11 @@ std::vector<CommandSpec> acl_commands() {
         {.words = "acl list",
          .arguments = "",
          .summary = "List ACLs",
-         .details = "",
-         .flags = with_access({"pair"}),
+         .details = "sealane acl list --principal=User:reports\n"
+                    "The filters also show the wildcard and prefixed ACLs that apply.",
+         .flags =
+             with_access({"principal", "topic", "group", "transactional-id", "cluster-wide", "pair"}
+             ),
          .body = [](CommandContext context) { return with_cluster_or_pair(context, list_rules); }},
         change_command("acl add", "Add ACLs that allow or deny operations", add_rules),
         change_command("acl remove", "Remove ACLs, using the flags that added them", remove_rules),

@@ -11,6 +11,8 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include <variant>
+
 namespace sealane::topology {
 namespace {
 
@@ -87,19 +89,68 @@ boost::json::array reset_offsets_json(const PartitionOffsets& now, const Partiti
     return rows;
 }
 
+// A place in the log, or a distance from the committed offset.
+using ResetTarget = std::variant<OffsetChoice, std::int64_t>;
+
+Result<ResetTarget> reset_target(const CommandContext& context) {
+    const Invocation& invocation = context.invocation;
+    if (invocation.has("shift-by")) {
+        if (invocation.has("offset"))
+            return fail(ErrorCode::kBadConfig, "--shift-by cannot be combined with --offset");
+        const std::string text = invocation.text("shift-by");
+        const auto shift = config::parse_int(text.substr(text.starts_with('+') ? 1 : 0));
+        if (!shift)
+            return fail(
+                ErrorCode::kBadConfig, "--shift-by is a number such as 1 or -10, not '" + text + "'"
+            );
+        return ResetTarget(*shift);
+    }
+    const std::string offset = invocation.text("offset");
+    if (!invocation.has("offset"))
+        return fail(
+            ErrorCode::kBadConfig,
+            "name the new offset, as in: " + invocation.command_line("--offset=" + offset)
+        );
+    SEALANE_TRY(const OffsetChoice choice, parse_offset_choice(offset, context.world.wall()));
+    if (choice.shift != 0)
+        note(
+            "--offset=" + offset + " counts from the " + (choice.shift > 0 ? "beginning" : "end") +
+            " of each partition; --shift-by counts from the group's offset"
+        );
+    return ResetTarget(choice);
+}
+
+Task<Result<PartitionOffsets>> offsets_after_reset(
+    ClusterSession& session,
+    std::vector<TopicPartition> partitions,
+    const PartitionOffsets& now,
+    ResetTarget target
+) {
+    if (const auto* const choice = std::get_if<OffsetChoice>(&target))
+        co_return co_await find_offsets(session, partitions, *choice);
+    for (const TopicPartition& partition : partitions)
+        if (!now.contains(partition))
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "the group has no offset to shift in " + partition.to_string() +
+                    ", so nothing was changed; choose partitions with --partition, or use --offset"
+            );
+    SEALANE_CO_TRY(const auto starts, co_await find_offsets(session, partitions, {}));
+    SEALANE_CO_TRY(
+        const auto ends, co_await find_offsets(session, partitions, {client::StartAt::latest()})
+    );
+    PartitionOffsets then;
+    for (const auto& [partition, end] : ends)
+        then[partition] = shifted_within(
+            now.at(partition), std::get<std::int64_t>(target), starts.at(partition), end
+        );
+    co_return then;
+}
+
 Task<Result<ExitCode>> reset(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& group = invocation.arguments.front();
-    if (!invocation.has("offset"))
-        co_return fail(
-            ErrorCode::kBadConfig,
-            "name the new offset, as in: " +
-                invocation.command_line("--offset=" + invocation.text("offset"))
-        );
-    SEALANE_CO_TRY(
-        const OffsetChoice wanted,
-        parse_offset_choice(invocation.text("offset"), session.context.world.wall())
-    );
+    SEALANE_CO_TRY(const ResetTarget wanted, reset_target(session.context));
     SEALANE_CO_CHECK(co_await check_empty(session, group));
     SEALANE_CO_TRY(
         const auto committed,
@@ -108,7 +159,9 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     PartitionOffsets now;
     for (const auto& [partition, offset] : committed) now.emplace(partition, offset.offset);
     SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
-    SEALANE_CO_TRY(const PartitionOffsets then, co_await find_offsets(session, partitions, wanted));
+    SEALANE_CO_TRY(
+        const PartitionOffsets then, co_await offsets_after_reset(session, partitions, now, wanted)
+    );
     print(plan_of(now, then));
     const auto no = co_await confirm(
         session.context, "Group " + printable(group) + " will resume from these offsets."
@@ -188,9 +241,11 @@ std::vector<CommandSpec> group_changes() {
          .summary = "Reset a consumer group's offsets",
          .details = "Shows the group's current and new offsets, and asks for confirmation. The "
                     "group must have no\n"
-                    "members. --offset is required.\n"
-                    "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders",
-         .flags = with_access({"offset", "topic", "partition", "yes"}),
+                    "members. --offset or --shift-by is required.\n"
+                    "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
+                    "With --cluster, it takes --force to create a group that has the name of a "
+                    "pair's group.",
+         .flags = with_access({"offset", "shift-by", "topic", "partition", "yes", "force"}),
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, reset); }},

@@ -105,6 +105,10 @@ Result<OffsetRange> parse_offset_range(const std::string& text, WallTime now) {
     return fail(whole.error());
 }
 
+Offset shifted_within(Offset from, std::int64_t shift, Offset start, Offset end) {
+    return from + std::clamp(shift, std::min(start, end) - from, end - from);
+}
+
 bool reads_committed_only(const Invocation& invocation) {
     return invocation.text("isolation") == "read_committed";
 }
@@ -124,10 +128,9 @@ Task<Result<PartitionOffsets>> find_offsets(
     SEALANE_CO_TRY(const auto ends, co_await offsets_at(session, partitions, StartAt::latest()));
     for (const auto& [partition, end] : ends) {
         Offset& place = found.try_emplace(partition, choice.place.offset).first->second;
-        const Offset start = std::min(starts.at(partition), end);
         // No record is as new as the time.
         if (place == kNoOffset) place = end;
-        place = place + std::clamp(choice.shift, start - place, end - place);
+        place = shifted_within(place, choice.shift, starts.at(partition), end);
     }
     co_return found;
 }

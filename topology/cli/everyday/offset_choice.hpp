@@ -30,6 +30,9 @@ struct OffsetRange {
 // offset.
 [[nodiscard]] bool reads_committed_only(const Invocation& invocation);
 
+// The result is between the start and the end of the log.
+[[nodiscard]] Offset shifted_within(Offset from, std::int64_t shift, Offset start, Offset end);
+
 using PartitionOffsets = std::map<TopicPartition, Offset>;
 // An offset that a partition does not have becomes its nearest one.
 [[nodiscard]] runtime::Task<Result<PartitionOffsets>> find_offsets(

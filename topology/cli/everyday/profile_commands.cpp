@@ -5,6 +5,7 @@
 #include "topology/cli/environment.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/pair_session.hpp"
 #include "topology/cli/profiles.hpp"
 
 #include <boost/json/array.hpp>
@@ -48,13 +49,19 @@ Result<std::string> create_profile(const CommandContext& context, Profiles& prof
         return fail(
             ErrorCode::kBadConfig, "--cluster and --listener need --topology, not --bootstrap"
         );
+    if (invocation.has("pair")) {
+        if (invocation.has("bootstrap"))
+            return fail(ErrorCode::kBadConfig, "--pair needs --topology, not --bootstrap");
+        SEALANE_TRY(const Topology topology, command_topology(context));
+        SEALANE_CHECK(named_pair(topology, invocation.text("pair")));
+    }
     if (invocation.has("bootstrap") || invocation.has("cluster")) {
         SEALANE_CHECK(choose_cluster(invocation));
     } else {
         SEALANE_CHECK(command_topology(context));
     }
     Profile& profile = profiles.all[name];
-    for (const std::string& flag : with_access()) {
+    for (const std::string& flag : with_access({"pair"})) {
         if (!invocation.has(flag)) continue;
         const std::string value = invocation.text(flag);
         profile[flag] = names_a_file(flag) ? std::filesystem::absolute(value).string() : value;
@@ -125,15 +132,16 @@ std::vector<CommandSpec> profile_commands() {
     return {
         {.words = "profile create",
          .arguments = "NAME",
-         .summary = "Save the flags that choose a cluster as a profile, and use it",
+         .summary = "Save the flags that choose a cluster or a pair as a profile, and use it",
          .details =
              "sealane profile create staging -b kafka1:9093 --tls-ca=ca.crt\n"
+             "sealane profile create prod --topology=prod.yaml --pair=main\n"
              "The current profile applies to every command that names no topology and no address, "
              "by a flag\n"
              "or by a variable. --profile or SEALANE_PROFILE chooses another one. Profiles are "
              "kept in\n"
              "~/.config/sealane/profiles.json, which names the files of secrets and holds none.",
-         .flags = with_access(),
+         .flags = with_access({"pair"}),
          .arguments_min = 1,
          .arguments_max = 1,
          .body = change_profiles<create_profile>},

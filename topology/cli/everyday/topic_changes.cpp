@@ -104,7 +104,10 @@ std::vector<CommandSpec> topic_changes() {
          .summary = "Delete topics and their records",
          .details = "On a terminal, the command shows what each topic holds and which links "
                     "replicate it, and asks for\n"
-                    "confirmation. Without a terminal it does not ask.",
+                    "confirmation. Without a terminal it does not ask, but a pattern such as "
+                    "'test.*' then needs --yes.\n"
+                    "In a pattern, * stands for any text and ? for one character. It never matches "
+                    "an internal topic.",
          .flags = with_access({"yes"}),
          .arguments_min = 1,
          .arguments_max = kDeletedTopicsMax,

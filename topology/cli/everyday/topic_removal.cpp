@@ -4,6 +4,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/cli/everyday/offset_choice.hpp"
+#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -80,8 +81,12 @@ Task<std::string> links_of_topic_text(ClusterSession& session, std::string topic
     co_return text.empty() ? "\n  No link replicates it." : text;
 }
 
+// What a pattern matches can be a surprise, so a script has to confirm it too.
 bool asks_before_deleting(const ClusterSession& session) {
-    return !session.context.invocation.enabled("yes") && (can_ask() || is_typed_at_prompt());
+    const Invocation& invocation = session.context.invocation;
+    return !invocation.enabled("yes") &&
+           (can_ask() || is_typed_at_prompt() ||
+            std::ranges::any_of(invocation.arguments, is_topic_pattern));
 }
 
 Task<Result<std::optional<ExitCode>>> ask_before_deleting(
@@ -94,8 +99,10 @@ Task<Result<std::optional<ExitCode>>> ask_before_deleting(
         question += contents + co_await links_of_topic_text(session, topic) + "\n";
     }
     question += "Deleted records cannot be restored.";
-    if (can_ask()) co_return co_await confirm(session.context, std::move(question));
-    co_return co_await confirm_on_terminal(session.context, std::move(question));
+    if (!can_ask() && is_typed_at_prompt())
+        co_return co_await confirm_on_terminal(session.context, std::move(question));
+    if (!can_ask()) note(question);
+    co_return co_await confirm(session.context, std::move(question));
 }
 
 // Call it for a topic that the cluster lacks. A pair's standby accepts its deletion if it has
@@ -152,10 +159,7 @@ Task<Status> check_trimmable(ClusterSession& session, const std::string& topic) 
 }  // namespace
 
 Task<Result<ExitCode>> delete_topics(ClusterSession& session) {
-    std::vector<std::string> topics;
-    std::set<std::string> named;
-    for (const std::string& name : session.context.invocation.arguments)
-        if (named.insert(name).second) topics.push_back(name);
+    SEALANE_CO_TRY(std::vector<std::string> topics, co_await named_topics(session));
     if (topics.size() > 1 || asks_before_deleting(session)) {
         SEALANE_CO_TRY(topics, co_await topics_left_to_delete(session, topics));
     }

@@ -13,6 +13,28 @@ std::string problems_of(std::string_view text) {
     return problems.to_string();
 }
 
+TEST(Yaml, ExpandsAliasesAndMergeKeys) {
+    Problems problems("f");
+    const Node root = parse_yaml("x-a: &a {p: &one 1, q: 1}\nb: {<<: [*a, {q: 2, r: 2}], p: 3, x-s: *one}\n", problems);
+    ASSERT_TRUE(problems.empty()) << problems.to_string();
+    ASSERT_EQ(root.entries.size(), 1U);
+    std::string text;
+    for (const NodeEntry& entry : root.find("b")->entries) text += entry.key + entry.value.scalar + " ";
+    EXPECT_EQ(text, "p3 x-s1 q1 r2 ");
+}
+
+TEST(Yaml, BoundsWhatAliasesExpandTo) {
+    const auto repeated = [](std::string text, const std::string& line) {
+        for (int i = 0; i < 40; ++i) text += line;
+        return problems_of(text);
+    };
+    const std::string doubling = "- &b [*a, *a]\n- &a [*b, *b]\n";
+    EXPECT_TRUE(repeated("- &a 1\n", doubling).contains("more than 200000 values"));
+    EXPECT_TRUE(repeated("- &a " + std::string(1000, 'x') + "\n", doubling).contains("expand to"));
+    EXPECT_TRUE(repeated("- &a 1\n", "- &b [*a]\n- &a [*b]\n").contains("nested deeper"));
+    EXPECT_TRUE(problems_of("a: &a [*a]\n").contains("its own anchor"));
+}
+
 TEST(Yaml, BuildsATreeWithPlaces) {
     Problems problems("f");
     const Node root = parse_yaml("a: 1\nb:\n  - x\n  - 'y z'\nc: ~\n", problems);
@@ -40,13 +62,8 @@ TEST(Yaml, RefusesWhatHidesMeaning) {
         problems_of("a: 1\nb: 2\na: 3\n"),
         "f:3:1: key 'a' is here a second time; keep one of the two"
     );
-    EXPECT_NE(
-        problems_of("a: &x 1\nb: 2\n").find("f:1:4: anchors (&x) are not allowed"),
-        std::string::npos
-    );
-    EXPECT_NE(problems_of("a: &x 1\nb: *x\n").find("aliases"), std::string::npos);
     EXPECT_NE(problems_of("a: !!binary xx\n").find("tags"), std::string::npos);
-    EXPECT_NE(problems_of("<<: {a: 1}\n").find("merge keys"), std::string::npos);
+    EXPECT_NE(problems_of("<<: 1\n").find("takes a mapping"), std::string::npos);
     EXPECT_NE(problems_of("a: 1\n---\nb: 2\n").find("a second document"), std::string::npos);
     EXPECT_NE(problems_of("[1, 2]: 3\n").find("a key must be text"), std::string::npos);
 }

@@ -147,6 +147,17 @@ TEST(CommandLine, TakesTheClusterFromTheEnvironment) {
     EXPECT_FALSE(parse({"demo", "up"})->invocation.has("topology")) << "it has its own";
 }
 
+TEST(CommandLine, TakesThePairFromTheEnvironmentUnlessAClusterIsTyped) {
+    const Variable pair("SEALANE_PAIR", "main");
+    const Variable cluster("SEALANE_CLUSTER", "korea");
+    EXPECT_EQ(parse({"user", "list"})->invocation.text("pair"), "main");
+    EXPECT_EQ(parse({"cluster", "health"})->invocation.text("cluster"), "korea");
+    EXPECT_FALSE(parse({"user", "list", "--cluster=korea"})->invocation.has("pair"));
+    EXPECT_FALSE(parse({"user", "list", "--bootstrap=h:1"})->invocation.has("pair"));
+    EXPECT_FALSE(parse({"drill", "run", "--link=a:b"})->invocation.has("pair"));
+    EXPECT_FALSE(parse({"events"})->invocation.has("pair"));
+}
+
 TEST(CommandLine, UsesAProfileOnlyWhereNothingElseNamesTheCluster) {
     std::string folder = std::filesystem::temp_directory_path() / "sealane-profiles-XXXXXX";
     ASSERT_NE(mkdtemp(folder.data()), nullptr);

@@ -1,5 +1,5 @@
 sealane_test(topology_drill_test
-    SOURCES probe_log_test.cpp readiness_test.cpp report_test.cpp
+    SOURCES client_readiness_test.cpp probe_log_test.cpp readiness_test.cpp report_test.cpp
     DEPS sealane_topology_drill)
 sealane_test(topology_drill_days_test
     SOURCES drill_days_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp

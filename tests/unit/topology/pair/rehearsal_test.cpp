@@ -31,6 +31,7 @@ TEST(Rehearsal, NamesWhatApplicationsWouldMiss) {
         co_await commit_at_source(b, "count", {"orders"});
         std::string text = co_await rehearse(b);
         expect_line(text, "dependencies ok");
+        expect_line(text, "clients      ok");
         expect_line(text, "ready: a failover would work");
 
         const std::map<std::string, std::string> compact{{"cleanup.policy", "compact"}};

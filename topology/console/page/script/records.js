@@ -49,13 +49,21 @@ function marked(text, wanted) {
 function shown(record, field, { as, search }, missing) {
   const data = bytesOf(record, field);
   if (data === null || !data.length) return [node("span", "soft", data === null ? missing : "empty")];
+  const decoded = record[`${field}_json`];
+  if (decoded !== undefined && as !== "hex") {
+    const json = node("pre", "", ...marked(as === "json" ? indented(decoded) : decoded, search));
+    json.tabIndex = 0;
+    return [json, node("small", "soft", `decoded with schema ${record[`${field}_schema_id`]}`)];
+  }
+  const problem = record[`${field}_problem`];
   const isHex = as === "hex" || record[`${field}_base64`] !== undefined;
   const text = isHex ? hex(data) : new TextDecoder().decode(data);
   const block = node("pre", isHex ? "hex" : "", ...marked(as === "json" && !isHex ? indented(text) : text, isHex ? "" : search));
   // A block that may scroll must be reachable by keyboard.
   if (isHex || data.length > 200 || as === "json") block.tabIndex = 0;
   const all = record[`${field}_bytes`];
-  return [block, all > data.length ? node("small", "soft", `the first ${bytes(data.length)} of ${bytes(all)}`) : null];
+  return [block, all > data.length ? node("small", "soft", `the first ${bytes(data.length)} of ${bytes(all)}`) : null,
+    problem ? node("small", "care", `Not decoded: ${problem}`) : null];
 }
 
 function recordCard({ record, view }) {

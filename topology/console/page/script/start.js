@@ -3,6 +3,7 @@
 import { byId, command, keep, link as linkTo, node, tabs } from "./elements.js";
 import { connection, start, state, watch } from "./live.js";
 import { moment } from "./words.js";
+import { clients } from "./clients.js";
 import { cluster } from "./cluster.js";
 import { drill, drills, isRunning } from "./drills.js";
 import { events } from "./events.js";
@@ -34,8 +35,9 @@ const home = (visit) => (isOneCluster() ? cluster(visit, [...state.clusters.keys
 // A page may return a function that updates it from the state.
 const PAGES = new Map(Object.entries({
   link, cluster, topic, group, drills, drill, events, topics: perCluster("topics", "Topics", topics), groups: perCluster("groups", "Groups", groups),
+  clients: perCluster("clients", "Clients", clients),
 }));
-const MENU = new Map(Object.entries({ topics: "Topics", topic: "Topics", groups: "Groups", group: "Groups", drills: "Drills", drill: "Drills", events: "Events" }));
+const MENU = new Map(Object.entries({ topics: "Topics", topic: "Topics", groups: "Groups", group: "Groups", clients: "Clients", drills: "Drills", drill: "Drills", events: "Events" }));
 
 // One stay on one page. What it asks again and again ends when the page is left.
 class Visit {

@@ -1,0 +1,155 @@
+"""Everyday work with `sealane`: connected clients, groups, replays, Avro, patterns, and a pair as the target."""
+import contextlib
+import json
+import re
+import subprocess
+import time
+
+import pytest
+import yaml
+from confluent_kafka import Producer
+from harness.clouds import WebServer
+
+ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "note", "type": ["null", "string"]}]}
+CA_SETTINGS = "[ca]\ndefault_ca=own\n[own]\ndatabase=index\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\nCN=supplied\n"
+
+
+class OneSchemaRegistry(WebServer):
+    def respond(self, request):
+        return (200, {"schema": json.dumps(ORDER)}) if request.path == "/schemas/ids/1" else (404, {"message": "Schema not found"})
+
+
+def expect_refusal(reader, command, words):
+    code, output = reader.terminal.type(command)
+    assert code != 0, output
+    assert words in output
+
+
+@contextlib.contextmanager
+def consumer(reader, flags):
+    with subprocess.Popen(["kcat", "-q", "-E", *flags.split()], cwd=reader.work, stdout=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            process.terminate()
+
+
+@pytest.fixture
+def bootstrap(reader):
+    """Starts one broker, on which the reader's commands work."""
+    address = reader.install_package("one").address
+    reader.do(f"export SEALANE_BOOTSTRAP={address} && sealane topic create orders test.a test.b")
+    return address
+
+
+def test_records_are_decoded_and_replayed(reader, bootstrap):
+    producer = Producer({"bootstrap.servers": bootstrap, "client.id": "till"})
+    producer.produce("test.a", b"\0\0\0\0\1\x80\x01\x02\x04hi", b"\xff", headers=[("a", b"\xfe"), ("a", None)])
+    producer.produce("test.a", None, b"")
+    producer.produce("test.a", b"\0\0\0\0\2two\nlines")
+    assert producer.flush(30) == 0
+    reader.expect("sealane client list --topic='test.*'", "till User:ANONYMOUS ... confluent-kafka-python ... connected test.a - -")
+    assert "till" not in reader.do("sealane client list --topic=orders")
+
+    with contextlib.ExitStack() as ends:
+        registry = OneSchemaRegistry()
+        ends.callback(registry.kill)
+        decode = f"sealane topic consume test.a --exit --registry={registry.endpoint}"
+        assert '{"id":64,"note":{"string":"hi"}}' in reader.do(decode + " -c 2")
+        reader.expect(decode + " -c 1 -J | jq -r .value_decoded.note.string", "hi")
+        expect_refusal(reader, decode, "offset 2 of test.a-0 cannot be decoded with schema 2")
+        reader.do(f"({decode} -J || true) | sealane topic produce orders --input=json")
+        registry.hook = lambda _: (503, {})
+        expect_refusal(reader, decode, "HTTP 503")
+    contents = "sealane topic consume {} --exit -J | jq -c 'del(.topic, .timestamp)'"
+    assert reader.do(contents.format("orders")) == reader.do(contents.format("'test.?'"))
+    expect_refusal(reader, """echo '{"key": "k"}' | sealane topic produce orders --input=json""", "line 1")
+
+    expect_refusal(reader, "sealane group reset billing --topic=orders --shift-by=1 --yes", "no offset to shift")
+    reader.do("sealane group reset billing --topic=orders --offset=1 --yes")
+    for shift, lag in (("+1", 1), ("-9", 3), ("9", 0)):
+        reader.do(f"sealane group reset billing --shift-by {shift} --yes")
+        reader.expect("sealane group list -J | jq '.groups[].lag'", str(lag))
+
+    assert "orders" not in reader.do("sealane topic list 'test.*'")
+    expect_refusal(reader, """sh -c "sealane topic delete 'test.*' </dev/null; exit" """, "test.b in")
+    expect_refusal(reader, "sealane topic delete orders '__*' --yes", "no topic matches '__*'")
+    assert re.findall(r"topic (\S+) deleted", reader.do("sealane topic delete 'test.*' test.a --yes")) == ["test.a", "test.b"]
+
+
+@pytest.fixture
+def east(reader):
+    """Deploys the pair main, and returns the description of its primary's broker."""
+    reader.do("sealane topology init pair east=e west=w")
+    file = yaml.safe_load((reader.work / "topology.yaml").read_text())
+    options = {"group.initial.rebalance.delay.ms": 0}  # written as an anchor and an alias
+    for cluster in file["clusters"]:
+        listener = {"name": "tls", "advertised": cluster.pop("hosts")[0] + ":9093"}
+        cluster |= {"brokers": [{"id": 1, "listeners": [listener], "admin": "127.0.0.1:9644"}], "options": options}
+    file["mirrors"] = [{"domain": site, "host": site[0], "address": "0.0.0.0:9790"} for site in ("east", "west")]
+    file["pairs"][0]["clients"] |= {"ports": [9095, 9096]}
+    file["pairs"][0]["acls"] = True
+    for crossing in file["crossings"]:
+        crossing["acls"] = True
+    file = reader.hosts.topology(yaml.safe_dump(file))
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("sealane domain init topology.yaml && sealane topology apply topology.yaml --yes")
+    reader.do("sealane profile create prod --topology=topology.yaml --pair=main && export SEALANE_PROFILE=prod")
+    reader.do("sealane acl add --allow-principal='User:*' --operation=all --topic='*' --group='*'")
+    reader.do("sealane topic create orders && sealane pair client-config main librdkafka > main.conf")
+    return file["clusters"][0]["brokers"][0]
+
+
+def issue_expiring_certificate(reader):
+    start, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + days * 86400)) for days in (-80, 10))
+    reader.write("ca.cnf", CA_SETTINGS)
+    reader.do("touch index && openssl req -new -key pki/apps/client.key -subj /CN=aging -out aging.csr")
+    reader.do("openssl ca -batch -notext -rand_serial -config ca.cnf -cert pki/apps/ca.crt -keyfile pki/apps/ca.key"
+              f" -in aging.csr -out aging.crt -startdate {start} -enddate {end}")  # fmt: skip
+
+
+def check_clients_are_named(reader, east):
+    issue_expiring_certificate(reader)
+    rehearse = "sealane drill run --baseline=1s --report=report"
+    ordinary = (f"-b {east['listeners'][0]['advertised']} -X security.protocol=ssl -X ssl.ca.location=pki/east/ca.crt"
+                " -X ssl.certificate.location=pki/east/client.crt -X ssl.key.location=pki/east/client.key")  # fmt: skip
+    with consumer(reader, "-F main.conf -X client.id=moved -X ssl.certificate.location=aging.crt -G billing orders"):
+        reader.until("sealane group describe billing", r"^orders +0 +- +0 +- +\S+ +moved-")
+        reader.until("sealane client list", r"^moved +User:CN=aging .* librdkafka .* connected +- +orders +billing")
+        reader.until(f"curl -s {east['admin']}/metrics", r'^sealane_client_certificate_needs_renewal.*"User:CN=aging".* 1')
+        with consumer(reader, f"{ordinary} -X client.id=forgotten -G old orders"):
+            reader.until("sealane client list", r"^forgotten .* orders +old")
+            code, output = reader.terminal.type(rehearse)
+            assert code == 3, output
+            assert re.search(r"clients +FAILED +forgotten .* would not follow: it reads orders in group old", output)
+            assert re.search(r"clients +warning +moved .* has a certificate that expires", output)
+            assert output.count("FAILED   ") == 1
+            expect_refusal(reader, "sealane pair switchover main west </dev/null", "warning: forgotten")
+    reader.until("sealane client list", "forgotten .*disconnected")
+
+
+def test_a_pair_knows_its_clients_and_is_not_mistaken_for_a_cluster(reader, east):
+    check_clients_are_named(reader, east)
+    reset = "sealane group reset {} --topic=orders --offset=beginning --yes"
+    reader.do("unset SEALANE_PROFILE && export SEALANE_TOPOLOGY=topology.yaml")
+    assert "pair:main:reports" in reader.do(reset.format("reports"))
+    for cluster in ("east", "west"):
+        expect_refusal(reader, f"SEALANE_CLUSTER={cluster} " + reset.format("reports"), "belongs to pair main")
+    assert "pair" not in reader.do(reset.format("local") + " --cluster=east")
+    assert "pair main has its own group reports" in reader.do(reset.format("reports") + " --cluster=east --force")
+    assert "pair main has its own ACLs" in reader.terminal.type("sealane acl list --cluster=east")[1]
+    assert "pair" not in reader.do("sealane user set ann --cluster=west >/dev/null")
+    reader.do("sealane quota set --user=ann producer_byte_rate=1000000")
+    assert "pair main has its own quotas" in reader.do("sealane quota list --cluster=west")
+    reader.do("sealane acl add --allow-principal=ann,bob --operation=read --topic=ord,pay --prefixed")
+    listed = reader.do("sealane acl list --principal=ann --topic=orders")
+    assert sorted(re.findall(r"(?m)^User:(\S+) .* Topic +(\S+)", listed, re.I)) == [("*", "*"), ("ann", "ord...")]
+
+
+@pytest.mark.parametrize("flags", ["", "--dns-domain=example.com"])
+def test_init_writes_a_topology_for_kubernetes(reader, flags):
+    expect_refusal(reader, "sealane topology init pair east=a west=b --kubernetes", "as in east=3")
+    reader.do(f"sealane topology init pair east=3 west=3 third=1 --kubernetes {flags}")
+    reader.do("sealane domain init topology.yaml && sealane topology render topology.yaml --to=releases")
+    assert yaml.safe_load((reader.work / "releases/east/values.yaml").read_text())["replicas"] == 3
+    assert ("west.svc.cluster.local" in (reader.work / "releases/mirror-east/values.yaml").read_text()) == (not flags)

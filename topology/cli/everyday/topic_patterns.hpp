@@ -1,0 +1,17 @@
+#pragma once
+// Globs among the topics that a command names. No topic has `*` or `?` in its name.
+
+#include "topology/cli/cluster_session.hpp"
+
+namespace sealane::topology {
+
+[[nodiscard]] inline bool is_topic_pattern(std::string_view argument) {
+    return argument.find_first_of("*?") != std::string_view::npos;
+}
+
+// The command's arguments without repetitions, with each pattern replaced by its topics. It fails
+// if a pattern matches none. A pattern never matches an internal topic, or one outside --pair, and
+// it matches the salvage only if it spells out that prefix.
+[[nodiscard]] runtime::Task<Result<std::vector<std::string>>> named_topics(ClusterSession& session);
+
+}  // namespace sealane::topology
