@@ -38,7 +38,7 @@ struct AvroType {
     Kind kind = Kind::kNull;
     std::string name;  // as a union names its branch
     std::vector<std::size_t> children = {
-    };                                     // fields, branches or the element, in AvroSchema::types
+    };  // fields, branches or the element, in AvroSchema::types
     std::vector<std::string> labels = {};  // the names of fields, or symbols
     std::int64_t size = 0;                 // of kFixed
 };

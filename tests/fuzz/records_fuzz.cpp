@@ -8,8 +8,8 @@
 #include "common/kafka/records/compression.hpp"
 #include "common/kafka/records/produce_validation.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
-#include "common/schemas/schema_ids.hpp"
 #include "common/schemas/avro.hpp"
+#include "common/schemas/schema_ids.hpp"
 
 #include <boost/json/parse.hpp>
 

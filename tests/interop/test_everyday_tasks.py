@@ -11,7 +11,7 @@ from confluent_kafka import Producer
 from harness.clouds import WebServer
 
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "note", "type": ["null", "string"]}]}
-CA_SETTINGS = "[ca]\ndefault_ca=own\n[own]\ndatabase=index\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\nCN=supplied\n"
+CA_SETTINGS = "[ca]\ndefault_ca=own\n[own]\ndatabase=index\nserial=serial\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\nCN=supplied\n"
 
 
 class OneSchemaRegistry(WebServer):
@@ -36,9 +36,13 @@ def consumer(reader, flags):
 
 @pytest.fixture
 def bootstrap(reader):
-    """Starts one broker, on which the reader's commands work."""
+    """Starts one broker, at which the reader becomes a super user."""
     address = reader.install_package("one").address
     reader.do(f"export SEALANE_BOOTSTRAP={address} && sealane topic create orders test.a test.b")
+    expect_refusal(reader, "sealane client list", "are unknown: broker 1 does not list its clients")
+    settings = reader.hosts.root / "one/etc/broker.yaml"
+    settings.write_text(settings.read_text() + "super.users: ['User:ANONYMOUS']\n")
+    reader.do("ssh root@one systemctl restart sealane-broker")
     return address
 
 
@@ -50,6 +54,7 @@ def test_records_are_decoded_and_replayed(reader, bootstrap):
     assert producer.flush(30) == 0
     reader.expect("sealane client list --topic='test.*'", "till User:ANONYMOUS ... confluent-kafka-python ... connected test.a - -")
     assert "till" not in reader.do("sealane client list --topic=orders")
+    del producer
 
     with contextlib.ExitStack() as ends:
         registry = OneSchemaRegistry()
@@ -111,7 +116,7 @@ def issue_expiring_certificate(reader):
 def check_clients_are_named(reader, east):
     issue_expiring_certificate(reader)
     rehearse = "sealane drill run --baseline=1s --report=report"
-    ordinary = (f"-b {east['listeners'][0]['advertised']} -X security.protocol=ssl -X ssl.ca.location=pki/east/ca.crt"
+    ordinary = (f"-b {east['listeners'][0]['address']} -X security.protocol=ssl -X ssl.ca.location=pki/east/ca.crt"
                 " -X ssl.certificate.location=pki/east/client.crt -X ssl.key.location=pki/east/client.key")  # fmt: skip
     with consumer(reader, "-F main.conf -X client.id=moved -X ssl.certificate.location=aging.crt -G billing orders"):
         reader.until("sealane group describe billing", r"^orders +0 +- +0 +- +\S+ +moved-")

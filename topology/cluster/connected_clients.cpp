@@ -41,8 +41,8 @@ std::string why_clients_are_missing(const Result<kafka::DescribeClientsResponse>
     if (response)
         return concat("has ", response->omitted_connections, " more connections than it lists");
     if (response.error().code() == ErrorCode::kUnsupportedVersion)
-        return "does not list its clients: it is Apache Kafka or an older version, or this is not "
-               "an operator, admin or viewer on an ordinary listener";
+        return "does not list its clients; that needs a current version of Sealane, an ordinary "
+               "listener, and a principal in super.users or sealane.viewer.principals";
     return "does not respond: " + response.error().to_string();
 }
 

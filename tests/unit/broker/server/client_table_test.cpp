@@ -15,7 +15,8 @@ class TrackedClients : public ::testing::Test {
         context.client_id = std::move(client_id);
         context.received = now_;
         kafka::ProduceRequest request;
-        for (std::size_t i = 0; i < topics; ++i) request.topic_data.emplace_back().name = std::to_string(i);
+        for (std::size_t i = 0; i < topics; ++i)
+            request.topic_data.emplace_back().name = std::to_string(i);
         AnyMessage message(std::move(request));
         table_.record(context, message);
     }
@@ -32,7 +33,8 @@ TEST_F(TrackedClients, StayWithinTheirLimitsAndSaySo) {
     EXPECT_EQ(greedy.identity.client_id.size(), ClientTable::kMostTextBytes);
     EXPECT_EQ(greedy.writes.size(), ClientTable::kMostNamesOfConnection);
     EXPECT_TRUE(greedy.has_more_names);
-    for (std::uint64_t connection = 2; connection < ClientTable::kMostDisconnected + 10; ++connection) {
+    for (std::uint64_t connection = 2; connection < ClientTable::kMostDisconnected + 10;
+         ++connection) {
         produce(connection, std::to_string(connection));
         table_.close(connection);
     }

@@ -15,11 +15,14 @@ std::string problems_of(std::string_view text) {
 
 TEST(Yaml, ExpandsAliasesAndMergeKeys) {
     Problems problems("f");
-    const Node root = parse_yaml("x-a: &a {p: &one 1, q: 1}\nb: {<<: [*a, {q: 2, r: 2}], p: 3, x-s: *one}\n", problems);
+    const Node root = parse_yaml(
+        "x-a: &a {p: &one 1, q: 1}\nb: {<<: [*a, {q: 2, r: 2}], p: 3, x-s: *one}\n", problems
+    );
     ASSERT_TRUE(problems.empty()) << problems.to_string();
     ASSERT_EQ(root.entries.size(), 1U);
     std::string text;
-    for (const NodeEntry& entry : root.find("b")->entries) text += entry.key + entry.value.scalar + " ";
+    for (const NodeEntry& entry : root.find("b")->entries)
+        text += entry.key + entry.value.scalar + " ";
     EXPECT_EQ(text, "p3 x-s1 q1 r2 ");
 }
 
