@@ -117,7 +117,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> SourceFence::store(AuthorityWord wo
         request.source_reign = 1;
         std::erase_if(request.topics, [this](const kafka::MirrorLinkTopic& topic) {
             return !topics_.takes(topic.source_topic) ||
-                   config::is_cluster_local(topic.source_topic);
+                   config::is_reserved_topic(topic.source_topic);
         });
         // The target knows both clusters by one ID.
         if (AuthorityEpoch{word.epoch}.source_writes())

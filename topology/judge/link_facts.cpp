@@ -70,7 +70,7 @@ bool LinkStatus::is_comparable(const std::string& source_topic) const {
 }
 
 bool LinkStatus::may_be_own_salvage(const std::string& topic) const {
-    return config::is_cluster_local(topic) && !binds(topic);
+    return config::is_reserved_topic(topic) && !binds(topic);
 }
 
 }  // namespace sealane::topology
