@@ -1,7 +1,7 @@
 #pragma once
 // Decides which clients may produce to the topic that records drills, or delete it.
 
-#include "broker/api/request_context.hpp"
+#include "broker/api/rights.hpp"
 #include "broker/config/broker_config.hpp"
 
 namespace sealane::broker {
@@ -10,14 +10,10 @@ namespace sealane::broker {
     return context.principal == "User:ANONYMOUS";
 }
 
-// A cluster without TLS cannot tell its operator from other clients. If those may order a
-// failover, they may also record a drill.
 [[nodiscard]] inline bool may_record_drills(
     const BrokerConfig& config, const RequestContext& context
 ) {
-    if (!config.audit_enable || context.cluster_action) return true;
-    return is_unauthenticated(context) && context.private_apis &&
-           !config.authorizer.is_viewer(context.principal);
+    return !config.audit_enable || is_operator(config, context);
 }
 
 }  // namespace sealane::broker

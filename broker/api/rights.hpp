@@ -20,6 +20,7 @@ struct Rights {
     bool private_apis = false;  // may use keys of 1000 and up
     bool super_user = false;    // no access rule is asked and no quota holds; also of nodes
     bool node = false;          // may do what only the cluster's nodes do
+    friend bool operator==(const Rights&, const Rights&) = default;
 };
 
 [[nodiscard]] inline Rights rights_of(
@@ -44,6 +45,14 @@ struct Rights {
         context.cluster_action,
         context.node || (context.cluster_action && (context.trusted || !by_secret))
     };
+}
+
+// A cluster without TLS cannot tell its operator from other clients, so there it is every client
+// that may order a failover.
+[[nodiscard]] inline bool is_operator(const BrokerConfig& config, const RequestContext& context) {
+    return context.cluster_action ||
+           (context.principal == "User:ANONYMOUS" && context.private_apis &&
+            !config.authorizer.is_viewer(context.principal));
 }
 
 // Nodes that a server.properties configures begin their client ids with this text.

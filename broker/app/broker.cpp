@@ -4,6 +4,7 @@
 #include "broker/api/forwarding.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/access.hpp"
+#include "broker/api/security/access_policy.hpp"
 #include "broker/api/security/request_quotas.hpp"
 #include "broker/api/services.hpp"
 #include "broker/app/address_check.hpp"
@@ -124,7 +125,7 @@ class Broker::Impl {
         server_.serve();
         quorum_.start();
         metadata_.start();
-        live_.start();
+        live_.start([this] { follow_access_policy(); });
         controller_duties_.start();
         ports_.start();
         disk_watch_.start();
@@ -304,6 +305,16 @@ class Broker::Impl {
             },
             .pair_admission = [this](const PairConfig& pair
                               ) { return pairs_.admission_of(pair.name); },
+            .check_not_revoked = [this](
+                                     std::string_view principal, std::string_view address
+                                 ) { return check_not_revoked(services_, principal, address); },
+            .has_user = std::bind_front(&SaslMechanisms::has_user, &sasl_),
+            .accepts_certificates =
+                [this](const ListenerConfig& listener) {
+                    return std::ranges::count(
+                               access_.policy().certificate_listeners, listener.name
+                           ) > 0;
+                },
         };
     }
 
@@ -365,6 +376,12 @@ class Broker::Impl {
             );
         }
         return {};
+    }
+
+    void follow_access_policy() {
+        if (!policy_.follow(services_, config_)) return;
+        if (access_.restricts()) registry_.enforce_access();
+        server_.review_identities();
     }
 
     void take_live_settings() {
@@ -530,6 +547,7 @@ class Broker::Impl {
     runtime::TaskGroup tasks_;
     LiveConfig live_;
     Access access_;
+    PolicyFollower policy_;
     RequestQuotas quotas_;
     SaslMechanisms sasl_;
     Services services_;

@@ -30,10 +30,13 @@ LiveConfig::LiveConfig(
     tasks_.on_stop([this] { metadata_.changed().notify_all(); });
 }
 
-void LiveConfig::start() {
-    tasks_.spawn([this]() -> Task<void> {
+void LiveConfig::start(std::function<void()> on_image) {
+    tasks_.spawn([this, on_image = std::move(on_image)]() -> Task<void> {
         while (!tasks_.stopping()) {
-            if (const auto image = metadata_.image()) take(*image);
+            if (const auto image = metadata_.image()) {
+                take(*image);
+                on_image();
+            }
             (void)co_await metadata_.changed().wait_until(Instant::never());
         }
     });

@@ -19,8 +19,8 @@ class LiveConfig {
         MetadataStore& metadata,
         std::function<void()> changed
     );
-    // When the metadata is open.
-    void start();
+    // When the metadata is open. `on_image` is called after each change of the metadata.
+    void start(std::function<void()> on_image);
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
     [[nodiscard]] const BrokerConfig& file() const { return file_; }
 

@@ -16,6 +16,11 @@ std::string random_text(runtime::World& world) {
     return world.random_uuid().to_string() + world.random_uuid().to_string();
 }
 
+ScramMechanism scram_variant_of(SaslMechanism mechanism) {
+    return mechanism == SaslMechanism::kScramSha256 ? ScramMechanism::kSha256
+                                                    : ScramMechanism::kSha512;
+}
+
 }  // namespace
 
 SaslMechanisms::SaslMechanisms(
@@ -58,8 +63,7 @@ void SaslMechanisms::take_passwords(Files& files) {
             files.configured_users = std::make_shared<const PlainUsers>(PlainUsers::of(passwords));
             continue;
         }
-        const auto scram = mechanism == SaslMechanism::kScramSha256 ? ScramMechanism::kSha256
-                                                                    : ScramMechanism::kSha512;
+        const auto scram = scram_variant_of(mechanism);
         constexpr std::int32_t kIterations = identity::kMinScramIterations;
         for (const auto& [user, password] : passwords) {
             const std::string salt = world_.random_uuid().to_string();
@@ -105,14 +109,31 @@ Result<std::shared_ptr<const Content>> SaslMechanisms::current(WatchedFile<Conte
     return read;
 }
 
+const Image& SaslMechanisms::scram_users_of(const Files& files) const {
+    return files.pair == nullptr ? *metadata_.image()
+                                 : access_.pairs().at(files.pair->name)->image();
+}
+
+bool SaslMechanisms::has_user(
+    const ListenerConfig& listener, SaslMechanism mechanism, const std::string& user
+) {
+    Files& files = listeners_.at(listener.name);
+    if (mechanism == SaslMechanism::kOauthBearer) return true;
+    if (mechanism == SaslMechanism::kPlain) {
+        if (files.configured_users) return true;
+        const auto users = current(*files.users);
+        return users && (*users)->contains(user);
+    }
+    const ScramMechanism scram = scram_variant_of(mechanism);
+    return files.configured_credentials.contains({user, scram}) ||
+           scram_users_of(files).security().credential(user, scram) != nullptr;
+}
+
 SaslMechanisms::Exchange SaslMechanisms::begin_scram(const Files& files, ScramMechanism mechanism) {
     return identity::scram_exchange(
         mechanism,
         [this, &files, mechanism](const std::string& user) -> identity::ScramServer::Found {
-            const Image& users = files.pair == nullptr
-                                     ? *metadata_.image()
-                                     : access_.pairs().at(files.pair->name)->image();
-            auto stored = find_scram_user(users, user, mechanism, spare_key_);
+            auto stored = find_scram_user(scram_users_of(files), user, mechanism, spare_key_);
             const auto configured = files.configured_credentials.find({user, mechanism});
             if (stored.real || configured == files.configured_credentials.end()) return stored;
             return {configured->second, true};

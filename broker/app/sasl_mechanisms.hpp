@@ -29,6 +29,10 @@ class SaslMechanisms {
     [[nodiscard]] runtime::Task<void> start(runtime::TaskGroup& tasks);
     // For ServerPorts::sasl; the answer outlives no more than this.
     [[nodiscard]] SaslAuthenticator::Begin of(const ListenerConfig& listener);
+    // For ServerPorts::has_user.
+    [[nodiscard]] bool has_user(
+        const ListenerConfig& listener, SaslMechanism mechanism, const std::string& user
+    );
 
  private:
     struct Files {
@@ -45,6 +49,7 @@ class SaslMechanisms {
     using Exchange = std::unique_ptr<identity::SaslExchange>;
     [[nodiscard]] Result<Exchange> begin(Files& files, SaslMechanism mechanism);
     [[nodiscard]] Exchange begin_scram(const Files& files, identity::ScramMechanism mechanism);
+    [[nodiscard]] const Image& scram_users_of(const Files& files) const;
     void take_passwords(Files& files);
     // The file as it is, or as it was before it became unusable.
     template <class Content>

@@ -4,6 +4,7 @@
 #include "broker/config/settings.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/acl.hpp"
+#include "common/kafka/messages/access_policy.hpp"
 #include "common/kafka/messages/acls.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/configs.hpp"
@@ -440,6 +441,20 @@ void gather(
     add_node_change(changes, "voter.remove", request.voter_id, response);
 }
 
+void gather(const kafka::AccessPolicyRequest& request, const auto& response, ChangeSet& changes) {
+    if (request.is_read()) return;
+    const kafka::AccessPolicy& policy = request.policy;
+    changes.add("cluster.access", "policy", concat("revision ", policy.revision));
+    for (const auto& [label, names] :
+         {std::pair{"admin ", &policy.admins},
+          std::pair{"viewer ", &policy.viewers},
+          std::pair{"revoked ", &policy.revoked},
+          std::pair{"retired ", &policy.retired_addresses}})
+        for (const std::string& name : *names)
+            changes.add("cluster.access", "policy", label + name);
+    changes.result("policy", response);
+}
+
 template <class Request>
 AuditEvents change_events(const AuditedExchange& exchange) {
     using Response = typename Request::Response;
@@ -483,6 +498,7 @@ EventReader event_reader_of(kafka::ApiKey api) {
         DeleteRecordsRequest,
         AlterConfigsRequest,
         IncrementalAlterConfigsRequest,
+        AccessPolicyRequest,
         CreateAclsRequest,
         DeleteAclsRequest,
         AlterUserScramCredentialsRequest,

@@ -1,7 +1,6 @@
 // Access control entries: made, removed, shown.
 
 #include "broker/metadata/security_decisions.hpp"
-#include "common/identity/ip_address.hpp"
 
 #include <set>
 
@@ -58,7 +57,8 @@ void refuse(Answer& answer, const Error& error) {
 AclCreation create_acls(
     const Image& image,
     const kafka::CreateAclsRequest& request,
-    const std::function<Uuid()>& fresh_id
+    const std::function<Uuid()>& fresh_id,
+    AclOrigin origin
 ) {
     AclCreation decision;
     std::set<AclEntry> made;
@@ -76,7 +76,12 @@ AclCreation create_acls(
             refuse(answer, Error(ErrorCode::kPolicyViolation, "there are 100000 ACLs already"));
             continue;
         }
-        if (identity::is_host_name(entry.host)) decision.for_names.push_back(entry.host);
+        const Status host = identity::check_acl_host(entry.host);
+        if (!host && origin == AclOrigin::kNew) {
+            refuse(answer, host.error());
+            continue;
+        }
+        if (!host) decision.for_names.push_back(entry.host);
         decision.records.emplace_back(acl_record(fresh_id(), entry));
         made.insert(std::move(entry));
     }

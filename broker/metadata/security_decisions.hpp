@@ -25,11 +25,14 @@ struct SecurityDecision {
 struct AclCreation : SecurityDecision<kafka::CreateAclsResponse> {
     std::vector<std::string> for_names;  // hosts of new entries that no client will match
 };
+// A new ACL is refused if no client can match its host.
+enum class AclOrigin : std::uint8_t { kNew, kCopied };
 // `fresh_id` gives the ids of new entries. An entry that is there already is a success.
 [[nodiscard]] AclCreation create_acls(
     const Image& image,
     const kafka::CreateAclsRequest& request,
-    const std::function<Uuid()>& fresh_id
+    const std::function<Uuid()>& fresh_id,
+    AclOrigin origin = AclOrigin::kNew
 );
 [[nodiscard]] SecurityDecision<kafka::DeleteAclsResponse> delete_acls(
     const Image& image, const kafka::DeleteAclsRequest& request

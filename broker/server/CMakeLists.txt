@@ -5,6 +5,6 @@ sealane_library(sealane_broker_sasl
     SOURCES sasl_authenticator.cpp
     DEPS sealane_broker_config sealane_kafka sealane_sasl)
 sealane_handler_library(sealane_broker_server
-    SOURCES connection.cpp connection_sasl.cpp server.cpp
+    SOURCES connection.cpp connection_identity.cpp connection_sasl.cpp server.cpp
     DEPS sealane_broker_server_core sealane_broker_sasl sealane_broker_registry sealane_broker_config sealane_kafka sealane_histogram
          sealane_runtime)

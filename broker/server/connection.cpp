@@ -96,10 +96,15 @@ Task<void> Connection::run() {
         stream_->close();
         co_return;
     }
-    if (!take_identity()) {
+    if (!take_identity() || closed_) {
         stream_->close();
         co_return;
     }
+    // A peer that may skip the login can begin with a large request.
+    if (sasl_ != nullptr && stream_->peer().principal != runtime::Peer{}.principal)
+        frames_.set_limits(
+            static_cast<std::size_t>(shared_.limits.max_request_bytes), FrameReader::kMinFrame
+        );
     frame_started_ = shared_.world.now();
     writer_done_ = false;
     writer_rests_ = true;
@@ -113,10 +118,13 @@ Task<void> Connection::run() {
 
 void Connection::take_principal(std::string principal, Proof proof) {
     principal_ = std::move(principal);
+    proved_ = Proved{proof, rights_of(shared_.config, principal_, proof)};
     // Another CA may have issued the certificates of a pair's clients, under any name.
-    if (listener_config_.pair) return;
-    rights_ = rights_of(shared_.config, principal_, proof);
-    grant_node_rights();
+    if (!listener_config_.pair) {
+        rights_ = proved_->rights;
+        grant_node_rights();
+    }
+    review_identity();
 }
 
 // A node introduces itself with its first request, ApiVersions, and may log in after that.
@@ -373,7 +381,8 @@ Task<bool> Connection::serve(BufferSlice frame) {
     request.began = frame_started_;
     if (sasl_ != nullptr) {
         if (is_sasl(request.key)) co_return co_await serve_sasl(request, std::move(frame));
-        if (const auto refused = refused_by_sasl(request.key)) {
+        const auto refused = refused_by_sasl(request.key);
+        if (refused && !co_await try_certificate_login()) {
             co_return refuse("connection closed: not authenticated", *refused);
         }
     }

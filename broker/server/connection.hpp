@@ -36,6 +36,13 @@ struct ServerPorts {
     // The APIs of a pair listener, which take the place of the server's own.
     std::function<const ApiRegistry&(const PairConfig& pair)> pair_registry = {};
     std::function<PairAdmission(const PairConfig& pair)> pair_admission = {};
+    std::function<Status(std::string_view principal, std::string_view address)> check_not_revoked =
+        {};
+    // Whether a user who has logged in still exists.
+    std::function<bool(const ListenerConfig&, SaslMechanism, const std::string& user)> has_user = {
+    };
+    // Whether a certificate can replace the listener's SASL login.
+    std::function<bool(const ListenerConfig& listener)> accepts_certificates = {};
 };
 
 // What all connections of a server share; outlives them.
@@ -81,6 +88,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] Duration produce_wait() const;
     // Breaks the connection if its certificate has been revoked since it was let in.
     void close_unless_trusted();
+    // Breaks the connection if its identity is revoked, is deleted, or has another role now.
+    void review_identity();
 
  private:
     [[nodiscard]] runtime::Task<bool> handshake();
@@ -93,6 +102,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] bool take_identity();
     void take_principal(std::string principal, Proof proof);
     void grant_node_rights();
+    [[nodiscard]] Status check_identity() const;
+    // Drops the need for a SASL login if the listener accepts the peer's certificate instead.
+    [[nodiscard]] runtime::Task<bool> try_certificate_login();
     [[nodiscard]] runtime::Task<void> rest();
     [[nodiscard]] runtime::Task<void> write_replies();
     void wake_writer();
@@ -133,7 +145,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::map<std::int16_t, telemetry::Histogram>& answered_;
     std::uint64_t number_;
     std::string principal_;
-    std::unique_ptr<SaslAuthenticator> sasl_;  // null: the listener has none
+    std::unique_ptr<SaslAuthenticator> sasl_;  // null: the connection needs no login
     Instant accepted_;
     int versions_asked_ = 0;        // ApiVersions before authentication
     bool unauthenticated_ = false;  // counted as such
@@ -145,6 +157,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     Instant frame_started_;
     std::size_t block_charge_ = 0;  // of the budget, for a frame that is not whole yet
     Rights rights_;
+    struct Proved {
+        Proof proof;
+        Rights rights;  // that the principal had by its name at that time
+    };
+    std::optional<Proved> proved_;  // empty until the peer is authenticated
     std::size_t pending_produces_ = 0;
     Instant produce_progress_at_;
     bool served_any_ = false;

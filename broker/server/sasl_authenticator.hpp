@@ -47,6 +47,7 @@ class SaslAuthenticator {
     [[nodiscard]] bool expired(Instant now) const {
         return authenticated() && exchange_ == nullptr && now >= ends_;
     }
+    [[nodiscard]] const std::string& user() const { return user_; }
     // "User:" and the proved name.
     [[nodiscard]] std::string principal() const { return "User:" + user_; }
     [[nodiscard]] std::string_view mechanism() const { return name_of(mechanism_); }

@@ -65,7 +65,18 @@ Task<Status> Server::bind() {
     co_return Status{};
 }
 
+void Server::review_identities() {
+    for (const auto& [number, connection] : connections_) connection->review_identity();
+}
+
 void Server::serve() {
+    // Users are also deleted from files, of which no event tells.
+    if (std::ranges::any_of(config_.listeners, [](const auto& one) {
+            return one.sasl.has_value();
+        }))
+        tasks_.spawn([this]() -> Task<void> {
+            while (co_await tasks_.sleep(kTrustCheck)) review_identities();
+        });
     for (const auto& bound : bound_) {
         tasks_.spawn([this, at = bound.get()]() -> Task<void> { co_await accept_on(at); });
         if (!bound->config.tls) continue;
@@ -334,7 +345,7 @@ void Server::collect_security(runtime::MetricSink& sink) const {
     );
     sink.counter(
         "sealane_server_revoked_connections_total",
-        "Connections ended because their certificates were revoked meanwhile.",
+        "Connections ended because their identity was revoked, deleted or given another role.",
         number(figures_.revoked_connections)
     );
     sink.counter(

@@ -47,6 +47,8 @@ class Server final : public runtime::MetricSource {
     // another broker can answer their next Metadata request first.
     void disconnect_clients();
     void disconnect_blocked_producers();
+    // Closes the connections of identities that are revoked, are deleted, or have another role.
+    void review_identities();
 
     // Told the number (RequestContext::connection) of each connection that has ended.
     void on_connection_closed(std::function<void(std::uint64_t connection)> listener) {

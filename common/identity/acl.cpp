@@ -3,6 +3,7 @@
 #include "common/identity/ip_address.hpp"
 
 #include <array>
+#include <cctype>
 #include <cstddef>
 
 namespace sealane::identity {
@@ -31,6 +32,16 @@ bool host_matches(const AclFilter& filter, const AclEntry& entry) {
     if (!filter.host || *filter.host == entry.host) return true;
     const auto address = canonical_address(*filter.host);
     return address && is_address_of(entry.host, *address);
+}
+
+// "DescribeConfigs", "describe_configs" and "DESCRIBE-CONFIGS" are one word.
+std::string lowercase_letters(std::string_view word) {
+    std::string letters;
+    for (const char c : word) {
+        const auto letter = static_cast<unsigned char>(c);
+        if (std::isalpha(letter) != 0) letters += static_cast<char>(std::tolower(letter));
+    }
+    return letters;
 }
 
 }  // namespace
@@ -71,6 +82,26 @@ std::string_view name_of(AclOperation operation) {
     };
     const auto index = static_cast<std::size_t>(operation);
     return index < kNames.size() ? kNames[index] : kNames[0];
+}
+
+Result<AclOperation> acl_operation_named(std::string_view name) {
+    std::string known;
+    for (auto number = static_cast<std::int8_t>(AclOperation::kAll);
+         number <= static_cast<std::int8_t>(AclOperation::kTwoPhaseCommit);
+         ++number) {
+        const std::string_view one = name_of(AclOperation{number});
+        if (lowercase_letters(one) == lowercase_letters(name)) return AclOperation{number};
+        known.append(known.empty() ? "" : ", ").append(one);
+    }
+    return fail(ErrorCode::kBadConfig, "must be one of " + known + ": '" + std::string(name) + "'");
+}
+
+Status check_acl_host(std::string_view host) {
+    if (!is_host_name(host) || is_subnet(host)) return {};
+    return invalid(
+        "no client can match the host '" + std::string(host.substr(0, kMostText)) +
+        "'; write an IP address, a subnet such as 10.0.0.0/8, or *"
+    );
 }
 
 Status check(const AclEntry& entry) {

@@ -56,13 +56,15 @@ inline constexpr std::string_view kEveryPrincipal = "User:*";
 
 [[nodiscard]] std::string_view name_of(ResourceType type);
 [[nodiscard]] std::string_view name_of(AclOperation operation);
+// Ignores case and punctuation. The error's text continues a sentence: "must be one of ...".
+[[nodiscard]] Result<AclOperation> acl_operation_named(std::string_view name);
 
 struct AclEntry {
     ResourceType resource_type = ResourceType::kUnknown;
     std::string resource_name;  // kLiteral: "*" is every name
     PatternType pattern_type = PatternType::kLiteral;
     std::string principal;  // "User:alice"; "User:*" is everybody
-    std::string host;       // an address as text; "*" is every host
+    std::string host;       // an address or a subnet; "*" is every host
     AclOperation operation = AclOperation::kUnknown;
     AclPermission permission = AclPermission::kUnknown;
     friend auto operator<=>(const AclEntry&, const AclEntry&) = default;
@@ -70,6 +72,9 @@ struct AclEntry {
 
 // Whether an entry may be stored; kInvalidRequest says what is wrong with it.
 [[nodiscard]] Status check(const AclEntry& entry);
+// kInvalidRequest if no client can match this host. Apache Kafka and earlier versions store such
+// entries, so check() accepts them.
+[[nodiscard]] Status check_acl_host(std::string_view host);
 
 // What DescribeAcls and DeleteAcls look for. Nothing and kAny match everything.
 struct AclFilter {

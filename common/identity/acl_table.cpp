@@ -10,7 +10,8 @@ namespace {
 
 bool is_for(const AclEntry& entry, const AclQuestion& question) {
     const bool who = entry.principal == kEveryPrincipal || entry.principal == question.principal;
-    return who && (entry.host == kWildcard || is_address_of(entry.host, question.host));
+    return who && (entry.host == kWildcard || is_address_of(entry.host, question.host) ||
+                   is_in_subnet(entry.host, question.host));
 }
 
 bool implies(AclOperation granted, AclOperation asked) {
@@ -92,6 +93,14 @@ AclAnswer AclTable::ask(const AclQuestion& question) const {
     if (denied) return AclAnswer::kDenied;
     if (allowed) return AclAnswer::kAllowed;
     return any ? AclAnswer::kDenied : AclAnswer::kNobodyNamed;
+}
+
+bool AclTable::has_denial(const AclQuestion& question) const {
+    bool denied = false;
+    visit_applicable(question.resource_type, question.resource_name, [&](const AclEntry& entry) {
+        denied = denied || denies(entry, question);
+    });
+    return denied;
 }
 
 bool AclTable::allows_some(const AclQuestion& question) const {

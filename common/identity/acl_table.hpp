@@ -39,6 +39,8 @@ class AclTable {
     [[nodiscard]] const std::map<Uuid, AclEntry>& entries() const { return entries_; }
 
     [[nodiscard]] AclAnswer ask(const AclQuestion& question) const;
+    // Whether a DENY entry matches.
+    [[nodiscard]] bool has_denial(const AclQuestion& question) const;
     // Whether the principal may do `operation` with at least one name of that type, whatever it is
     // (KIP-679: who may write to any topic may be idempotent). The question's name is not used.
     [[nodiscard]] bool allows_some(const AclQuestion& question) const;

@@ -116,6 +116,34 @@ std::string to_text(const Groups& groups) {
     return text;
 }
 
+// An address from its first bit on, and the number of bits that count.
+struct AddressPrefix {
+    Groups groups{};
+    bool is_v4 = false;
+    std::uint16_t bits = 0;
+};
+
+std::optional<AddressPrefix> parse_whole_address(std::string_view text) {
+    if (const auto groups = parse_v6(text)) return AddressPrefix{*groups, false, 128};
+    AddressPrefix address{{}, true, 32};
+    std::size_t count = 0;
+    if (!parse_v4(text) || !parse_groups(text, address.groups, count)) return std::nullopt;
+    return address;
+}
+
+std::optional<AddressPrefix> parse_subnet(std::string_view text) {
+    const std::size_t slash = text.find('/');
+    if (slash == std::string_view::npos) return std::nullopt;
+    auto subnet = parse_whole_address(text.substr(0, slash));
+    // A peer with an IPv4-mapped address is reported as IPv4, and would not match that form.
+    if (!subnet || (!subnet->is_v4 && to_text(subnet->groups).contains('.'))) return std::nullopt;
+    text.remove_prefix(slash + 1);
+    const auto bits = take_number(text, '/', 10, 3, subnet->bits);
+    if (!bits || !text.empty()) return std::nullopt;
+    subnet->bits = *bits;
+    return subnet;
+}
+
 }  // namespace
 
 std::optional<std::string> canonical_address(std::string_view text) {
@@ -128,6 +156,22 @@ bool is_address_of(std::string_view written, std::string_view peer) {
     if (written == peer) return true;
     // IPv4 has one form only.
     return written.contains(':') && canonical_address(written) == peer;
+}
+
+bool is_subnet(std::string_view text) {
+    return parse_subnet(text).has_value();
+}
+
+bool is_in_subnet(std::string_view subnet, std::string_view peer) {
+    const auto prefix = parse_subnet(subnet);
+    if (!prefix) return false;
+    const auto address = parse_whole_address(peer.substr(0, peer.find('%')));
+    if (!address || address->is_v4 != prefix->is_v4) return false;
+    for (std::size_t i = 0; i * 16 < prefix->bits; ++i) {
+        const std::size_t ignored = 16 - std::min<std::size_t>(16, prefix->bits - i * 16);
+        if ((prefix->groups[i] ^ address->groups[i]) >> ignored != 0) return false;
+    }
+    return true;
 }
 
 bool is_host_name(std::string_view host) {

@@ -24,6 +24,7 @@ class PlainUsers {
     [[nodiscard]] static PlainUsers of(const std::map<std::string, std::string>& passwords);
     // In a time that does not tell whether the user exists.
     [[nodiscard]] bool has(const std::string& user, std::string_view password) const;
+    [[nodiscard]] bool contains(std::string_view user) const { return users_.contains(user); }
     [[nodiscard]] std::size_t size() const { return users_.size(); }
 
  private:

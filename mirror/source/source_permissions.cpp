@@ -73,7 +73,7 @@ runtime::Task<void> SourcePermissions::find_hidden(
     constexpr int kProbeEvery = 5;  // rounds of topics
     const HalfConfig& half = context_.half;
     State& state = parts_[part];
-    // ACLs do not bind a pair's mirrors, which are in mirror.principals.
+    // A pair's mirrors get their permissions from the cluster's access policy.
     if (context_.world.now() < state.next_probe || !half.pair.empty()) co_return;
     state.next_probe = context_.world.now() + context_.config.topic_interval * kProbeEvery;
     co_await read_acl_patterns(part);

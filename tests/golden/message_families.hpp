@@ -1,6 +1,7 @@
 #pragma once
 // Every message, by family. The registry (messages_under_test.hpp) is made from these lists.
 
+#include "common/kafka/messages/access_policy.hpp"
 #include "common/kafka/messages/acls.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/brokers.hpp"
@@ -277,6 +278,8 @@ using Mirror = MessageList<
     MirrorLeaseResponse,
     AlterMirrorLeaseRequest,
     AlterMirrorLeaseResponse,
+    AccessPolicyRequest,
+    AccessPolicyResponse,
     NodeStatusRequest,
     NodeStatusResponse,
     PairView,

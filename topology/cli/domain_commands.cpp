@@ -424,6 +424,20 @@ Result<bool> renew_due_roles(
         SEALANE_CHECK(issue_now(context, authority, domain, role));
         note("renewed " + file);
     }
+    // Renewing the copy here would hide that its holder's copy expires.
+    std::vector<RoleKeys> holders = roles_of(topology, domain);
+    const std::size_t deployed = holders.size();
+    add_client_roles(domain, holders);
+    for (const RoleKeys& role : std::span(holders).subspan(deployed)) {
+        if (!is_due(role.files.certificate) ||
+            std::ranges::count(domain.revoked, role.files.principal) > 0)
+            continue;
+        note(
+            "warning: " + role.files.certificate + " is due; hand its holder a new one from: " +
+            SuggestedCommand{"domain issue", {domain.name.value, role.files.common_name}}.text()
+        );
+        needs_operator = true;
+    }
     return needs_operator;
 }
 
@@ -465,8 +479,8 @@ CommandSpec renewal_command() {
             "domain. It asks nothing\n"
             "and restarts nothing, so it can run from a timer. The file must have been "
             "applied. The exit code is\n"
-            "4 if a host did not answer, and 10 if a CA is due or its key is needed and "
-            "not on this machine.",
+            "4 if a host did not answer, and 10 if a CA or a certificate that it cannot renew is "
+            "due.",
         .flags = {"topology", "within", "days"},
         .arguments_max = 1,
         .body = renew_domains

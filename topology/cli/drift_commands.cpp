@@ -9,6 +9,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/access_changes.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
 #include "topology/deploy/host_survey.hpp"
@@ -60,6 +61,14 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
             drift.found.push_back(difference_of(one));
         }
     }
+    const PlannedAccess access =
+        co_await compare_access(context.world, topology, survey->processes);
+    for (const std::string& change : access.changes)
+        drift.found.push_back(
+            {"access differs from the file at " + change, SuggestedCommand{"topology apply"}.text()}
+        );
+    for (const auto& [what, why] : access.pending)
+        drift.unknown.push_back(what + ": " + why.detail());
     co_return drift;
 }
 

@@ -8,6 +8,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/former_users.hpp"
 #include "topology/deploy/git_ignore.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
@@ -124,6 +125,8 @@ Task<ExitCode> render(CommandContext context) {
     if (!folders) co_return refused(folders.error());
     for (const std::string& warning : certificate_warnings(*topology, context.world.wall()))
         note(warning);
+    for (const std::string& warning : unrendered_access_warnings(*topology)) note(warning);
+    if (const Status kept = check_former_viewers(*topology); !kept) co_return refused(kept.error());
     // Missing keys are listed below.
     const Status usable = check_identities(*topology, *folders);
     if (!usable && usable.error().code() == ErrorCode::kBadConfig)

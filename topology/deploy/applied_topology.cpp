@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
+#include "topology/deploy/access_plan.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/plan/content_plan.hpp"
@@ -223,7 +224,7 @@ AppliedTopology next_revision(
         {},
         {}
     };
-    std::string deployed;
+    std::string deployed = declared_access_text(topology);
     for (const PlannedProcess& one : all) {
         if (one.is_retired) continue;
         next.processes.push_back({one.name, one.process.host, one.process.unit, one.process.cluster}

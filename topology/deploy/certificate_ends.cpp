@@ -5,7 +5,6 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
-#include "topology/deploy/former_users.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -51,7 +50,6 @@ std::vector<std::string> expired_role_warnings(const Topology& topology, WallTim
 
 std::vector<std::string> certificate_warnings(const Topology& topology, WallTime now) {
     std::vector<std::string> warnings = shared_authority_warnings(topology);
-    std::ranges::move(former_admin_warnings(topology), std::back_inserter(warnings));
     std::ranges::move(expired_role_warnings(topology, now), std::back_inserter(warnings));
     return warnings;
 }

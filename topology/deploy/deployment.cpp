@@ -289,6 +289,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     for (const auto& refusals : {host_refusals(planned.hosts.processes), planned.work.refusals})
         std::ranges::copy(refusals, std::back_inserter(planned.pairs.refusals));
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
+    co_await plan_access(context.world, planned);
     co_return planned;
 }
 
@@ -303,14 +304,14 @@ bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
 }
 
 bool any_pending(const DeploymentPlan& planned) {
-    return !planned.work.pending.empty() ||
+    return !planned.work.pending.empty() || !planned.access.pending.empty() ||
            std::ranges::any_of(planned.contents, [](const auto& one) {
                return one.trouble.has_value();
            });
 }
 
 bool any_work(const DeploymentPlan& planned) {
-    return !planned.work.steps.empty() ||
+    return !planned.work.steps.empty() || !planned.access.changes.empty() ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }
 

@@ -2,6 +2,7 @@
 // Makes hosts and clusters what the topology file says, one step after the other.
 
 #include "topology/base/operation.hpp"
+#include "topology/deploy/access_changes.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
@@ -18,6 +19,7 @@ struct DeploymentPlan {
     Topology topology;
     HostSurvey hosts;
     std::vector<PlannedContents> contents;
+    PlannedAccess access;
     PairChanges pairs;    // its refusals are those of the whole deployment
     Situation situation;  // its processes are those of `hosts`, in the same order
     StepPlan work;

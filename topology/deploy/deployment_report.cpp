@@ -65,6 +65,7 @@ PlanLines effect_lines(const DeploymentPlan& planned) {
             "listeners, where their groups keep their offsets"
         );
     std::ranges::copy(planned.work.effects, std::back_inserter(lines));
+    std::ranges::copy(planned.access.effects, std::back_inserter(lines));
     const AppliedTopology& departed = planned.hosts.departed;
     for (const AppliedLink& link : departed.links) {
         if (planned.unshipped.contains(link.name)) {
@@ -101,6 +102,8 @@ PlanLines pending_lines(const DeploymentPlan& planned) {
     PlanLines lines;
     for (const PendingChange& one : planned.work.pending)
         lines.push_back(one.what + ": " + one.why);
+    for (const auto& [what, why] : planned.access.pending)
+        lines.push_back(what + ": " + why.detail());
     for (const PlannedContents& one : planned.contents)
         if (one.trouble)
             lines.push_back("the topics and quotas of " + one.cluster + ": it does not answer");
@@ -138,8 +141,8 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
     return refusals_text(planned) +
            (lists_steps ? plan_section("Steps", step_lines(planned)) : "") + pending_text(planned) +
            plan_section("Retired, but not reachable", unretired_lines(planned)) +
-           contents_text(planned.contents) + plan_text(planned.hosts.processes, detail) +
-           pair_changes_text(pairs);
+           plan_section("Access", planned.access.changes) + contents_text(planned.contents) +
+           plan_text(planned.hosts.processes, detail) + pair_changes_text(pairs);
 }
 
 }  // namespace
@@ -167,6 +170,7 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
         {"steps", array_of(step_lines(planned))},
         {"pending", array_of(pending_lines(planned))},
         {"processes", plan_json(planned.hosts.processes)},
+        {"access", array_of(planned.access.changes)},
         {"contents", contents_json(planned.contents)},
         {"pairs", pair_changes_json(planned.pairs)}
     };

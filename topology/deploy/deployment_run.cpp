@@ -101,6 +101,7 @@ class Application {
         }
         if (!planned_.work.steps.empty())
             SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, planned_.hosts.departed)));
+        SEALANE_CO_CHECK(co_await prepare_access(context_, planned_, progress_));
         for (const DeploymentStep& step : planned_.work.steps) {
             if (context_.interrupted()) co_return fail(Error::stopped());
             SEALANE_CO_CHECK(lock_.check());
@@ -108,6 +109,7 @@ class Application {
                 co_return fail(done.error().in(step_text(planned_.situation, step)));
         }
         SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, remaining())));
+        SEALANE_CO_CHECK(co_await complete_access(context_, planned_, progress_, limit()));
         if (planned_.contents.empty() || !any_work(planned_)) co_return Status();
         co_return co_await fill_clusters();
     }

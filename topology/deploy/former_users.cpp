@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "topology/base/ascii_case.hpp"
+#include "topology/deploy/access_plan.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/model/pair.hpp"
@@ -16,17 +17,14 @@ namespace {
 
 // The domains whose certificates need no ACL, each with the name of a cluster that admits them.
 std::vector<std::pair<const Domain*, std::string>> unrestricted_domains(const Topology& topology) {
-    const auto is_authorizer = [](const BrokerOption& option) {
-        return option.key == "authorizer.class.name" && !option.value.empty();
-    };
     const auto allows_everyone = [](const BrokerOption& option) {
         return option.key == "allow.everyone.if.no.acl.found" &&
                ascii_lowercase(option.value) != "false";
     };
     std::vector<std::pair<const Domain*, std::string>> unrestricted;
     for (const Cluster& cluster : topology.clusters) {
-        if (cluster.brokers.empty() || (std::ranges::any_of(cluster.options, is_authorizer) &&
-                                        std::ranges::none_of(cluster.options, allows_everyone)))
+        if (cluster.brokers.empty() ||
+            (cluster.has_authorizer() && std::ranges::none_of(cluster.options, allows_everyone)))
             continue;
         unrestricted.emplace_back(topology.find_domain(cluster.domain.value), cluster.name.value);
         for (const PairSide& side : pair_sides_of(topology, cluster))
@@ -68,6 +66,12 @@ std::string retirement_advice(
     return advice;
 }
 
+std::set<std::string> owners_of_mark(const Domain& domain, const std::filesystem::path& mark) {
+    std::set<std::string> owners = marked_viewers(mark);
+    if (owners.empty()) owners.insert(role_identity(domain, mark.stem()).principal);
+    return owners;
+}
+
 // One message for each certificate that has this mark and whose owner is no longer listed.
 std::vector<std::string> unlisted_owners(
     const Topology& topology, std::string_view mark, std::string_view role
@@ -81,8 +85,7 @@ std::vector<std::string> unlisted_owners(
              std::filesystem::directory_iterator(domain->secrets.value, absent)) {
             const std::string name = entry.path().stem();
             if (entry.path().extension() != mark) continue;
-            std::set<std::string> unlisted = marked_viewers(entry.path());
-            if (unlisted.empty()) unlisted.insert(role_identity(*domain, name).principal);
+            std::set<std::string> unlisted = owners_of_mark(*domain, entry.path());
             for (const auto* people : {&domain->admins, &domain->viewers})
                 for (const std::string& principal : *people) unlisted.erase(principal);
             if (unlisted.empty()) continue;
@@ -93,7 +96,10 @@ std::vector<std::string> unlisted_owners(
                 ", and ",
                 cluster,
                 " allows access without an ACL, so that certificate could read and change "
-                "topics. ",
+                "topics, unless `sealane topology apply` has revoked it on up-to-date brokers. If "
+                "it has, remove ",
+                entry.path().string(),
+                ". Otherwise: ",
                 retirement_advice(*domain, *unlisted.begin(), entry.path())
             ));
         }
@@ -103,14 +109,28 @@ std::vector<std::string> unlisted_owners(
 
 }  // namespace
 
+std::set<std::string> marked_people(const Domain& domain) {
+    std::set<std::string> people;
+    std::error_code absent;
+    for (const auto& entry : std::filesystem::directory_iterator(domain.secrets.value, absent))
+        if (entry.path().extension() == kViewerMark || entry.path().extension() == kAdminMark)
+            people.merge(owners_of_mark(domain, entry.path()));
+    return people;
+}
+
 Status check_former_viewers(const Topology& topology) {
     const auto messages = unlisted_owners(topology, kViewerMark, "a viewer");
     if (messages.empty()) return {};
     return fail(ErrorCode::kBadConfig, messages.front());
 }
 
-std::vector<std::string> former_admin_warnings(const Topology& topology) {
+std::vector<std::string> unrendered_access_warnings(const Topology& topology) {
     auto warnings = unlisted_owners(topology, kAdminMark, "an admin");
+    if (!declared_access_text(topology).empty())
+        warnings.emplace_back(
+            "`access`, `revoked` and `or_certificate` are stored in the clusters and not in these "
+            "files, so they need `sealane topology apply`"
+        );
     for (std::string& warning : warnings) warning.insert(0, "warning: ");
     return warnings;
 }

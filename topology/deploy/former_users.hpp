@@ -1,5 +1,5 @@
 #pragma once
-// Admins and viewers who were removed from the topology, and whose certificates are still accepted.
+// Admins and viewers who were removed from the topology.
 
 #include "topology/model/topology.hpp"
 
@@ -8,9 +8,11 @@
 
 namespace sealane::topology {
 
+// The admins and viewers, present or former, of whom the domain's folder has a mark.
+[[nodiscard]] std::set<std::string> marked_people(const Domain& domain);
 // kBadConfig if a viewer has left the file, and its certificate would gain a client's full access.
 [[nodiscard]] Status check_former_viewers(const Topology& topology);
-// A former admin keeps such access. That is only a warning, because the removal grants nothing new.
-[[nodiscard]] std::vector<std::string> former_admin_warnings(const Topology& topology);
+// What rendered files alone do not achieve, such as ending the access of a former admin.
+[[nodiscard]] std::vector<std::string> unrendered_access_warnings(const Topology& topology);
 
 }  // namespace sealane::topology

@@ -6,7 +6,6 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
-#include "topology/deploy/former_users.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
@@ -220,7 +219,6 @@ Status check_shipped_chains(const Topology& topology, const HostFolder& folder) 
 
 Status check_identities(const Topology& topology, const std::vector<HostFolder>& folders) {
     for (const HostFolder& folder : folders) SEALANE_CHECK(check_certificates_hold_no_key(folder));
-    SEALANE_CHECK(check_former_viewers(topology));
     SEALANE_CHECK(check_principal_names(topology));
     SEALANE_CHECK(check_separate_authorities(topology));
     for (const Domain& domain : topology.domains)

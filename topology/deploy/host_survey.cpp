@@ -1,5 +1,7 @@
 #include "topology/deploy/host_survey.hpp"
 
+#include "topology/deploy/access_survey.hpp"
+
 #include <algorithm>
 
 namespace sealane::topology {
@@ -69,6 +71,7 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
         return one.is_retired && one.trouble &&
                std::ranges::none_of(survey.departed.processes, is_it);
     });
+    co_await spare_restarts_for_roles(context.world, topology, all);
     co_return survey;
 }
 

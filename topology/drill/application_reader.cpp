@@ -152,6 +152,14 @@ Task<std::vector<ReadinessCheck>> check_applications(
     for (const auto& [name, group] : found->groups) access.groups.insert(name);
     access.primary = co_await read_cluster_access(**pool.get(link.from.value), deadline);
     access.standby = co_await read_cluster_access(**pool.get(link.to.value), deadline);
+    // The operator can also list ACLs that are declared and not enforced yet.
+    for (const auto& [name, side] :
+         {std::pair{link.from.value, &access.primary}, std::pair{link.to.value, &access.standby}})
+        if (const Cluster& cluster = *topology.find_cluster(name);
+            cluster.access.has_acls() && !cluster.has_authorizer())
+            side->acls = fail(ErrorCode::kSecurityDisabled);
+    const Pair* const pair = topology.find_pair(link.pair);
+    access.pair_enforces_acls = pair != nullptr && pair->acls;
     checks.push_back(judge_acls(access));
     checks.push_back(judge_users(access));
     checks.push_back(judge_quotas(access));

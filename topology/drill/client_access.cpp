@@ -172,7 +172,14 @@ ReadinessCheck judge_acls(const AccessComparison& access) {
         return ReadinessCheck{"rights", Verdict::kWarning, std::move(what), std::move(mend)};
     };
     if (is_open(access.primary) && is_open(access.standby))
-        return {"rights", Verdict::kOk, "neither cluster restricts clients with ACLs", ""};
+        return {
+            "rights",
+            Verdict::kOk,
+            access.pair_enforces_acls
+                ? "the pair's ACLs restrict its clients; the clusters' other listeners have none"
+                : "neither cluster restricts clients with ACLs",
+            ""
+        };
     if (is_open(access.primary) && access.standby.acls)
         return warning(
             standby + " enforces ACLs and " + primary + " does not",

@@ -27,6 +27,7 @@ struct AccessComparison {
     std::set<std::string> groups;
     ClusterAccess primary;
     ClusterAccess standby;
+    bool pair_enforces_acls = false;
 };
 
 // Compares what the ACLs permit, not their form: a link replicates a prefixed ACL as literal ones.

@@ -68,6 +68,7 @@ Task<Result<IdentitiesToImport>> read_identities_to_import(
     constexpr std::string_view kUser = "User:";
     for (const identity::AclEntry& entry : *acls) {
         if (!concerns_pair(entry, pair) || !entry.principal.starts_with(kUser)) continue;
+        if (!identity::check_acl_host(entry.host)) continue;  // it matches no client
         if (entry.principal == identity::kEveryPrincipal ||
             takes(entry.principal.substr(kUser.size())))
             read.acls.push_back(entry);

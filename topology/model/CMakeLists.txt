@@ -4,5 +4,5 @@ sealane_core_library(sealane_topology_model OPTIMIZED
             pair.cpp quorum.cpp reverse_link.cpp kafka_fencing.cpp topology.cpp kubernetes.cpp backup_of_pair.cpp declared_settings.cpp
     DEPS sealane_base sealane_config_values sealane_link_settings)
 sealane_library(sealane_topology_parse
-    SOURCES hosts.cpp load.cpp parse.cpp parse_contents.cpp parse_security.cpp
+    SOURCES hosts.cpp load.cpp parse.cpp parse_access.cpp parse_contents.cpp parse_security.cpp
     DEPS sealane_topology_model sealane_config sealane_identity_core sealane_link_keys)

@@ -39,14 +39,22 @@ Result<Topology> load_topology(const std::string& file) {
         if (sasl && sasl->plain_users_file) resolve(*sasl->plain_users_file);
         if (sasl && sasl->jwks_file) resolve(*sasl->jwks_file);
     };
+    const auto resolve_passwords = [&base](DeclaredAccess& access) {
+        for (auto& [user, path] : access.password_files)
+            path = (base / path).lexically_normal().string();
+    };
     for (Cluster& cluster : topology.clusters) {
+        resolve_passwords(cluster.access);
         for_each_access_file(cluster, [&base](std::string& path, auto, bool) {
             path = (base / path).lexically_normal().string();
         });
         for (Broker& broker : cluster.brokers)
             for (Listener& listener : broker.listeners) resolve_sasl(listener.sasl);
     }
-    for (Pair& pair : topology.pairs) resolve_sasl(pair.sasl);
+    for (Pair& pair : topology.pairs) {
+        resolve_sasl(pair.sasl);
+        resolve_passwords(pair.access);
+    }
     for (BackupStore& store : topology.stores) {
         config::StoreAccess& access = store.access;
         for (std::string* path : {&access.key_file, &access.credentials_file, &access.ca_file})

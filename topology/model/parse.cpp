@@ -313,6 +313,7 @@ Cluster read_cluster(ObjectReader& r) {
     cluster.voters_mark = r.mark_of("voters");
     r.optional("voters", cluster.voters, config::at_least(0));
     read_options(r, cluster.options);
+    cluster.access = read_declared_access(r, cluster.has_authorizer());
     cluster.certificate_names = read_certificate_names(r, cluster.has_tls_listener());
     read_routes(r, cluster);
     return cluster;
@@ -652,6 +653,7 @@ void read_pair(ObjectReader& r, Topology& topology) {
     link.groups = pair.groups;
     link.acls_mark = r.mark_of("acls");
     r.optional("acls", pair.acls);  // the links replicate none of the clusters' own
+    pair.access = read_declared_access(r, pair.acls);
     read_link_options(r, link);
     read_shaping(r, link, true);
     read_failover(r, pair, link);

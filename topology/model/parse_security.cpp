@@ -26,6 +26,7 @@ void check_mechanism_key(
 
 void read_sasl_keys(config::ObjectReader& r, ListenerSasl& sasl) {
     sasl.mark = r.mark();
+    r.optional("or_certificate", sasl.or_certificate);
     r.optional("plain_users_file", sasl.plain_users_file, config::not_empty());
     r.object("oauthbearer", [&sasl](config::ObjectReader& inner) {
         if (!inner.optional("jwks_url", sasl.jwks_url))
@@ -57,7 +58,12 @@ std::optional<ListenerSasl> read_listener_sasl(
         return std::nullopt;
     if (security == ListenerSecurity::kPlain)
         r.wrong("sasl", "without TLS, logins can be overheard or taken over", "use tls: domain");
-    client_auth = ClientAuth::kNone;
+    if (const config::Node* const asked = r.peek("client_auth");
+        sasl.or_certificate && asked != nullptr && asked->scalar == "none")
+        r.wrong(
+            "client_auth", "sasl.or_certificate needs the clients' certificates", "leave it out"
+        );
+    client_auth = sasl.or_certificate ? ClientAuth::kRequested : ClientAuth::kNone;
     return sasl;
 }
 
@@ -126,7 +132,8 @@ std::optional<Text> read_dns_domain(config::ObjectReader& r) {
 void read_people(config::ObjectReader& r, Domain& domain) {
     r.optional("admins", domain.admins);
     r.optional("viewers", domain.viewers);
-    for (auto* people : {&domain.admins, &domain.viewers})
+    r.optional("revoked", domain.revoked);
+    for (auto* people : {&domain.admins, &domain.viewers, &domain.revoked})
         for (std::string& name : *people)
             if (name.find_first_of(":=") == std::string::npos)
                 name = role_identity(domain, name).principal;
@@ -136,6 +143,22 @@ void read_people(config::ObjectReader& r, Domain& domain) {
     if (const auto both = std::ranges::find_first_of(domain.viewers, others);
         both != domain.viewers.end())
         r.wrong("viewers", *both + " has another role already", "choose another name");
+    others.insert(others.end(), domain.viewers.begin(), domain.viewers.end());
+    for (const std::string& principal : domain.revoked) {
+        if (!principal.starts_with("User:") || principal.contains('*') ||
+            principal == "User:ANONYMOUS")
+            r.wrong(
+                "revoked",
+                "'" + principal + "' names no identity",
+                R"(write NAME, or "User:SUBJECT" in quotes)"
+            );
+        if (std::ranges::count(others, principal) > 0)
+            r.wrong(
+                "revoked",
+                principal + " still has a role",
+                "remove it from admins or viewers; to replace a shared key, rotate the CA"
+            );
+    }
 }
 
 std::string read_advertised_host(config::ObjectReader& r) {

@@ -28,5 +28,7 @@ void read_fence(config::ObjectReader& r, Cluster& cluster);
 // These two read from a Kafka cluster. `tls` counts only if it is a mapping.
 [[nodiscard]] std::optional<ClusterTls> read_cluster_tls(config::ObjectReader& r);
 [[nodiscard]] std::optional<SaslAccess> read_sasl_access(config::ObjectReader& r);
+// The key `access`. `is_enforced`: the file turns on the ACLs of this cluster or pair.
+[[nodiscard]] DeclaredAccess read_declared_access(config::ObjectReader& r, bool is_enforced);
 
 }  // namespace sealane::topology

@@ -96,6 +96,12 @@ bool ListenerSasl::offers_scram() const {
     return offers(kScramSha256) || offers(kScramSha512);
 }
 
+bool Cluster::has_authorizer() const {
+    return std::ranges::any_of(options, [](const BrokerOption& option) {
+        return option.key == "authorizer.class.name" && !option.value.empty();
+    });
+}
+
 bool Cluster::has_tls_listener() const {
     if (kind == ClusterKind::kKafka) return security == ListenerSecurity::kTls;
     return std::ranges::any_of(brokers, [](const Broker& broker) {

@@ -13,6 +13,7 @@
 #include "common/config/topic_policy.hpp"
 #include "common/identity/sasl_mechanism.hpp"
 #include "topology/model/contents.hpp"
+#include "topology/model/declared_access.hpp"
 
 #include <array>
 #include <cstdint>
@@ -51,8 +52,9 @@ struct Domain {
     std::vector<std::string> admins;  // principals besides the domain's operator certificate
     std::vector<std::string> viewers = {};
     // These two depend on the files that this machine has, so load_topology() sets them.
-    std::string acting_role = "operator";  // whose certificate `sealane` presents
-    std::string chain_file = {};           // the CA with its issuers; empty: it is a root
+    std::string acting_role = "operator";   // whose certificate `sealane` presents
+    std::string chain_file = {};            // the CA with its issuers; empty: it is a root
+    std::vector<std::string> revoked = {};  // principals that brokers refuse
 };
 
 // The part of a Kubernetes cluster in which a datacenter's brokers and mirrors run.
@@ -82,6 +84,7 @@ struct ListenerSasl {
     std::vector<std::string> audience;
     std::string principal_claim = "sub";
     Mark mark;
+    bool or_certificate = false;  // a client with a certificate need not log in
     [[nodiscard]] bool offers(identity::SaslMechanism mechanism) const;
     [[nodiscard]] bool offers_scram() const;
 };
@@ -159,6 +162,8 @@ struct Cluster {
     std::string mirror_principal;       // kKafka; empty: see fence_principal()
     std::optional<ClusterTls> own_tls;  // kKafka
     std::optional<config::RegistryAccess> schema_registry;
+    DeclaredAccess access = {};  // kSealane
+    [[nodiscard]] bool has_authorizer() const;
     [[nodiscard]] bool has_tls_listener() const;
     [[nodiscard]] bool uses_domain_ca() const { return has_tls_listener() && !own_tls; }
 };
@@ -294,6 +299,7 @@ struct Pair {
     Selection synchronous;                  // the topics whose writers wait for the standby
     std::optional<Duration> degrade_after;  // none: the primary never continues alone by itself
     Mark degrade_after_mark;
+    DeclaredAccess access = {};
     Mark mark;
 };
 

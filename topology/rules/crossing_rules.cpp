@@ -133,7 +133,8 @@ void judge_rights_between_domains(Judgement& judgement) {
     for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
         const Pair* const pair = topology.find_pair(link.pair);
-        const bool has_acls = link.acls || (pair != nullptr && pair->acls);
+        const bool has_acls =
+            link.acls || (pair != nullptr && (pair->acls || pair->access.has_acls()));
         if (!has_acls || !passage || link.topics.include.empty()) continue;
         const auto slipping = find_name({source_topics(link)}, permitted[*passage]);
         if (!slipping) continue;
@@ -173,10 +174,12 @@ void judge_users_between_domains(Judgement& judgement) {
     for (const Link& link : topology.links) {
         const Pair* const pair = topology.find_pair(link.pair);
         const auto passage = passage_of(topology, link);
-        if (pair == nullptr || !pair->sasl || !pair->sasl->offers_scram() || !passage) continue;
+        if (pair == nullptr || !passage) continue;
+        const bool offers_scram = pair->sasl && pair->sasl->offers_scram();
+        if (!offers_scram && pair->access.password_files.empty()) continue;
         if (!find_name({source_topics(link)}, permitted[*passage])) continue;
         judgement.find(
-            pair->sasl->mark,
+            offers_scram ? pair->sasl->mark : pair->mark,
             "pair " + pair->name.value,
             "the SCRAM credentials of its users would be replicated " + between(*passage) +
                 ", which no crossing allows",

@@ -77,11 +77,8 @@ void judge_pair_clusters(Judgement& judgement) {
 }
 
 void judge_pairs_without_acls(Judgement& judgement) {
-    const auto is_authorizer = [](const BrokerOption& option) {
-        return option.key == "authorizer.class.name" && !option.value.empty();
-    };
     for (const PairSide& side : all_pair_sides(judgement.topology())) {
-        if (side.pair.acls || std::ranges::none_of(side.cluster.options, is_authorizer)) continue;
+        if (side.pair.acls || !side.cluster.has_authorizer()) continue;
         judgement.find(
             side.pair.clusters.at(side.index).mark,
             "pair " + side.pair.name.value,

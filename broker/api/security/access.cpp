@@ -2,6 +2,7 @@
 
 #include "broker/config/pair_config.hpp"
 #include "common/base/own_topics.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/api_table.hpp"
 
@@ -61,6 +62,20 @@ bool is_for_viewers(AclOperation operation, ResourceType type, std::string_view 
            (name == kAuditTopic || name == kDrillTopic || name.starts_with("__sealane_link."));
 }
 
+AclQuestion question_of(
+    const RequestContext& context, AclOperation operation, ResourceType type, std::string_view name
+) {
+    return {context.principal, host_of(context.client_address), operation, type, name};
+}
+
+bool is_granted_to_mirrors(const kafka::AccessPolicy& policy, const AclQuestion& question) {
+    return std::ranges::any_of(policy.mirror_grants, [&question](const auto& grant) {
+        return ResourceType{grant.resource_type} == question.resource_type &&
+               (grant.operations & (1 << static_cast<int>(question.operation))) != 0 &&
+               config::patterns_select(grant, question.resource_name);
+    });
+}
+
 }  // namespace
 
 std::string_view host_of(std::string_view address) {
@@ -73,15 +88,32 @@ bool Access::would_allow(
     const RequestContext& context, AclOperation operation, ResourceType type, std::string_view name
 ) const {
     if (context.pair != nullptr && !is_within(*context.pair, operation, type, name)) return false;
-    if (acls_allow(context, operation, type, name)) return true;
+    // The request may have waited for this broker's start, or come by a broker that lags.
+    if (is_revoked(context.principal)) return false;
+    return is_allowed_by(
+        authorizer_of(context), context, question_of(context, operation, type, name)
+    );
+}
+
+bool Access::is_allowed_by(
+    Authorizer authorizer, const RequestContext& context, const AclQuestion& question
+) const {
+    if (authorizer.allows(question)) return true;
+    const ResourceType type = question.resource_type;
     if (config_.is_viewer(context.principal))
-        return context.private_apis && is_for_viewers(operation, type, name);
-    // Mirrors replicate a pair's coordinator logs, which no user names in an ACL.
-    if (context.private_apis && type == ResourceType::kTopic && config::is_pair_log(name))
-        return true;
+        return context.private_apis &&
+               is_for_viewers(question.operation, type, question.resource_name);
+    if (context.private_apis) {
+        // Mirrors replicate a pair's coordinator logs, which no user names in an ACL.
+        if (type == ResourceType::kTopic && config::is_pair_log(question.resource_name))
+            return true;
+        if (is_granted_to_mirrors(policy_, question)) return !authorizer.acls->has_denial(question);
+    }
     // CREATE on the cluster covers every topic, and rules cannot ask for it on a pair listener.
-    return context.pair != nullptr && operation == AclOperation::kCreate &&
-           acls_allow(context, operation, ResourceType::kCluster, identity::kClusterName);
+    return context.pair != nullptr && question.operation == AclOperation::kCreate &&
+           authorizer.allows(question_of(
+               context, question.operation, ResourceType::kCluster, identity::kClusterName
+           ));
 }
 
 Access::Authorizer Access::authorizer_of(const RequestContext& context) const {
@@ -93,28 +125,35 @@ Access::Authorizer Access::authorizer_of(const RequestContext& context) const {
     return {&metadata_.image()->security().acls, config_.allow_without_acl};
 }
 
-bool Access::acls_allow(
-    const RequestContext& context, AclOperation operation, ResourceType type, std::string_view name
-) const {
-    const Authorizer authorizer = authorizer_of(context);
-    if (authorizer.acls == nullptr) return true;
-    const auto answer = authorizer.acls->ask(AclQuestion{
-        .principal = context.principal,
-        .host = host_of(context.client_address),
-        .operation = operation,
-        .resource_type = type,
-        .resource_name = name,
-    });
-    if (answer == AclAnswer::kNobodyNamed) return authorizer.allow_without_acl;
+bool Access::Authorizer::allows(const AclQuestion& question) const {
+    if (acls == nullptr) return true;
+    const AclAnswer answer = acls->ask(question);
+    if (answer == AclAnswer::kNobodyNamed) return allow_without_acl;
     return answer == AclAnswer::kAllowed;
 }
 
 bool Access::allows(
     const RequestContext& context, AclOperation operation, ResourceType type, std::string_view name
 ) {
-    if (would_allow(context, operation, type, name)) return true;
-    note_denial(context, operation, type, name);
+    const AclQuestion question = question_of(context, operation, type, name);
+    if (would_allow(context, operation, type, name)) {
+        note_trial(context, question);
+        return true;
+    }
+    ++denied_total_;
+    ++denied_[{type, operation}];
+    log_denial("denied", context, question);
     return false;
+}
+
+bool Access::has_shortcut(const RequestContext& context, AclOperation operation) const {
+    constexpr ResourceType kCluster = ResourceType::kCluster;
+    return would_allow(context, operation, kCluster, identity::kClusterName) &&
+           is_allowed_by(
+               trial_authorizer_of(context),
+               context,
+               question_of(context, operation, kCluster, identity::kClusterName)
+           );
 }
 
 bool Access::would_allow_some(
@@ -152,24 +191,53 @@ std::int32_t Access::operations(
     return bits;
 }
 
-void Access::note_denial(
-    const RequestContext& context, AclOperation operation, ResourceType type, std::string_view name
+bool Access::is_on_trial(std::string_view pair) const {
+    const auto* const scope = policy_.find_scope(pair);
+    return scope != nullptr && scope->trial;
+}
+
+Access::Authorizer Access::trial_authorizer_of(const RequestContext& context) const {
+    if (is_super(context) || (context.pair != nullptr && context.pair->acls)) return {};
+    if (context.pair != nullptr && is_on_trial(context.pair->name))
+        return {&pairs_.at(context.pair->name)->image().security().acls};
+    if (is_on_trial("")) return {&metadata_.image()->security().acls};
+    return {};
+}
+
+void Access::note_trial(const RequestContext& context, const AclQuestion& question) {
+    if (is_allowed_by(trial_authorizer_of(context), context, question)) return;
+    ++trial_denials_;
+    if (world_.now() >= trial_lines_expire_) {
+        trial_lines_.clear();
+        trial_lines_expire_ = world_.now() + 5min;
+    }
+    std::tuple line{
+        context.principal,
+        question.operation,
+        question.resource_type,
+        std::string(question.resource_name.substr(0, 256))
+    };
+    if (!trial_lines_.contains(line) && log_denial("would be denied", context, question))
+        trial_lines_.insert(std::move(line));
+}
+
+bool Access::log_denial(
+    std::string_view event, const RequestContext& context, const AclQuestion& question
 ) {
-    ++denied_total_;
-    ++denied_[{type, operation}];
     const auto unwritten = lines_.take(world_.now());
-    if (!unwritten) return;
+    if (!unwritten) return false;
     log_.info(
-        "denied",
+        event,
         {{"principal", context.principal},
          {"host", host_of(context.client_address)},
-         {"operation", name_of(operation)},
-         {"resource", name_of(type)},
-         {"name", name.substr(0, 256)},
+         {"operation", name_of(question.operation)},
+         {"resource", name_of(question.resource_type)},
+         {"name", question.resource_name.substr(0, 256)},
          {"api", kafka::name_of(kafka::ApiKey{context.api_key})},
          {"listener", context.listener},
          {"not_logged_before", *unwritten}}
     );
+    return true;
 }
 
 void Access::collect(runtime::MetricSink& sink) const {
@@ -178,6 +246,13 @@ void Access::collect(runtime::MetricSink& sink) const {
             "sealane_security_acls",
             "Access control entries.",
             static_cast<double>(metadata_.image()->security().acls.entries().size())
+        );
+    }
+    if (std::ranges::any_of(policy_.scopes, &kafka::AccessPolicy::Scope::trial)) {
+        sink.counter(
+            "sealane_security_trial_denied_total",
+            "Requests, or parts of them, that the ACLs on trial would refuse.",
+            static_cast<double>(trial_denials_)
         );
     }
     for (const auto& [what, count] : denied_) {

@@ -26,8 +26,7 @@ MetadataResponse::MetadataResponseTopic hidden(const AskedTopic& asked, std::int
 // Who asks for a topic that is not there makes it: that needs CREATE.
 bool may_make(const Services& services, const Asker& asker, const std::string& name) {
     return services.metadata.image()->topic(name) != nullptr ||
-           asker.sees(AclOperation::kCreate, ResourceType::kCluster, identity::kClusterName) ||
-           asker.topic(AclOperation::kCreate, name);
+           asker.has_shortcut(AclOperation::kCreate) || asker.topic(AclOperation::kCreate, name);
 }
 
 // A pair's standby may lack a topic that the primary has, so it must not deny the topic for want of

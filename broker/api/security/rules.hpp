@@ -50,6 +50,9 @@ class Asker {
     [[nodiscard]] bool cluster(AclOperation operation) const {
         return services_.access.allows_on_cluster(context_, operation);
     }
+    [[nodiscard]] bool has_shortcut(AclOperation operation) const {
+        return services_.access.has_shortcut(context_, operation);
+    }
     // Without a trace in the audit log.
     [[nodiscard]] bool sees_topic(std::string_view name) const {
         return sees(AclOperation::kDescribe, ResourceType::kTopic, name);

@@ -2,6 +2,7 @@
 // (security_decisions.hpp); changes run on the active controller, one decision each.
 
 #include "broker/api/registry.hpp"
+#include "broker/api/security/access_policy.hpp"
 #include "broker/api/security/fake_salt.hpp"
 #include "broker/api/security/limited_hosts.hpp"
 #include "broker/api/security/request_quotas.hpp"
@@ -51,15 +52,24 @@ Response refusal_of_whole(const Error& error) {
     return response;
 }
 
+// Links and restores copy ACLs that exist elsewhere, and one that matches no client must
+// not stop them. `sealane` checks the hosts of the ACLs that it creates itself.
+AclOrigin origin_of_acls(const RequestContext& context) {
+    const std::string& client = context.client_id;
+    const bool is_mirror = context.private_apis && !context.cluster_action;
+    const bool copies = is_mirror || client.starts_with("sealane");
+    return copies ? AclOrigin::kCopied : AclOrigin::kNew;
+}
+
 Task<Reply<kafka::CreateAclsResponse>> create(
-    SecurityTarget target, kafka::CreateAclsRequest request
+    SecurityTarget target, kafka::CreateAclsRequest request, AclOrigin origin
 ) {
     runtime::World& world = target.services().world;
     kafka::CreateAclsResponse response;
     std::vector<std::string> for_names;
     const auto decide = [&](const Image& image) {
         AclCreation creation =
-            create_acls(image, request, [&world] { return world.random_uuid(); });
+            create_acls(image, request, [&world] { return world.random_uuid(); }, origin);
         for_names = std::move(creation.for_names);
         return creation;
     };
@@ -180,6 +190,7 @@ auto with(
 void register_security_apis(ApiRegistry& registry, Services& services) {
     using kafka::DescribeClientQuotasRequest;
     using kafka::DescribeUserScramCredentialsRequest;
+    register_access_policy_api(registry, services);
     services.on_ready.push_back([&services] { services.quotas.follow_hosts(services.tasks); });
     registry.add<kafka::SaslHandshakeRequest>({0, 1}, illegal_state<kafka::SaslHandshakeRequest>());
     registry.add<kafka::SaslAuthenticateRequest>(
@@ -188,7 +199,14 @@ void register_security_apis(ApiRegistry& registry, Services& services) {
     registry.add<kafka::DescribeAclsRequest>(
         {0, 3}, with<kafka::DescribeAclsRequest>(services, &describe)
     );
-    registry.add_controller<kafka::CreateAclsRequest>({0, 3}, with(services, &create));
+    registry.add_controller<kafka::CreateAclsRequest>(
+        {0, 3},
+        [&services](const RequestContext& context, kafka::CreateAclsRequest request) {
+            return create(
+                SecurityTarget(services, context), std::move(request), origin_of_acls(context)
+            );
+        }
+    );
     registry.add_controller<kafka::DeleteAclsRequest>({0, 3}, with(services, &remove));
     registry.add_controller<kafka::AlterUserScramCredentialsRequest>(
         {0, 0}, with<kafka::AlterUserScramCredentialsRequest>(services, &alter)

@@ -1,5 +1,6 @@
 #include "broker/api/security/security_target.hpp"
 
+#include "broker/api/rights.hpp"
 #include "broker/api/security/access.hpp"
 #include "common/kafka/messages/pair.hpp"
 
@@ -32,7 +33,7 @@ Result<identity::ScramCredential> credential_to_copy(
 }  // namespace
 
 SecurityTarget::SecurityTarget(Services& services, const RequestContext& context)
-    : services_(&services) {
+    : services_(&services), is_operator_(is_operator(services.config, context)) {
     if (!context.client_id.starts_with(kafka::kPairClientIdPrefix)) return;
     pair_name_ = context.client_id.substr(kafka::kPairClientIdPrefix.size());
     const Access::Pairs& pairs = services.access.pairs();
@@ -48,15 +49,21 @@ Status SecurityTarget::exists() const {
     );
 }
 
+const kafka::AccessPolicy::Scope* SecurityTarget::declared() const {
+    return is_operator_ ? services_->access.policy().find_scope(pair_name_.value_or("")) : nullptr;
+}
+
 Status SecurityTarget::has_acls() const {
     if (pair_name_ || services_->access.enabled()) return exists();
+    if (const auto* scope = declared(); scope != nullptr && (scope->trial || !scope->acls.empty()))
+        return {};
     return fail(
         ErrorCode::kSecurityDisabled, "No Authorizer is configured: set authorizer.class.name."
     );
 }
 
 Status SecurityTarget::takes(const kafka::CreateAclsRequest& /*request*/) const {
-    if (pair_ == nullptr || pair_->listener().pair->acls) return has_acls();
+    if (pair_ == nullptr || pair_->listener().pair->acls || is_operator_) return has_acls();
     return fail(
         ErrorCode::kSecurityDisabled,
         "pair " + *pair_name_ + " does not enforce ACLs; set acls: true for it"
@@ -66,6 +73,7 @@ Status SecurityTarget::takes(const kafka::CreateAclsRequest& /*request*/) const 
 Status SecurityTarget::takes(const kafka::AlterUserScramCredentialsRequest& request) const {
     if (pair_ == nullptr || request.upsertions.empty() || offers_scram(pair_->listener()))
         return exists();
+    if (const auto* scope = declared(); scope != nullptr && !scope->users.empty()) return {};
     return fail(
         ErrorCode::kUnsupportedSaslMechanism,
         "pair " + *pair_name_ + " does not offer SCRAM; add it to its clients.sasl.mechanisms"

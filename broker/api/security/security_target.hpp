@@ -5,6 +5,7 @@
 #include "broker/api/security/pair_security.hpp"
 #include "broker/api/services.hpp"
 #include "broker/metadata/security_decisions.hpp"
+#include "common/kafka/messages/access_policy.hpp"
 
 namespace sealane::broker {
 
@@ -16,7 +17,7 @@ class SecurityTarget {
     // Fails if the request names a pair for which this broker has no listener.
     [[nodiscard]] Status exists() const;
     // A pair's entries can always be listed and removed, so that none is stuck after a change of
-    // its configuration. It takes no new entries that would have no effect.
+    // its configuration. Only the operator may add entries that have no effect yet.
     [[nodiscard]] Status has_acls() const;
     [[nodiscard]] Status takes(const kafka::CreateAclsRequest& request) const;
     [[nodiscard]] Status takes(const kafka::AlterUserScramCredentialsRequest& request) const;
@@ -36,7 +37,11 @@ class SecurityTarget {
     ) const;
 
  private:
+    // What the topology file owns here. Null if it owns nothing, or the operator is not asking.
+    [[nodiscard]] const kafka::AccessPolicy::Scope* declared() const;
+
     Services* services_;
+    bool is_operator_;
     std::optional<std::string> pair_name_;
     PairSecurity* pair_ = nullptr;
 };

@@ -34,8 +34,7 @@ AccessVerdict create_rule(
     const Services& services, const RequestContext& context, CreateTopicsRequest& request
 ) {
     const Asker asker(services, context);
-    const bool everywhere =
-        asker.sees(AclOperation::kCreate, ResourceType::kCluster, identity::kClusterName);
+    const bool everywhere = asker.has_shortcut(AclOperation::kCreate);
     auto denied = take_denied(request.topics, [&](const auto& topic) {
         return everywhere || asker.topic(AclOperation::kCreate, topic.name);
     });
@@ -78,8 +77,7 @@ AccessVerdict delete_topics_rule(
     const Services& services, const RequestContext& context, DeleteTopicsRequest& request
 ) {
     const Asker asker(services, context);
-    if (asker.sees(AclOperation::kDelete, ResourceType::kCluster, identity::kClusterName))
-        return {};
+    if (asker.has_shortcut(AclOperation::kDelete)) return {};
     std::vector<DeleteTopicsResponse::DeletableTopicResult> results;
     for (const auto& topic : take_denied(request.topics, [&asker](const auto& one) {
              return asker.topic(AclOperation::kDelete, one.name.value_or(""), one.topic_id);

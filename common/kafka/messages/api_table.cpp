@@ -1,5 +1,6 @@
 #include "common/kafka/messages/api_table.hpp"
 
+#include "common/kafka/messages/access_policy.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
@@ -40,6 +41,7 @@ constexpr std::array kPrivateApis{
     api_of_request<ReportReplicaLogsRequest>(),
     api_of_request<ReadStoredBatchesRequest>(),
     api_of_request<NodeStatusRequest>(),
+    api_of_request<AccessPolicyRequest>(),
 };
 
 constexpr auto kAllApis = [] {

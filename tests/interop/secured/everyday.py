@@ -26,7 +26,7 @@ def everyday(checks):
     checks.expect("and one with a password of its own", sealane("user set dave -q"), r"^[\w-]{43}$")
     checks.expect("lists them", sealane("user list"), "carol +SCRAM-SHA-256, SCRAM-SHA-512", "dave")
     rule = "--allow-principal=User:carol --operation=read,write --topic=inv --prefixed"
-    checks.expect("gives rights", sealane(f"acl add {rule}"), r"2 ACL\(s\) in effect")
+    checks.expect("gives rights", sealane(f"acl add {rule}"), r"2 ACL\(s\) stored")
     sealane("acl add --allow-principal=User:carol --operation=read --group=billing")
     checks.expect("lists them", sealane("acl list"), r"User:carol +allow +WRITE +TOPIC +inv\.\.\.")
     checks.kcat("carol", "SCRAM-SHA-256", "-P", "-t", "invoices", stdin="".join(f"{i}\n" for i in range(10)))

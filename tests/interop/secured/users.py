@@ -171,6 +171,7 @@ def hosts(checks):
     checks.count("and without it no more", wait_until(lambda: not refused(), 20), "some wait")
     own = {"--allow-principal": "User:dora", "--operation": "Read", "--topic": "orders"}
     rule = [word for pair in own.items() for word in pair]
-    out = checks.operate(ACLS, "--add", *rule, "--allow-host", "db.example.com", "--allow-host", "0:0:0:0:0:0:0:1")
-    checks.expect("ACLs for a name and for a long address", out, r"host=db\.example\.com", r"host=0:0:0:0:0:0:0:1")
-    checks.expect("the log says that the name holds for nobody", checks.cluster.logged(), r"hold for nobody.*db\.example\.com")
+    out = checks.operate(ACLS, "--add", *rule, "--allow-host", "10.0.0.0/8", "--allow-host", "0:0:0:0:0:0:0:1")
+    checks.expect("ACLs for a subnet and for a long address", out, r"host=10\.0\.0\.0/8", r"host=0:0:0:0:0:0:0:1")
+    out = checks.operate(ACLS, "--add", *rule, "--allow-host", "db.example.com")
+    checks.expect("an ACL for a host name is refused", out, "no client can match")

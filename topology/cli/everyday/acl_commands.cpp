@@ -1,7 +1,6 @@
 // sealane acl list, add, remove: who may do what.
 
 #include "common/client/access_rights.hpp"
-#include "common/identity/ip_address.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
@@ -11,40 +10,16 @@
 #include <boost/json/object.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <ranges>
 
 namespace sealane::topology {
 namespace {
 
 using identity::AclEntry;
-using identity::AclOperation;
 using identity::AclPermission;
 using identity::PatternType;
 using identity::ResourceType;
 using runtime::Task;
-
-// "DescribeConfigs", "describe_configs" and "DESCRIBE-CONFIGS" are one word.
-std::string plain(std::string_view word) {
-    std::string letters;
-    for (const char c : word) {
-        const auto letter = static_cast<unsigned char>(c);
-        if (std::isalpha(letter) != 0) letters += static_cast<char>(std::tolower(letter));
-    }
-    return letters;
-}
-
-Result<AclOperation> operation_named(const std::string& name) {
-    std::string known;
-    for (auto number = static_cast<std::int8_t>(AclOperation::kAll);
-         number <= static_cast<std::int8_t>(AclOperation::kTwoPhaseCommit);
-         ++number) {
-        const std::string_view one = identity::name_of(AclOperation{number});
-        if (plain(one) == plain(name)) return AclOperation{number};
-        known.append(known.empty() ? "" : ", ").append(one);
-    }
-    return fail(ErrorCode::kBadConfig, "--operation must be one of " + known + ": '" + name + "'");
-}
 
 struct Resource {
     ResourceType type;
@@ -105,7 +80,9 @@ Result<std::vector<AclEntry>> entries_of(const Invocation& invocation) {
     std::vector<AclEntry> entries;
     for (const auto& [principal, permission] : principals) {
         for (const std::string& name : operations) {
-            SEALANE_TRY(const AclOperation operation, operation_named(name));
+            const auto operation = identity::acl_operation_named(name);
+            if (!operation)
+                return fail(ErrorCode::kBadConfig, "--operation " + operation.error().detail());
             for (const Resource& resource : resources) {
                 const bool whole = resource.type == ResourceType::kCluster || !prefixed;
                 entries.push_back({
@@ -114,7 +91,7 @@ Result<std::vector<AclEntry>> entries_of(const Invocation& invocation) {
                     .pattern_type = whole ? PatternType::kLiteral : PatternType::kPrefixed,
                     .principal = principal,
                     .host = host,
-                    .operation = operation,
+                    .operation = *operation,
                     .permission = permission,
                 });
                 SEALANE_CHECK(identity::check(entries.back()));
@@ -162,17 +139,10 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
 
 Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
+    SEALANE_CO_CHECK(identity::check_acl_host(entries.front().host));
     SEALANE_CO_CHECK(co_await client::add_acls(session.cluster, entries, session.deadline));
-    if (identity::is_host_name(entries.front().host)) {
-        note(
-            "warning: '" + entries.front().host +
-            "' is not an IP address; ACL hosts are compared with client addresses, so it would "
-            "match no client"
-        );
-    }
     note(
-        count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) in effect in " +
-        session.name
+        count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) stored in " + session.name
     );
     co_return ExitCode::kOk;
 }

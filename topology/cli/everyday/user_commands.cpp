@@ -9,6 +9,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/model/password_file.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -58,15 +59,6 @@ std::string unguessable_password(runtime::World& world) {
     return base64_url(bytes);
 }
 
-Result<std::string> password_in(const std::string& file) {
-    SEALANE_TRY(
-        std::string password, identity::read_small_file(file, identity::FileSecrecy::kSecret)
-    );
-    while (password.ends_with('\n') || password.ends_with('\r')) password.pop_back();
-    if (password.empty()) return fail(ErrorCode::kBadConfig, file + " contains no password");
-    return password;
-}
-
 Task<Result<ExitCode>> set(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& user = invocation.arguments.front();
@@ -79,7 +71,7 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
             );
         note("warning: other users of this machine can see --password; prefer --password-file");
     } else if (given) {
-        SEALANE_CO_TRY(password, password_in(invocation.text("password-file")));
+        SEALANE_CO_TRY(password, read_password_file(invocation.text("password-file")));
     } else {
         password = unguessable_password(session.context.world);
     }

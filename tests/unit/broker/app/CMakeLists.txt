@@ -13,7 +13,7 @@ sealane_test(broker_operations_test
     DEPS sealane_broker sealane_broker_config_file sealane_client sealane_simulation_world)
 
 sealane_test(broker_security_test
-    SOURCES access_matrix_test.cpp access_test.cpp node_rights_test.cpp quota_test.cpp
+    SOURCES access_matrix_test.cpp access_policy_test.cpp access_test.cpp node_rights_test.cpp quota_test.cpp
             sasl_listener_test.cpp
     DEPS sealane_broker sealane_client sealane_runtime_asio sealane_kafka_records sealane_telemetry)
 

@@ -81,10 +81,12 @@ TEST_F(SecurityDecisionsTest, HostsOfAclsAreComparedWithAddresses) {
         request.creations.push_back(acl("a"));
         request.creations.back().host = host;
     }
-    const auto decision = create_acls(image_, request, [this] { return uuid_of(++ids_, 0); });
-    EXPECT_EQ(
-        decision.for_names, (std::vector<std::string>{"db.example.com", "10.0.0", "10.0.0.0/8"})
-    );
+    const auto fresh_id = [this] { return uuid_of(++ids_, 0); };
+    const auto as_new = create_acls(image_, request, fresh_id);
+    EXPECT_EQ(as_new.response.results.at(0).error_code, ErrorCode::kInvalidRequest);
+    EXPECT_EQ(as_new.records.size(), 2U);
+    const auto decision = create_acls(image_, request, fresh_id, AclOrigin::kCopied);
+    EXPECT_EQ(decision.for_names, (std::vector<std::string>{"db.example.com", "10.0.0"}));
     for (const auto& one : decision.response.results) EXPECT_EQ(one.error_code, ErrorCode::kNone);
     apply(decision.records);
     const identity::AclQuestion question{

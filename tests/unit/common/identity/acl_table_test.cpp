@@ -52,6 +52,31 @@ class AclTableTest : public testing::Test {
     std::uint8_t next_ = 0;
 };
 
+TEST_F(AclTableTest, ASubnetMatchesItsAddresses) {
+    add(entry("orders", kAll));
+    for (const char* subnet : {"10.2.0.0/15", "192.0.2.7/32", "2001:db8:8000::/33"}) {
+        EXPECT_TRUE(check_acl_host(subnet));
+        add(entry("orders", kWrite, AclPermission::kDeny, PatternType::kLiteral, "User:*", subnet));
+    }
+    for (const char* host : {"10.2.0.0", "10.3.255.255", "192.0.2.7", "2001:db8:ffff::1"})
+        EXPECT_EQ(ask(kWrite, "orders", "User:alice", host), kDenied) << host;
+    for (const char* host :
+         {"10.1.255.255", "10.4.0.0", "192.0.2.6", "2001:db8::1", "a02::", "unix"})
+        EXPECT_EQ(ask(kWrite, "orders", "User:alice", host), kAllowed) << host;
+    add(entry("all", kRead, AclPermission::kAllow, PatternType::kLiteral, "User:*", "0.0.0.0/0"));
+    EXPECT_EQ(ask(kRead, "all"), kAllowed);
+    for (const char* host :
+         {"10.0.0.0/33",
+          "10.0.0.0/",
+          "10.0.0.0/8/8",
+          "10.0/8",
+          "::/129",
+          "/8",
+          "::ffff:10.0.0.0/104",
+          "db"})
+        EXPECT_FALSE(check_acl_host(host)) << host;
+}
+
 TEST_F(AclTableTest, AResourceThatNobodyNamesIsForTheDefaultToDecide) {
     EXPECT_EQ(ask(kRead), kNobodyNamed);
     add(entry("payments", kRead));

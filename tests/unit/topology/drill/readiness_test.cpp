@@ -141,6 +141,8 @@ TEST(ClientAccess, AclsOfOneClusterOnlyAreNotOk) {
     access.primary.acls = fail(ErrorCode::kSecurityDisabled);
     EXPECT_EQ(judge_acls(access).what, "tokyo enforces ACLs and korea does not");
     access.standby.acls = fail(ErrorCode::kSecurityDisabled);
+    access.pair_enforces_acls = true;
+    EXPECT_TRUE(judge_acls(access).what.starts_with("the pair's ACLs restrict"));
     EXPECT_EQ(judge_acls(access).verdict, Verdict::kOk);
     access.standby.acls = fail(ErrorCode::kClusterAuthorizationFailed);
     EXPECT_EQ(judge_acls(access).verdict, Verdict::kUnknown);

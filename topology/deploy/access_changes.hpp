@@ -1,0 +1,41 @@
+#pragma once
+// The part of a deployment that changes roles, revocations, users and ACLs. It runs before the
+// steps, so that entries exist before a restart enforces them, and again after the steps for what
+// those have started or turned off.
+
+#include "topology/deploy/host_plan.hpp"
+
+#include <map>
+
+namespace sealane::topology {
+
+struct DeploymentPlan;
+
+struct PlannedAccess {
+    std::vector<std::string> changes;
+    std::vector<std::string> effects;
+    std::map<std::string, Error> pending;  // by what cannot be changed now
+    std::set<std::string> silent;          // clusters
+};
+
+// Sets `planned.access`, and refuses restarts that need a pending change. The steps must be
+// planned.
+[[nodiscard]] runtime::Task<void> plan_access(runtime::World& world, DeploymentPlan& planned);
+// The differences from the file, without regard to any steps.
+[[nodiscard]] runtime::Task<PlannedAccess> compare_access(
+    runtime::World& world, const Topology& topology, const std::vector<PlannedProcess>& processes
+);
+
+// Fails only if a restart depends on a change that failed, because the steps may fix the cause.
+[[nodiscard]] runtime::Task<Status> prepare_access(
+    OperationContext context, const DeploymentPlan& planned, ProgressSink& progress
+);
+// Retries until every change is made that the plan did not leave pending.
+[[nodiscard]] runtime::Task<Status> complete_access(
+    OperationContext context,
+    const DeploymentPlan& planned,
+    ProgressSink& progress,
+    Instant deadline
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,17 @@
+#pragma once
+// Reads a password from a file of mode 0600.
+
+#include "common/identity/secret_file.hpp"
+
+namespace sealane::topology {
+
+[[nodiscard]] inline Result<std::string> read_password_file(const std::string& file) {
+    SEALANE_TRY(
+        std::string password, identity::read_small_file(file, identity::FileSecrecy::kSecret)
+    );
+    while (password.ends_with('\n') || password.ends_with('\r')) password.pop_back();
+    if (password.empty()) return fail(ErrorCode::kBadConfig, file + " contains no password");
+    return password;
+}
+
+}  // namespace sealane::topology
