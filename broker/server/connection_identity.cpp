@@ -13,16 +13,16 @@ Status Connection::check_identity() const {
     }
     if (!listener_config_.pair &&
         rights_of(shared_.config, principal_, proved_->proof) != proved_->rights)
-        return fail(ErrorCode::kAuthenticationFailed, "its role has changed");
+        return fail(ErrorCode::kPermissionDenied, "its role has changed");
     // A node logs in before it has the metadata with the users.
     if (!listener_config_.sasl || rights_.node) return {};
     if (sasl_ == nullptr) {
         if (ports.accepts_certificates(listener_config_)) return {};
-        return fail(ErrorCode::kAuthenticationFailed, "the listener requires a SASL login now");
+        return fail(ErrorCode::kPermissionDenied, "the listener requires a SASL login now");
     }
     const auto mechanism = identity::sasl_mechanism(sasl_->mechanism());
     if (!ports.has_user || ports.has_user(listener_config_, *mechanism, sasl_->user())) return {};
-    return fail(ErrorCode::kAuthenticationFailed, "the user was deleted");
+    return fail(ErrorCode::kPermissionDenied, "the user was deleted");
 }
 
 void Connection::review_identity() {

@@ -1,5 +1,6 @@
 #include "topology/console/difference_watch.hpp"
 
+#include "topology/deploy/access_survey.hpp"
 #include "topology/rules/rules.hpp"
 
 #include <algorithm>
@@ -66,6 +67,7 @@ Task<void> DifferenceWatch::compare_hosts(Differences& found) const {
     co_await look_at_hosts(
         {state_.context().world, state_.context().interrupted}, topology, *wanted, unseen
     );
+    co_await spare_restarts_for_roles(state_.context().world, topology, *wanted);
     for (const PlannedProcess& one : *wanted)
         if (!one.trouble && one.has_work()) found.push_back(difference_of(one));
 }

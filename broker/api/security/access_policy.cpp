@@ -135,7 +135,7 @@ Status check_not_revoked(
     const Services& services, std::string_view principal, std::string_view address
 ) {
     if (services.access.is_revoked(principal))
-        return fail(ErrorCode::kAuthenticationFailed, std::string(principal) + " is revoked");
+        return fail(ErrorCode::kPermissionDenied, std::string(principal) + " is revoked");
     const BrokerConfig& config = services.config;
     // The hosts of a domain share these certificates, so only the address tells them apart.
     const bool is_of_host = std::ranges::count(config.cluster.broker_principals, principal) > 0 ||
@@ -144,7 +144,7 @@ Status check_not_revoked(
         std::ranges::count(services.access.policy().retired_addresses, host_of(address)) == 0)
         return {};
     return fail(
-        ErrorCode::kAuthenticationFailed,
+        ErrorCode::kPermissionDenied,
         "its host is retired; to use it again, add it to the topology file and apply that"
     );
 }
