@@ -311,6 +311,7 @@ Cluster read_cluster(ObjectReader& r) {
     cluster.voters_mark = r.mark_of("voters");
     r.optional("voters", cluster.voters, config::at_least(0));
     read_options(r, cluster.options);
+    cluster.access = read_declared_access(r, cluster.has_authorizer());
     cluster.certificate_names = read_certificate_names(r, cluster.has_tls_listener());
     read_routes(r, cluster);
     return cluster;
@@ -631,6 +632,7 @@ void read_pair(ObjectReader& r, Topology& topology) {
     config::read_link_option_keys(r, {config::LinkEntry::Kind::kTopologyPair}, link);
     link.acls_mark = r.mark_of("acls");
     r.optional("acls", pair.acls);  // the links replicate none of the clusters' own
+    pair.access = read_declared_access(r, pair.acls);
     read_link_options(r, link);
     check_shaping(r, link, true);
     read_failover(r, pair, link);

@@ -1,5 +1,6 @@
 #include "common/kafka/messages/api_table.hpp"
 
+#include "common/kafka/messages/access_policy.hpp"
 #include "common/kafka/messages/clients.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
@@ -42,6 +43,7 @@ constexpr std::array kPrivateApis{
     api_of_request<ReadStoredBatchesRequest>(),
     api_of_request<NodeStatusRequest>(),
     api_of_request<DescribeClientsRequest>(),
+    api_of_request<AccessPolicyRequest>(),
 };
 
 constexpr auto kAllApis = [] {
