@@ -1,6 +1,7 @@
 #include "broker/app/live_config.hpp"
 
 #include "broker/metadata/dynamic_config.hpp"
+#include "common/config/revision_keys.hpp"
 
 namespace sealane::broker {
 
@@ -11,6 +12,7 @@ namespace {
 std::string listed(const ConfigOverrides& configs) {
     std::string text;
     for (const auto& [key, value] : configs) {
+        if (config::is_revision_key(key)) continue;
         text += (text.empty() ? "" : ",") + key + "=" + value;
     }
     return text;

@@ -4,6 +4,7 @@
 #include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/metadata/partition_change.hpp"
+#include "common/config/revision_keys.hpp"
 
 namespace sealane::broker {
 
@@ -15,6 +16,7 @@ std::unexpected<Error> refused(std::string text) {
 
 // The value as it is kept.
 Result<std::string> checked(BrokerId broker, std::string_view key, std::string_view value) {
+    if (broker == kNoBroker && config::is_revision_key(key)) return std::string(value);
     const std::string name(key);
     const NamedSetting* named = find_broker_setting(key);
     if (named == nullptr) return refused("unknown broker config: " + name);

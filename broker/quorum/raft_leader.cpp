@@ -90,11 +90,17 @@ FetchVerdict Raft::on_fetch(Instant now, const FetchAsk& ask, Effects& fx) {
     if (is_replica && (replicas_.contains(ask.replica.id) || replicas_.size() < kMaxReplicas)) {
         ReplicaProgress& progress = replicas_[ask.replica.id];
         const bool other_disk = progress.key != ask.replica && !progress.key.fits(ask.replica);
-        if (other_disk) progress = {};
-        progress.key = ask.replica;
-        if (!verdict.diverging && !verdict.snapshot) note_fetch(now, ask);
-        progress.last_fetch = now;
-        advance_high_watermark(now, fx);
+        // A replaced host that boots again must not make its successor count as silent.
+        const bool is_twin = other_disk && voters().contains(progress.key) &&
+                             !voters().contains(ask.replica) &&
+                             progress.last_fetch + config_.fetch_timeout * 3 / 2 > now;
+        if (!is_twin) {
+            if (other_disk) progress = {};
+            progress.key = ask.replica;
+            if (!verdict.diverging && !verdict.snapshot) note_fetch(now, ask);
+            progress.last_fetch = now;
+            advance_high_watermark(now, fx);
+        }
     }
     // The commit of its own removal ends a leader.
     if (role_ != Role::kLeader) {

@@ -47,6 +47,21 @@ int complain(const Error& error, int code) {
     return code;
 }
 
+Result<config::MirrorRoster> read_roster() {
+    const auto text = identity::read_small_file(
+        config::MirrorRoster::path_beside(FLAGS_config), identity::FileSecrecy::kPublic
+    );
+    if (!text && text.error().code() != ErrorCode::kNotFound) return fail(text.error());
+    return config::MirrorRoster::parse(text.value_or(""));
+}
+
+auto configuration_stamps() {
+    return std::pair(
+        identity::stamp_of(FLAGS_config),
+        identity::stamp_of(config::MirrorRoster::path_beside(FLAGS_config))
+    );
+}
+
 Result<mirror::MirrorConfig> parse_config(std::string_view text) {
     config::ProviderSources sources;
     sources.environment = [](const std::string& name) {
@@ -58,6 +73,7 @@ Result<mirror::MirrorConfig> parse_config(std::string_view text) {
     };
     auto config = mirror::parse_config(text, FLAGS_config, sources);
     if (!config) return config;
+    SEALANE_TRY(config->roster, read_roster());
     for (const std::string& note : config->notes)
         std::fprintf(stderr, "sealane-mirror: %s\n", note.c_str());
     return config;
@@ -87,9 +103,9 @@ Task<void> follow_config(
     telemetry::ConfigurationFile& file,
     asio_runtime::StopSignal& stop
 ) {
-    auto seen = identity::stamp_of(FLAGS_config);
+    auto seen = configuration_stamps();
     while (!co_await stop.wait_until(world.now() + 1s)) {
-        const auto now = identity::stamp_of(FLAGS_config);
+        const auto now = configuration_stamps();
         if (now == std::exchange(seen, now)) continue;
         auto text = file.read();
         auto next = text ? parse_config(*text) : fail(text.error());

@@ -107,6 +107,17 @@ Status check_same_process(const MirrorConfig& now, const MirrorConfig& next) {
     return fail(ErrorCode::kBadConfig, std::string(what) + " changes with a restart only");
 }
 
+Result<LinkDoor::Taker> taker_at(ConsumerHalf& half, const LinkDoor::Call& call) {
+    if (call.is_retired) return [&half](auto stream) { half.take_retired(std::move(stream)); };
+    return [&half](auto stream) { half.take(std::move(stream)); };
+}
+
+// A retired standby hears no primary, and would claim its role.
+Result<LinkDoor::Taker> taker_at(LinkWitness& witness, const LinkDoor::Call& call) {
+    if (call.is_retired) return fail(ErrorCode::kInvalidRequest, kRetiredSiteRefusal);
+    return [&witness](auto stream) { witness.take(std::move(stream)); };
+}
+
 template <class Side>
 struct RunningHalf {
     HalfConfig config;
@@ -307,12 +318,13 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
 
     // No mirror would renew the lease of a link that is taken out of the file, or confirm its
-    // records.
+    // records. A standby with automatic failover takes over instead, so only the lease prevents a
+    // second primary, until `sealane topology apply` has paused the standby and released the link.
     Task<void> waive_ended_leases(const MirrorConfig& next) {
         for (const HalfConfig& half : config().halves) {
             const bool stays =
                 std::ranges::find(next.halves, half.link, &HalfConfig::link) != next.halves.end();
-            if (stays || half.role != HalfRole::kConsumer) continue;
+            if (stays || half.role != HalfRole::kConsumer || half.automatic_failover) continue;
             client::ClusterClient& source = *clusters_.at(half.cluster);
             const Instant deadline = world_.now() + kPatience;
             Status waived;
@@ -342,8 +354,7 @@ class Mirror::Impl final : public runtime::MetricSource {
                 continue;
             const bool is_other =
                 call.for_witness && !half.other_peer.empty() && half.other_peer == call.principal;
-            if (half.peer == call.principal || is_other)
-                return [taker = side.get()](auto stream) { taker->take(std::move(stream)); };
+            if (half.peer == call.principal || is_other) return taker_at(*side, call);
             return fail(
                 ErrorCode::kClusterAuthorizationFailed,
                 "link " + call.link + " is for " + half.peer + ", not for " + call.principal

@@ -8,6 +8,7 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/client/sasl.hpp"
+#include "common/config/mirror_roster.hpp"
 #include "common/config/service_access.hpp"
 #include "common/config/topic_naming.hpp"
 #include "common/config/topic_policy.hpp"
@@ -209,6 +210,7 @@ struct MirrorConfig {
     Duration stalled_after = std::chrono::seconds(30);  // no progress although there is data
     std::int64_t lagging_records = 10'000;              // verdict LAGGING from here on
     Duration lagging_age = std::chrono::seconds(10);    // or when the oldest is this old
+    config::MirrorRoster roster = {};
     // Null if the cluster has none.
     [[nodiscard]] const config::RegistryAccess* registry_of(const std::string& cluster) const;
     [[nodiscard]] std::set<std::string> all_peers() const;

@@ -1,6 +1,7 @@
 #include "mirror/source/consumer_half.hpp"
 
 #include "mirror/source/source_session.hpp"
+#include "mirror/source/source_views.hpp"
 #include "mirror/transport/accept_streams.hpp"
 
 namespace sealane::mirror {
@@ -10,6 +11,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMostSourceSessions = 64;
+constexpr Duration kRetiredConnectionLife = 30s;
 
 std::unique_ptr<client::ClusterClient> pair_link_client(const SourceContext& context) {
     if (context.half.pair.empty()) return nullptr;
@@ -117,6 +119,30 @@ Task<void> ConsumerHalf::serve(Meeting meeting) {
         // NOLINTNEXTLINE(performance-unnecessary-copy-initialization)
         const std::shared_ptr<SourceSession> session = *found;
         co_await session->serve_data(*stream, hello->channel);
+    }
+    std::erase(streams_, stream.get());
+    co_await connection.stop_and_join();
+}
+
+void ConsumerHalf::take_retired(std::unique_ptr<runtime::Stream> stream) {
+    auto met = std::make_shared<Meeting>(std::move(stream));
+    tasks_.spawn([this, met] { return serve_retired(std::move(*met)); });
+}
+
+// The pair's views keep a retired primary that needs no lease from serving clients.
+Task<void> ConsumerHalf::serve_retired(Meeting meeting) {
+    runtime::World& world = context_.world;
+    runtime::TaskGroup connection(world);
+    const auto stream = frames_over(world, connection, std::move(meeting));
+    streams_.push_back(stream.get());
+    if (!tasks_.stopping() && co_await stream->read(world.now() + kPatience)) {
+        log_.warning("a mirror of a retired site was refused", {{"link", context_.half.link}});
+        Welcome welcome;
+        welcome.refusal = kRetiredSiteRefusal;
+        stream->send(std::move(welcome));
+        if (!context_.half.pair.empty())
+            connection.spawn([&] { return send_pair_views(context_, *stream, connection); });
+        (void)co_await stream->read(world.now() + kRetiredConnectionLife);
     }
     std::erase(streams_, stream.get());
     co_await connection.stop_and_join();

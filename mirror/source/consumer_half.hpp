@@ -44,6 +44,10 @@ struct ConsumerHalfStatus {
     std::int64_t sent_bytes = 0;
 };
 
+inline constexpr const char* kRetiredSiteRefusal =
+    "the calling mirror's site was retired while it was down; to stop it, run: sealane topology "
+    "apply";
+
 class ConsumerHalf {
  public:
     explicit ConsumerHalf(SourceContext context);
@@ -58,11 +62,14 @@ class ConsumerHalf {
     [[nodiscard]] NearEnd join();
     // The same for one that has come over the network and is who it should be.
     void take(std::unique_ptr<runtime::Stream> stream) { begin(std::move(stream)); }
+    // Refuses the mirror of a retired site, without disturbing its successor's session.
+    void take_retired(std::unique_ptr<runtime::Stream> stream);
     void set_bandwidth(std::int64_t limit) { context_.half.bandwidth = limit; }
     [[nodiscard]] ConsumerHalfStatus status() const;
     [[nodiscard]] runtime::Endpoint local() const;
 
  private:
+    [[nodiscard]] runtime::Task<void> serve_retired(Meeting meeting);
     [[nodiscard]] runtime::Task<Status> listen();
     void begin(Meeting meeting);
     [[nodiscard]] runtime::Task<void> serve(Meeting meeting);

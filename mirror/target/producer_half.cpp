@@ -26,8 +26,20 @@ constexpr Duration kTopicRetry = 1s;
 constexpr Duration kRelayOnlyViewsFor = 30s;
 constexpr Duration kRegisterAgainAfter = 500ms;
 
+constexpr const char* kAclsWithheldNotice =
+    "ACLs are not replicated: the source side lacks the acls setting, or runs an older version";
+
 bool is_of_other_source(const Status& registered) {
     return !registered && registered.error().code() == ErrorCode::kInconsistentClusterId;
+}
+
+// A source closes the connection after a refusal, unless it refuses a retired site of its pair.
+Task<void> relay_views_after_refusal(runtime::World& world, FrameStream& stream, ViewRelay& views) {
+    while (true) {
+        const auto frame = co_await stream.read(world.now() + kPingEvery);
+        const auto* view = frame ? std::get_if<View>(&*frame) : nullptr;
+        if (view == nullptr || !views.take(*view)) co_return;
+    }
 }
 
 }  // namespace
@@ -264,10 +276,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     notice_ = welcome->notice;
     is_withheld_ =
         (half.acls && !welcome->tells_rights) || (!notice_.empty() && !half.groups_include.empty());
-    if (half.acls && !welcome->tells_rights)
-        notice_ =
-            "ACLs are not replicated: the source side lacks the acls setting, or runs an older "
-            "version";
+    if (half.acls && !welcome->tells_rights) notice_ = kAclsWithheldNotice;
+    if (refused_ && was_refused_ && !half.pair.empty())
+        co_await relay_views_after_refusal(board_.world(), stream, views_);
     if (welcome->refusal)
         co_return fail(
             ErrorCode::kInvalidRequest, "the consumer half refuses: " + *welcome->refusal

@@ -32,6 +32,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.link = half.link;
     hello.kind = static_cast<std::int8_t>(half.kind);
     hello.domain = board.context.config.domain;
+    hello.caller = board.context.config.roster.self;
     hello.topics_include = half.topics_include;
     hello.topics_exclude = half.topics_exclude;
     hello.groups_include = half.groups_include;

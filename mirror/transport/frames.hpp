@@ -110,6 +110,7 @@ struct Hello {
     Uuid session = {};
     std::int8_t channel = kMainChannel;
     bool confirms_changes = false;
+    std::string caller = {};  // as its roster names it
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -138,6 +139,7 @@ struct Hello {
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{82});
         io.field("Channel", m.channel, kafka::Since{0}, kafka::Tagged{83});
         io.field("ConfirmsChanges", m.confirms_changes, kafka::Since{0}, kafka::Tagged{530});
+        io.field("Caller", m.caller, kafka::Since{0}, kafka::Tagged{780});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -146,7 +146,8 @@ Task<Status> LinkDoor::hand_over(Caller& caller) {
          hello->source,
          stream.peer().principal,
          hello->of_witness.lease_ms != 0,
-         hello->target},
+         hello->target,
+         config_().roster.retired.contains(hello->caller)},
         stream
     );
     if (half) {

@@ -24,6 +24,7 @@ class LinkDoor {
         std::string principal;  // of the certificate
         bool for_witness = false;
         std::string target = {};  // the cluster that calls; empty: the link has one target
+        bool is_retired = false;  // the caller belongs to a site that was replaced or removed
     };
     using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.

@@ -67,6 +67,7 @@ Task<Result<Welcome>> WitnessCall::call(WitnessQuestion question) {
     Hello hello;
     hello.link = half.link;
     hello.domain = context_.config.domain;
+    hello.caller = context_.config.roster.self;
     hello.of_witness = std::move(question);
     auto idle = std::exchange(idle_, std::nullopt);
     if (idle && world.now() < idle->opened + kReuseConnectionFor) {

@@ -4,6 +4,7 @@ import copy
 import itertools
 import json
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -27,21 +28,28 @@ class Deployment:
         self.reader, self.acknowledged, self.numbers = reader, [], itertools.count()
         self.sites, self.witness, self.options = {}, None, {}  # a site maps broker IDs to hosts
         self.program = "sealane"
+        self.contents, self.is_in_pods = {}, False  # of east
 
     def cluster(self, name):
         brokers = [{"id": broker, "host": host(number), "data_dir": str(self.reader.work / f"data{number}")}
                    for broker, number in self.sites[name].items()]  # fmt: skip
         options = {"offsets.topic.num.partitions": 2, "group.initial.rebalance.delay.ms": 0} | self.options
-        return {"name": name, "domain": name, "datacenter": name, "brokers": brokers, "options": options}
+        if self.is_in_pods:
+            brokers = [{"id": one["id"], "listeners": [{"name": "tls", "address": f"{one['host']}:9093"}]} for one in brokers]
+        contents = self.contents if name == "east" else {}
+        return {"name": name, "domain": name, "datacenter": name, "brokers": brokers, "options": options} | contents
 
     def save(self):
         names = [{"name": name} for name in self.sites]
         file = {"version": 1, "name": "shop", "domains": names, "datacenters": names, "clusters": list(map(self.cluster, self.sites)),
                 "paths": {"data": self.reader.hosts.local("/var/lib/sealane"), "run": self.reader.hosts.local("/run/sealane")}}  # fmt: skip
-        if self.witness:
+        if self.is_in_pods:
+            file["datacenters"] = [{"name": name, "kubernetes": {"namespace": name}} for name in self.sites]
+        if "west" in self.sites:
             file["crossings"] = [{"from": a, "to": b, "topics": ["*"], "why": "pair"} for a, b in itertools.permutations(("east", "west"))]
-            file["pairs"] = [{"name": PAIR, "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "apps"},
-                              "synchronous": True, "witness": self.witness, "failover": "automatic"}]  # fmt: skip
+            file["pairs"] = [{"name": PAIR, "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "apps"}}]
+            if self.witness:
+                file["pairs"][0] |= {"synchronous": True, "witness": self.witness, "failover": "automatic"}
             file["domains"] = [*names, {"name": "apps"}]
         for brokers in self.sites.values():
             for number in brokers.values():
@@ -61,7 +69,7 @@ class Deployment:
 
     def renew(self):
         self.save()
-        for domain in [*self.sites, *(["apps"] if self.witness else [])]:
+        for domain in [*self.sites, *(["apps"] if "west" in self.sites else [])]:
             self.sealane(f"domain issue {domain}")
 
     def apply(self, *patterns, code=0, flags=""):
@@ -76,9 +84,15 @@ class Deployment:
                 os.kill(process, signal.SIGKILL)
         (self.reader.hosts.root / host(number)).rename(self.reader.work / host(number))
 
-    def boot(self, number):
+    def boot(self, number, mirror_of=None):
         (self.reader.work / host(number)).rename(self.reader.hosts.root / host(number))
         self.reader.do(f"ssh root@{host(number)} systemctl start --no-block sealane-broker")
+        if mirror_of:
+            self.reader.do(f"ssh root@{host(number)} systemctl start sealane-mirror@{mirror_of}")
+
+    def await_log(self, number, unit, pattern):
+        log = self.reader.hosts.root / host(number) / f"{unit}.log"
+        wait_for(pattern, lambda: re.search(pattern, log.read_text()), 60, log.read_text)
 
     def runs_broker(self, number):
         return self.reader.terminal.type(f"ssh root@{host(number)} systemctl is-active sealane-broker")[0] == 0
@@ -204,6 +218,42 @@ def move_the_witness_and_the_standby(deployment):
     assert not any(map(deployment.runs_broker, (21, 31)))
 
 
+def replace_a_dead_standby_that_boots_again(deployment):
+    outdated, number = copy.copy(deployment), deployment.sites["west"][1]
+    deployment.power_off(number)
+    deployment.sites = deployment.sites | {"west": {1: 24}}
+    deployment.apply("west starts empty on its new hosts", f"refuse the mirror of west on {host(number)}", "pair main is protected")
+    deployment.boot(number, mirror_of="west")
+    for refuser in ("the consumer half refuses", "no answer of the witness"):
+        deployment.await_log(number, "sealane-mirror@west", f"{refuser}.*was retired while it was down")
+    deployment.sealane("pair status", r"main +east +west +OK .* in sync")
+    outdated.apply("runs with outdated data", code=78)
+    deployment.apply(f"retire west-1 on {host(number)}: done", f"retire mirror-west on {host(number)}: done")
+
+
+def replace_a_dead_witness(deployment):
+    number = deployment.sites[deployment.witness][1]
+    deployment.power_off(number)
+    deployment.sites[deployment.witness] = {1: 42}
+    deployment.apply("starts empty on its new hosts", "pair main is protected")
+    deployment.apply(flags=f"--forget={host(number)}")
+
+
+def remove_settings(deployment):
+    config = {"retention.ms": 987654321, "max.message.bytes": 54321}
+    quotas = [{"user": user, "limits": {"producer_byte_rate": 7654321}} for user in ("CN=reports", "*")]
+    deployment.contents = declared = {"topics": [{"name": "orders", "config": config}], "quotas": quotas}
+    deployment.apply()
+    deployment.contents = {"topics": [{"name": "orders"}]}
+    deployment.apply("reset max.message.bytes of topic orders: done", "could delete records.* --unset=retention.ms")
+    deployment.contents = declared
+    deployment.save()
+    deployment.sealane("topology plan", "so it undoes revision", r"~ topic orders: max.message.bytes \d+ -> 54321$",
+                       "CN=reports: producer_byte_rate none", r"others\): producer_byte_rate none", code=2)  # fmt: skip
+    deployment.contents = {}
+    deployment.apply("no longer has topic orders, which east keeps")
+
+
 def keep_the_primary(deployment):
     deployment.sealane("pair switchover main west --yes")
     edited = copy.copy(deployment)
@@ -229,8 +279,45 @@ def test_the_file_from_before_a_pair_dissolves_it(deployment):
         deployment.reader.do("for d in hosts/*/etc; do mv $d/applied $d/saved; done")
         earlier = copy.copy(deployment)
         earlier.sites, earlier.witness = {"east": {1: 11}}, None
-        earlier.apply("First apply the file that has the pair", code=78)
+        for is_in_pods in (False, True):
+            earlier.is_in_pods = is_in_pods
+            earlier.apply("could become a second primary", code=78)
         deployment.reader.do("for d in hosts/*/etc; do mv $d/saved $d/applied; done")
+
+
+def test_removed_settings_are_reset_on_hosts_and_in_pods(deployment):
+    deployment.start({1: 11})
+    remove_settings(deployment)
+    deployment.is_in_pods = True
+    remove_settings(deployment)
+    assert "revision" not in deployment.sealane("topology drift")
+    # Their revision needs two parts.
+    deployment.contents = {"quotas": [{"user": f"{number:0500}", "limits": {"producer_byte_rate": 1000}} for number in range(30)]}
+    deployment.apply()
+    deployment.contents = {}
+    deployment.apply("0029: done")
+
+
+@pytest.mark.long
+def test_a_replaced_primary_without_a_lease_sends_its_clients_on(deployment):
+    deployment.sites["west"] = {1: 21}
+    deployment.start({1: 11})
+    with deployment.writing(PAIR):
+        deployment.reader.until("sealane pair status --topology=topology.yaml", r"main +east +west +OK")
+    deployment.read_on(PAIR)
+    deployment.sealane("pair switchover main west --yes")
+    deployment.sealane("pair switchover main east --yes")
+    outdated = copy.copy(deployment)
+    deployment.power_off(11)
+    deployment.sites = deployment.sites | {"east": {1: 12}}
+    deployment.renew()
+    deployment.sealane("topology plan", r"Effects\s+Link east->west gets an empty source", "It is the primary of its pair", code=2)
+    deployment.sealane("pair failover main west --force --yes")
+    deployment.apply("refuse the mirror of east", "pair main is protected")
+    deployment.boot(11, mirror_of="east")
+    with outdated.writing(PAIR):
+        deployment.await_log(11, "sealane-mirror@east", "was retired while it was down")
+    deployment.read_on(PAIR)
 
 
 def test_one_apply_at_a_time_and_a_host_with_a_new_name(deployment):
@@ -244,7 +331,7 @@ def test_one_apply_at_a_time_and_a_host_with_a_new_name(deployment):
     reader.do("cp topology.yaml other.yaml")
     deployment.sealane("domain renew --within=100d", "has its new certificates")
     deployment.options["log.retention.hours"] = 100
-    deployment.apply("east serves no clients while its only broker east-1 restarts")
+    deployment.apply("east serves no clients while its only broker east-1 restarts", "changes log.retention.hours from its default to 100")
     assert "is applying this topology" in (reader.work / "second").read_text()
     (reader.hosts.root / host(12)).symlink_to(host(11))
     file = json.loads((reader.work / "topology.yaml").read_text())
@@ -266,6 +353,20 @@ def test_a_single_broker_grows_to_three(deployment):
 
 
 @pytest.mark.long
+def test_dead_sites_are_replaced(deployment):
+    deployment.start({1: 11})
+    with as_a_pair(deployment):
+        for change in (replace_a_dead_standby_that_boots_again, replace_a_dead_witness):
+            with deployment.writing(PAIR):
+                change(deployment)
+            deployment.read_on(PAIR)
+        with deployment.writing(PAIR):
+            deployment.sealane("pair switchover main west --yes")
+        deployment.read_on(PAIR)
+        deployment.sealane("pair switchover main east --yes")
+
+
+@pytest.mark.long
 def test_a_year_of_changes(deployment, request, monkeypatch):
     """With --older, that version deploys the first file, and its brokers and mirrors run throughout."""
     current = deployment.reader.do("command -v sealane").strip()
@@ -273,7 +374,7 @@ def test_a_year_of_changes(deployment, request, monkeypatch):
         monkeypatch.setitem(deployment.reader.environment, "PATH", f"{older}:{deployment.reader.environment['PATH']}")
     deployment.start({1: 11, 2: 12, 3: 13})
     deployment.program = current
-    for change in (replace_a_dead_host, add_and_remove_voters):
+    for change in (replace_a_dead_host, add_and_remove_voters, remove_settings):
         with deployment.writing():
             change(deployment)
         deployment.read_on()

@@ -40,10 +40,10 @@ DeploymentOptions deployment_options(const Invocation& invocation) {
     return {names("skip"), names("forget")};
 }
 
+// Scripts and the logs of pipelines always get the changed lines.
 void print_deployment(const Invocation& invocation, const DeploymentPlan& planned) {
-    print(
-        planned_text(planned, invocation.enabled("diff") ? PlanDetail::kDiff : PlanDetail::kSummary)
-    );
+    const bool is_brief = on_terminal() && !invocation.enabled("diff");
+    print(planned_text(planned, is_brief ? PlanDetail::kSummary : PlanDetail::kDiff));
 }
 
 Task<Result<DeploymentPlan>> look(CommandContext context) {
@@ -208,7 +208,7 @@ std::vector<CommandSpec> apply_commands() {
                     "/etc/sealane. A\n"
                     "broker whose configuration has changed is restarted. A mirror keeps running "
                     "and restarts only the\n"
-                    "links that have changed. Voters follow the file, and brokers, mirrors and "
+                    "links that have changed. Voters follow edits, and brokers, mirrors and "
                     "pairs that have left it\n"
                     "are retired; their data stays. Topics and quotas come last.\n"
                     "A step runs only if it costs no quorum, min.insync.replicas or last mirror. "

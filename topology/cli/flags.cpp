@@ -185,7 +185,7 @@ DEFINE_string(
 DEFINE_string(
     forget, "", "HOST: stop looking for this retired host, which is gone for good; repeatable"
 );
-DEFINE_bool(diff, false, "also show every step, file and changed line");
+DEFINE_bool(diff, false, "show every step, file and changed line on a terminal too");
 DEFINE_bool(if_not_exists, false, "succeed without a change if the topic exists");
 DEFINE_string(
     public_url, "", "URL: the address of a proxy through which browsers open the console"

@@ -4,8 +4,12 @@
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/deploy/cluster_revision.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/retired_sites.hpp"
+#include "topology/links/cluster_pool.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/model/kubernetes.hpp"
 
 #include <algorithm>
 
@@ -16,6 +20,7 @@ using runtime::Task;
 using HostAnswers = std::map<std::string, Result<std::string>>;
 
 constexpr Duration kRecordTimeout = 30s;
+constexpr Duration kClusterCopyTimeout = 5s;
 constexpr Duration kLockLease = 90s;
 constexpr Duration kRenewLockEvery = 15s;
 constexpr std::size_t kLockGrantors = 5;
@@ -60,6 +65,19 @@ mv -f "$f.new" "$f.json"
 sync "${f%/*}"
 )sh";
 
+// A mirror reloads its configuration whenever the roster is replaced.
+constexpr std::string_view kWriteRoster = R"sh(roster() (
+    umask 022
+    cd /etc/sealane
+    [ "$(cat "$1" 2>/dev/null; echo .)" != "$2." ] || exit 0
+    mkdir -p "${1%/*}"
+    printf '%s' "$2" >"$1.new"
+    sync "$1.new"
+    mv -f "$1.new" "$1"
+    sync "${1%/*}"
+)
+)sh";
+
 Task<HostAnswers> run_on_hosts(
     OperationContext context,
     const Topology& topology,
@@ -95,6 +113,52 @@ Status check_enough_hosts(const HostAnswers& answers, std::size_t needed) {
     return refusal;
 }
 
+// Returns the copy's serial, which is 0 if it is missing or damaged.
+std::int64_t add_copy(AppliedCopies& copies, const std::string& holder, std::string_view text) {
+    if (text.empty()) return 0;
+    const auto applied = parse_applied(text);
+    if (!applied) {
+        copies.damaged.push_back(holder);
+        return 0;
+    }
+    const auto age = [](const AppliedTopology& one) {
+        return std::pair(one.serial, one.applied_at_ms);
+    };
+    if (age(*applied) > age(copies.newest)) copies.newest = *applied;
+    return applied->serial;
+}
+
+Task<void> add_cluster_copies(
+    runtime::World& world, const Topology& topology, AppliedCopies& copies
+) {
+    std::vector<std::string> names;
+    for (const Cluster& cluster : topology.clusters)
+        if (kubernetes_of(topology, cluster) != nullptr) names.push_back(cluster.name.value);
+    ClusterPool pool(world, topology);
+    const auto read = [&](std::string name) -> Task<void> {
+        const auto cluster = pool.get(name);
+        if (!cluster) co_return;
+        const auto text =
+            co_await read_cluster_revision(**cluster, world.now() + kClusterCopyTimeout);
+        if (text) copies.clusters[name] = add_copy(copies, name, *text);
+    };
+    co_await runtime::for_each_at_once<std::string>(world, std::move(names), read);
+    co_await pool.stop();
+}
+
+Task<Status> write_cluster_copies(
+    ClusterPool& pool, const AppliedCopies& seen, std::string record
+) {
+    for (const auto& [name, serial] : seen.clusters) {
+        SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+        const Status stored =
+            co_await write_cluster_revision(*cluster, record, pool.world().now() + kRecordTimeout);
+        if (!stored && stored.error().code() != ErrorCode::kInvalidRequest)
+            co_return fail(stored.error().in("storing the revision at " + name));
+    }
+    co_return Status{};
+}
+
 Status add_host_copy(AppliedCopies& copies, const std::string& host, std::string_view answer) {
     const std::size_t begin = answer.find(kRecordAnswer);
     if (begin == std::string_view::npos)
@@ -105,17 +169,7 @@ Status add_host_copy(AppliedCopies& copies, const std::string& host, std::string
     answer = answer.substr(0, answer.find('\n'));
     HostRecord& record = copies.hosts[host];
     record = {machine.empty() ? host : std::string(machine), identity::sha256_hex(answer)};
-    if (answer.empty()) return {};
-    auto applied = parse_applied(answer);
-    if (!applied) {
-        copies.damaged.push_back(host);
-        return {};
-    }
-    record.serial = applied->serial;
-    const auto age = [](const AppliedTopology& one) {
-        return std::pair(one.serial, one.applied_at_ms);
-    };
-    if (age(*applied) > age(copies.newest)) copies.newest = *std::move(applied);
+    record.serial = add_copy(copies, host, answer);
     return {};
 }
 
@@ -128,6 +182,7 @@ Task<AppliedCopies> read_applied(
     std::set<std::string> forgotten
 ) {
     AppliedCopies copies;
+    co_await add_cluster_copies(context.world, topology, copies);
     const auto script = [](const std::string&) { return std::string(kReadRecord); };
     std::vector<std::string> unasked(hosts.begin(), hosts.end());
     while (!unasked.empty()) {
@@ -212,12 +267,21 @@ Task<Status> DeploymentLock::store(AppliedTopology applied) {
     SEALANE_CO_CHECK(check());
     applied.serial = ++serial_;
     const std::string record = "record=" + shell_word(applied_json(applied)) + "\n";
-    const auto script = [&record](const std::string&) {
-        return concat(record, kOpenRecords, kWriteRecord);
+    const auto script = [&record, &applied](const std::string& host) {
+        std::string rosters;
+        for (const auto& [path, text] : rosters_of_host(applied, host))
+            rosters += "roster " + shell_word(path) + " " + shell_word(text) + "\n";
+        return concat(record, kOpenRecords, kWriteRoster, rosters, kWriteRecord);
     };
     std::vector<std::string> hosts;
     for (const auto& [host, copy] : seen_.hosts) hosts.push_back(host);
-    co_return check_enough_hosts(co_await run_on_hosts(context_, topology_, hosts, script), 1);
+    const HostAnswers answers = co_await run_on_hosts(context_, topology_, hosts, script);
+    const bool has_new_rosters = applied.shut_out != seen_.newest.shut_out;
+    SEALANE_CO_CHECK(check_enough_hosts(answers, has_new_rosters ? answers.size() : 1));
+    ClusterPool pool(context_.world, topology_);
+    Status stored = co_await write_cluster_copies(pool, seen_, applied_json(applied));
+    co_await pool.stop();
+    co_return stored;
 }
 
 }  // namespace sealane::topology

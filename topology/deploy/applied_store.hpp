@@ -1,6 +1,7 @@
 #pragma once
 // Every host keeps a copy of the applied topology in /etc/sealane/applied, where it can be read
-// while no cluster has a quorum. The newest copy counts.
+// while no cluster has a quorum. A cluster in Kubernetes keeps one in its metadata. The newest copy
+// counts.
 
 #include "common/runtime/task_group.hpp"
 #include "topology/deploy/applied_topology.hpp"
@@ -17,7 +18,8 @@ struct AppliedCopies {
     AppliedTopology newest;
     std::map<std::string, HostRecord> hosts;  // that have answered
     std::map<std::string, Error> silent;
-    std::vector<std::string> damaged;  // hosts whose copy cannot be read
+    std::vector<std::string> damaged;              // hosts and clusters whose copy cannot be read
+    std::map<std::string, std::int64_t> clusters;  // that have answered, with their copies' serials
 };
 
 // Asks `hosts`, and then the other hosts that the newest copy names, except the `forgotten` ones.
@@ -40,7 +42,8 @@ class DeploymentLock {
     [[nodiscard]] runtime::Task<void> release();
     // Fails once the lease could not be renewed.
     [[nodiscard]] Status check() const;
-    // Writes to all hosts that had answered. Fails if none has stored it.
+    // Writes to all hosts and clusters that had answered, and gives the mirrors their rosters.
+    // Fails if no host has stored it, or if a cluster or the host of a new roster has not.
     [[nodiscard]] runtime::Task<Status> store(AppliedTopology applied);
 
  private:

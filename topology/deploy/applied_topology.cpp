@@ -3,8 +3,10 @@
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "topology/model/hosts.hpp"
+#include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/plan/content_plan.hpp"
+#include "topology/plan/render.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -23,6 +25,7 @@ void stored_fields(AppliedProcess& one, auto field) {
     field("host", one.host);
     field("unit", one.unit);
     field("cluster", one.cluster);
+    field("retired", one.is_retired);
 }
 void stored_fields(AppliedSite& one, auto field) {
     field("name", one.name);
@@ -46,6 +49,9 @@ void stored_fields(AppliedLink& one, auto field) {
 void stored_fields(AppliedContent& one, auto field) {
     field("cluster", one.cluster);
     field("what", one.what);
+    field("topic", one.topic);
+    field("quota", one.quota);
+    field("setting", one.setting);
 }
 void stored_fields(AppliedTopology& one, auto field) {
     field("revision", one.revision);
@@ -57,6 +63,8 @@ void stored_fields(AppliedTopology& one, auto field) {
     field("sites", one.sites);
     field("links", one.links);
     field("contents", one.contents);
+    field("changing_voters", one.changing_voters);
+    field("shut_out", one.shut_out);
 }
 
 template <class T>
@@ -82,6 +90,9 @@ bool read_stored(const boost::json::value& from, T& to) {
     if constexpr (std::is_same_v<T, std::string>) {
         if (from.is_string()) to = std::string_view(from.get_string());
         return from.is_string();
+    } else if constexpr (std::is_same_v<T, bool>) {
+        to = from.is_bool() && from.get_bool();
+        return from.is_bool();
     } else if constexpr (std::is_integral_v<T>) {
         if (from.is_int64()) to = from.get_int64();
         return from.is_int64();
@@ -92,7 +103,7 @@ bool read_stored(const boost::json::value& from, T& to) {
     } else {
         bool fits = from.is_object();
         stored_fields(to, [&](const char* key, auto& value) {
-            fits = fits && from.get_object().contains(key) && read_stored(from.at(key), value);
+            fits = fits && (!from.get_object().contains(key) || read_stored(from.at(key), value));
         });
         return fits;
     }
@@ -150,19 +161,33 @@ AppliedLink applied_link(const Link& link) {
 // Returns the declared values as text, for the digest.
 std::string add_applied_contents(const Cluster& cluster, std::vector<AppliedContent>& contents) {
     std::string values;
-    const auto add = [&](const std::string& what, const std::string& value) {
-        contents.push_back({cluster.name.value, what});
-        values += concat(cluster.name.value, " ", what, " ", value, "\n");
+    const auto add = [&](AppliedContent one, const std::string& value) {
+        values += concat(one.cluster, " ", one.what, " ", value, "\n");
+        contents.push_back(std::move(one));
     };
+    const std::string& at = cluster.name.value;
     for (const WantedTopic& topic : cluster.topics) {
-        add("topic " + topic.name.value, concat(topic.partitions, " ", topic.replication_factor));
+        const std::string& name = topic.name.value;
+        add({at, "topic " + name, name}, concat(topic.partitions, " ", topic.replication_factor));
         for (const auto& [key, value] : topic.config)
-            add(key + " of topic " + topic.name.value, value);
+            add({at, key + " of topic " + name, name, {}, key}, value);
     }
-    for (const WantedQuota& quota : cluster.quotas)
+    for (const WantedQuota& quota : cluster.quotas) {
+        std::vector<std::string> entity;
+        for (const auto& [type, name] : quota.entity)
+            entity.push_back(name ? type + "=" + *name : type);
         for (const auto& [key, value] : quota.limits)
-            add(key + " of " + quota_holder(quota.entity), std::to_string(value));
+            add({at, key + " of " + quota_holder(quota.entity), "", entity, key},
+                std::to_string(value));
+    }
     return values;
+}
+
+std::string files_of_pods(const Topology& topology, const Cluster& cluster) {
+    std::string files = render_mirror(topology, cluster.domain.value).value_or("");
+    for (const Broker& broker : cluster.brokers)
+        files += render_broker(topology, cluster.name.value, broker.id).value_or("");
+    return files;
 }
 
 template <class Entry>
@@ -233,6 +258,8 @@ AppliedTopology next_revision(
     for (const Cluster& cluster : topology.clusters) {
         if (cluster.kind == ClusterKind::kSealane)
             next.sites.push_back(applied_site(topology, cluster));
+        if (kubernetes_of(topology, cluster) != nullptr)
+            deployed += files_of_pods(topology, cluster);
         deployed += add_applied_contents(cluster, next.contents);
     }
     for (const Link& link : topology.links) next.links.push_back(applied_link(link));
@@ -255,7 +282,9 @@ AppliedTopology departures(AppliedTopology before, const AppliedTopology& file) 
 }
 
 AppliedTopology with_departures(AppliedTopology file, const AppliedTopology& departed) {
-    std::ranges::copy(departed.processes, std::back_inserter(file.processes));
+    for (const AppliedProcess& one : departed.processes)
+        file.processes.emplace_back(one).is_retired = true;
+    std::ranges::copy(departed.contents, std::back_inserter(file.contents));
     std::ranges::copy(departed.sites, std::back_inserter(file.sites));
     std::ranges::copy(departed.links, std::back_inserter(file.links));
     return file;

@@ -11,6 +11,8 @@ struct AppliedProcess {
     std::string host;
     std::string unit;
     std::string cluster;  // empty for a mirror
+    bool is_retired = false;
+    [[nodiscard]] std::string mirror_domain() const { return unit.substr(unit.find('@') + 1); }
     [[nodiscard]] auto key() const { return std::tie(host, unit); }
 };
 
@@ -42,6 +44,9 @@ struct AppliedLink {
 struct AppliedContent {
     std::string cluster;
     std::string what;  // "retention.ms of topic orders"
+    std::string topic = {};
+    std::vector<std::string> quota = {};  // its entity: "user=reports", or "user" for the default
+    std::string setting = {};             // empty for the topic itself
     [[nodiscard]] auto key() const { return std::tie(cluster, what); }
 };
 
@@ -55,10 +60,12 @@ struct AppliedTopology {
     std::vector<AppliedSite> sites;
     std::vector<AppliedLink> links;
     std::vector<AppliedContent> contents;
+    std::vector<std::string> changing_voters = {};  // clusters
+    std::vector<std::string> shut_out = {};  // the mirrors of sites that were retired while down
 };
 
 [[nodiscard]] std::string applied_json(const AppliedTopology& applied);
-// Unknown keys are ignored. kMalformed: the text is no such record.
+// Unknown keys are ignored, and missing ones are empty. kMalformed: the text is no such record.
 [[nodiscard]] Result<AppliedTopology> parse_applied(std::string_view text);
 
 // The file as the successor of `before`, which keeps its revision if the file deploys the same.

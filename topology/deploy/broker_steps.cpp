@@ -14,7 +14,7 @@ class ForeseenCluster {
  public:
     explicit ForeseenCluster(const ClusterState& now) : state_(now) {
         state_.quorum->observers.clear();
-        for (QuorumNode& voter : state_.quorum->voters) voter = {voter.id, {}};
+        for (QuorumNode& voter : state_.quorum->voters) voter = caught_up(voter.id);
         for (const ClusterBroker& broker : now.brokers)
             set_serving(broker.id, is_serving(now, broker.id));
     }
@@ -27,7 +27,7 @@ class ForeseenCluster {
         if (state_.broker(id) == nullptr) broker = state_.brokers.insert(broker, {id, "", ""});
         broker->fenced = !serves;
         broker->unreachable.clear();
-        if (serves) state_.quorum->observers.push_back({id, {}, state_.quorum->high_watermark});
+        if (serves) state_.quorum->observers.push_back(caught_up(id));
         for (ClusterPartition& partition : state_.partitions) {
             std::erase(partition.in_sync, id);
             if (serves && partition.has_replica(id)) partition.in_sync.push_back(id);
@@ -38,7 +38,7 @@ class ForeseenCluster {
         std::vector<QuorumNode>& voters = state_.quorum->voters;
         std::erase_if(voters, [id](const QuorumNode& voter) { return voter.id == id; });
         if (is_voter)
-            voters.insert(std::ranges::lower_bound(voters, id, {}, &QuorumNode::id), {id, {}});
+            voters.insert(std::ranges::lower_bound(voters, id, {}, &QuorumNode::id), caught_up(id));
     }
 
     void reassign(const ReassignmentPlan& moves) {
@@ -55,6 +55,10 @@ class ForeseenCluster {
     }
 
  private:
+    [[nodiscard]] QuorumNode caught_up(BrokerId id) const {
+        return {id, {}, state_.quorum->high_watermark};
+    }
+
     ClusterState state_;
 };
 
@@ -65,6 +69,7 @@ struct ClusterMembers {
     StepPlan& plan;
     std::vector<const ProcessFacts*> wanted = {};
     std::vector<const ProcessFacts*> retired = {};  // on hosts that answer
+    bool has_lost_hosts = false;                    // that leave the file now, and do not answer
 
     void add(StepKind kind, const ProcessFacts& one, BrokerIds awaited = {}) const {
         plan.add(kind, situation, one);
@@ -98,7 +103,7 @@ struct ClusterMembers {
 class RollingChange {
  public:
     explicit RollingChange(const ClusterMembers& members)
-        : m_(members), now_(*members.cluster.state), foreseen_(now_) {}
+        : m_(members), now_(*members.cluster.state), foreseen_(now_), voters_(wanted_voters()) {}
 
     void run() {
         // A broker that runs may only be slow, so the steps that need it wait for it.
@@ -107,21 +112,19 @@ class RollingChange {
         for (const ProcessFacts* one : m_.wanted) retire_twins(*one);
         for (const ProcessFacts* one : m_.wanted) prepare_member(*one);
         for (const QuorumNode& voter : now_.quorum->voters)
-            if (!m_.cluster.voters.contains(voter.id) && !is_serving(foreseen_.state(), voter.id))
+            if (!voters_.contains(voter.id) && !is_serving(foreseen_.state(), voter.id))
                 remove_vote(voter.id);
         // Dead brokers are replaced and drained first, because that restores the redundancy.
         for (const bool serves : {false, true}) {
             for (const ProcessFacts* one : m_.wanted)
                 if (!is_member(*one) && one->is_reachable() && is_serving(now_, one->id) == serves)
                     admit(*one);
-            for (const BrokerId id : m_.cluster.voters) add_vote(id);
+            for (const BrokerId id : voters_) add_vote(id);
             // A voter that runs keeps its vote until all voters of the file have theirs.
-            const bool all_vote = std::ranges::all_of(m_.cluster.voters, [this](BrokerId id) {
-                return foreseen_.votes(id);
-            });
+            const bool all_vote =
+                std::ranges::all_of(voters_, [this](BrokerId id) { return foreseen_.votes(id); });
             for (const QuorumNode& voter : now_.quorum->voters)
-                if (serves && all_vote && !m_.cluster.voters.contains(voter.id))
-                    remove_vote(voter.id);
+                if (serves && all_vote && !voters_.contains(voter.id)) remove_vote(voter.id);
             for (const BrokerId id : leaving())
                 if (is_serving(now_, id) == serves) dismiss(id);
         }
@@ -129,9 +132,31 @@ class RollingChange {
         for (const bool serves : {false, true})
             for (const ProcessFacts* one : restarts_)
                 if (is_serving(now_, one->id) == serves) restart(*one);
+        if (!std::ranges::equal(foreseen_.state().quorum->voters, voters_, {}, &QuorumNode::id)) {
+            m_.plan.changing_voters.insert(m_.cluster.name);
+            m_.plan.unsettled_voters.insert(m_.cluster.name);
+        }
+        if (voters_ != m_.cluster.voters)
+            m_.plan.effects.push_back(
+                m_.cluster.name + " keeps its voters " + id_list({voters_.begin(), voters_.end()}) +
+                ", which are not those of the file"
+            );
     }
 
  private:
+    [[nodiscard]] BrokerIds wanted_voters() const {
+        if (!keeps_voters(m_.situation, m_.cluster)) return m_.cluster.voters;
+        BrokerIds ids;
+        for (const QuorumNode& voter : now_.quorum->voters) {
+            if (leaving().contains(voter.id)) return m_.cluster.voters;
+            ids.insert(voter.id);
+        }
+        for (const ProcessFacts* one : m_.wanted)
+            if (m_.cluster.voters.contains(one->id) && one->is_reachable() && !is_member(*one))
+                ids.insert(one->id);
+        return ids;
+    }
+
     [[nodiscard]] bool is_registered(const ProcessFacts& one) const {
         const ClusterBroker* const registered = now_.broker(one.id);
         return registered != nullptr && one.addresses.contains(registered->address);
@@ -173,6 +198,8 @@ class RollingChange {
         if (why.empty()) why = step_obstacle(m_.situation, step, foreseen_.state());
         if (why.empty()) {
             m_.plan.steps.push_back(step);
+            if (step.kind == StepKind::kAddVoter || step.kind == StepKind::kRemoveVoter)
+                m_.plan.changing_voters.insert(step.cluster);
             return true;
         }
         std::string what = step_text(m_.situation, step);
@@ -183,7 +210,7 @@ class RollingChange {
     }
 
     void add_vote(BrokerId id) {
-        if (m_.cluster.voters.contains(id) && !foreseen_.votes(id) &&
+        if (voters_.contains(id) && !foreseen_.votes(id) &&
             attempt(step_for(StepKind::kAddVoter, id)))
             foreseen_.set_voter(id, true);
     }
@@ -351,6 +378,7 @@ class RollingChange {
     const ClusterMembers& m_;
     const ClusterState& now_;
     ForeseenCluster foreseen_;
+    BrokerIds voters_;
     std::vector<const ProcessFacts*> restarts_;
 };
 
@@ -420,8 +448,9 @@ class ColdStart {
     }
 
     void replace_site(std::string_view how) {
-        if (m_.retired.empty()) return;
         const std::string& name = m_.cluster.name;
+        if (all_answer()) m_.plan.replaced.insert(name);
+        if (m_.retired.empty() && (!m_.has_lost_hosts || !all_answer())) return;
         const SiteRole role = m_.cluster.role;
         const bool is_rebuilt = role == SiteRole::kStandby || role == SiteRole::kWitness;
         if (!all_answer()) {
@@ -449,6 +478,11 @@ class ColdStart {
             " starts ",
             how,
             " on its new hosts, and its data stays on the old ones",
+            m_.has_lost_hosts ? ", with any records that it had not replicated" : "",
+            role == SiteRole::kPrimary && m_.has_lost_hosts
+                ? ". It is the primary of its pair, which serves no clients until it has failed "
+                  "over"
+                : "",
             is_rebuilt ? ". Its pair is not protected until it has caught up" : "",
             role == SiteRole::kStandby ? ", and synchronous writes wait for `degrade_after`" : ""
         ));
@@ -513,9 +547,14 @@ void retire_site(const ClusterMembers& members) {
 
 void plan_brokers(const Situation& situation, const ClusterFacts& cluster, StepPlan& plan) {
     ClusterMembers members{situation, cluster, plan};
-    for (const ProcessFacts& one : situation.processes)
-        if (one.cluster == cluster.name && (one.is_wanted() || one.is_reachable()))
+    for (const ProcessFacts& one : situation.processes) {
+        if (one.cluster != cluster.name) continue;
+        if (one.is_wanted() || one.is_reachable()) {
             (one.is_wanted() ? members.wanted : members.retired).push_back(&one);
+        } else if (!one.was_retired) {
+            members.has_lost_hosts = true;
+        }
+    }
     if (members.wanted.empty()) {
         retire_site(members);
     } else if (cluster.state && has_quorum_leader(*cluster.state)) {

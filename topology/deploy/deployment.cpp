@@ -5,11 +5,14 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/host_facts.hpp"
-#include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/retired_sites.hpp"
+#include "topology/deploy/step_safety.hpp"
 #include "topology/links/cluster_access.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/model/kubernetes.hpp"
 
 #include <algorithm>
 
@@ -19,13 +22,17 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kClusterLookTimeout = 10s;
+constexpr Duration kAwaitLeaderPause = 500ms;
+
+bool is_brought_up(const DeploymentPlan& planned, const std::string& cluster) {
+    return std::ranges::any_of(planned.work.steps, [&](const DeploymentStep& step) {
+        return step.cluster == cluster && !step.awaited.empty();
+    });
+}
 
 // A cluster that the steps bring up need not answer yet.
 void expect_to_start(const DeploymentPlan& planned, PlannedContents& contents) {
-    const bool starts = std::ranges::any_of(planned.work.steps, [&](const DeploymentStep& step) {
-        return step.cluster == contents.cluster && !step.awaited.empty();
-    });
-    if (!starts || !contents.trouble) return;
+    if (!is_brought_up(planned, contents.cluster) || !contents.trouble) return;
     contents.trouble.reset();
     const Cluster& cluster = *planned.topology.find_cluster(contents.cluster);
     contents.plan.changes =
@@ -71,49 +78,74 @@ bool retires_old_brokers(const DeploymentPlan& planned, const std::string& clust
     return has_found;
 }
 
-// An empty twin would replace a running cluster, and the operator would then lose sight of the
-// records that clients write to the old one.
-Task<void> refuse_twins(ClusterPool& pool, const DeploymentPlan& planned, PairChanges& changes) {
-    const std::set<std::string> running = running_clusters(planned);
-    for (const Pair& pair : planned.topology.pairs)
-        for (std::size_t side = 0; side < 2; ++side) {
-            const std::string& name = pair.clusters.at(side).value;
-            const std::string& other = pair.clusters.at(1 - side).value;
-            if (!starts_empty(planned, name) || !running.contains(other) ||
-                retires_old_brokers(planned, name) ||
-                !co_await hears_other_cluster(pool, other, pair.name.value))
-                continue;
-            changes.refusals.push_back(
-                name + " would start empty, but " + other +
-                " still hears it from other hosts. "
-                "Restore its hosts in the file. To move it, first make " +
-                other + " the primary of pair " + pair.name.value +
-                ", and stop the brokers and mirrors on the old hosts"
-            );
-        }
+Task<PairEdit> edit_of_pair(ClusterPool& pool, const DeploymentPlan& planned, const Pair& pair) {
+    PairEdit facts{pair.name.value};
+    if (reordered_pairs(planned.topology, planned.hosts.processes).contains(facts.name)) {
+        const PairDirection direction =
+            co_await pair_direction(pool, pair, pool.world().now() + kClusterLookTimeout);
+        // A pair that was made of links serves no clients until their primary is listed first.
+        facts.is_reordered = direction.primary != 0 || direction.has_moved;
+    }
+    for (std::size_t side = 0; side < 2; ++side) {
+        const std::string& name = pair.clusters.at(side).value;
+        const std::string& other = pair.clusters.at(1 - side).value;
+        if (starts_empty(planned, name) && running_clusters(planned).contains(other) &&
+            !retires_old_brokers(planned, name) &&
+            co_await hears_other_cluster(pool, other, facts.name))
+            facts.live_twin = {name, other};
+    }
+    co_return facts;
 }
 
-Task<PairChanges> look_at_running_pairs(
-    runtime::World& world, const DeploymentPlan& planned, const Topology& sites
-) {
-    ClusterPool pool(world, sites);
-    PairChanges changes = co_await look_at_pairs(
-        pool, running_clusters(planned), dropped_links(planned.topology, planned.hosts.processes)
-    );
-    for (const std::string& pair : reordered_pairs(planned.topology, planned.hosts.processes)) {
-        const PairDirection direction = co_await pair_direction(
-            pool, *planned.topology.find_pair(pair), world.now() + kClusterLookTimeout
-        );
-        // A pair that was made of links serves no clients until their primary is listed first.
-        if (direction.primary == 0 && !direction.has_moved) continue;
-        changes.refusals.push_back(
-            "the order of the `clusters` of pair " + pair +
-            " has changed, so its clients would lose their "
-            "addresses. Restore the order; to change the primary, run: " +
-            SuggestedCommand{"pair switchover", {pair}}.text()
-        );
+// Whether a cluster of the removed pair is neither in the file nor on recorded hosts.
+Task<bool> lacks_other_cluster(ClusterPool& pool, const DeploymentPlan& planned, std::string pair) {
+    const AppliedTopology& applied = planned.hosts.copies.newest;
+    const auto is_known = [&](const std::string& cluster) {
+        return planned.topology.find_cluster(cluster) != nullptr ||
+               std::ranges::count(applied.processes, cluster, &AppliedProcess::cluster) > 0;
+    };
+    for (const AppliedLink& link : applied.links)
+        if (link.pair == pair) co_return !is_known(link.from) || !is_known(link.to);
+    std::set<std::string> responding;  // cluster IDs
+    std::vector<std::string> sources;
+    for (const std::string& name : sealane_clusters(pool.topology())) {
+        if (starts_empty(planned, name)) continue;
+        // The removal waits for such a cluster, unless the operator has said that it is off.
+        if (!planned.pairs.clusters.contains(name)) co_return false;
+        const auto report = co_await stored_links_of(pool, name);
+        if (!report) co_return true;
+        responding.insert(report->cluster_id);
+        for (const auto& link : report->links)
+            if (pair_of_stored_link(link) == pair) sources.push_back(link.source_cluster_id);
     }
-    co_await refuse_twins(pool, planned, changes);
+    co_return sources.size() == 1 && !responding.contains(sources.front());
+}
+
+// Fills in the plan's `pairs` and `situation`.
+Task<void> look_at_running_pairs(
+    runtime::World& world,
+    DeploymentPlan& planned,
+    const Topology& sites,
+    const std::set<std::string>& skipped
+) {
+    std::set<std::string> asked = running_clusters(planned);
+    std::erase_if(asked, [&](const std::string& name) {
+        const Cluster* const cluster = sites.find_cluster(name);
+        return skipped.contains(name) && cluster != nullptr &&
+               kubernetes_of(sites, *cluster) != nullptr;
+    });
+    ClusterPool pool(world, sites);
+    PairChanges& changes = planned.pairs;
+    changes = co_await look_at_pairs(
+        pool, std::move(asked), dropped_links(planned.topology, planned.hosts.processes)
+    );
+    planned.situation = situation_of(sites, planned.hosts, changes, skipped);
+    for (const Pair& pair : planned.topology.pairs)
+        planned.situation.pairs.push_back(co_await edit_of_pair(pool, planned, pair));
+    for (const auto& [name, pair] : changes.removed) {
+        const bool lacks = co_await lacks_other_cluster(pool, planned, name);
+        planned.situation.pairs.push_back({.name = name, .lacks_other_cluster = lacks});
+    }
     co_await pool.stop();
     for (const std::string& pair : renumbered_pairs(planned.topology, planned.hosts.processes))
         changes.warnings.push_back(
@@ -127,27 +159,17 @@ Task<PairChanges> look_at_running_pairs(
             " get other addresses, so its clients need new bootstrap servers; see: " +
             SuggestedCommand{"pair client-config", {pair}}.text()
         );
-    co_return changes;
 }
 
-// The other cluster would take over as soon as this one stops serving the pair.
-void refuse_one_sided_removals(DeploymentPlan& planned) {
-    for (const auto& [pair, removed] : planned.pairs.removed) {
-        if (std::ranges::count(planned.hosts.departed.links, pair, &AppliedLink::pair) > 0)
-            continue;
-        std::set<std::string> sides;
-        for (const PlannedProcess& one : planned.hosts.processes)
-            if (!one.process.cluster.empty() &&
-                (one.trouble || dropped_pair_listeners(one).contains(pair)))
-                sides.insert(one.process.cluster);
-        if (sides.size() == 1 && planned.hosts.copies.newest.revision == 0)
-            planned.pairs.refusals.push_back(
-                "pair " + pair +
-                " has left the file together with its other cluster, which could " +
-                "become a second primary. First apply the file that has the pair, so that its " +
-                "hosts are recorded"
-            );
-    }
+// Whether the cluster will have a leader without any step, as after an election on a busy host.
+bool runs_majority(const Situation& situation, const ClusterFacts& cluster) {
+    const auto is_running_voter = [&cluster](const ProcessFacts& one) {
+        return one.cluster == cluster.name && one.runs() && one.configured_voters.contains(one.id);
+    };
+    const auto first = std::ranges::find_if(situation.processes, is_running_voter);
+    return first != situation.processes.end() &&
+           2 * std::ranges::count_if(situation.processes, is_running_voter) >
+               std::ssize(first->configured_voters);
 }
 
 Task<void> read_cluster_states(runtime::World& world, DeploymentPlan& planned) {
@@ -160,14 +182,20 @@ Task<void> read_cluster_states(runtime::World& world, DeploymentPlan& planned) {
             (brokers > 1 || cluster.applied != cluster.voters))
             asked.push_back(&cluster);
     }
-    const auto read = [&world, &topology = planned.topology](ClusterFacts* facts) -> Task<void> {
+    const auto read = [&, &topology = planned.topology](ClusterFacts* facts) -> Task<void> {
         auto options = client_options(topology, *topology.find_cluster(facts->name));
         if (!options) co_return;
         have_little_patience(*options);
         client::ClusterClient cluster(world, *std::move(options));
-        auto state =
-            co_await read_cluster_state(cluster, "", world.now() + 2 * kClusterLookTimeout);
-        if (state) facts->state = *std::move(state);
+        const Instant deadline = world.now() + 2 * kClusterLookTimeout;
+        while (world.now() < deadline) {
+            auto state = co_await read_cluster_state(cluster, "", deadline);
+            if (!state) break;
+            facts->state = *std::move(state);
+            if (has_quorum_leader(*facts->state) || !runs_majority(planned.situation, *facts))
+                break;
+            co_await world.sleep(kAwaitLeaderPause);
+        }
         co_await cluster.stop();
     };
     co_await runtime::for_each_at_once<ClusterFacts*>(world, std::move(asked), read);
@@ -230,6 +258,50 @@ Task<void> read_departures(runtime::World& world, DeploymentPlan& planned, const
     co_await pool.stop();
 }
 
+// The links of a replaced site stay, but what they have not shipped remains on the old disks.
+Task<void> read_replaced_sources(runtime::World& world, DeploymentPlan& planned) {
+    AppliedTopology old = planned.hosts.copies.newest;
+    std::erase_if(old.sites, [&planned](const AppliedSite& site) {
+        const auto leaves_now = [&site](const AppliedProcess& one) {
+            return one.cluster == site.name && !one.is_retired;
+        };
+        return !starts_empty(planned, site.name) ||
+               std::ranges::none_of(planned.hosts.departed.processes, leaves_now);
+    });
+    if (old.sites.empty()) co_return;
+    const auto is_replaced = [&old](const Text& cluster) {
+        return std::ranges::count(old.sites, cluster.value, &AppliedSite::name) > 0;
+    };
+    Topology former = planned.topology;
+    std::erase_if(former.clusters, [&](const Cluster& one) { return is_replaced(one.name); });
+    former = with_departed_sites(std::move(former), old);
+    const LinkPrimaries primaries = co_await read_link_primaries(world, former);
+    ClusterPool pool(world, former);
+    for (const Link& link : former.links) {
+        const std::string& name = link.name.value;
+        if (!is_replaced(link.from) ||
+            (primaries.contains(name) && primaries.at(name) == link.to.value))
+            continue;
+        std::optional<std::int64_t>& lag = planned.unshipped[name];
+        if (!retires_old_brokers(planned, link.from.value)) continue;
+        const LinkStatus status =
+            co_await link_status(pool, link, world.now() + kClusterLookTimeout);
+        if (status.lag_is_known) lag = status.lag();
+    }
+    co_await pool.stop();
+}
+
+Task<ResetPlan> look_at_resets(runtime::World& world, const DeploymentPlan& planned) {
+    const std::vector<AppliedContent>& departed = planned.hosts.departed.contents;
+    if (departed.empty()) co_return ResetPlan{};
+    std::set<std::string> silent = sealane_clusters(planned.topology);
+    std::erase_if(silent, [&planned](const std::string& name) {
+        return planned.pairs.clusters.contains(name) || is_brought_up(planned, name);
+    });
+    const LinkPrimaries primaries = co_await read_link_primaries(world, planned.topology);
+    co_return plan_resets(planned.topology, departed, primaries, silent);
+}
+
 // A single broker takes its voters from its file, so it stays the only voter until the new brokers
 // follow it. Returns whether the file has such a cluster.
 Result<bool> keep_single_voters(DeploymentPlan& planned) {
@@ -278,16 +350,17 @@ Task<Result<DeploymentPlan>> plan_deployment(
     planned.contents = co_await look_at_contents(
         context, planned.topology, context.world.now() + kClusterLookTimeout
     );
-    planned.pairs = co_await look_at_running_pairs(context.world, planned, sites);
-    planned.situation = situation_of(sites, planned.hosts, planned.pairs, options.skipped);
+    co_await look_at_running_pairs(context.world, planned, sites, options.skipped);
     co_await read_cluster_states(context.world, planned);
     co_await read_departures(context.world, planned, sites);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
     planned.work.needs_second_round |= is_interim;
-    refuse_one_sided_removals(planned);
-    for (const auto& refusals : {host_refusals(planned.hosts.processes), planned.work.refusals})
-        std::ranges::copy(refusals, std::back_inserter(planned.pairs.refusals));
+    planned.pairs.refusals = planned.work.refusals;
+    planned.hosts.file.shut_out =
+        mirrors_to_shut_out(planned.hosts.copies, planned.hosts.file, planned.work);
+    co_await read_replaced_sources(context.world, planned);
+    planned.resets = co_await look_at_resets(context.world, planned);
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_return planned;
 }
@@ -303,6 +376,7 @@ bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
 }
 
 bool any_pending(const DeploymentPlan& planned) {
+    if (!planned.resets.pending.empty()) return true;
     return !planned.work.pending.empty() ||
            std::ranges::any_of(planned.contents, [](const auto& one) {
                return one.trouble.has_value();
@@ -310,6 +384,9 @@ bool any_pending(const DeploymentPlan& planned) {
 }
 
 bool any_work(const DeploymentPlan& planned) {
+    if (!planned.resets.due.empty() ||
+        planned.hosts.file.shut_out != planned.hosts.copies.newest.shut_out)
+        return true;
     return !planned.work.steps.empty() ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }

@@ -3,6 +3,7 @@
 
 #include "topology/base/operation.hpp"
 #include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/content_resets.hpp"
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/steps.hpp"
@@ -18,10 +19,12 @@ struct DeploymentPlan {
     Topology topology;
     HostSurvey hosts;
     std::vector<PlannedContents> contents;
+    ResetPlan resets;
     PairChanges pairs;    // its refusals are those of the whole deployment
     Situation situation;  // its processes are those of `hosts`, in the same order
     StepPlan work;
-    // By removed link: the records that its target lacks. Empty if that is not known.
+    // By link that is removed, or whose source is replaced: the records that its target lacks.
+    // Empty if that is not known.
     std::map<std::string, std::optional<std::int64_t>> unshipped;
 };
 

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/deploy/host_facts.hpp"
 
 #include <algorithm>
 
@@ -44,21 +45,43 @@ std::string revision_text(const HostSurvey& hosts) {
     return text + "\n";
 }
 
-std::string removed_link_effect(const DeploymentPlan& planned, const AppliedLink& link) {
-    std::string text = "Link " + link.name + " stops";
+std::string unshipped_effect(const DeploymentPlan& planned, const AppliedLink& link) {
+    const bool stays = planned.topology.find_link(link.name) != nullptr;
+    std::string text = "Link " + link.name + (stays ? " gets an empty source" : " stops");
     if (const auto& lag = planned.unshipped.at(link.name); !lag) {
         text += ", and it is not known how many records it has not shipped";
     } else if (*lag > 0) {
         text +=
             concat(", and ", count_text(*lag), " records of ", link.from, " never reach ", link.to);
     }
-    if (!link.pair.empty() || planned.topology.find_cluster(link.from) == nullptr) return text;
+    if (stays || !link.pair.empty() || planned.topology.find_cluster(link.from) == nullptr)
+        return text;
     return text + ". To end its retention hold, run: " +
            SuggestedCommand{"cluster release", {link.name}, {{"cluster", link.from}}}.text();
 }
 
-PlanLines effect_lines(const DeploymentPlan& planned) {
+PlanLines record_lines(const DeploymentPlan& planned) {
+    std::set<std::string> lines;
+    for (const AppliedLink& link : planned.hosts.copies.newest.links)
+        if (planned.unshipped.contains(link.name)) lines.insert(unshipped_effect(planned, link));
+    for (const PlannedProcess& one : planned.hosts.processes)
+        for (const std::string& change : changed_cleanup_options(one))
+            lines.insert(
+                one.process.cluster + " changes " + change +
+                ", and deletes the records that are then not retained"
+            );
+    return {lines.begin(), lines.end()};
+}
+
+PlanLines reset_lines(const DeploymentPlan& planned) {
     PlanLines lines;
+    for (const ContentReset& one : planned.resets.due)
+        lines.push_back(one.cluster + " resets " + one.content.what + " to its default");
+    return lines;
+}
+
+PlanLines effect_lines(const DeploymentPlan& planned) {
+    PlanLines lines = record_lines(planned);
     for (const auto& [name, pair] : planned.pairs.removed)
         lines.push_back(
             "The clients of pair " + name + " fail until they use the primary's ordinary " +
@@ -67,10 +90,8 @@ PlanLines effect_lines(const DeploymentPlan& planned) {
     std::ranges::copy(planned.work.effects, std::back_inserter(lines));
     const AppliedTopology& departed = planned.hosts.departed;
     for (const AppliedLink& link : departed.links) {
-        if (planned.unshipped.contains(link.name)) {
-            lines.push_back(removed_link_effect(planned, link));
-        } else if (const Pair* const pair = planned.topology.find_pair(link.pair);
-                   pair != nullptr && !link.witness.empty() && pair->links[0] == link.name) {
+        if (const Pair* const pair = planned.topology.find_pair(link.pair);
+            pair != nullptr && !link.witness.empty() && pair->links[0] == link.name) {
             lines.push_back(concat(
                 "Pair ",
                 link.pair,
@@ -80,11 +101,19 @@ PlanLines effect_lines(const DeploymentPlan& planned) {
             ));
         }
     }
-    for (const AppliedContent& one : departed.contents)
-        if (planned.topology.find_cluster(one.cluster) != nullptr)
+    for (const AppliedSite& site : planned.hosts.copies.newest.sites)
+        if (planned.topology.find_cluster(site.name) == nullptr &&
+            std::ranges::count(
+                planned.hosts.copies.newest.processes, site.name, &AppliedProcess::cluster
+            ) == 0)
             lines.push_back(
-                "The file no longer has " + one.what + ", which " + one.cluster + " keeps"
+                site.name + " has left the file, and runs until you uninstall its releases"
             );
+    for (const std::string& mirror : planned.hosts.file.shut_out)
+        if (std::ranges::count(planned.hosts.copies.newest.shut_out, mirror) == 0)
+            lines.push_back("The other sites refuse the mirror of " + mirror + " from now on");
+    std::ranges::move(reset_lines(planned), std::back_inserter(lines));
+    std::ranges::copy(planned.resets.kept, std::back_inserter(lines));
     return lines;
 }
 
@@ -101,6 +130,11 @@ PlanLines pending_lines(const DeploymentPlan& planned) {
     PlanLines lines;
     for (const PendingChange& one : planned.work.pending)
         lines.push_back(one.what + ": " + one.why);
+    for (const ContentReset& one : planned.resets.pending)
+        lines.push_back(
+            "the reset of " + one.content.what + ": " +
+            (one.cluster.empty() ? "its link has no primary now" : one.cluster + " does not answer")
+        );
     for (const PlannedContents& one : planned.contents)
         if (one.trouble)
             lines.push_back("the topics and quotas of " + one.cluster + ": it does not answer");
@@ -175,6 +209,7 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
 bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now) {
     return confirmed.hosts.file.revision == now.hosts.file.revision &&
            confirmed.work.effects == now.work.effects &&
+           reset_lines(confirmed) == reset_lines(now) &&
            decisions_text(confirmed, PlanDetail::kDiff) == decisions_text(now, PlanDetail::kDiff);
 }
 

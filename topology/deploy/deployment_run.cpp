@@ -78,17 +78,29 @@ class Application {
  private:
     [[nodiscard]] Instant limit() const { return context_.world.now() + patience_; }
 
-    [[nodiscard]] AppliedTopology remaining() const {
-        return remaining_departures(planned_.hosts, planned_.work.unfinished);
+    [[nodiscard]] AppliedTopology record_before_steps(AppliedTopology file) const {
+        const std::set<std::string>& changing = planned_.work.changing_voters;
+        file.changing_voters.assign(changing.begin(), changing.end());
+        return with_departures(std::move(file), planned_.hosts.departed);
+    }
+    [[nodiscard]] AppliedTopology record_after_steps(AppliedTopology file) const {
+        const std::set<std::string>& changing = planned_.work.unsettled_voters;
+        file.changing_voters.assign(changing.begin(), changing.end());
+        AppliedTopology left = remaining_departures(planned_.hosts, planned_.work.unfinished);
+        left.contents.clear();
+        for (const ContentReset& one : planned_.resets.pending)
+            left.contents.push_back(one.content);
+        return with_departures(std::move(file), left);
     }
     [[nodiscard]] bool is_stored() const {
         const AppliedCopies& copies = planned_.hosts.copies;
         const auto has_newest = [&](const auto& host) {
             return host.second.serial == copies.newest.serial;
         };
+        for (const auto& [cluster, serial] : copies.clusters)
+            if (serial != copies.newest.serial) return false;
         return std::ranges::all_of(copies.hosts, has_newest) &&
-               applied_json(with_departures(planned_.hosts.file, remaining())) ==
-                   applied_json(copies.newest);
+               applied_json(record_after_steps(planned_.hosts.file)) == applied_json(copies.newest);
     }
 
     // The record names a process before it starts, and until it is retired, so that any later file
@@ -100,14 +112,15 @@ class Application {
             file.applied_at_ms = context_.world.wall().ms;
         }
         if (!planned_.work.steps.empty())
-            SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, planned_.hosts.departed)));
+            SEALANE_CO_CHECK(co_await lock_.store(record_before_steps(file)));
         for (const DeploymentStep& step : planned_.work.steps) {
             if (context_.interrupted()) co_return fail(Error::stopped());
             SEALANE_CO_CHECK(lock_.check());
             if (const Status done = co_await perform(step); !done)
                 co_return fail(done.error().in(step_text(planned_.situation, step)));
         }
-        SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, remaining())));
+        for (const ContentReset& one : planned_.resets.due) SEALANE_CO_CHECK(co_await reset(one));
+        SEALANE_CO_CHECK(co_await lock_.store(record_after_steps(file)));
         if (planned_.contents.empty() || !any_work(planned_)) co_return Status();
         co_return co_await fill_clusters();
     }
@@ -210,6 +223,23 @@ class Application {
         SEALANE_CO_CHECK(co_await finish_pair_removal(pool_, changes));
         for (const auto& [name, pair] : changes.removed)
             progress_.done("pair " + name + ": released at its clusters");
+        co_return Status();
+    }
+
+    // A reset that the cluster refuses must not block all later deployments.
+    Task<Status> reset(const ContentReset& one) {
+        if (context_.interrupted()) co_return fail(Error::stopped());
+        SEALANE_CO_TRY(client::ClusterClient* const cluster, pool_.get(one.cluster));
+        const Status done =
+            co_await reset_content(*cluster, one.content, context_.world.now() + kContentsTimeout);
+        const std::string what = one.cluster + ": reset " + one.content.what;
+        const ErrorCode code = done ? ErrorCode::kNone : done.error().code();
+        if (!done && code != ErrorCode::kPolicyViolation && code != ErrorCode::kInvalidConfig &&
+            code != ErrorCode::kInvalidRequest)
+            co_return fail(done.error().in(what));
+        progress_.done(
+            what + (done ? ": done" : ": refused, so it stays: " + done.error().detail())
+        );
         co_return Status();
     }
 

@@ -1,6 +1,7 @@
 #include "topology/deploy/host_facts.hpp"
 
 #include "common/config/yaml.hpp"
+#include "topology/deploy/host_refusals.hpp"
 #include "topology/model/quorum.hpp"
 
 #include <algorithm>
@@ -194,17 +195,24 @@ Situation situation_of(
     Situation situation;
     for (const PlannedProcess& one : survey.processes) {
         situation.processes.push_back(facts_of_process(topology, one, skipped));
+        for (const AppliedProcess& applied : survey.copies.newest.processes)
+            if (applied.key() == std::tie(one.process.host, one.process.unit))
+                situation.processes.back().was_retired = applied.is_retired;
         const std::string& name = one.process.cluster;
         if (name.empty() || std::ranges::count(situation.clusters, name, &ClusterFacts::name) > 0)
             continue;
         ClusterFacts& cluster = situation.clusters.emplace_back();
         cluster.name = name;
         if (one.is_retired) continue;
+        cluster.is_changing_voters =
+            std::ranges::count(survey.copies.newest.changing_voters, name) > 0;
         for (const std::int32_t id : voters_of(*topology.find_cluster(name)))
             cluster.voters.emplace(id);
         for (const AppliedProcess& applied : survey.copies.newest.processes)
             if (applied.cluster == name) cluster.applied.insert(id_of_broker(applied.name));
     }
+    situation.conflicts = pairs.refusals;
+    std::ranges::move(host_refusals(survey.processes), std::back_inserter(situation.conflicts));
     situation.joint_changes = changes_of_terms(topology, survey);
     if (auto dissolution = dissolution_of(topology, survey, pairs))
         situation.joint_changes.push_back(*std::move(dissolution));
@@ -215,6 +223,27 @@ std::set<std::string> dropped_pair_listeners(const PlannedProcess& one) {
     std::set<std::string> pairs = pair_listeners_in(one.configuration_there());
     for (const std::string& kept : pair_listeners_in(one.wanted.front().content)) pairs.erase(kept);
     return pairs;
+}
+
+std::set<std::string> changed_cleanup_options(const PlannedProcess& one) {
+    std::set<std::string> changes;
+    if (one.is_retired || one.configuration_there().empty() || !one.has_data()) return changes;
+    config::Problems ignored("");
+    const config::Node before = config::parse_yaml(one.configuration_there(), ignored);
+    const config::Node after = config::parse_yaml(one.wanted.front().content, ignored);
+    for (const char* const key :
+         {"log.retention.ms",
+          "log.retention.minutes",
+          "log.retention.hours",
+          "log.retention.bytes",
+          "log.cleanup.policy"}) {
+        const auto value_in = [key](const config::Node& file) {
+            return file.find(key) == nullptr ? "its default" : configured_value(file, key);
+        };
+        if (value_in(before) != value_in(after))
+            changes.insert(key + (" from " + value_in(before)) + " to " + value_in(after));
+    }
+    return changes;
 }
 
 std::vector<const WantedFile*> renewed_certificates(const PlannedProcess& one) {

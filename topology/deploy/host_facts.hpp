@@ -21,5 +21,7 @@ namespace sealane::topology {
 // The changed certificates of the process's own domains, with their keys. Unlike its other files,
 // they also suit the configuration that the host has now.
 [[nodiscard]] std::vector<const WantedFile*> renewed_certificates(const PlannedProcess& one);
+// The changes of a broker's options that can delete records: "log.retention.ms from 5 to 1".
+[[nodiscard]] std::set<std::string> changed_cleanup_options(const PlannedProcess& one);
 
 }  // namespace sealane::topology

@@ -23,7 +23,8 @@ struct ProcessFacts {
     Presence presence = Presence::kUnreachable;
     Need need = Need::kNothing;
     bool has_new_certificates = false;
-    bool is_skipped = false;  // the operator has said that its host is down
+    bool is_skipped = false;   // the operator has said that its host is down
+    bool was_retired = false;  // by the applied revision
 
     bool is_former_witness = false;  // a mirror that is the witness of a link, but not in the file
 
@@ -48,6 +49,16 @@ struct ClusterFacts {
     BrokerIds applied;  // the brokers of the applied revision
     std::optional<ClusterState> state;
     SiteRole role = SiteRole::kOther;  // in a pair of which a cluster stays in the file
+    bool is_changing_voters = false;   // an earlier deployment has not finished that
+};
+
+// A pair of the file, or one that only its clusters still have.
+struct PairEdit {
+    std::string name;
+    bool is_reordered = false;  // the file swaps its clusters, and it has served clients
+    // A cluster that would start empty, and the other one, which still hears its predecessor.
+    std::optional<std::pair<std::string, std::string>> live_twin = {};
+    bool lacks_other_cluster = false;  // it has left the file, and one cluster is out of reach
 };
 
 // A change of the terms on which sites decide who the primary is. If only some of them got it,
@@ -69,6 +80,8 @@ struct Situation {
     std::vector<ProcessFacts> processes;
     std::vector<ClusterFacts> clusters;
     std::vector<JointChange> joint_changes;  // at most one is a dissolution
+    std::vector<PairEdit> pairs;
+    std::vector<std::string> conflicts;  // of the file with stored links, data and CAs
 };
 
 }  // namespace sealane::topology

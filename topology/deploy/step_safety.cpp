@@ -7,9 +7,11 @@
 namespace sealane::topology {
 namespace {
 
-// A voter whose disk was replaced is silent, although its broker serves.
+// A voter whose disk was replaced is silent, although its broker serves. After an election, no
+// voter is silent for some seconds, so only its log shows that it follows the leader.
 bool casts_votes(const ClusterState& state, const QuorumNode& voter) {
-    return is_serving(state, voter.id) && !state.quorum->is_silent(voter);
+    return is_serving(state, voter.id) && !state.quorum->is_silent(voter) &&
+           voter.log_end >= state.quorum->high_watermark;
 }
 
 std::size_t other_live_voters(const ClusterState& state, BrokerId broker) {
@@ -64,8 +66,10 @@ std::string voter_list_obstacle(
     const Situation& situation, const DeploymentStep& step, const ClusterState& state
 ) {
     const BrokerIds& before = situation.processes.at(*step.process).configured_voters;
-    const BrokerIds& after =
-        std::ranges::find(situation.clusters, step.cluster, &ClusterFacts::name)->voters;
+    const ClusterFacts& cluster =
+        *std::ranges::find(situation.clusters, step.cluster, &ClusterFacts::name);
+    if (keeps_voters(situation, cluster)) return {};
+    const BrokerIds& after = cluster.voters;
     // A quorum that lacks some of the file's voters may have none to spare.
     if (state.quorum && state.quorum->voter(step.broker) != nullptr &&
         state.quorum->voters.size() < std::min<std::size_t>(after.size(), 3))
@@ -85,6 +89,15 @@ bool has_quorum_leader(const ClusterState& state) {
 bool is_serving(const ClusterState& state, BrokerId broker) {
     const ClusterBroker* const found = state.broker(broker);
     return found != nullptr && !found->fenced && found->unreachable.empty();
+}
+
+bool keeps_voters(const Situation& situation, const ClusterFacts& cluster) {
+    std::set<BrokerIds> configured;
+    for (const ProcessFacts& one : situation.processes)
+        if (one.cluster == cluster.name && one.is_wanted() && one.data == BrokerData::kOwn)
+            configured.insert(one.configured_voters);
+    return !cluster.is_changing_voters && configured.size() == 1 &&
+           configured.contains(cluster.voters);
 }
 
 bool depends_on_cluster(const DeploymentStep& step) {

@@ -10,6 +10,9 @@ namespace sealane::topology {
 // Whether the broker is registered, not fenced, and responds.
 [[nodiscard]] bool is_serving(const ClusterState& state, BrokerId broker);
 
+// Whether the file lists the voters that the hosts have. Changes by hand then stay in effect.
+[[nodiscard]] bool keeps_voters(const Situation& situation, const ClusterFacts& cluster);
+
 // Whether step_obstacle() can object to the step.
 [[nodiscard]] bool depends_on_cluster(const DeploymentStep& step);
 // Why the step must not run now. Empty if it may. A loss that no healthy cluster of this shape

@@ -2,6 +2,8 @@
 
 #include "common/base/text.hpp"
 #include "topology/deploy/broker_steps.hpp"
+#include "topology/deploy/refusals.hpp"
+#include "topology/deploy/step_safety.hpp"
 
 #include <algorithm>
 
@@ -16,6 +18,7 @@ class StepPlanner {
     }
 
     StepPlan run() {
+        plan_.refusals = refusals_of(situation_);
         hold_joint_changes();
         for (const ProcessFacts& one : situation_.processes) plan_without_order(one);
         for (const JointChange& change : situation_.joint_changes)
@@ -34,6 +37,7 @@ class StepPlanner {
         plan_mirrors([](const ProcessFacts&) { return true; });
         for (const ClusterFacts& cluster : situation_.clusters)
             if (cluster.voters.empty()) plan_cluster(cluster);
+        for (const ClusterFacts& cluster : situation_.clusters) note_voter_change(cluster);
         return std::move(plan_);
     }
 
@@ -41,6 +45,14 @@ class StepPlanner {
     template <class Predicate>
     [[nodiscard]] std::ptrdiff_t count_mirrors(const std::string& domain, Predicate holds) const {
         return std::ranges::count_if(mirrors_.at(domain), holds);
+    }
+
+    // The next plan must tell an unfinished change of the voters from one that was made by hand.
+    void note_voter_change(const ClusterFacts& cluster) {
+        if (cluster.is_changing_voters) plan_.changing_voters.insert(cluster.name);
+        if (plan_.changing_voters.contains(cluster.name) && !keeps_voters(situation_, cluster) &&
+            (plan_.needs_second_round || plan_.unfinished.contains(cluster.name)))
+            plan_.unsettled_voters.insert(cluster.name);
     }
 
     // After a revert, the file may name the old host of a broker that has been replaced.

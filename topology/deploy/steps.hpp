@@ -43,6 +43,10 @@ struct StepPlan {
     std::vector<std::string> effects;   // on applications and on protection
     std::vector<std::string> refusals;  // if there is one, no step may run
     std::set<std::string> unfinished;   // clusters that still need their applied revision
+    std::set<std::string> replaced;     // clusters that keep none of their hosts
+    // The clusters whose voters are being changed while the steps run, and still afterwards.
+    std::set<std::string> changing_voters;
+    std::set<std::string> unsettled_voters;
     // The steps give a cluster its quorum, and only then can the rest be planned.
     bool needs_second_round = false;
 

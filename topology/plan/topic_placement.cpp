@@ -97,4 +97,16 @@ std::map<std::string, PlacedTopics> place_topics(
     return placed;
 }
 
+std::optional<std::string> cluster_of_setting(
+    const Topology& topology,
+    const LinkPrimaries& primaries,
+    const std::string& cluster,
+    const std::string& topic,
+    const std::string& key
+) {
+    const OtherPrimary other = other_primary(topology, primaries, cluster, topic);
+    if (other.link == nullptr || !other.link->topic_policy.follows(key)) return cluster;
+    return other.cluster;
+}
+
 }  // namespace sealane::topology

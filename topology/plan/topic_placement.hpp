@@ -29,5 +29,13 @@ struct PlacedTopics {
 [[nodiscard]] std::map<std::string, PlacedTopics> place_topics(
     const Topology& topology, const LinkPrimaries& primaries
 );
+// Where a setting of a topic that `cluster` lists is changed. Empty if its link has no primary now.
+[[nodiscard]] std::optional<std::string> cluster_of_setting(
+    const Topology& topology,
+    const LinkPrimaries& primaries,
+    const std::string& cluster,
+    const std::string& topic,
+    const std::string& key
+);
 
 }  // namespace sealane::topology

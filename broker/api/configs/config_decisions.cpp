@@ -1,6 +1,7 @@
 #include "broker/api/configs/config_decisions.hpp"
 
 #include "broker/metadata/dynamic_config.hpp"
+#include "common/config/revision_keys.hpp"
 
 #include <algorithm>
 #include <set>
@@ -192,6 +193,14 @@ std::vector<DescribedConfig> describe_all_brokers(
     for (DescribedConfig& config : describe_broker_configs(shared, options)) {
         if (layers.everywhere.contains(config.name)) configs.push_back(std::move(config));
     }
+    if (std::ranges::count(options.keys, config::kRevisionKeyPrefix) == 0) return configs;
+    for (const auto& [key, value] : layers.everywhere) {
+        if (!config::is_revision_key(key)) continue;
+        DescribedConfig& part = configs.emplace_back();
+        part.name = key;
+        part.value = value;
+        part.config_source = number(ConfigSource::kAllBrokers);
+    }
     return configs;
 }
 
@@ -213,7 +222,8 @@ Result<ConfigChanges> replaced(
             return fail(ErrorCode::kInvalidRequest, "Null value not supported for " + value.key);
         if (!changes.emplace(value.key, value.value).second) return twice(value.key);
     }
-    for (const auto& [key, value] : before) changes.emplace(key, std::nullopt);
+    for (const auto& [key, value] : before)
+        if (!config::is_revision_key(key)) changes.emplace(key, std::nullopt);
     return changes;
 }
 

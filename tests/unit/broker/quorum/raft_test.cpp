@@ -131,6 +131,24 @@ class OneNode : public ::testing::Test {
     std::string fatal;
 };
 
+TEST_F(OneNode, AVotersFormerDiskDoesNotCostTheMajority) {
+    ReplicaKey current = key(2);
+    ReplicaKey former = key(2);
+    current.directory.bytes.back() = 1;
+    former.directory.bytes.back() = 2;
+    start.voters.reset(voters({1, 3}).with({current, {}}), false);
+    boot();
+    lead();
+    for (int round = 0; round < 10; ++round) {
+        for (const ReplicaKey& disk : {current, former})
+            (void)raft->on_fetch(now, {disk, raft->epoch(), raft->end()}, fx);
+        now = now + 500ms;
+        raft->tick(now, fx);
+        settle();
+        ASSERT_EQ(raft->role(), Role::kLeader);
+    }
+}
+
 TEST_F(OneNode, PreVoteComesFirstAndChangesNoEpoch) {
     boot();
     EXPECT_EQ(raft->role(), Role::kUnattached);

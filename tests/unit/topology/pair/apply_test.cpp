@@ -147,7 +147,9 @@ TEST(Apply, RemembersWhatLeavesTheFileAndNoOption) {
     east.topics.front().config.clear();
     plan.hosts.file = next_revision(first, plan.topology, processes);
     plan.hosts.departed = departures(first, plan.hosts.file);
+    plan.resets = plan_resets(plan.topology, plan.hosts.departed.contents, {}, {});
     EXPECT_EQ(plan.hosts.file.revision, 2);
+    EXPECT_FALSE(any_work(plan));
     EXPECT_TRUE(planned_text(plan, PlanDetail::kSummary)
                     .contains("no longer has retention.ms of topic orders"));
     EXPECT_FALSE(parse_applied(stored.substr(0, stored.size() / 2)));

@@ -69,6 +69,11 @@ class DeploymentModel {
     // The host that was dead before answers again, with its process stopped.
     void kill(const std::string& host) { running_.erase(dead = host); }
 
+    void move_vote_by_hand(BrokerId from, BrokerId to) {
+        voters_.erase(from);
+        voters_.emplace(to, registered_.at(to));
+    }
+
     [[nodiscard]] Situation situation() const {
         const ModelConfigurations wanted = file.render();
         ModelConfigurations known = wanted;
@@ -92,6 +97,7 @@ class DeploymentModel {
             if (one.site == "west") cluster.role = SiteRole::kStandby;
         }
         clusters["east"].state = state();
+        clusters["east"].is_changing_voters = is_changing_voters_;
         for (const auto& [name, cluster] : clusters) seen.clusters.push_back(cluster);
         joint.clusters = joint.domains;
         if (file.witness.empty()) joint.kind = JointChange::Kind::kDissolution;
@@ -108,6 +114,7 @@ class DeploymentModel {
             history += "  ? " + one.what + ": " + one.why + "\n";
         if (!plan.refusals.empty()) return plan;
         applied_.merge(file.render());
+        is_changing_voters_ = plan.changing_voters.contains("east");
         for (const DeploymentStep& step : plan.steps) {
             if (most_steps-- == 0) return plan;
             history += "  " + step_text(seen, step) + "\n";
@@ -120,6 +127,7 @@ class DeploymentModel {
             perform(seen, step);
             write();
         }
+        is_changing_voters_ = plan.unsettled_voters.contains("east");
         if (plan.unfinished.empty())
             std::erase_if(applied_, [this, wanted = file.render()](const auto& entry) {
                 return !wanted.contains(entry.first) && entry.first != dead;
@@ -288,6 +296,7 @@ class DeploymentModel {
     std::map<BrokerId, std::string> voters_;      // with the hosts of the disks that vote
     std::vector<Log> logs_;
     bool is_paired_ = false;
+    bool is_changing_voters_ = false;
 };
 
 }  // namespace sealane::topology::testing

@@ -76,6 +76,33 @@ TEST(DeploymentSteps, ReplaceADeadVoterBeforeTheyRestartTheOthers) {
     apply_until_done(model);
 }
 
+TEST(DeploymentSteps, KeepVotersThatWereChangedByHandUntilTheFileChangesThem) {
+    DeploymentModel model;
+    model.file.east[BrokerId(4)] = "d";
+    apply_until_done(model);
+    model.move_vote_by_hand(BrokerId(2), BrokerId(4));
+    EXPECT_EQ(planned_steps(model.situation()), "");
+    ++model.file.option;
+    model.file.east[BrokerId(3)] = "e";
+    apply_until_done(model);
+    EXPECT_TRUE(model.apply().effects.at(0).starts_with("east keeps its voters 1,3,4,"));
+    model.file.east[BrokerId(5)] = "f";
+    apply_until_done(model);
+    model.expect_as_deployed_afresh();
+}
+
+TEST(DeploymentSteps, StopNoVoterWhileAnotherHasNotFollowedTheNewLeader) {
+    DeploymentModel model;
+    ++model.file.option;
+    Situation seen = model.situation();
+    ClusterState& state = *seen.clusters.front().state;
+    state.quorum->high_watermark = state.quorum->voters.back().log_end = Offset(9);
+    const DeploymentStep restart = plan_steps(seen).steps.at(0);
+    EXPECT_TRUE(step_obstacle(seen, restart, state).contains("majority"));
+    state.quorum->voters.at(1).log_end = Offset(9);
+    EXPECT_EQ(step_obstacle(seen, restart, state), "");
+}
+
 TEST(DeploymentSteps, DeliverCertificatesWhileARestartHasToWait) {
     DeploymentModel model;
     model.kill("b");
