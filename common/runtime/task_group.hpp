@@ -20,7 +20,7 @@ class TaskGroup {
     TaskGroup& operator=(const TaskGroup&) = delete;
 
     // Starts a task. The callable (a lambda coroutine may capture: it is kept alive until its task
-    // ends) is invoked from the executor, not inside this call. After stop(): does nothing.
+    // ends) may run inside this call, up to its first suspension. After stop(): does nothing.
     void spawn(std::function<Task<void>()> body);
 
     [[nodiscard]] bool stopping() const { return stopping_; }
