@@ -97,7 +97,7 @@ groups:
         expr: max by (principal) (sealane_client_certificate_needs_renewal) == 1
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/administration.md#connected-clients
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/administration.md#connected-clients
           summary: "The client certificate of {{ $labels.principal }} expires soon"
           description: Renew it, and restart the application. `sealane client list` shows its hosts and the date.
       - alert: SealaneTlsFilesUnusable
