@@ -11,7 +11,10 @@ from confluent_kafka import Producer
 from harness.clouds import WebServer
 
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "note", "type": ["null", "string"]}]}
-CA_SETTINGS = "[ca]\ndefault_ca=own\n[own]\ndatabase=index\nserial=serial\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\nCN=supplied\n"
+CA_SETTINGS = (
+    "[ca]\ndefault_ca=own\n[own]\ndatabase=index\nserial=serial\nnew_certs_dir=.\n"
+    "default_md=sha256\npolicy=names\n[names]\nCN=supplied\n"
+)
 
 
 class OneSchemaRegistry(WebServer):
