@@ -219,6 +219,7 @@ void Quorum::Inner::note_view(const LeaderView& seen) {
     if (has_voters_address || is_repairing) {
         if (std::exchange(reported_lost_leader, true)) return;
         lines.error(concat(
+            "if another host has replaced this node, stop it here. Otherwise "
             "this node led the metadata quorum before it lost its data, and the other voters elect "
             "no leader: ",
             kRecoveryAdvice

@@ -11,6 +11,7 @@ import threading
 
 import confluent_kafka
 import pytest
+import yaml
 from harness.checks import unmatched
 from harness.waiting import wait_for
 
@@ -88,6 +89,8 @@ class Deployment:
         (self.reader.work / host(number)).rename(self.reader.hosts.root / host(number))
         self.reader.do(f"ssh root@{host(number)} systemctl start --no-block sealane-broker")
         if mirror_of:
+            # On one machine, its successor has the same data directory.
+            self.reader.do(self.reader.local(f"rm /var/lib/sealane/mirror-{mirror_of}/.lock"))
             self.reader.do(f"ssh root@{host(number)} systemctl start sealane-mirror@{mirror_of}")
 
     def await_log(self, number, unit, pattern):
@@ -318,6 +321,23 @@ def test_a_replaced_primary_without_a_lease_sends_its_clients_on(deployment):
     with outdated.writing(PAIR):
         deployment.await_log(11, "sealane-mirror@east", "was retired while it was down")
     deployment.read_on(PAIR)
+
+
+@pytest.mark.long
+def test_a_mirror_file_from_before_the_pair_leaves_one_primary(deployment):
+    """Another tool deploys the file, so nothing pauses the standby."""
+    deployment.sites, deployment.witness = {"west": {1: 21}, "third": {1: 31}}, "third"
+    deployment.start({1: 11})
+    reader, status = deployment.reader, "sealane pair status --topology=topology.yaml"
+    reader.until(status, r"takes over by itself.*\(1 topic\)")
+    file = reader.hosts.root / host(11) / "etc/mirror/east.yaml"
+    half = {"link": "logs", "role": "consumer", "cluster": "east", "kind": "aggregate", "socket": "unix:logs.sock",
+            "topics": {"include": ["logs"]}}  # fmt: skip
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"halves": [half]}))
+    deployment.await_log(11, "sealane-mirror@east", "configuration changed halves=1")
+    deployment.await_log(21, "sealane-broker", "this cluster is the pair's primary")
+    produce = "echo late | sealane topic produce orders --topology=topology.yaml"
+    reader.do(f"{produce} --cluster=west && ! {produce} --cluster=east --timeout=10s")
 
 
 def test_one_apply_at_a_time_and_a_host_with_a_new_name(deployment):

@@ -168,7 +168,9 @@ Task<ExitCode> apply(CommandContext context) {
     }
     for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
     const ProtectionGoals goals = co_await protection_goals(context.world, *planned);
+    const std::vector<std::string> notices = bootstrap_notices(*planned);
     const Status done = co_await run_rounds(context, *planned, patience);
+    for (const std::string& notice : notices) note(notice);
     if (done && !any_pending(*planned))
         co_return co_await report_protection(context, planned->topology, goals, patience);
     if (done) {

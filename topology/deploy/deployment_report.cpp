@@ -87,6 +87,7 @@ PlanLines effect_lines(const DeploymentPlan& planned) {
             "The clients of pair " + name + " fail until they use the primary's ordinary " +
             "listeners, where their groups keep their offsets"
         );
+    std::ranges::move(bootstrap_notices(planned), std::back_inserter(lines));
     std::ranges::copy(planned.work.effects, std::back_inserter(lines));
     std::ranges::copy(planned.access.effects, std::back_inserter(lines));
     const AppliedTopology& departed = planned.hosts.departed;
@@ -184,6 +185,31 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
 std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
     return revision_text(planned.hosts) + plan_section("Effects", effect_lines(planned)) +
            decisions_text(planned, detail);
+}
+
+std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned) {
+    const AppliedTopology departed = departures(planned.hosts.copies.newest, planned.hosts.file);
+    PlanLines lines;
+    for (const Pair& pair : planned.topology.pairs)
+        for (const Text& cluster : pair.clusters) {
+            const auto leaves_now = [&cluster](const AppliedProcess& one) {
+                return cluster == one.cluster && !one.is_retired;
+            };
+            if (std::ranges::none_of(departed.processes, leaves_now)) continue;
+            lines.push_back(concat(
+                "Update bootstrap.servers in the applications of pair ",
+                pair.name.value,
+                ", because ",
+                cluster.value,
+                " changes its hosts",
+                planned.work.replaced.contains(cluster.value)
+                    ? ". Until then, they may not find it after a failover"
+                    : "",
+                "; see: ",
+                SuggestedCommand{"pair client-config", {pair.name.value}}.text()
+            ));
+        }
+    return lines;
 }
 
 std::string pending_text(const DeploymentPlan& planned) {

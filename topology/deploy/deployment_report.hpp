@@ -12,5 +12,7 @@ namespace sealane::topology {
 [[nodiscard]] boost::json::object planned_json(const DeploymentPlan& planned);
 // Record counts may differ, because they change while the operator reads the plan.
 [[nodiscard]] bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now);
+// A sentence for each pair of which a broker's host leaves the file.
+[[nodiscard]] std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned);
 
 }  // namespace sealane::topology

@@ -107,7 +107,11 @@ Task<ProtectionOutcome> wait_until_protected(
     while (true) {
         const PairStatus status = co_await read_pair_status(world, topology, pair);
         const bool fails_over = fails_over_as_declared(pair, status);
-        if (fails_over) deadline = std::min(deadline, world.now() + kRisksSettleWithin);
+        // The delay after an automatic failover outlasts any wait.
+        const bool has_recovered =
+            status.last_failover && status.is_ready() && status.sync.state == SyncHealth::kInSync;
+        if (fails_over || has_recovered)
+            deadline = std::min(deadline, world.now() + kRisksSettleWithin);
         if (is_fully_protected(status) || goal == ProtectionGoal::kReport || status.hold ||
             world.now() >= deadline || context.interrupted())
             co_return ProtectionOutcome{
