@@ -17,12 +17,12 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-using Answer = kafka::MirrorPositionsResponse::Partition;
+using PositionAtTarget = kafka::MirrorPositionsResponse::Partition;
 
 // What the target says of its partitions. Topics that are not there yet have none.
 struct Positions {
     std::set<TopicPartition> left;
-    std::map<TopicPartition, Answer> found;
+    std::map<TopicPartition, PositionAtTarget> found;
     Status trouble{};  // that does not pass by itself
 };
 
@@ -31,7 +31,7 @@ void take(
     client::ClusterClient& target, Positions& positions, kafka::MirrorPositionsResponse told
 ) {
     for (auto& topic : told.topics) {
-        for (Answer& partition : topic.partitions) {
+        for (PositionAtTarget& partition : topic.partitions) {
             const TopicPartition id{topic.name, partition.partition_index};
             const ErrorCode code = partition.error_code;
             if (is_retriable(code) && code != ErrorCode::kUnknownTopicOrPartition) {
@@ -92,7 +92,7 @@ Offset next_of(
     const std::string& source_cluster,
     const client::TopicInfo& source,
     bool is_bound,
-    const Answer& there
+    const PositionAtTarget& there
 ) {
     if (link.kind == LinkKind::kReplica) {
         const bool has_any = is_bound && there.log_end_offset != Offset(0);
@@ -125,7 +125,7 @@ Offset next_of(
 
 }  // namespace
 
-Task<Result<std::map<TopicPartition, Answer>>> read_target_positions(
+Task<Result<std::map<TopicPartition, PositionAtTarget>>> read_target_positions(
     client::ClusterClient& target, const Link& link, std::set<std::string> topics, Instant deadline
 ) {
     SEALANE_CO_CHECK(co_await target.refresh(topics, deadline));
@@ -189,7 +189,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     auto last = first;
     for (auto& [partition, place] : last) place = client::StartAt::latest();
     // The positions first: what is written meanwhile makes a lag, not a target that is ahead.
-    std::map<TopicPartition, Answer> positions;
+    std::map<TopicPartition, PositionAtTarget> positions;
     if (!state.kept) {
         SEALANE_CO_TRY(
             positions, co_await read_target_positions(target, link, std::move(copies), deadline)

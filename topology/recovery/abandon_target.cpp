@@ -201,7 +201,7 @@ Task<Result<FenceOutcome>> run_abandon_target(
     const Link& link = plan.link;
     const std::string& target = link.to.value;
     if (plan.is_done) {
-        if (link.or_from) co_await release_pair_standby(pool, link, deadline);
+        co_await release_pair_standby(pool, link, deadline);
         if (link.from_kafka) SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
         if (plan.target_is_lost)
             co_return FenceOutcome{false, not_abandoned_text(pool.topology(), plan)};
@@ -210,7 +210,7 @@ Task<Result<FenceOutcome>> run_abandon_target(
     SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
     if (plan.unheard_epoch > 0) SEALANE_CO_CHECK(co_await assume_takeover(pool, plan, deadline));
     SEALANE_CO_CHECK(co_await take_back(pool, link, true, deadline));
-    if (link.or_from) co_await release_pair_standby(pool, link, deadline);
+    co_await release_pair_standby(pool, link, deadline);
     if (plan.target_is_lost) co_return FenceOutcome{false, unfenced_text(pool, target)};
     if (plan.target_has_forgotten) co_return co_await fence_of_target(pool, link, deadline);
     const auto fence = co_await fence_of(pool, link, deadline);

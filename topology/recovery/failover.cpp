@@ -11,6 +11,7 @@
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
 #include "topology/links/shrunk_copies.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/far_standby.hpp"
@@ -400,7 +401,8 @@ Task<Result<FailoverOutcome>> run_failover(
         outcome.verdict =
             failover::judge_loss(co_await read_takeover_facts(pool, link, before, limit));
     outcome.is_worse_than_planned = plan.verdict.is_none() && !outcome.verdict.in_sync;
-    if (!link.or_from) co_await release_pair_standby(pool, link, limit);
+    if (reversed_far_link(pool.topology(), link) != nullptr)
+        co_await release_pair_standby(pool, link, limit);
     if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;
     FenceOutcome fence = co_await fence_source(pool, link, limit);
     co_await fence_pair_standby(pool, link, fence, limit);

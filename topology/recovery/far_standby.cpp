@@ -13,8 +13,12 @@ using runtime::Task;
 
 namespace {
 
-Link from_other_cluster(Link far) {
-    std::swap(far.from, *far.or_from);
+// Returns the link as if it read the other cluster of its pair, or nothing if it has no pair.
+std::optional<Link> from_other_cluster(const Topology& topology, Link far) {
+    const Pair* const pair = source_pair_of(topology, far);
+    if (pair == nullptr) return std::nullopt;
+    far.or_from = far.from;
+    far.from = pair->clusters.at(pair->clusters[0] == far.from.value ? 1 : 0);
     return far;
 }
 
@@ -37,16 +41,21 @@ Task<Result<bool>> check_far_takeover(ClusterPool& pool, const Link& link, Insta
     if (pair == nullptr && far_link_of(topology, link) == nullptr) co_return false;
     SEALANE_CO_CHECK(co_await check_far_ends(pool, link, deadline));
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
-    if (state.has_taken_over() || state.role() == ClusterRole::kCatchingUp) co_return false;
-    if (pair == nullptr || link.or_from) co_return true;
+    co_return !state.has_taken_over() && state.role() != ClusterRole::kCatchingUp;
+}
+
+Status check_reads_whole_pair(const Topology& topology, const Link& link) {
+    const Pair* const pair = source_pair_of(topology, link);
+    if (pair == nullptr || link.or_from) return {};
     const std::string& name = link.name.value;
-    co_return fail(
+    return fail(
         ErrorCode::kInvalidRequest,
         "link " + name + " would fence only " + link.from.value +
             ", and the other cluster of pair " + pair->name.value +
             " could accept writes too. Nothing was changed.\n" +
             (link.into_kafka
-                 ? "Stop the pair's producers, and run: " + link_command("promote", name)
+                 ? "Stop the pair's producers, and run: " +
+                       link_command("failover", name, " --force")
                  : "Give the link from: " + pair->name.value + " and name: \"" + name +
                        "\", apply the topology to the hosts that are up, and rerun. Nothing is "
                        "copied again.")
@@ -91,6 +100,7 @@ Task<Status> check_far_ends(ClusterPool& pool, const Link& link, Instant deadlin
 Task<Status> check_far_switchover(ClusterPool& pool, const Link& link, Instant deadline) {
     SEALANE_CO_TRY(const bool is_far, co_await check_far_takeover(pool, link, deadline));
     if (!is_far) co_return Status{};
+    SEALANE_CO_CHECK(check_reads_whole_pair(pool.topology(), link));
     SEALANE_CO_TRY(
         const Link* const inner,
         link_within_pair(pool.topology(), *far_link_of(pool.topology(), link))
@@ -112,8 +122,10 @@ Task<Status> check_far_failover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 ) {
     SEALANE_CO_TRY(const bool is_far, co_await check_far_takeover(pool, link, deadline));
-    if (!is_far || !link.or_from || options.force || pool.silent(link.from.value) == nullptr ||
-        pool.silent(link.or_from->value) != nullptr)
+    const auto other = from_other_cluster(pool.topology(), link);
+    if (!is_far || !other || options.force) co_return Status{};
+    if (!link.or_from) co_await pool.call({link.from.value, other->from.value}, deadline);
+    if (pool.silent(link.from.value) == nullptr || pool.silent(other->from.value) != nullptr)
         co_return Status{};
     SEALANE_CO_TRY(const Link* const inner, link_within_pair(pool.topology(), link));
     co_return fail(
@@ -127,22 +139,27 @@ Task<Status> check_far_failover(
 Task<void> fence_pair_standby(
     ClusterPool& pool, const Link& link, FenceOutcome& outcome, Instant deadline
 ) {
-    if (!is_far_link(link)) co_return;
-    const Link other = from_other_cluster(link);
-    const FenceOutcome second = co_await fence_source(pool, other, deadline);
+    const auto other = from_other_cluster(pool.topology(), link);
+    if (!other) co_return;
+    FenceOutcome second = co_await fence_source(pool, *other, deadline);
+    if (!second.fenced && !link.or_from)
+        second.text = other->from.value +
+                      " is NOT fenced, and no mirror of this link reaches it. When it is back, "
+                      "keep producers away and rerun this command";
     outcome.fenced = outcome.fenced && second.fenced;
     outcome.text = second.text + ". " + outcome.text;
 }
 
 Task<void> release_pair_standby(ClusterPool& pool, const Link& link, Instant deadline) {
-    const Link* const far = far_link_of(pool.topology(), link);
-    if (far == nullptr) co_return;
-    const Link other = from_other_cluster(*far);
+    const Link* const reversed = reversed_far_link(pool.topology(), link);
+    const Link* const far = reversed != nullptr ? reversed : &link;
+    const auto other = from_other_cluster(pool.topology(), *far);
+    if (!other) co_return;
     const auto at_primary = co_await read_far_fence(pool, *far, far->from.value, deadline);
-    const auto at_standby = co_await read_far_fence(pool, *far, other.from.value, deadline);
+    const auto at_standby = co_await read_far_fence(pool, *far, other->from.value, deadline);
     if (at_primary && at_standby && at_primary->topics.empty() &&
         at_primary->authority_epoch >= at_standby->authority_epoch)
-        (void)co_await take_back(pool, other, true, deadline);
+        (void)co_await take_back(pool, *other, true, deadline);
 }
 
 Task<Status> truncate_pair_standby(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {

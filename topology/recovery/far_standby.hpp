@@ -18,7 +18,7 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Status> check_far_ends(
     ClusterPool& pool, const Link& link, Instant deadline
 );
-// These two include that check. They also refuse a link from only one cluster of a pair.
+// These two include that check. A link from only one cluster of a pair cannot switch over.
 [[nodiscard]] runtime::Task<Status> check_far_switchover(
     ClusterPool& pool, const Link& link, Instant deadline
 );

@@ -55,7 +55,7 @@ Task<FenceOutcome> fence_source(
     request.topics = state.bound;
     request.ends = state.ends;
     request.scope = state.scope.empty() ? scope_of(link) : state.scope;
-    if (is_far_link(link)) request.source_reign = 1;
+    if (source_pair_of(pool.topology(), link) != nullptr) request.source_reign = 1;
     const Status declared = co_await declare_if_kafka(pool, from, deadline);
     auto answer = co_await client::send_link_request(**source, std::move(request), deadline);
     if (!declared) answer = fail(declared.error());

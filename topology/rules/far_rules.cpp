@@ -14,7 +14,7 @@ void judge_links_from_half_a_pair(Judgement& judgement) {
             link.from.mark,
             "link " + link.name.value,
             "it reads only one cluster of pair " + pair->name.value + ", so it stops when " +
-                link.from.value + " is lost, and " + link.to.value + " cannot take over",
+                link.from.value + " is lost, and " + link.to.value + " cannot switch over",
             link.into_kafka ? "use a Sealane cluster as the far standby"
                             : "write from: " + pair->name.value + " and name: \"" +
                                   link.name.value + "\"; nothing is copied again"

@@ -549,7 +549,8 @@ constexpr std::array kRules{
         "T062",
         kWarning,
         "a replica link from one cluster of a pair",
-        "The link stops when that cluster is lost. Its target cannot take over, because the pair's "
+        "The link stops when that cluster is lost. Its target cannot switch over, because the "
+        "pair's "
         "other cluster would not be fenced.",
         "Name the pair under `from`, and keep the link's name.",
         judge_links_from_half_a_pair

@@ -231,7 +231,22 @@ TEST(FarStandby, SalvagesWhatAFailoverOfThePairHasLost) {
     });
 }
 
-TEST(FarStandby, ALinkFromOneClusterTakesOverOnlyAfterItsConversion) {
+TEST(FarStandby, TheFailoverOfALinkFromOneClusterFencesBoth) {
+    ThreeSites all(
+        1, 1, "links: [{name: dr, from: korea, to: region, kind: replica, topics: [orders]}]"
+    );
+    all.play([](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        co_await op.write("korea", "a");
+        must(co_await op.fail_over("dr", {.force = true}));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await op.expect_refusal("tokyo");
+        co_await op.write("region", "b");
+    });
+}
+
+TEST(FarStandby, ALinkFromOneClusterSwitchesOverOnlyAfterItsConversion) {
     ThreeSites all(
         1, 1, "links: [{name: dr, from: korea, to: region, kind: replica, topics: [orders]}]"
     );
@@ -239,7 +254,6 @@ TEST(FarStandby, ALinkFromOneClusterTakesOverOnlyAfterItsConversion) {
         FarOperator op{sites};
         co_await op.write("korea", "a");
         EXPECT_FALSE(co_await op.switch_over("dr"));
-        EXPECT_FALSE(co_await op.fail_over("dr", {.force = true}));
         // A new copy would lack this record.
         must(co_await trim_at(sites, "korea", kOrders, 1));
         must(co_await op.switch_over("korea->tokyo"));

@@ -49,7 +49,7 @@ inline std::vector<Case> far_cases() {
          "t.yaml:9:119: warning[T005]: crossing w->a: no link uses it; remove it\n"
          "t.yaml:9:172: warning[T005]: crossing w->b: no link uses it; remove it\n"
          "t.yaml:25:12: warning[T062]: link a->w: it reads only one cluster of pair p, so it stops "
-         "when a is lost, and w cannot take over; write from: p and name: \"a->w\"; nothing is "
+         "when a is lost, and w cannot switch over; write from: p and name: \"a->w\"; nothing is "
          "copied again\n"},
         {"FarStandbyWithAcls",
          automatic_with_links(with(out, "}", ", acls: true}") + back),
