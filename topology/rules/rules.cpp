@@ -546,16 +546,17 @@ constexpr std::array kRules{
         judge_double_paths
     },
     Rule{
-        "T062",
+        "T058",
         kWarning,
         "a replica link from one cluster of a pair",
-        "The link stops when that cluster is lost. Its target cannot take over, because the pair's "
+        "The link stops when that cluster is lost. Its target cannot switch over, because the "
+        "pair's "
         "other cluster would not be fenced.",
         "Name the pair under `from`, and keep the link's name.",
         judge_links_from_half_a_pair
     },
     Rule{
-        "T063",
+        "T059",
         kError,
         "a far standby with a lease or ACLs",
         "The links between a pair and its far standby have no lease, and replicate no ACLs.",
@@ -563,7 +564,7 @@ constexpr std::array kRules{
         judge_far_links
     },
     Rule{
-        "T064",
+        "T060",
         kError,
         "a far standby of topics outside its pair",
         "Only the pair's topics are at both of its clusters, and have the same primary.",
