@@ -8,7 +8,9 @@ Status Connection::check_identity() const {
     const ServerPorts& ports = shared_.ports;
     const runtime::Peer& peer = stream_->peer();
     if (ports.check_not_revoked) {
-        SEALANE_CHECK(ports.check_not_revoked(peer.principal, peer.address));
+        // Mapping rules or a login may give the certificate another name.
+        if (peer.principal != runtime::Peer{}.principal)
+            SEALANE_CHECK(ports.check_not_revoked(peer.principal, peer.address));
         SEALANE_CHECK(ports.check_not_revoked(principal_, peer.address));
     }
     if (!listener_config_.pair &&
@@ -45,7 +47,7 @@ void Connection::review_identity() {
 
 runtime::Task<bool> Connection::try_certificate_login() {
     const ServerPorts& ports = shared_.ports;
-    const std::string subject = stream_->peer().principal;
+    const std::string& subject = stream_->peer().principal;
     if (proved_ || !ports.accepts_certificates || subject == runtime::Peer{}.principal)
         co_return false;
     const Instant deadline = accepted_ + shared_.config.sasl_limits.authentication;
