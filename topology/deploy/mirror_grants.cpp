@@ -33,7 +33,7 @@ class MirrorGrants {
         add(kTopic,
             {kRead, kWrite, kCreate, kDelete, kDescribeConfigs, kAlterConfigs},
             named({"__sealane_link.*"}));
-        add(kTopic, {}, named({"__consumer_offsets", "__transaction_state"}));
+        add(kTopic, {}, named({"__consumer_offsets", "__sealane_roles", "__transaction_state"}));
     }
     [[nodiscard]] std::vector<AccessPolicy::Grant> all() const {
         return {grants_.begin(), grants_.end()};
