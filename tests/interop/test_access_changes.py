@@ -48,7 +48,10 @@ class GuardedDeployment(Deployment):
 def probe(producer, seconds=60):
     """Returns the name of the error, or None if the record was acknowledged."""
     errors = []
-    producer.produce("probe", "x", on_delivery=lambda error, _: errors.append(error and error.name()))
+    try:
+        producer.produce("probe", "x", on_delivery=lambda error, _: errors.append(error and error.name()))
+    except confluent_kafka.KafkaException as refusal:
+        return refusal.args[0].name()
     return "no response" if producer.flush(seconds) else errors[0]
 
 
