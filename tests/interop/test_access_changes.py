@@ -39,7 +39,8 @@ class GuardedDeployment(Deployment):
 
     def password(self, secret):
         settings = {key: value for key, value in self.client(PAIR).items() if not key.startswith(("ssl.key", "ssl.certificate"))}
-        return settings | {"security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "shop", "sasl.password": secret}
+        settings |= {"security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512"}
+        return settings | {"sasl.username": "shop", "sasl.password": secret}
 
     def logged(self, pattern, hosts="*"):
         return any(re.search(pattern, log.read_text()) for log in self.reader.hosts.root.glob(f"{hosts}/sealane-broker.log"))
