@@ -86,6 +86,22 @@ Task<std::string> damage_at_primary(
     co_return "";
 }
 
+// A replaced host that starts again can take its broker ID back. The client's bootstrap addresses
+// are those of all brokers in the topology file.
+void warn_of_unlisted_hosts(
+    client::ClusterClient& cluster, const std::string& name, PairStatus& status
+) {
+    for (const BrokerId id : cluster.metadata().broker_ids()) {
+        const std::string& host = cluster.metadata().broker(id)->endpoint.host;
+        if (std::ranges::count(cluster.options().bootstrap, host, &runtime::Endpoint::host) == 0)
+            status.warnings.push_back(
+                "broker " + std::to_string(id.value) + " of " + name + " runs on " + host +
+                ", which the topology file does not list; see: " +
+                SuggestedCommand{"topology plan"}.text()
+            );
+    }
+}
+
 // Brokers with the same problem share a line.
 Task<void> check_pair_brokers(
     ClusterPool& pool,
@@ -102,6 +118,7 @@ Task<void> check_pair_brokers(
         status.add(failed_request(pool, name, name + " does not answer: " + silent->to_string()));
         co_return;
     }
+    warn_of_unlisted_hosts(**cluster, name, status);
     std::map<std::string, std::pair<StatusFinding, std::string>> brokers_by_problem;
     PairService& service = side == facts.primary ? status.at_primary : status.at_standby;
     if (side != facts.primary) facts.standby_responds = true;

@@ -4,6 +4,7 @@
 #include "common/client/access_rights.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/answer_report.hpp"
+#include "topology/links/cluster_access.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/status_overview.hpp"
@@ -297,6 +298,21 @@ TEST(StatusAtNight, DoesNotWaitForAFrozenSite) {
         co_await sites.apply("korea", &SiteProcess::pause);
         co_await sites.sleep(30s);
         co_await expect_pair_status(sites, "pair-old-primary-frozen", Writes::kYes);
+    });
+}
+
+TEST(StatusAtNight, NamesABrokerOnAHostThatTheFileLacks) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        auto options = must(client_options(sites.topology, *sites.topology.find_cluster("tokyo")));
+        const runtime::Endpoint real = options.bootstrap.front();
+        options.bootstrap.front().host = "replacement";
+        options.address_map[options.bootstrap.front()] = real;
+        options.server_name = real.host;
+        ClusterPool pool(sites.world(), sites.topology);
+        pool.open("tokyo", std::move(options));
+        const PairStatus status = co_await pair_status(pool, sites.pair(), sites.soon());
+        co_await pool.stop();
+        EXPECT_THAT(status.warnings, ::testing::ElementsAre(HasSubstr("of tokyo runs on tokyo-1")));
     });
 }
 
