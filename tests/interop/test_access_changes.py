@@ -125,3 +125,25 @@ def test_access_changes_fail_no_write(sandboxed, reader):
         rotate_and_remove_a_user(deployment)
     deployment.read_on(PAIR)
     assert not deployment.logged("denied.*CN=mirror")
+
+
+def test_an_unfinished_apply_is_reported_and_has_revoked_at_a_rebuilt_cluster(sandboxed, reader):
+    deployment = GuardedDeployment(reader)
+    deployment.sites, deployment.witness = {"west": {1: 21}}, None
+    deployment.people = {"west": {"revoked": ["leaked"]}}
+    deployment.contents = {"topics": [{"name": "kept", "config": {"retention.ms": 987654321}}]}
+    deployment.start({1: 11})
+    deployment.sites["west"] = {1: 22}
+    Deployment.renew(deployment)  # issues certificates for the new host
+    systemctl = reader.hosts.root / host(22) / "bin/systemctl"
+    systemctl.parent.mkdir()
+    systemctl.write_text('#!/bin/sh\ncase "$*" in *start*sealane-mirror*) exit 1; esac\n'
+                         f'exec {reader.hosts.root}/.programs/systemctl "$@"\n')  # fmt: skip
+    systemctl.chmod(0o755)
+    deployment.apply(r"west: \+ revocation of User:CN=leaked,O=west: done", "error: .*start mirror-west", code=1)
+    for status in ("status", "pair status"):
+        deployment.sealane(status, "revision 2 is only partly applied")
+    systemctl.unlink()
+    deployment.contents = {"topics": [{"name": "kept"}]}
+    deployment.apply("--unset=retention.ms --pair=main", "pair main is protected")
+    assert "partly applied" not in deployment.sealane("status")

@@ -158,7 +158,7 @@ def deployment(sandboxed, reader):
     return Deployment(reader)
 
 
-def replace_a_dead_host(deployment):
+def replace_a_dead_host(deployment, has_revision=True):
     deployment.power_off(12)
     before = deployment.reader.hosts.processes()
     deployment.options["log.retention.hours"] = 100
@@ -173,6 +173,9 @@ def replace_a_dead_host(deployment):
     deployment.sites["east"][2] = 14
     deployment.renew()
     deployment.sealane("domain renew", "has not been applied", code=78)
+    if not has_revision:
+        deployment.reader.do(f"rm -r hosts/*/etc/applied {host(12)}/etc/applied")
+        deployment.sealane("topology plan", "no revision is stored yet", f"refusal of the retired host at {host(12)}", code=2)
     deployment.apply("add broker 2 to the voters of east: done", f"--forget={host(12)}")
     deployment.boot(12)
     deployment.sealane("topology drift", f"east-2 on {host(12)} has left the topology file", code=2)
@@ -271,7 +274,7 @@ def keep_the_primary(deployment):
 def test_a_dead_host_is_replaced(deployment):
     deployment.start({1: 11, 2: 12, 3: 13})
     with deployment.writing():
-        replace_a_dead_host(deployment)
+        replace_a_dead_host(deployment, has_revision=False)
     deployment.read_on()
 
 
@@ -321,6 +324,25 @@ def test_a_replaced_primary_without_a_lease_sends_its_clients_on(deployment):
     with outdated.writing(PAIR):
         deployment.await_log(11, "sealane-mirror@east", "was retired while it was down")
     deployment.read_on(PAIR)
+
+
+@pytest.mark.long
+def test_an_outdated_file_cannot_waive_at_a_retired_site(deployment):
+    deployment.sites, deployment.witness = {"west": {1: 21}, "third": {1: 31}}, "third"
+    deployment.start({1: 11})
+    deployment.reader.do("cp topology.yaml outdated.yaml")
+    deployment.power_off(11)
+    deployment.await_log(21, "sealane-broker", "this cluster is the pair's primary")
+    deployment.sealane("pair resume main")
+    deployment.sites["east"] = {1: 12}
+    deployment.apply()
+    deployment.sealane("pair switchover main east --yes")
+    deployment.reader.until("sealane pair status --topology=topology.yaml", r"main +east +west +OK .* in sync")
+    deployment.boot(11)
+    deployment.power_off(21)
+    deployment.sealane("cluster health --cluster=east --exit-when-healthy --topology=outdated.yaml")
+    deployment.sealane("pair waive main --down=west --yes --topology=outdated.yaml", "would create a second primary", code=1)
+    deployment.sealane("pair waive main --down=west --yes", "east needs no lease")
 
 
 @pytest.mark.long

@@ -4,6 +4,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/confirmed_plan.hpp"
+#include "topology/cli/interruption.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
@@ -169,7 +170,12 @@ Task<ExitCode> apply(CommandContext context) {
     for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
     const ProtectionGoals goals = co_await protection_goals(context.world, *planned);
     const std::vector<std::string> notices = bootstrap_notices(*planned);
+    set_interruption_note(
+        "The topology may be only partly applied. To resume, rerun the command; its lock expires "
+        "within 90 s."
+    );
     const Status done = co_await run_rounds(context, *planned, patience);
+    forget_interruption_note();
     for (const std::string& notice : notices) note(notice);
     if (done && !any_pending(*planned))
         co_return co_await report_protection(context, planned->topology, goals, patience);

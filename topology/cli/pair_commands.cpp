@@ -1,5 +1,6 @@
 // sealane pair status, client-config, switchover, failover, rejoin, hold, resume.
 
+#include "common/runtime/task_group.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -7,6 +8,8 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/cli/unfinished_warning.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -39,9 +42,16 @@ Task<ExitCode> show_pairs(CommandContext context) {
     for (const Pair& pair : topology->pairs)
         if (names.empty() || pair.name == names.front()) scope.pairs.push_back(&pair);
     ClusterPool pool = open_pool(context, *topology);
-    const StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
+    runtime::TaskGroup questions(context.world);
+    std::string unfinished;
+    questions.spawn([&]() -> Task<void> {
+        unfinished = co_await unfinished_deployment_text(context.world, *topology);
+    });
+    StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
     const std::vector<PairStatus>& pairs = overview.pairs;
     co_await pool.stop();
+    co_await questions.join();
+    warn_of_unfinished(unfinished, overview.answers);
     if (context.invocation.json()) {
         print_json(pair_status_json(pairs));
     } else if (on_terminal()) {

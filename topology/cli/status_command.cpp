@@ -7,9 +7,11 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/cli/unfinished_warning.hpp"
 #include "topology/cluster/cluster_report.hpp"
 #include "topology/cluster/cluster_service.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
@@ -250,6 +252,10 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
         ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
             one.state = co_await state_in_pool(context.invocation, pool, one.name, *deadline);
         });
+    std::string unfinished;
+    questions.spawn([&]() -> Task<void> {
+        unfinished = co_await unfinished_deployment_text(context.world, *topology);
+    });
     PairChanges changes;
     ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
         co_await pool.survey(sealane_clusters(*topology), *deadline);
@@ -269,6 +275,7 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
         );
     for (const auto& [name, pair] : changes.removed)
         answers.push_back(answer_for_removed_pair(name));
+    warn_of_unfinished(unfinished, answers);
     StatusReport report(context.invocation);
     report.add_answers(answers);
     report.add_clusters(clusters);

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t kNamed = 5;  // partitions that a finding names
 constexpr std::size_t kUsualReplicas = 3;
+constexpr std::string_view kMissingVoteKind = "missing-vote";
 constexpr const char* kQuorumAdvice =
     "start a majority of the voters; if their disks are lost, stop a surviving voter and run "
     "sealane-broker --config=FILE --recover_quorum on it";
@@ -38,8 +39,14 @@ class Judge {
         judge_commit_faults();
         judge_quorum();
         for (const ClusterBroker& broker : state_.brokers) {
-            for (const ReportedCondition& condition : broker.conditions)
-                judge_condition(broker.id, condition);
+            for (const ReportedCondition& condition : broker.conditions) {
+                if (condition.kind == kMissingVoteKind && state_.quorum &&
+                    state_.quorum->voter(broker.id) != nullptr) {
+                    judge_vote_of_other_disk(broker);
+                } else {
+                    judge_condition(broker.id, condition);
+                }
+            }
         }
         judge_partitions();
         judge_replicas();
@@ -153,6 +160,18 @@ class Judge {
                 check + "; the broker recovers without a restart"
             );
         }
+    }
+
+    // The broker itself cannot tell whether its disk is the new one or a retired one.
+    void judge_vote_of_other_disk(const ClusterBroker& broker) {
+        find(
+            ClusterVerdict::kDegraded,
+            std::string(kMissingVoteKind),
+            "broker " + std::to_string(broker.id.value) + " runs at " + broker.address +
+                ", but its vote in the metadata quorum belongs to another disk",
+            "if that host was replaced, stop the broker there. If it has a new disk and this "
+            "lasts, replace the vote with sealane cluster voter remove, then voter add"
+        );
     }
 
     void judge_cluster_condition(const ReportedCondition& reported) {
@@ -438,6 +457,12 @@ class Judge {
         found_.back().next += ", then " + line_of({"cluster reassign apply", {"plan.json"}});
     }
 
+    [[nodiscard]] std::string lost_broker_advice(BrokerId id) const {
+        if (!contains(state_.declared, id)) return "start it, or move its replicas away";
+        return "start it, or replace its host in the topology file and run `sealane topology "
+               "apply`. If there is a spare broker, you can also move its replicas away";
+    }
+
     void judge_brokers() {
         for (const ClusterBroker& broker : state_.brokers) {
             const std::string id = std::to_string(broker.id.value);
@@ -457,7 +482,7 @@ class Judge {
                 ClusterVerdict::kDegraded,
                 "broker",
                 "broker " + id + " at " + broker.address + " is fenced: it does not answer",
-                "start it, or move its replicas away",
+                lost_broker_advice(broker.id),
                 SuggestedCommand{"cluster drain", {id}}
             );
         }
@@ -473,7 +498,7 @@ class Judge {
                 "broker " + text + " holds " +
                     count_of(static_cast<std::size_t>(load.holds), "replica") +
                     " and is not registered",
-                "start it, or move its replicas away",
+                lost_broker_advice(id),
                 SuggestedCommand{"cluster drain", {text}}
             );
         }
@@ -555,7 +580,9 @@ class Judge {
                 " silent: " + id_list(silent) +
                 (silent.size() >= spare ? "; losing one more stops all metadata changes" : ""),
             std::string(all_run ? "fix its disk or network" : "start it") +
-                ", or add another voter: sealane help cluster voter"
+                (contains(state_.declared, silent.front())
+                     ? ", or replace its host in the topology file"
+                     : ", or add another voter: sealane help cluster voter")
         );
     }
 

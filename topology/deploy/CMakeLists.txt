@@ -9,5 +9,5 @@ sealane_client_library(sealane_topology_deploy
             domain_keys.cpp former_users.cpp cluster_steps.cpp host_access.cpp host_plan.cpp host_refusals.cpp host_facts.cpp isolation_check.cpp isolation_plan.cpp trial_chains.cpp
             isolation_report.cpp link_primaries.cpp pair_changes.cpp pair_removal.cpp principal_names.cpp
             certificate_delivery.cpp cluster_revision.cpp content_resets.cpp retired_sites.cpp git_ignore.cpp protection_wait.cpp
-            applied_store.cpp applied_topology.cpp deployment_report.cpp deployment_run.cpp host_survey.cpp pair_offsets.cpp
+            applied_store.cpp applied_topology.cpp deployment_report.cpp deployment_run.cpp host_survey.cpp pair_offsets.cpp unfinished_mark.cpp
     DEPS sealane_topology_access sealane_topology_cluster_reader sealane_topology_links sealane_topology_parse sealane_topology_plan sealane_topology_steps)

@@ -114,7 +114,7 @@ AccessStage stage_after_steps(const DeploymentPlan& planned) {
     return stage;
 }
 
-// What the steps begin to enforce on listeners that have clients.
+// What the steps begin or cease to enforce on listeners that have clients.
 struct Tightening {
     std::set<std::string> prerequisites;  // the subjects that must be changed first
     std::set<std::string> effects;
@@ -125,8 +125,10 @@ struct Tightening {
         const ConfiguredAccess before = configured_access(broker.configuration_there());
         ConfiguredAccess after = configured_access(broker.wanted.front().content);
         for (const auto& [pair, was_on] : before.enforces_acls) {
-            if (was_on || !after.enforces_acls[pair]) continue;
             const std::string scope = pair.empty() ? name : "pair " + pair;
+            if (was_on && after.enforces_acls.contains(pair) && !after.enforces_acls.at(pair))
+                effects.insert("The ACLs of " + scope + " are no longer enforced");
+            if (was_on || !after.enforces_acls[pair]) continue;
             prerequisites.insert({policy_subject(name), entries_subject(scope)});
             const auto& declared = pair.empty() ? cluster.access : topology.find_pair(pair)->access;
             effects.insert(
@@ -138,6 +140,8 @@ struct Tightening {
         }
         const auto spared = next_policy(topology, cluster, {}).certificate_listeners;
         for (const auto& [listener, was_on] : before.has_sasl) {
+            if (was_on && !after.has_sasl[listener])
+                effects.insert("The clients of listener " + listener + " that use SASL fail");
             if (was_on || !after.has_sasl[listener]) continue;
             prerequisites.insert({policy_subject(name), entries_subject(name)});
             for (const PairSide& side : pair_sides_of(topology, cluster))
@@ -226,6 +230,21 @@ class AccessRound {
         for (auto& [name, policy] : survey_.policies) co_await store(name, policy);
         failures_.merge(unchangeable_access(survey_));
         co_return std::move(failures_);
+    }
+
+    // Changes no users and ACLs, because an empty cluster does not know its pair's primary yet.
+    Task<Status> revoke_at(std::string name) {
+        AccessStage stage;
+        stage.ignored = sealane_clusters(planned_.topology);
+        stage.ignored.erase(name);
+        survey_ = co_await survey_access(
+            world_, planned_.topology, planned_.hosts.processes, std::move(stage)
+        );
+        SurveyedPolicy& policy = survey_.policies.at(name);
+        if (std::ranges::includes(policy.current.revoked, policy.next.revoked)) co_return Status();
+        co_await store(name, policy);
+        if (policy.trouble) co_return fail(policy.trouble->in(policy_subject(name)));
+        co_return Status();
     }
 
  private:
@@ -328,6 +347,18 @@ Task<Status> prepare_access(
     AccessRound round(context.world, planned, progress);
     const AccessFailures failures = co_await round.run(std::move(stage));
     co_return tightening_of(planned).check(failures);
+}
+
+Task<Status> revoke_at_started_cluster(
+    runtime::World& world,
+    const DeploymentPlan& planned,
+    std::string cluster,
+    ProgressSink& progress
+) {
+    if (planned.access.changes.empty() || !planned.access.silent.contains(cluster))
+        co_return Status();
+    AccessRound round(world, planned, progress);
+    co_return co_await round.revoke_at(std::move(cluster));
 }
 
 Task<Status> complete_access(

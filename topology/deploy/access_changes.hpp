@@ -30,6 +30,13 @@ struct PlannedAccess {
 [[nodiscard]] runtime::Task<Status> prepare_access(
     OperationContext context, const DeploymentPlan& planned, ProgressSink& progress
 );
+// Gives a cluster that has just started its revocations, before its mirrors start to fill it.
+[[nodiscard]] runtime::Task<Status> revoke_at_started_cluster(
+    runtime::World& world,
+    const DeploymentPlan& planned,
+    std::string cluster,
+    ProgressSink& progress
+);
 // Retries until every change is made that the plan did not leave pending.
 [[nodiscard]] runtime::Task<Status> complete_access(
     OperationContext context,

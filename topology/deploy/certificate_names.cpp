@@ -35,7 +35,8 @@ Status check_certificate_name(
             host,
             ", ",
             role,
-            ": clients would refuse it; issue new certificates with: ",
+            ": clients would refuse it. Unless this topology file is outdated, issue new "
+            "certificates with: ",
             SuggestedCommand{"domain issue", {issuer.name.value}}.text()
         )
     );

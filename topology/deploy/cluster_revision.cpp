@@ -13,7 +13,7 @@ constexpr std::size_t kRevisionPartBytes = 30'000;
 
 }  // namespace
 
-runtime::Task<Result<std::string>> read_cluster_revision(
+runtime::Task<Result<std::map<std::string, std::string>>> read_revision_keys(
     client::ClusterClient& cluster, Instant deadline
 ) {
     kafka::DescribeConfigsRequest request;
@@ -30,6 +30,13 @@ runtime::Task<Result<std::string>> read_cluster_revision(
     std::map<std::string, std::string> parts;
     for (const auto& result : response.results)
         for (const auto& part : result.configs) parts[part.name] = part.value.value_or("");
+    co_return parts;
+}
+
+runtime::Task<Result<std::string>> read_cluster_revision(
+    client::ClusterClient& cluster, Instant deadline
+) {
+    SEALANE_CO_TRY(auto parts, co_await read_revision_keys(cluster, deadline));
     std::string record;
     for (std::size_t i = 0; record.size() == i * kRevisionPartBytes; ++i)
         record += parts[concat(config::kRevisionKeyPrefix, i)];

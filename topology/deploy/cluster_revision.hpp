@@ -5,6 +5,10 @@
 
 namespace sealane::topology {
 
+// The settings whose names begin with config::kRevisionKeyPrefix.
+[[nodiscard]] runtime::Task<Result<std::map<std::string, std::string>>> read_revision_keys(
+    client::ClusterClient& cluster, Instant deadline
+);
 // The text is empty if the cluster has no copy.
 [[nodiscard]] runtime::Task<Result<std::string>> read_cluster_revision(
     client::ClusterClient& cluster, Instant deadline

@@ -24,6 +24,17 @@ const WantedTopic* declared_topic(const Cluster* cluster, const std::string& nam
     return found == cluster->topics.end() ? nullptr : &*found;
 }
 
+// The command still works after a failover if it names the pair.
+SuggestedCommand unset_command(
+    const Topology& topology, const AppliedContent& one, const std::string& at
+) {
+    for (const Link& link : topology.links)
+        if (topology.find_pair(link.pair) != nullptr && link.from == at &&
+            link.topics.selects(one.topic) && link.topic_policy.follows(one.setting))
+            return {"topic set", {one.topic}, {{"unset", one.setting}, {"pair", link.pair}}};
+    return {"topic set", {one.topic}, {{"unset", one.setting}, {"cluster", at}}};
+}
+
 }  // namespace
 
 ResetPlan plan_resets(
@@ -53,9 +64,7 @@ ResetPlan plan_resets(
             plan.kept.push_back(
                 stays + at +
                 " keeps, because its default could delete records. To reset it, run: " +
-                SuggestedCommand{
-                    "topic set", {one.topic}, {{"unset", one.setting}, {"cluster", at}}
-                }.text()
+                unset_command(topology, one, at).text()
             );
         } else {
             (at.empty() || silent.contains(at) ? plan.pending : plan.due).push_back({one, at});

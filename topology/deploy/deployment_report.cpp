@@ -23,6 +23,13 @@ std::string revision_text(const HostSurvey& hosts) {
     std::string text;
     for (const std::string& host : hosts.copies.damaged)
         text += "warning: the applied revision on " + host + " is damaged, and will be replaced\n";
+    const auto is_in_use = [](const PlannedProcess& one) {
+        return one.there.active && !one.there.unused_broker;
+    };
+    if (before.revision == 0 && std::ranges::any_of(hosts.processes, is_in_use))
+        text +=
+            "warning: no revision is stored yet, so this plan may miss what has left the file. "
+            "Keep removed hosts off, or apply the deployed file first\n\n";
     if (before.revision == 0) return text;
     text += concat(
         "Revision ",

@@ -8,6 +8,7 @@
 #include "topology/deploy/pair_offsets.hpp"
 #include "topology/deploy/pair_removal.hpp"
 #include "topology/deploy/step_safety.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/who_asks.hpp"
@@ -67,9 +68,13 @@ class Application {
           lock_(context, planned.topology, planned.hosts.copies) {}
 
     Task<Status> run() {
-        if (!any_work(planned_) && is_stored()) co_return Status();
+        if (!any_work(planned_) && is_stored()) {
+            co_await mark_finished();
+            co_return Status();
+        }
         Status done = co_await lock_.acquire();
         if (done) done = co_await run_locked();
+        if (done) co_await mark_finished();
         co_await pool_.stop();
         co_await lock_.release();
         co_return done;
@@ -103,6 +108,14 @@ class Application {
                applied_json(record_after_steps(planned_.hosts.file)) == applied_json(copies.newest);
     }
 
+    Task<void> mark_finished() {
+        if (any_pending(planned_) || planned_.work.needs_second_round) co_return;
+        std::set<std::string> clusters = planned_.pairs.clusters;
+        for (const DeploymentStep& step : planned_.work.steps)
+            if (!step.awaited.empty()) clusters.insert(step.cluster);
+        co_await set_unfinished_mark(context_.world, planned_.topology, std::move(clusters), "");
+    }
+
     // The record names a process before it starts, and until it is retired, so that any later file
     // finds it after an interruption.
     Task<Status> run_locked() {
@@ -113,12 +126,23 @@ class Application {
         }
         if (!planned_.work.steps.empty())
             SEALANE_CO_CHECK(co_await lock_.store(record_before_steps(file)));
+        if (!planned_.work.steps.empty() || !planned_.access.changes.empty())
+            co_await set_unfinished_mark(
+                context_.world,
+                planned_.topology,
+                planned_.pairs.clusters,
+                "revision " + std::to_string(file.revision)
+            );
         SEALANE_CO_CHECK(co_await prepare_access(context_, planned_, progress_));
         for (const DeploymentStep& step : planned_.work.steps) {
             if (context_.interrupted()) co_return fail(Error::stopped());
             SEALANE_CO_CHECK(lock_.check());
             if (const Status done = co_await perform(step); !done)
                 co_return fail(done.error().in(step_text(planned_.situation, step)));
+            if (!step.awaited.empty())
+                SEALANE_CO_CHECK(co_await revoke_at_started_cluster(
+                    context_.world, planned_, step.cluster, progress_
+                ));
         }
         for (const ContentReset& one : planned_.resets.due) SEALANE_CO_CHECK(co_await reset(one));
         SEALANE_CO_CHECK(co_await lock_.store(record_after_steps(file)));

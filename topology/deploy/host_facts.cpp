@@ -2,6 +2,7 @@
 
 #include "common/config/yaml.hpp"
 #include "topology/deploy/host_refusals.hpp"
+#include "topology/model/hosts.hpp"
 #include "topology/model/quorum.hpp"
 
 #include <algorithm>
@@ -257,6 +258,38 @@ std::vector<const WantedFile*> renewed_certificates(const PlannedProcess& one) {
                !(is_authority_file(*file) || (has(".crt") && has(".key")));
     });
     return files;
+}
+
+std::vector<AppliedProcess> unrecorded_processes(
+    const Topology& topology, const std::vector<PlannedProcess>& brokers
+) {
+    std::vector<AppliedProcess> all;
+    for (const PlannedProcess& one : brokers)
+        if (one.trouble || (!one.configuration_there().empty() && !one.there.unused_broker))
+            all.push_back({one.name, one.process.host, one.process.unit, one.process.cluster});
+    const std::size_t kept = all.size();
+    for (const PlannedProcess& one : brokers)
+        for (const config::Node& voter :
+             configured_list(one.configuration_there(), "controller.quorum.voters")) {
+            const std::string& cluster = one.process.cluster;
+            const std::size_t at = voter.scalar.find('@');
+            const std::string name = cluster + "-" + voter.scalar.substr(0, at);
+            const auto address = config::parse_host_port(voter.scalar.substr(at + 1));
+            if (!address || !is_host_name(address->host) ||
+                std::ranges::count(all, name, &AppliedProcess::name) > 0)
+                continue;
+            const auto has_address = [&](const PlannedProcess& other) {
+                return facts_of_process(topology, other, {})
+                    .addresses.contains(address->host + ":" + std::to_string(address->port));
+            };
+            if (std::ranges::any_of(brokers, has_address)) continue;
+            all.push_back({name, address->host, one.process.unit, cluster});
+            const std::string domain(topology.domain_of(cluster));
+            if (!topology.mirrors_of(domain).empty())
+                all.push_back({"mirror-" + domain, address->host, "sealane-mirror@" + domain, ""});
+        }
+    if (all.size() == kept) all.clear();
+    return all;
 }
 
 }  // namespace sealane::topology

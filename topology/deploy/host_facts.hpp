@@ -24,4 +24,11 @@ namespace sealane::topology {
 // The changes of a broker's options that can delete records: "log.retention.ms from 5 to 1".
 [[nodiscard]] std::set<std::string> changed_cleanup_options(const PlannedProcess& one);
 
+// The processes of a deployment that has no revision, as far as the configurations of the file's
+// `brokers` show them. Empty unless a voter's host has left the file. Such a host is taken to have
+// had a mirror too, if its domain has mirrors.
+[[nodiscard]] std::vector<AppliedProcess> unrecorded_processes(
+    const Topology& topology, const std::vector<PlannedProcess>& brokers
+);
+
 }  // namespace sealane::topology

@@ -1,6 +1,7 @@
 #include "topology/deploy/host_survey.hpp"
 
 #include "topology/deploy/access_survey.hpp"
+#include "topology/deploy/host_facts.hpp"
 
 #include <algorithm>
 
@@ -32,6 +33,26 @@ bool is_same_process(const PlannedProcess& planned, const AppliedProcess& applie
     return std::tie(planned.process.host, planned.process.unit) == applied.key();
 }
 
+void mark_silent_hosts(const AppliedCopies& copies, std::vector<PlannedProcess>& all) {
+    for (PlannedProcess& one : all)
+        if (copies.silent.contains(one.process.host))
+            one.trouble = copies.silent.at(one.process.host);
+}
+
+// Versions before 0.4.0 stored no revision, so the first edit must find the old hosts without one.
+runtime::Task<std::vector<AppliedProcess>> find_unrecorded(
+    OperationContext context,
+    const Topology& topology,
+    std::vector<PlannedProcess> brokers,
+    const AppliedCopies& copies
+) {
+    std::erase_if(brokers, [](const PlannedProcess& one) { return one.process.cluster.empty(); });
+    mark_silent_hosts(copies, brokers);
+    ProgressSink unseen;
+    co_await look_at_hosts(context, topology, brokers, unseen);
+    co_return unrecorded_processes(topology, brokers);
+}
+
 }  // namespace
 
 runtime::Task<Result<HostSurvey>> survey_hosts(
@@ -48,6 +69,15 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
         if (!one.is_retired) hosts.insert(one.process.host);
     progress.update("reading the applied revision");
     survey.copies = co_await read_applied(context, topology, hosts, forgotten);
+    if (survey.copies.newest.revision == 0) {
+        auto former = co_await find_unrecorded(context, topology, all, survey.copies);
+        std::set<std::string> asked = hosts;
+        for (const AppliedProcess& one : former)
+            if (!forgotten.contains(one.host)) asked.insert(one.host);
+        if (asked != hosts)
+            survey.copies = co_await read_applied(context, topology, asked, forgotten);
+        if (survey.copies.newest.revision == 0) survey.copies.newest.processes = std::move(former);
+    }
     survey.file = next_revision(survey.copies.newest, topology, all);
     survey.departed = departures(survey.copies.newest, survey.file);
     for (const std::string& host : forgotten) {
@@ -61,9 +91,7 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
         std::erase_if(all, [&one](const auto& idle) { return is_same_process(idle, one); });
         all.push_back(retired_process(one.name, {one.host, one.unit, one.cluster}));
     }
-    for (PlannedProcess& one : all)
-        if (survey.copies.silent.contains(one.process.host))
-            one.trouble = survey.copies.silent.at(one.process.host);
+    mark_silent_hosts(survey.copies, all);
     co_await look_at_hosts(context, topology, all, progress);
     // An idle mirror that no revision names has probably never run.
     std::erase_if(all, [&survey](const PlannedProcess& one) {

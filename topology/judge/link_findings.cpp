@@ -156,8 +156,9 @@ LeaseStatus expired_lease(const Topology& topology, const Link& link) {
         return {
             .state = "expired",
             .words = words + "It reaches neither " + to + " nor the witness, and " + to +
-                     " may have taken over by itself. If you have confirmed that both are off, see "
-                     "\"Override the lease\" in the manual",
+                     " may have taken over by itself. A site that was replaced reports this too, "
+                     "so check that your topology file is current. If you have confirmed that both "
+                     "are off, see \"Override the lease\" in the manual",
             .fault = FindingKind::kPrimaryIsolated
         };
     const SuggestedCommand waive = pair == nullptr

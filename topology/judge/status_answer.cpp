@@ -222,7 +222,10 @@ StatusFindings findings_of(const PairStatus& status) {
 StatusAnswer answer_for_findings(std::string name, const StatusFindings& findings) {
     StatusAnswer answer{std::move(name)};
     answer.causes = causes_among(findings);
-    // A warning needs no action unless it explains a fault.
+    for (const StatusFinding& one : findings)
+        if (one.kind == FindingKind::kOtherWarning && one.remedy)
+            answer.next = {kNeedsNoAction - 1, "Look into the warning below", one.remedy};
+    // Any other warning needs no action unless it explains a fault.
     const auto first = std::ranges::find_if(answer.causes, [](const StatusCause& one) {
         return one.finding.is_fault() || !one.symptoms.empty();
     });
@@ -248,8 +251,8 @@ StatusAnswer answer_for_pair(const PairStatus& status) {
     if (!status.link && answer.writes == Writes::kUnknown && is_unreachable(findings, ""))
         answer.next = {
             1,
-            "Check this machine's network. If both sites are down, start any witness and the last "
-            "primary, and then the standby"
+            "Check this machine's network and certificate. If both sites are down, start any "
+            "witness and the last primary, and then the standby"
         };
     // A standby that starts before the witness knows of a waiver could take over.
     const StatusFinding* const witness = first_finding(findings, FindingKind::kWitnessUnreachable);
@@ -300,9 +303,11 @@ StatusAnswer answer_for_link(
                 findings.push_back(one);
     const bool is_detached = outward != nullptr && outward->role() == ClusterRole::kDetached;
     // The reverse link meets the primary's own topics, which the operator must not remove.
+    // After a failback, it also misses the fence that a promoted copy does not need.
     if (is_detached)
         std::erase_if(findings, [](const auto& one) {
-            return one.kind == FindingKind::kTopicExists;
+            return one.kind == FindingKind::kTopicExists ||
+                   one.kind == FindingKind::kSourceNotFenced;
         });
     for (StatusFinding& one : findings)
         if (one.kind == FindingKind::kClusterUnreachable)
@@ -318,7 +323,8 @@ StatusAnswer answer_for_link(
             writes_by_findings(findings, primary, is_replica ? standby : "");
     std::tie(answer.protection, answer.protection_text) =
         protection_by_link(outward, findings, primary.empty() ? link.from : primary, standby);
-    const bool is_unfenced = inward != nullptr && inward->fence && !inward->fence->holds;
+    const bool is_unfenced =
+        !is_detached && inward != nullptr && inward->fence && !inward->fence->holds;
     if (is_detached && answer.next.advice.empty())
         answer.next = {
             kNeedsNoAction - 1,

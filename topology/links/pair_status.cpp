@@ -19,6 +19,7 @@
 #include "topology/links/pair_risks.hpp"
 #include "topology/links/pair_settings.hpp"
 #include "topology/model/internal_topics.hpp"
+#include "topology/model/quorum.hpp"
 
 #include <algorithm>
 
@@ -97,12 +98,34 @@ void warn_of_unlisted_hosts(
     for (const BrokerId id : cluster.metadata().broker_ids()) {
         const std::string& host = cluster.metadata().broker(id)->endpoint.host;
         if (std::ranges::count(cluster.options().bootstrap, host, &runtime::Endpoint::host) == 0)
-            status.warnings.push_back(
-                "broker " + std::to_string(id.value) + " of " + name + " runs on " + host +
-                ", which the topology file does not list; see: " +
-                SuggestedCommand{"topology plan"}.text()
+            status.add(
+                {FindingKind::kOtherWarning,
+                 name,
+                 "broker " + std::to_string(id.value) + " of " + name + " runs on " + host +
+                     ", which the topology file does not list; see: " +
+                     SuggestedCommand{"topology plan"}.text(),
+                 SuggestedCommand{"topology plan"}}
             );
     }
+}
+
+// A cluster's metadata lists only its live brokers.
+void warn_of_missing_brokers(
+    const Topology& topology,
+    client::ClusterClient& cluster,
+    const std::string& name,
+    PairStatus& status
+) {
+    const SuggestedCommand health{"cluster health", {}, {{"cluster", name}}};
+    for (const BrokerId id : declared_brokers(topology, name))
+        if (cluster.metadata().broker(id) == nullptr)
+            status.add(
+                {FindingKind::kOtherWarning,
+                 name,
+                 "broker " + std::to_string(id.value) + " of " + name +
+                     " is down; see: " + health.text(),
+                 health}
+            );
 }
 
 // Brokers with the same problem share a line.
@@ -119,8 +142,14 @@ Task<void> check_pair_brokers(
     const Error* silent = cluster ? pool.silent(name) : &cluster.error();
     if (silent != nullptr) {
         status.add(failed_request(pool, name, name + " does not answer: " + silent->to_string()));
+        if (silent->code() == ErrorCode::kConnectionReset)
+            status.warnings.push_back(
+                name +
+                " closes the connection, so it may be running and have revoked your certificate"
+            );
         co_return;
     }
+    warn_of_missing_brokers(pool.topology(), **cluster, name, status);
     warn_of_unlisted_hosts(**cluster, name, status);
     std::map<std::string, std::pair<StatusFinding, std::string>> brokers_by_problem;
     PairService& service = side == facts.primary ? status.at_primary : status.at_standby;
@@ -329,6 +358,16 @@ Task<void> read_failover_facts(
     co_await add_witness_facts(pool, outward, facts, deadline);
 }
 
+// Clusters know mirrors only by their IP addresses.
+std::string mirror_hosts_advice(const Topology& topology, const std::string& domain) {
+    std::string hosts;
+    for (const MirrorProcess* mirror : topology.mirrors_of(domain))
+        if (mirror->host) hosts += (hosts.empty() ? "" : " and ") + mirror->host->value;
+    return hosts.empty()
+               ? ""
+               : "; check " + hosts + ", and see: " + SuggestedCommand{"topology plan"}.text();
+}
+
 // The mirrors of a domain are the members of a group of the link that leads there. A cluster that
 // cannot commit may have lost that group while they run.
 Task<void> check_second_mirrors(
@@ -357,7 +396,8 @@ Task<void> check_second_mirrors(
             status.add(
                 {FindingKind::kMirrorMissing,
                  name,
-                 "domain " + domain + " lacks a mirror: " + mirrors_text(mirrors)}
+                 "domain " + domain + " lacks a mirror: " + mirrors_text(mirrors) +
+                     mirror_hosts_advice(pool.topology(), domain)}
             );
     }
 }

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -13,6 +14,43 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kLookAtLease = 200ms;
+
+// A primary shows the witness a higher mark at least this often.
+constexpr Duration kWitnessedMarkRisesWithin = 12s;
+
+// The witness's mark for the link, if the source is behind it. Empty if either does not respond.
+Task<std::optional<std::int64_t>> mark_ahead_of_source(ClusterPool& pool, const Link& link) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    const auto source = pool.get(link.from.value);
+    if (pair == nullptr || !source) co_return std::nullopt;
+    const auto soon = [&pool] { return pool.world().now() + kHolderPatience; };
+    const auto witness = co_await ask_pair_witness(
+        pool, *pair, client::lease_order(link.name.value, kafka::kWitnessDescribe), soon()
+    );
+    const auto* const known = witness ? witness->record.find(link.name.value) : nullptr;
+    if (known == nullptr) co_return std::nullopt;
+    const auto own = co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, soon());
+    if (!own || !own->sync.state.is_behind(known->note.mark)) co_return std::nullopt;
+    co_return known->note.mark;
+}
+
+// A source that has started from a snapshot is behind the witness too, but then no cluster raises
+// the mark.
+Task<Status> check_has_no_live_successor(ClusterPool& pool, const Link& link) {
+    const auto first = co_await mark_ahead_of_source(pool, link);
+    const Instant end = pool.world().now() + kWitnessedMarkRisesWithin;
+    while (first && pool.world().now() < end) {
+        co_await pool.world().sleep(1s);
+        if (co_await mark_ahead_of_source(pool, link) > first)
+            co_return fail(
+                ErrorCode::kPolicyViolation,
+                "the witness hears " + link.from.value +
+                    " as the primary on other hosts, so a waiver would create a second primary. "
+                    "Nothing was changed. Use the current topology file"
+            );
+    }
+    co_return Status{};
+}
 
 }  // namespace
 
@@ -81,7 +119,7 @@ Task<Status> check_is_not_replaced(ClusterPool& pool, const Link& link, Instant 
     request.link_name = link.name.value;
     SEALANE_CO_TRY(const auto links, co_await source->send_any(std::move(request), deadline));
     if (links.fences.empty() || links.fences.front().planned || links.fences.front().topics.empty())
-        co_return Status{};
+        co_return co_await check_has_no_live_successor(pool, link);
     co_return fail(
         ErrorCode::kPolicyViolation,
         link.from.value + " is fenced since " + link.to.value +

@@ -90,6 +90,16 @@ TEST(ClusterHealth, IsDegradedWhileOneBrokerIsAway) {
         health.findings[2].next.find("sealane cluster drain 3 --cluster=c"), std::string::npos
     );
     EXPECT_NE(health.findings[0].what.find("losing one more"), std::string::npos);
+    cluster.state().declared = ids({1, 2, 3});
+    EXPECT_TRUE(judge_health(cluster.state()).findings[2].next.contains("topology apply"));
+}
+
+TEST(ClusterHealth, DoesNotGiveTheVoteToAReplacedHost) {
+    ClusterState state = three().state();
+    state.brokers[1].conditions = {{"missing-vote", "replace the vote", {}}};
+    const HealthFinding finding = judge_health(state).findings.at(0);
+    EXPECT_FALSE(finding.what.contains("replace the vote"));
+    EXPECT_TRUE(finding.next.starts_with("if that host was replaced, stop"));
 }
 
 TEST(ClusterHealth, IsUnavailableWhereAcksAllIsRefused) {

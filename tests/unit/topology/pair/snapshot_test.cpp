@@ -69,9 +69,9 @@ TEST(RestoredPrimary, IsStoppedByTheWitnessUntilAnOperatorWaivesTheStandby) {
         co_await sites.apply("tokyo", &SiteProcess::crash);
         co_await restore_site(sites, "korea", snapshot);
         EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated", kOrders, 40s));
-        must(co_await waive_lease(
-            *sites.pool, *sites.topology.find_link("korea->tokyo"), sites.soon()
-        ));
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        must(co_await check_is_not_replaced(*sites.pool, link, sites.soon()));
+        must(co_await waive_lease(*sites.pool, link, sites.soon()));
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "waived"));
     });
 }

@@ -313,6 +313,17 @@ TEST(StatusAtNight, NamesABrokerOnAHostThatTheFileLacks) {
         const PairStatus status = co_await pair_status(pool, sites.pair(), sites.soon());
         co_await pool.stop();
         EXPECT_THAT(status.warnings, ::testing::ElementsAre(HasSubstr("of tokyo runs on tokyo-1")));
+        EXPECT_EQ(answer_for_pair(status).next.command, SuggestedCommand{"topology plan"});
+    });
+}
+
+TEST(StatusAtNight, NamesABrokerThatIsDown) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea-3", &SiteProcess::crash);
+        EXPECT_TRUE(co_await sites.becomes([](const PairStatus& status) {
+            return answer_for_pair(status).next.command ==
+                   SuggestedCommand{"cluster health", {}, {{"cluster", "korea"}}};
+        }));
     });
 }
 
@@ -382,6 +393,10 @@ TEST_P(StatusOfLinks, FollowsPlannedChanges) {
         co_await b.switch_over("back");
         co_await b.bench.sleep(20s);
         co_await expect_link_status(b, "failed-back");
+        must(co_await promote_link(*b.pool, b.link("link"), b.soon()));
+        co_await b.bench.sleep(20s);
+        co_await expect_link_status(b, "detached");
+        for (const char* cluster : {"source", "target"}) co_await b.write(cluster, kOrders, {"b"});
     });
     play_links(GetParam(), [](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", "orders", 1);
