@@ -126,7 +126,8 @@ class Application {
         }
         if (!planned_.work.steps.empty())
             SEALANE_CO_CHECK(co_await lock_.store(record_before_steps(file)));
-        if (!planned_.work.steps.empty() || !planned_.access.changes.empty())
+        if (!planned_.work.steps.empty() || !planned_.access.changes.empty() ||
+            (any_pending(planned_) && file.revision != planned_.hosts.copies.newest.revision))
             co_await set_unfinished_mark(
                 context_.world,
                 planned_.topology,

@@ -46,7 +46,7 @@ bool may_become_protected(const DeploymentPlan& planned, const PairStatus& befor
             planned.hosts.processes, ServiceAction::kStart, &PlannedProcess::action
         ) > 0;
     return starts_process && !before.primary.empty() && !before.primary_is_silent && !before.hold &&
-           !before.rejoin && !before.last_failover;
+           !before.rejoin && (!before.last_failover || before.is_ready());
 }
 
 Task<ProtectionGoal> protection_goal(

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/link_lease.hpp"
