@@ -125,6 +125,12 @@ def test_access_changes_fail_no_write(sandboxed, reader):
         rotate_and_remove_a_user(deployment)
     deployment.read_on(PAIR)
     assert not deployment.logged("denied.*CN=mirror")
+    del deployment.pair["clients"]["sasl"]["or_certificate"]
+    deployment.renew()
+    deployment.sealane("topology plan", "pair-main at east fail unless they use SASL", code=2)
+    deployment.pair = {}
+    deployment.renew()
+    deployment.sealane("topology plan", "ACLs of pair main are no longer enforced", "that use SASL fail", code=2)
 
 
 def test_an_unfinished_apply_is_reported_and_has_revoked_at_a_rebuilt_cluster(sandboxed, reader):

@@ -46,6 +46,22 @@ AccessFailures unchangeable_access(const AccessSurvey& survey) {
     return failures;
 }
 
+void announce_end_of_certificate_logins(
+    const std::string& cluster, const SurveyedPolicy& policy, std::vector<std::string>& effects
+) {
+    for (const std::string& listener : policy.current.certificate_listeners) {
+        const auto has_sasl = [&listener](const ConfiguredAccess& broker) {
+            return broker.has_sasl.contains(listener) && broker.has_sasl.at(listener);
+        };
+        if (std::ranges::count(policy.next.certificate_listeners, listener) == 0 &&
+            std::ranges::any_of(policy.facts.brokers, has_sasl))
+            effects.push_back(
+                "The clients of listener " + listener + " at " + cluster +
+                " fail unless they use SASL"
+            );
+    }
+}
+
 // `starting`: the clusters, and "pair NAME", that need not answer before the steps.
 PlannedAccess describe_access(const AccessSurvey& survey, const std::set<std::string>& starting) {
     PlannedAccess access;
@@ -63,6 +79,7 @@ PlannedAccess describe_access(const AccessSurvey& survey, const std::set<std::st
             );
         if (!is_reached(name, policy.trouble)) continue;
         access.pending.erase(policy_subject(name));
+        announce_end_of_certificate_logins(name, policy, access.effects);
         for (const std::string& line : policy_changes(policy.current, policy.next))
             access.changes.push_back(name + ": " + line);
     }
