@@ -78,6 +78,12 @@ def test_records_are_decoded_and_replayed(reader, bootstrap):
     for shift, lag in (("+1", 1), ("-9", 3), ("9", 0)):
         reader.do(f"sealane group reset billing --shift-by {shift} --yes")
         reader.expect("sealane group list -J | jq '.groups[].lag'", str(lag))
+    reader.expect("sealane group seek saved --to-group billing --yes", "orders 0 - 3")
+    expect_refusal(reader, "sealane group reset saved --offset=group:billing --topic=orders,test.b --yes", "no offsets to copy in test.b")
+    for setting, level in (("log.level", "error"), ("log.level.tls", "debug")):
+        reader.do(f"sealane cluster config set {setting}={level}")
+        reader.expect(f"sealane cluster config get {setting}", level.upper())
+    expect_refusal(reader, "sealane cluster config set log.level=loud", "is not a log level")
 
     assert "orders" not in reader.do("sealane topic list 'test.*'")
     expect_refusal(reader, """sh -c "sealane topic delete 'test.*' </dev/null; exit" """, "test.b in")
@@ -136,11 +142,26 @@ def check_clients_are_named(reader, east):
     reader.until("sealane client list", "forgotten .*disconnected")
 
 
+def check_producer_left_behind_is_named(reader, east):
+    files = {"ca": "ca.crt", "certificate": "client.crt", "key": "client.key"}
+    tls = {f"ssl.{kind}.location": str(reader.work / "pki/east" / name) for kind, name in files.items()}
+    producer = Producer({"bootstrap.servers": east["listeners"][0]["address"], "client.id": "direct", "security.protocol": "ssl", **tls})
+    producer.produce("orders", b"a")
+    assert producer.flush(30) == 0
+    reader.do("sealane pair switchover main west --yes")
+    producer.produce("orders", b"b")
+    reader.until("sealane client list", "direct .* is at the standby east, which refuses its writes to orders")
+    producer.purge()
+
+
 def test_a_pair_knows_its_clients_and_is_not_mistaken_for_a_cluster(reader, east):
     check_clients_are_named(reader, east)
     reset = "sealane group reset {} --topic=orders --offset=beginning --yes"
     reader.do("unset SEALANE_PROFILE && export SEALANE_TOPOLOGY=topology.yaml")
     assert "pair:main:reports" in reader.do(reset.format("reports"))
+    assert "pair:main:saved" in reader.do("sealane group reset saved --offset=group:reports --yes")
+    expect_refusal(reader, "sealane cluster config set auto.create.topics.enable=false", "`options` of the pair")
+    assert "--pair" not in reader.terminal.type("sealane cluster health")[1]
     for cluster in ("east", "west"):
         expect_refusal(reader, f"SEALANE_CLUSTER={cluster} " + reset.format("reports"), "belongs to pair main")
     assert "pair" not in reader.do(reset.format("local") + " --cluster=east")
@@ -152,6 +173,7 @@ def test_a_pair_knows_its_clients_and_is_not_mistaken_for_a_cluster(reader, east
     reader.do("sealane acl add --allow-principal=ann,bob --operation=read --topic=ord,pay --prefixed")
     listed = reader.do("sealane acl list --principal=ann --topic=orders")
     assert sorted(re.findall(r"(?m)^User:(\S+) .* Topic +(\S+)", listed, re.I)) == [("*", "*"), ("ann", "ord...")]
+    check_producer_left_behind_is_named(reader, east)
 
 
 @pytest.mark.parametrize("flags", ["", "--dns-domain=example.com"])

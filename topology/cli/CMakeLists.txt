@@ -10,7 +10,7 @@ sealane_client_library(sealane_topology_cli
             decommission_commands.cpp elect_command.cpp set_aside_command.cpp
             debug_commands.cpp events_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
-            everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
+            everyday/log_levels.cpp everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/pair_setting_forms.cpp everyday/topic_removal.cpp
             everyday/client_commands.cpp everyday/record_printer.cpp everyday/topic_patterns.cpp pair_choice.cpp pair_namesakes.cpp
             backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp backup_drill_command.cpp

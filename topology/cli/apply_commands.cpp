@@ -12,6 +12,7 @@
 #include "topology/deploy/deployment_report.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/protection_wait.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
@@ -91,6 +92,9 @@ Task<ExitCode> report_protection(
         if (context.interrupted()) co_return ExitCode::kInterrupted;
         print(outcome.text);
         if (outcome.has_failed) code = ExitCode::kUnhealthy;
+        if (goal != ProtectionGoal::kReport)
+            print(co_await await_far_links(context.operation(), topology, *topology.find_pair(pair))
+            );
     }
     co_return code;
 }

@@ -53,7 +53,8 @@ Result<ChosenCluster> from_bootstrap(const Invocation& invocation) {
     return chosen;
 }
 
-Error which_cluster(const Topology& topology, const std::string& typed) {
+Error which_cluster(const Topology& topology, const Invocation& invocation) {
+    const std::string typed = invocation.text("cluster");
     std::vector<std::string_view> known;
     std::string names;
     for (const Cluster& cluster : topology.clusters) {
@@ -78,6 +79,7 @@ Error which_cluster(const Topology& topology, const std::string& typed) {
                  ? "; for a pair's topics, groups and users, --pair=NAME (or SEALANE_PAIR), one of "
                  : ", ") +
             pair.name.value;
+    if (invocation.words.starts_with("cluster ")) pairs.clear();
     return {
         ErrorCode::kBadConfig,
         "which cluster? --cluster=NAME (or SEALANE_CLUSTER), one of " + names + pairs +
@@ -226,7 +228,7 @@ Result<ChosenCluster> choose_cluster(const Invocation& invocation) {
     const bool is_only = !invocation.has("cluster") && topology.clusters.size() == 1;
     const Cluster* const cluster =
         is_only ? &topology.clusters.front() : topology.find_cluster(invocation.text("cluster"));
-    if (cluster == nullptr) return fail(which_cluster(topology, invocation.text("cluster")));
+    if (cluster == nullptr) return fail(which_cluster(topology, invocation));
     std::optional<ListenerSecurity> security;
     if (invocation.has("listener")) {
         const std::string wanted = invocation.text("listener");

@@ -179,6 +179,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     if (plan.loses_records()) {
         const std::string text = failover_plan_text(plan);
         note(std::string_view(text).substr(0, text.size() - 1));
+        std::ranges::for_each(co_await far_takeover_notes(session.pool, plan.link), note);
         const auto plan_again = [&]() -> Task<Result<FailoverPlan>> {
             co_await session.pool.call({plan.link.from.value}, session.deadline());
             co_return co_await make_plan();
@@ -284,6 +285,7 @@ Task<Status> show_switchover(const LinkSession& session, const SwitchoverPlan& p
         " is the primary."
     );
     if (!plan.blocked_writes.empty()) note("warning: " + plan.blocked_writes);
+    std::ranges::for_each(co_await far_takeover_notes(session.pool, link), note);
     co_await warn_of_clients_left_behind(session.pool, link);
     co_return Status{};
 }

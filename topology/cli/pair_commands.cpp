@@ -13,6 +13,7 @@
 #include "topology/links/pair_report.hpp"
 #include "topology/links/status_overview.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
 #include "topology/recovery/working_primary.hpp"
@@ -38,6 +39,12 @@ Task<ExitCode> show_pairs(CommandContext context) {
     StatusScope scope;
     for (const Pair& pair : topology->pairs)
         if (names.empty() || pair.name == names.front()) scope.pairs.push_back(&pair);
+    // The first lines also cover the far standbys.
+    if (on_terminal() && !context.invocation.json())
+        for (const Link& link : topology->links)
+            if (is_far_link(link) &&
+                std::ranges::count(scope.pairs, source_pair_of(*topology, link)) > 0)
+                scope.links.push_back(&link);
     ClusterPool pool = open_pool(context, *topology);
     const StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
     const std::vector<PairStatus>& pairs = overview.pairs;

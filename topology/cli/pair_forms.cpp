@@ -10,6 +10,7 @@
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
@@ -98,6 +99,12 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
             SEALANE_CO_TRY(
                 Invocation invocation, at_cluster(context.invocation, command, pair, primary)
             );
+            SEALANE_CO_TRY(const Instant limit, command_deadline(context));
+            if (const auto far = co_await find_far_primary(pool, pair, primary, limit))
+                note(
+                    "warning: " + far->text +
+                    "\nTo use the far standby, pass --cluster=" + far->subject
+                );
             co_return co_await run_as(context, std::move(invocation), command.body);
         }
     );
@@ -172,6 +179,10 @@ Task<ExitCode> fail_back(CommandContext context, CommandBody rejoin, CommandBody
         context.invocation.arguments.front(),
         [&](ClusterPool& pool, const Pair& pair, PairDirection direction
         ) -> Task<Result<ExitCode>> {
+            SEALANE_CO_TRY(const Instant limit, command_deadline(context));
+            const std::string& primary = pair.clusters.at(direction.primary).value;
+            if (const auto far = co_await find_far_primary(pool, pair, primary, limit))
+                co_return fail(ErrorCode::kInvalidRequest, "nothing was changed: " + far->text);
             if (direction.primary == 1 && !direction.is_switching_over) {
                 // Only the switchover prints JSON.
                 Invocation step = context.invocation;

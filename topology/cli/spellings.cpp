@@ -131,6 +131,10 @@ Result<CommandFlags> as_seek_target(const std::string& value) {
     return CommandFlags{{"offset", is_time ? "@" + value : value}};
 }
 
+Result<CommandFlags> as_group_offsets(const std::string& value) {
+    return CommandFlags{{"offset", "group:" + value}};
+}
+
 Result<CommandFlags> as_partitions(const std::string& value) {
     CommandFlags flags;
     for (const auto part : std::views::split(value, ','))
@@ -221,6 +225,7 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"topic", "-t", kAsArgument},
     {"pair status", "--pair", kAsArgument},
     {"group reset", "--to", "offset", as_seek_target},
+    {"group reset", "--to-group", "offset", as_group_offsets},
     {"group reset", "--allow-new-topics", ""},
     {"acl", "--resource-pattern-type", "prefixed", as_pattern_type},
     {"user", "--mechanism", "", as_nothing},

@@ -1,6 +1,8 @@
 #include "topology/console/console_facts.hpp"
 
+#include "topology/judge/far_answers.hpp"
 #include "topology/links/answer_report.hpp"
+#include "topology/model/far_standby.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -46,13 +48,27 @@ class AnswerCollector {
         if (status != nullptr && pair != nullptr) add(answer_for_idle_link(*status, *pair));
     }
 
+    void add_idle_failback_link(const Topology& topology, const Link& link) {
+        const std::string name = pair_served_by(topology, link);
+        if (name == link.pair) return;
+        const auto* const status = find(facts_.links, link.name.value);
+        const auto* const pair = find(facts_.pairs, name);
+        if (status != nullptr && pair != nullptr && link.to != pair->fact.primary)
+            add(answer_for_idle_link(status->fact, pair->fact));
+    }
+
     void add_topology(const Topology& topology) {
         for (const Pair& pair : topology.pairs) add_pair(pair.name.value, pair.links[0].value);
-        for (const Link& link : topology.links) add_link(link);
+        for (const Link& link : topology.links)
+            if (reversed_far_link(topology, link) == nullptr) add_link(link);
+        reconcile_far_answers(topology, answers_);
         for (const BackupLink& link : topology.backups)
             if (const auto* status = find(facts_.backups, link.name.value))
                 add(answer_for_link(*status, nullptr, status->from));
-        for (const Link& link : topology.links) add_idle_link(link);
+        for (const Link& link : topology.links) {
+            add_idle_link(link);
+            add_idle_failback_link(topology, link);
+        }
         for (const Cluster& cluster : topology.clusters) {
             const std::string& name = cluster.name.value;
             if (const auto* seen = find(facts_.clusters, name))

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/judge/standby_readiness.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -215,7 +216,8 @@ std::vector<ShownPair> shown_pairs(const Topology& topology) {
         );
     std::set<const Link*> reverses;
     for (const Link& link : topology.links) {
-        if (link.kind != LinkKind::kReplica || !link.pair.empty() || reverses.contains(&link))
+        if (link.kind != LinkKind::kReplica || !link.pair.empty() || reverses.contains(&link) ||
+            reversed_far_link(topology, link) != nullptr)
             continue;
         const Link* const reverse = reverse_link(topology, link);
         reverses.insert(reverse);

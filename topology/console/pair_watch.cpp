@@ -1,6 +1,8 @@
 #include "topology/console/pair_watch.hpp"
 
 #include "topology/links/current_primary.hpp"
+#include "topology/model/far_standby.hpp"
+#include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -13,6 +15,24 @@ constexpr Duration kListenersEvery = 2s;
 constexpr Duration kFirstRowsPoll = 100ms;
 // Thousands of pairs are queried in turn, and each gets this much time.
 constexpr Duration kPairShare = 5ms;
+
+// A far link may read the second cluster of its pair.
+Link forward_link_of(const ShownPair& pair) {
+    Link link = *pair.links[0];
+    if (is_far_link(link) && link.from != pair.clusters[0]) std::swap(link.from, *link.or_from);
+    return link;
+}
+
+// Points a far standby's row at the pair's current primary. Returns whether that has changed.
+bool follow_pair_primary(ConsoleState& state, ShownPair& pair) {
+    const LinkStatus* const status = state.link(pair.links[0]->name.value);
+    if (!is_far_link(*pair.links[0]) || status == nullptr || status->from.empty() ||
+        status->from == pair.clusters[0])
+        return false;
+    pair.clusters[0] = status->from;
+    pair.links[1] = reverse_link(state.topology(), forward_link_of(pair));
+    return true;
+}
 
 }  // namespace
 
@@ -46,7 +66,7 @@ Task<void> PairWatch::watch_listeners(const Pair& pair) {
 }
 
 Task<void> PairWatch::find_primary(const ShownPair& pair, SeenPair& seen) {
-    const Link& forward = *pair.links[0];
+    const Link forward = forward_link_of(pair);
     const Instant limit = state_.context().world.now() + kPrimaryTimeout;
     const PairReports reports = co_await read_pair_reports(state_.pool(), forward, limit);
     seen.answers = {reports.source.has_value(), reports.target.has_value()};
@@ -58,7 +78,8 @@ Task<void> PairWatch::find_primary(const ShownPair& pair, SeenPair& seen) {
     if (seen.primary != before) seen.has_rejoined = false;
 }
 
-Task<void> PairWatch::watch(const ShownPair& pair) {
+Task<void> PairWatch::watch(const ShownPair& listed) {
+    ShownPair pair = listed;
     const Duration share = kPairShare * static_cast<std::int64_t>(pairs_.size());
     while (!can_judge(pair))
         if (!co_await state_.tasks().sleep(std::max(kFirstRowsPoll, share))) co_return;
@@ -67,6 +88,7 @@ Task<void> PairWatch::watch(const ShownPair& pair) {
     co_await find_primary(pair, seen);
     while (!state_.tasks().stopping()) {
         const Instant begun = state_.context().world.now();
+        if (follow_pair_primary(state_, pair)) roles = {pair.links, "", begun};
         const std::pair before(seen.primary, seen.answers);
         co_await find_primary(pair, seen);
         if (state_.tasks().stopping()) break;

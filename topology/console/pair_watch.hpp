@@ -12,7 +12,7 @@ class PairWatch {
     void start();
 
  private:
-    [[nodiscard]] runtime::Task<void> watch(const ShownPair& pair);
+    [[nodiscard]] runtime::Task<void> watch(const ShownPair& listed);
     // Asks every broker, which takes long while one is down, so it has a task of its own.
     [[nodiscard]] runtime::Task<void> watch_listeners(const Pair& pair);
     [[nodiscard]] bool can_judge(const ShownPair& pair) const;

@@ -112,6 +112,15 @@ void keep_worst_client_checks(const Link& link, std::vector<ReadinessCheck>& che
     checks.resize(kMostClientChecks + 1);
 }
 
+runtime::Task<ClusterClients> read_applications_at(ClusterPool& pool, std::string name) {
+    const auto cluster = pool.get(name);
+    if (const Error* const silent = cluster ? pool.silent(name) : &cluster.error())
+        co_return ClusterClients{{}, {silent->to_string()}};
+    co_return co_await read_clients(
+        **cluster, ClientKinds::kApplications, pool.world().now() + kClientsTimeout
+    );
+}
+
 }  // namespace
 
 bool is_client_of(const Link& link, const SeenClient& client) {
@@ -170,22 +179,48 @@ std::vector<ReadinessCheck> judge_clients(
     return checks;
 }
 
+runtime::Task<ClusterClients> read_standby_clients(ClusterPool& pool, const Link& link) {
+    ClusterClients seen = co_await read_applications_at(pool, link.to.value);
+    std::erase_if(seen.clients, [&link](const SeenClient& one) {
+        return one.connections == 0 || !one.identity.pair.empty() || !is_client_of(link, one);
+    });
+    co_return seen;
+}
+
+std::vector<ReadinessCheck> judge_standby_clients(const Link& link, const ClusterClients& seen) {
+    std::vector<ReadinessCheck> checks;
+    for (const SeenClient& client : seen.clients) {
+        const std::vector<std::string> writes = topics_in_link(link, client.writes);
+        if (writes.empty()) continue;
+        checks.push_back(
+            {kClientsCheck,
+             Verdict::kWarning,
+             concat(
+                 client.name(),
+                 " is at the standby ",
+                 link.to.value,
+                 ", which refuses its writes to ",
+                 printable(names_text(writes))
+             ),
+             "give it the settings of: " +
+                 SuggestedCommand{"pair client-config", {link.pair}}.text()}
+        );
+    }
+    return checks;
+}
+
 runtime::Task<std::vector<ReadinessCheck>> check_connected_clients(
     ClusterPool& pool, const Link& link
 ) {
-    const auto source = pool.get(link.from.value);
-    const Error* const silent = source ? pool.silent(link.from.value) : &source.error();
-    ClusterClients seen;
-    if (link.from_kafka) {
-        seen.unknown.emplace_back("Apache Kafka does not list them");
-    } else if (silent != nullptr) {
-        seen.unknown.push_back(silent->to_string());
-    } else {
-        seen = co_await read_clients(
-            **source, ClientKinds::kApplications, pool.world().now() + kClientsTimeout
-        );
-    }
-    co_return judge_clients(link, pool.topology().find_pair(link.pair), seen, pool.world().wall());
+    ClusterClients seen{{}, {"Apache Kafka does not list them"}};
+    if (!link.from_kafka) seen = co_await read_applications_at(pool, link.from.value);
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    auto checks = judge_clients(link, pair, seen, pool.world().wall());
+    if (pair == nullptr) co_return checks;
+    const auto refused = judge_standby_clients(link, co_await read_standby_clients(pool, link));
+    checks.insert(checks.end(), refused.begin(), refused.end());
+    if (!refused.empty()) keep_worst_client_checks(link, checks);
+    co_return checks;
 }
 
 }  // namespace sealane::topology

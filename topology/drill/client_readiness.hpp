@@ -21,7 +21,16 @@ namespace sealane::topology {
     const Link& link, const Pair* pair, const ClusterClients& seen, WallTime now
 );
 
-// Asks the source's brokers, and waits at most 3 s for them.
+// Returns the applications that use the link's topics on an ordinary listener of its target now.
+[[nodiscard]] runtime::Task<ClusterClients> read_standby_clients(
+    ClusterPool& pool, const Link& link
+);
+// Returns a warning for each of them that writes.
+[[nodiscard]] std::vector<ReadinessCheck> judge_standby_clients(
+    const Link& link, const ClusterClients& seen
+);
+
+// Asks the source's brokers, and those of a pair's standby. Waits at most 3 s for each cluster.
 [[nodiscard]] runtime::Task<std::vector<ReadinessCheck>> check_connected_clients(
     ClusterPool& pool, const Link& link
 );

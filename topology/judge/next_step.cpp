@@ -167,7 +167,8 @@ Status judge_closeness(
         if (!status.binds(partition.source.topic))
             return refuse_step(
                 partition.source.topic +
-                " is not replicated yet, so its clients would find nothing at " + link.to.value
+                " is not replicated yet, so its clients would find nothing at " + link.to.value +
+                (status.has(FindingKind::kTopicExists) ? "; " + status.cause : "")
             );
     // The new primary would serve the deleted topic again.
     if (const auto* deleted = first_finding(status.findings, FindingKind::kCopyOfDeletedTopic))

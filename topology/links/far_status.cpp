@@ -3,6 +3,7 @@
 #include "common/link/link_order.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -14,6 +15,8 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kFarFenceTimeout = 5s;
+constexpr Duration kFarLinkStartsWithin = 20s;
+constexpr Duration kFarLinkPoll = 500ms;
 
 Task<void> add_far_divergence(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
@@ -47,6 +50,29 @@ Task<SuggestedCommand> failback_step(ClusterPool& pool, Link far, Instant deadli
     const auto state = co_await link_state(pool, *back, deadline);
     const bool follows = state && state->state == LinkState::kRunning && !state->bound.empty();
     co_return follows ? takeover_command("switchover", *back) : suggested_rejoin(far);
+}
+
+Task<StatusFinding> far_primary_finding(
+    ClusterPool& pool,
+    const Link& link,
+    std::string primary,
+    const kafka::MirrorLinksResponse::Fence& fence,
+    Instant deadline
+) {
+    Link far = link;
+    far.from.value = std::move(primary);
+    SuggestedCommand step = takeover_command("switchover", link);
+    if (!fence.planned) step = co_await failback_step(pool, std::move(far), deadline);
+    co_return StatusFinding{
+        FindingKind::kFarPrimary,
+        link.to.value,
+        "the pair refuses writes to the topics of link " + link.name.value + ", because " +
+            link.to.value +
+            (fence.planned ? " is taking over. To finish that, run: "
+                           : " has taken over. To fail back, run: ") +
+            step.text(),
+        step
+    };
 }
 
 }  // namespace
@@ -101,19 +127,8 @@ Task<void> add_far_pair_findings(
         const auto at_primary = co_await read_far_fence(pool, link, status.primary, deadline);
         if (!at_primary) continue;  // other findings report a cluster that does not respond
         if (!at_primary->topics.empty()) {
-            Link far = link;
-            far.from.value = status.primary;
-            SuggestedCommand step = takeover_command("switchover", link);
-            if (!at_primary->planned) step = co_await failback_step(pool, std::move(far), deadline);
             status.add(
-                {FindingKind::kFarPrimary,
-                 link.to.value,
-                 "the pair refuses writes to the topics of link " + link.name.value + ", because " +
-                     link.to.value +
-                     (at_primary->planned ? " is taking over. To finish that, run: "
-                                          : " has taken over. To fail back, run: ") +
-                     step.text(),
-                 step}
+                co_await far_primary_finding(pool, link, status.primary, *at_primary, deadline)
             );
             continue;
         }
@@ -127,6 +142,44 @@ Task<void> add_far_pair_findings(
                      SuggestedCommand{"link status"}.text()}
             );
     }
+}
+
+Task<std::optional<StatusFinding>> find_far_primary(
+    ClusterPool& pool, const Pair& pair, std::string primary, Instant deadline
+) {
+    for (const Link& link : pool.topology().links) {
+        if (source_pair_of(pool.topology(), link) != &pair) continue;
+        const auto fence = co_await read_far_fence(pool, link, primary, deadline);
+        if (fence && !fence->topics.empty())
+            co_return co_await far_primary_finding(pool, link, primary, *fence, deadline);
+    }
+    co_return std::nullopt;
+}
+
+Task<std::string> await_far_links(
+    OperationContext context, const Topology& topology, const Pair& pair
+) {
+    runtime::World& world = context.world;
+    const Instant deadline = world.now() + kFarLinkStartsWithin;
+    std::string text;
+    for (const Link& link : topology.links) {
+        if (!is_far_link(link) || source_pair_of(topology, link) != &pair) continue;
+        while (!context.interrupted()) {
+            ClusterPool pool(world, topology, mirror_addresses(topology));
+            const auto asked =
+                co_await ask_links(pool, std::vector(1, &link), world.now() + kFarLinkStartsWithin);
+            co_await pool.stop();
+            const LinkStatus& status = asked.front();
+            if (status.runs() || status.has_opened() || status.state == LinkState::kPaused ||
+                world.now() >= deadline) {
+                text += "link " + status.link + " to the far standby is " +
+                        status.verdict_and_cause() + "\n";
+                break;
+            }
+            co_await world.sleep(kFarLinkPoll);
+        }
+    }
+    co_return text;
 }
 
 }  // namespace sealane::topology

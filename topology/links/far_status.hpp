@@ -2,6 +2,7 @@
 // What a far standby adds to the status of its links and of its pair.
 
 #include "common/kafka/messages/mirror.hpp"
+#include "topology/base/operation.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -19,6 +20,17 @@ namespace sealane::topology {
 
 [[nodiscard]] runtime::Task<void> add_far_pair_findings(
     ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
+);
+
+// Returns nothing unless a far standby has fenced the pair's primary.
+[[nodiscard]] runtime::Task<std::optional<StatusFinding>> find_far_primary(
+    ClusterPool& pool, const Pair& pair, std::string primary, Instant deadline
+);
+
+// Waits up to 20 s until the pair's far links run, because a far cluster accepts writes to their
+// topics before that. Returns a line about each link.
+[[nodiscard]] runtime::Task<std::string> await_far_links(
+    OperationContext context, const Topology& topology, const Pair& pair
 );
 
 }  // namespace sealane::topology

@@ -1,9 +1,12 @@
 #include "topology/links/status_overview.hpp"
 
 #include "common/runtime/task_group.hpp"
+#include "topology/judge/far_answers.hpp"
 #include "topology/judge/topology_answers.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
@@ -25,6 +28,35 @@ std::set<std::string> clusters_in_scope(const StatusScope& scope) {
     return names;
 }
 
+// A far link and the failback link to the pair's current primary share one answer.
+Task<std::optional<StatusAnswer>> gather_far_answer(
+    ClusterPool& pool,
+    const Link& far,
+    const LinkStatus& status,
+    const std::vector<LinkStatus>& all,
+    Instant deadline
+) {
+    const bool is_failback = far.name != status.link;
+    if (is_failback && std::ranges::count(all, far.name.value, &LinkStatus::link) > 0)
+        co_return std::nullopt;
+    Link active = far;
+    if (is_failback) {
+        active = co_await written_side(pool, far, deadline);
+        if (active.from != status.to) co_return std::nullopt;
+    } else if (active.from != status.from) {
+        std::swap(active.from, *active.or_from);
+    }
+    std::optional<LinkStatus> reverse;
+    if (const Link* const other = is_failback ? &far : reverse_link(pool.topology(), active)) {
+        const auto asked = std::ranges::find(all, other->name.value, &LinkStatus::link);
+        if (asked != all.end()) reverse = *asked;
+        if (!reverse) reverse = (co_await ask_links(pool, std::vector(1, other), deadline)).front();
+    }
+    const PairReports reports = co_await read_pair_reports(pool, active, deadline);
+    const std::string primary = current_primary(pool.topology(), active, reports).value_or("");
+    co_return answer_for_link(status, reverse ? &*reverse : nullptr, primary);
+}
+
 // Returns nothing for a link that its pair or its reverse link answers for.
 Task<std::optional<StatusAnswer>> gather_link_answer(
     ClusterPool& pool,
@@ -36,6 +68,8 @@ Task<std::optional<StatusAnswer>> gather_link_answer(
     if (link == nullptr || link->kind != LinkKind::kReplica)
         co_return answer_for_link(status, nullptr, status.from);
     if (!link->pair.empty()) co_return std::nullopt;
+    if (const Link* const far = far_link_of(pool.topology(), *link))
+        co_return co_await gather_far_answer(pool, *far, status, all, deadline);
     std::optional<LinkStatus> reverse;
     if (const Link* const back = reverse_link(pool.topology(), *link)) {
         const auto asked = std::ranges::find(all, back->name.value, &LinkStatus::link);
@@ -55,8 +89,10 @@ void add_idle_link_answers(const Topology& topology, StatusOverview& overview) {
     for (const LinkStatus& status : overview.links) {
         const Link* const link = topology.find_link(status.link);
         if (link == nullptr) continue;
-        const auto pair = std::ranges::find(overview.pairs, link->pair, &PairStatus::pair);
-        if (pair == overview.pairs.end()) continue;
+        const auto pair =
+            std::ranges::find(overview.pairs, pair_served_by(topology, *link), &PairStatus::pair);
+        if (pair == overview.pairs.end() || (link->pair.empty() && link->to == pair->primary))
+            continue;
         if (auto answer = answer_for_idle_link(status, *pair))
             overview.answers.push_back(*std::move(answer));
     }
@@ -88,6 +124,7 @@ Task<StatusOverview> gather_overview(ClusterPool& pool, StatusScope scope, Insta
     for (const PairStatus& pair : overview.pairs) overview.answers.push_back(answer_for_pair(pair));
     for (auto& answer : of_links)
         if (answer) overview.answers.push_back(*std::move(answer));
+    reconcile_far_answers(pool.topology(), overview.answers);
     add_idle_link_answers(pool.topology(), overview);
     co_return overview;
 }

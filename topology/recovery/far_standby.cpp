@@ -1,5 +1,9 @@
 #include "topology/recovery/far_standby.hpp"
 
+#include "common/base/text.hpp"
+#include "common/client/admin_cluster.hpp"
+#include "common/kafka/messages/clients.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
@@ -12,6 +16,8 @@ namespace sealane::topology {
 using runtime::Task;
 
 namespace {
+
+constexpr Duration kBrokerVersionTimeout = 3s;
 
 // Returns the link as if it read the other cluster of its pair, or nothing if it has no pair.
 std::optional<Link> from_other_cluster(const Topology& topology, Link far) {
@@ -62,7 +68,72 @@ Status check_reads_whole_pair(const Topology& topology, const Link& link) {
     );
 }
 
+// Returns an empty text if every live broker of the cluster knows the fence of a far link.
+Task<std::string> doubt_about_far_fence(ClusterPool& pool, std::string name) {
+    const Instant deadline = pool.world().now() + kBrokerVersionTimeout;
+    const auto cluster = pool.get(name);
+    if (!cluster || pool.silent(name) != nullptr || !co_await (*cluster)->refresh({}, deadline))
+        co_return "the version of " + name + " is unknown";
+    client::ClusterAdmin admin(**cluster);
+    std::map<BrokerId, std::string> doubts;
+    const auto ask = [&](BrokerId broker) -> Task<void> {
+        const auto versions = co_await admin.features(broker, deadline);
+        if (versions && knows_far_fence(*versions)) co_return;
+        doubts[broker] = concat(
+            "broker ",
+            broker.value,
+            " of ",
+            name,
+            versions ? " runs an earlier version" : " does not report its version"
+        );
+    };
+    co_await runtime::for_each_at_once<BrokerId>(
+        pool.world(), (*cluster)->metadata().broker_ids(), ask
+    );
+    co_return doubts.empty() ? "" : doubts.begin()->second;
+}
+
+Task<std::string> doubt_about_pair_fence(ClusterPool& pool, const Link& link) {
+    const Pair* const pair = source_pair_of(pool.topology(), link);
+    if (pair == nullptr) co_return "";
+    std::string text;
+    for (const Text& cluster : pair->clusters) {
+        const std::string doubt = co_await doubt_about_far_fence(pool, cluster.value);
+        text += (text.empty() || doubt.empty() ? "" : ", and ") + doubt;
+    }
+    if (text.empty()) co_return text;
+    co_return text + ". With brokers that predate far standbys, pair " + pair->name.value +
+        " could accept writes beside " + link.to.value;
+}
+
 }  // namespace
+
+bool knows_far_fence(const kafka::ApiVersionsResponse& versions) {
+    // DescribeClients came with the same release.
+    return std::ranges::any_of(versions.api_keys, [](const auto& api) {
+        return static_cast<kafka::ApiKey>(api.api_key) == kafka::kDescribeClientsApi;
+    });
+}
+
+Task<std::vector<std::string>> far_takeover_notes(ClusterPool& pool, const Link& link) {
+    std::vector<std::string> notes;
+    const Link* const reversed = reversed_far_link(pool.topology(), link);
+    const Pair* const pair =
+        source_pair_of(pool.topology(), reversed != nullptr ? *reversed : link);
+    if (pair == nullptr) co_return notes;
+    const std::string repoint = "Applications do not follow by themselves: point them to ";
+    if (reversed != nullptr) {
+        notes.push_back(repoint + "pair " + pair->name.value + " again.");
+        co_return notes;
+    }
+    notes.push_back(
+        repoint + link.to.value + ". The users, ACLs and quotas of pair " + pair->name.value +
+        " are not replicated there; create them with --cluster=" + link.to.value + "."
+    );
+    if (const std::string doubt = co_await doubt_about_pair_fence(pool, link); !doubt.empty())
+        notes.push_back("warning: " + doubt + ". Keep producers away from such brokers.");
+    co_return notes;
+}
 
 Task<void> orient_far_link(
     ClusterPool& pool, Topology& topology, const Link& link, Instant deadline
@@ -107,8 +178,16 @@ Task<Status> check_far_switchover(ClusterPool& pool, const Link& link, Instant d
     );
     const auto asked = co_await ask_links(pool, std::vector(1, inner), deadline);
     const LinkStatus& status = asked.front();
-    if (status.verdict == LinkHealth::kOk && !status.rests && !status.is_taken())
-        co_return Status{};
+    if (status.verdict == LinkHealth::kOk && !status.rests && !status.is_taken()) {
+        const std::string doubt = co_await doubt_about_pair_fence(pool, link);
+        if (doubt.empty()) co_return Status{};
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            doubt +
+                ". Nothing was changed.\nRerun this command when every broker of the pair is "
+                "upgraded and responds."
+        );
+    }
     co_return fail(
         ErrorCode::kInvalidRequest,
         "a switchover needs both clusters of pair " + inner->pair + ", but link " + status.link +

@@ -3,6 +3,7 @@
 // operation itself runs between the far cluster and the pair's primary, as over any two links.
 // These functions do nothing for other links.
 
+#include "common/kafka/messages/api_versions.hpp"
 #include "topology/recovery/abandon_target.hpp"
 #include "topology/recovery/rejoin.hpp"
 
@@ -24,6 +25,13 @@ namespace sealane::topology {
 );
 [[nodiscard]] runtime::Task<Status> check_far_failover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+);
+
+// Whether a broker keeps a far link's fence through a change of the pair's primary.
+[[nodiscard]] bool knows_far_fence(const kafka::ApiVersionsResponse& versions);
+// Returns the lines that the preview of a switchover or failover adds.
+[[nodiscard]] runtime::Task<std::vector<std::string>> far_takeover_notes(
+    ClusterPool& pool, const Link& link
 );
 
 // After a failover to a far standby, fences the pair's other cluster and adds that to `outcome`.

@@ -68,6 +68,7 @@ Task<Status> check_made_again(
 
 // A source that has lost its disks looks as if all its topics had been deleted or recreated.
 Task<Status> check_source_is_not_rebuilt(
+    ClusterPool& pool,
     client::ClusterClient& source,
     client::ClusterClient& target,
     const Link& link,
@@ -81,14 +82,21 @@ Task<Status> check_source_is_not_rebuilt(
     );
     if (kept.links.empty() || kept.links.front().topics.empty()) co_return Status{};
     const auto& known = kept.links.front();
+    const bool has_bound_topic = std::ranges::any_of(known.topics, [&](const auto& bound) {
+        return source_topics.contains(bound.source_topic_id);
+    });
+    // A link from a pair keeps the ID of the cluster that it read first.
+    if (link.or_from) {
+        SEALANE_CO_TRY(client::ClusterClient* const other, pool.get(link.or_from->value));
+        if (has_bound_topic || known.source_cluster_id == other->metadata().cluster_id())
+            co_return Status{};
+    }
     // A cluster ID may be configured, but no operator can delete a pair's coordinator logs.
     const bool lost_all =
         std::ranges::any_of(
             known.topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic
         ) &&
-        !link.pair.empty() && std::ranges::none_of(known.topics, [&](const auto& bound) {
-            return source_topics.contains(bound.source_topic_id);
-        });
+        !link.pair.empty() && !has_bound_topic;
     if (!lost_all && known.source_cluster_id == source.metadata().cluster_id()) co_return Status{};
     co_return fail(
         ErrorCode::kInvalidRequest,
@@ -124,7 +132,9 @@ Task<Result<std::vector<OldCopy>>> find_stale_copies(
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     std::set<Uuid> ids;
     for (const client::TopicInfo& topic : topics) ids.insert(topic.id);
-    SEALANE_CO_CHECK(co_await check_source_is_not_rebuilt(*source, *target, link, ids, deadline));
+    SEALANE_CO_CHECK(
+        co_await check_source_is_not_rebuilt(pool, *source, *target, link, ids, deadline)
+    );
     std::vector<OldCopy> copies;
     for (const kafka::MirrorLinkTopic& bound : state.bound) {
         // The copy of a coordinator log is never stale: it has the offsets of the pair's groups.

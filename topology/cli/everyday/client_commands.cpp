@@ -3,6 +3,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/topology_source.hpp"
 #include "topology/drill/client_readiness.hpp"
 #include "topology/drill/readiness.hpp"
 
@@ -55,17 +56,26 @@ std::string clients_text(const std::vector<SeenClient>& clients) {
     return table.text();
 }
 
-void print_clients(const ClusterSession& session, const ClusterClients& seen) {
+void print_clients(
+    const ClusterSession& session, const ClusterClients& seen, const ClusterClients& at_standby
+) {
     if (!session.context.invocation.json()) {
         // An empty table would say that there are no clients.
         if (!seen.clients.empty() || seen.unknown.empty()) print(clients_text(seen.clients));
+        if (!at_standby.clients.empty())
+            print("\nAt the standby:\n" + clients_text(at_standby.clients));
         return;
     }
     boost::json::array rows;
     for (const SeenClient& client : seen.clients) rows.push_back(client_json(client));
+    boost::json::array standby_rows;
+    for (const SeenClient& client : at_standby.clients) standby_rows.push_back(client_json(client));
     print_json(boost::json::object{
         {"cluster", session.name},
         {"clients", std::move(rows)},
+        {"standby_clients",
+         at_standby.unknown.empty() ? boost::json::value(std::move(standby_rows))
+                                    : boost::json::value()},
         {"unknown", boost::json::array(seen.unknown.begin(), seen.unknown.end())}
     });
 }
@@ -86,9 +96,11 @@ Task<Result<ExitCode>> list_clients(ClusterSession& session) {
         invocation.enabled("internal") ? ClientKinds::kAlsoSealane : ClientKinds::kApplications;
     ClusterClients seen = co_await read_clients(session.cluster, kinds, session.deadline);
     const std::vector<std::string> topics = invocation.list("topic");
-    std::erase_if(seen.clients, [&topics](const SeenClient& one) {
+    const auto is_filtered = [&topics](const SeenClient& one) {
         return !may_use_topic(one, topics);
-    });
+    };
+    std::erase_if(seen.clients, is_filtered);
+    ClusterClients at_standby;
     std::vector<ReadinessCheck> checks;
     if (invocation.has("pair")) {
         SEALANE_CO_TRY(const Topology topology, command_topology(session.context));
@@ -99,11 +111,18 @@ Task<Result<ExitCode>> list_clients(ClusterSession& session) {
             return !is_client_of(link, one);
         });
         checks = judge_clients(link, pair, {seen.clients, {}}, now);
+        ClusterPool pool = open_pool(session.context, topology);
+        at_standby = co_await read_standby_clients(pool, link);
+        co_await pool.stop();
+        std::erase_if(at_standby.clients, is_filtered);
+        std::ranges::move(judge_standby_clients(link, at_standby), std::back_inserter(checks));
+        for (const std::string& why : at_standby.unknown)
+            note("warning: clients of the standby " + link.to.value + " are unknown: " + why);
     } else {
         for (const SeenClient& client : seen.clients)
             if (auto due = judge_client_certificate(client, now)) checks.push_back(*std::move(due));
     }
-    print_clients(session, seen);
+    print_clients(session, seen, at_standby);
     warn_of_client_checks(checks);
     for (const std::string& why : seen.unknown)
         print_error({ErrorCode::kBadConfig, "clients of " + session.name + " are unknown: " + why});
@@ -122,7 +141,8 @@ CommandSpec client_list_command() {
             "restarts. For a\n"
             "pair, the command lists the clients at the primary, and warns of each one that would "
             "not follow a\n"
-            "failover. It fails if a broker's clients are unknown.",
+            "failover. It fails if a broker's clients are unknown. Clients that were left at the "
+            "standby come last.",
         .flags = with_access({"topic", "internal"}),
         .body = [](CommandContext context
                 ) { return with_cluster(context, list_clients, Patience::kLittle); }

@@ -2,6 +2,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
+#include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/everyday/offset_choice.hpp"
@@ -89,8 +90,11 @@ boost::json::array reset_offsets_json(const PartitionOffsets& now, const Partiti
     return rows;
 }
 
-// A place in the log, or a distance from the committed offset.
-using ResetTarget = std::variant<OffsetChoice, std::int64_t>;
+struct OffsetsOfGroup {
+    std::string name;
+};
+// A place in the log, a distance from the committed offset, or another group's offsets.
+using ResetTarget = std::variant<OffsetChoice, std::int64_t, OffsetsOfGroup>;
 
 Result<ResetTarget> reset_target(const CommandContext& context) {
     const Invocation& invocation = context.invocation;
@@ -111,6 +115,12 @@ Result<ResetTarget> reset_target(const CommandContext& context) {
             ErrorCode::kBadConfig,
             "name the new offset, as in: " + invocation.command_line("--offset=" + offset)
         );
+    if (constexpr std::string_view kGroupTag = "group:"; offset.starts_with(kGroupTag)) {
+        const std::string name = offset.substr(kGroupTag.size());
+        const std::string prefix =
+            invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
+        return ResetTarget(OffsetsOfGroup{name.starts_with(prefix) ? name : prefix + name});
+    }
     SEALANE_TRY(const OffsetChoice choice, parse_offset_choice(offset, context.world.wall()));
     if (choice.shift != 0)
         note(
@@ -120,12 +130,39 @@ Result<ResetTarget> reset_target(const CommandContext& context) {
     return ResetTarget(choice);
 }
 
+Task<Result<PartitionOffsets>> offsets_to_copy(ClusterSession& session, std::string group) {
+    const Invocation& invocation = session.context.invocation;
+    const std::vector<std::string> topics = invocation.list("topic");
+    SEALANE_CO_TRY(
+        const auto committed,
+        co_await client::fetch_committed(session.cluster, group, std::nullopt, session.deadline)
+    );
+    PartitionOffsets offsets;
+    std::set<std::string> missing(topics.begin(), topics.end());
+    for (const auto& [id, offset] : committed) {
+        if ((!topics.empty() && std::ranges::count(topics, id.topic) == 0) ||
+            !is_chosen_partition(invocation, id.partition))
+            continue;
+        offsets.emplace(id, offset.offset);
+        missing.erase(id.topic);
+    }
+    if (!offsets.empty() && missing.empty()) co_return offsets;
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "group " + printable(group) + " has no offsets to copy" +
+            (missing.empty() ? "" : " in " + *missing.begin()) + "; nothing was changed"
+    );
+}
+
 Task<Result<PartitionOffsets>> offsets_after_reset(
     ClusterSession& session,
-    std::vector<TopicPartition> partitions,
+    const std::string& group,
     const PartitionOffsets& now,
     ResetTarget target
 ) {
+    if (const auto* const other = std::get_if<OffsetsOfGroup>(&target))
+        co_return co_await offsets_to_copy(session, other->name);
+    SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
     if (const auto* const choice = std::get_if<OffsetChoice>(&target))
         co_return co_await find_offsets(session, partitions, *choice);
     for (const TopicPartition& partition : partitions)
@@ -158,9 +195,8 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     );
     PartitionOffsets now;
     for (const auto& [partition, offset] : committed) now.emplace(partition, offset.offset);
-    SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
     SEALANE_CO_TRY(
-        const PartitionOffsets then, co_await offsets_after_reset(session, partitions, now, wanted)
+        const PartitionOffsets then, co_await offsets_after_reset(session, group, now, wanted)
     );
     print(plan_of(now, then));
     const auto no = co_await confirm(
@@ -241,7 +277,8 @@ std::vector<CommandSpec> group_changes() {
          .summary = "Reset a consumer group's offsets",
          .details = "Shows the group's current and new offsets, and asks for confirmation. The "
                     "group must have no\n"
-                    "members. --offset or --shift-by is required.\n"
+                    "members. --offset or --shift-by is required. --offset=group:NAME copies the "
+                    "offsets of that group.\n"
                     "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
                     "With --cluster, it takes --force to create a group that has the name of a "
                     "pair's group.",

@@ -1,11 +1,14 @@
 // sealane cluster config list, get, set: the settings of brokers.
 
+#include "common/config/pair_settings.hpp"
 #include "common/config/problems.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/everyday/log_levels.hpp"
 #include "topology/cli/everyday/pair_setting_forms.hpp"
 #include "topology/cli/everyday/setting_changes.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -106,7 +109,12 @@ Task<Result<ExitCode>> get_broker_setting(ClusterSession& session) {
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const auto broker, co_await asked_broker(session));
     client::Admin admin(session.cluster);
-    SEALANE_CO_TRY(const auto settings, co_await admin.describe_configs(broker, session.deadline));
+    SEALANE_CO_TRY(auto settings, co_await admin.describe_configs(broker, session.deadline));
+    if (is_log_level(name)) {
+        SEALANE_CO_TRY(
+            settings[name], co_await read_log_level(session, BrokerId(std::stoi(broker.name)), name)
+        );
+    }
     const auto found = settings.find(name);
     if (found == settings.end()) co_return fail(no_such_broker_setting(session, name, settings));
     if (session.context.invocation.json()) {
@@ -115,6 +123,30 @@ Task<Result<ExitCode>> get_broker_setting(ClusterSession& session) {
         print(setting_value_text(found->second) + "\n");
     }
     co_return ExitCode::kOk;
+}
+
+// A broker advises editing its file, which the next `topology apply` would overwrite.
+Task<Error> with_topology_advice(
+    ClusterSession& session,
+    client::ConfigResource broker,
+    std::vector<std::string> names,
+    Error error
+) {
+    if (error.code() != ErrorCode::kInvalidRequest) co_return error;
+    client::Admin admin(session.cluster);
+    const auto known = co_await admin.describe_configs(std::move(broker), session.deadline);
+    for (const std::string& name : names) {
+        if (!known || !known->contains(name) || !known->at(name).read_only) continue;
+        const bool is_of_pair =
+            session.context.invocation.has("pair") && config::is_pair_broker_setting(name);
+        co_return Error(
+            error.code(),
+            error.detail() + "\nIf the topology deploys these brokers, add " + name +
+                " to the `options` of the " + (is_of_pair ? "pair" : "cluster") +
+                " instead, and run: " + SuggestedCommand{"topology apply"}.text()
+        );
+    }
+    co_return error;
 }
 
 Task<Result<ExitCode>> set_broker_settings(ClusterSession& session) {
@@ -130,6 +162,8 @@ Task<Result<ExitCode>> set_broker_settings(ClusterSession& session) {
                 session.line_of({"cluster config set", {"log.retention.ms", "86400000"}})
         );
     SEALANE_CO_TRY(const auto broker, co_await asked_broker(session));
+    if (std::ranges::any_of(changes, is_log_level, &client::ConfigChange::key))
+        co_return co_await change_log_levels(session, std::move(changes));
     if (invocation.has("unset")) {  // a broker accepts the removal of any name
         client::Admin admin(session.cluster);
         SEALANE_CO_TRY(const auto known, co_await admin.describe_configs(broker, session.deadline));
@@ -143,6 +177,8 @@ Task<Result<ExitCode>> set_broker_settings(ClusterSession& session) {
     for (const client::ConfigChange& change : changes) names.push_back(change.key);
     auto code = co_await change_settings(session, resource, broker, what, std::move(changes));
     if (code) note_one_sided_change(session, names);
+    if (!code && has_topology(invocation))
+        co_return fail(co_await with_topology_advice(session, broker, names, code.error()));
     co_return code;
 }
 
@@ -178,7 +214,9 @@ std::vector<CommandSpec> setting_commands() {
                 "One setting may also be written as NAME VALUE. A change outlasts restarts and "
                 "overrides the files.\n"
                 "With --pair, it changes both clusters of the pair, and so also their topics "
-                "outside the pair.",
+                "outside the pair.\n"
+                "log.level=debug and log.level.LOGGER=debug change log levels, only until a broker "
+                "restarts.",
             .flags = {"broker", "unset"},
             .arguments_max = kBrokerSettingsMax,
             .body = set_broker_settings,

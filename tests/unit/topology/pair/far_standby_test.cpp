@@ -2,8 +2,13 @@
 
 #include "topology/recovery/far_standby.hpp"
 
+#include "common/client/admin_cluster.hpp"
+#include "common/kafka/messages/clients.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/links/answer_report.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/status_overview.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/salvage_catalog.hpp"
 #include "topology/recovery/switchover.hpp"
@@ -61,6 +66,19 @@ struct FarOperator {
         for (const std::string cluster : {"korea", "tokyo", "region"})
             EXPECT_EQ(co_await values_at(sites, cluster, partition), values) << cluster;
     }
+    Task<void> expect_status(Texts parts) {
+        co_await reconnect(sites);
+        // Only operations orient the far link. A status reads it as the file has it.
+        Link& far = sites.topology.links.front();
+        if (far.from != "korea") std::swap(far.from, *far.or_from);
+        StatusScope scope{{&sites.pair()}};
+        for (const Link& link : sites.topology.links) scope.links.push_back(&link);
+        const auto overview = co_await gather_overview(*sites.pool, scope, sites.soon());
+        const std::string text = answers_text(overview.answers);
+        for (const std::string& part : parts)
+            EXPECT_TRUE(text.contains(part)) << part << " is not in:\n" << text;
+        co_await reconnect(sites);
+    }
     Task<void> apply_to_pair(void (SiteProcess::*action)()) {
         for (const std::string site : {"korea", "tokyo"}) co_await sites.apply(site, action);
     }
@@ -83,6 +101,8 @@ TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
         EXPECT_EQ(co_await committed_at(sites, "region", "billing"), 2);
         co_await op.expect_refusal("tokyo");
         EXPECT_FALSE((co_await sites.status()).is_ready());
+        co_await op.expect_status({"yes, region accepts writes\n", "Protected: yes, tokyo has"});
+        EXPECT_TRUE(co_await find_far_primary(*sites.pool, sites.pair(), "tokyo", sites.soon()));
         EXPECT_FALSE(co_await op.switch_over("tokyo->korea"));
         co_await op.write("region", "c");
         must(co_await commit_at(sites, "region", "billing", 3));
@@ -96,6 +116,42 @@ TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
         must(co_await op.switch_over("region->korea"));
         co_await op.write("korea", "d");
         co_await op.expect_everywhere({"a", "b", "c", "d"});
+    });
+}
+
+TEST(FarStandby, TheStatusFollowsThePrimaryOfThePair) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await op.write("tokyo", "b");
+        co_await op.expect_status(
+            {"yes, tokyo accepts writes (shop); tokyo accepts writes (dr)\n", "Start korea"}
+        );
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.sleep(30s);
+        co_await op.expect_status({"fail over to region: sealane link failover"});
+        const Link* const far = co_await op.open("dr");
+        const Texts notes = co_await far_takeover_notes(*sites.pool, *far);
+        EXPECT_TRUE(notes.at(0).contains("point them to region. The users, ACLs"));
+        EXPECT_TRUE(notes.at(1).contains("the version of korea is unknown"));
+    });
+}
+
+TEST(FarStandby, TheSecondClusterIsNotTakenForARebuiltSource) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("korea->tokyo"));
+        const Link* const far = co_await op.open("dr");
+        const auto state = must(co_await link_state(*sites.pool, *far, sites.soon()));
+        EXPECT_TRUE(must(co_await find_stale_copies(*sites.pool, *far, state, sites.soon())).empty()
+        );
+
+        client::ClusterAdmin admin(sites.cluster("tokyo"));
+        auto versions = must(co_await admin.features(std::nullopt, sites.soon()));
+        EXPECT_TRUE(knows_far_fence(versions));
+        std::erase_if(versions.api_keys, [](const auto& api) {
+            return static_cast<kafka::ApiKey>(api.api_key) >= kafka::kDescribeClientsApi;
+        });
+        EXPECT_FALSE(knows_far_fence(versions));
     });
 }
 
