@@ -17,6 +17,10 @@ void reconcile_pair_answer(const Link& far, const StatusAnswer& of_far, StatusAn
     using enum FindingKind;
     const bool pair_is_lost = has_cause_about(of_pair, kClusterUnreachable, far.from) &&
                               has_cause_about(of_pair, kClusterUnreachable, *far.or_from);
+    for (StatusCause& one : of_pair.causes)
+        if (one.finding.kind == kFailoverLostRecords)
+            one.finding.text += ". The count includes any records that a rejoin of link " +
+                                far.name.value + " has salvaged since; none is produced twice";
     if (far.to != of_far.primary) {
         if (pair_is_lost && of_far.writes == Writes::kNo && of_far.next.command) {
             of_pair.next = of_far.next;
@@ -25,6 +29,7 @@ void reconcile_pair_answer(const Link& far, const StatusAnswer& of_far, StatusAn
         }
         return;
     }
+    if (pair_is_lost) of_pair.writes_text += ", and " + far.to.value + " has taken over";
     if (of_pair.writes != Writes::kNo || !has_cause_about(of_pair, kFarPrimary, far.to)) return;
     // The pair is the standby now, so it is meant to refuse writes.
     const auto is_expected = [](const StatusCause& one) {
@@ -32,7 +37,17 @@ void reconcile_pair_answer(const Link& far, const StatusAnswer& of_far, StatusAn
     };
     if (std::ranges::all_of(of_pair.causes, is_expected)) of_pair.protection_text.clear();
     of_pair.writes_text.clear();
-    if (of_far.writes == Writes::kNo && !of_far.next.advice.empty()) of_pair.next = of_far.next;
+    if (!has_cause_about(of_far, kClusterUnreachable, far.to)) return;
+    of_pair.next = of_far.next;
+    if (of_far.writes == Writes::kNo)
+        of_pair.next = {
+            1,
+            "Unless " + far.to.value + " can be started soon, fail over to the pair",
+            SuggestedCommand{
+                "link failover",
+                {far.name == of_far.name ? far.to.value + "->" + of_pair.primary : of_far.name}
+            }
+        };
 }
 
 }  // namespace
@@ -43,7 +58,7 @@ void reconcile_far_answers(const Topology& topology, std::vector<StatusAnswer>& 
         const Link* const link = topology.find_link(answer.name);
         const Link* const far = link == nullptr ? nullptr : far_link_of(topology, *link);
         const Pair* const pair = far == nullptr ? nullptr : source_pair_of(topology, *far);
-        if (pair == nullptr) continue;
+        if (pair == nullptr || answer.primary.empty()) continue;
         const auto of_pair = std::ranges::find(answers, pair->name.value, &StatusAnswer::name);
         if (of_pair != answers.end() && &*of_pair != &answer)
             reconcile_pair_answer(*far, answer, *of_pair);

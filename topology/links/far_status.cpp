@@ -43,6 +43,18 @@ Task<void> add_far_divergence(
     }
 }
 
+// An abandoned far cluster is fenced by the far link. The fence of an earlier failback is gone.
+Task<void> drop_outdated_fence(
+    ClusterPool& pool, const Link& far, LinkStatus& failback, Instant deadline
+) {
+    if (!failback.fence || failback.fence->holds) co_return;
+    const auto state = co_await link_state(pool, far, deadline);
+    if (!state || !state->is_abandoned()) co_return;
+    failback.fence.reset();
+    failback.drop([](const StatusFinding& one) { return one.kind == FindingKind::kSourceNotFenced; }
+    );
+}
+
 // The next step of a failback. `far` leads from the pair's primary.
 Task<SuggestedCommand> failback_step(ClusterPool& pool, Link far, Instant deadline) {
     const Link* const back = reverse_link(pool.topology(), far);
@@ -95,7 +107,8 @@ Task<void> add_far_link_findings(
     if (const Link* far = reversed_far_link(pool.topology(), link)) {
         if (!status.lag_is_known) co_return;
         const Link active = co_await written_side(pool, *far, deadline);
-        if (active.from == link.to.value) co_return;
+        if (active.from == link.to.value)
+            co_return co_await drop_outdated_fence(pool, *far, status, deadline);
         status.rests = true;
         status.partitions.clear();
         status.stranded.reset();

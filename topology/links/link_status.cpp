@@ -198,7 +198,11 @@ Task<void> find_stranded(
     if (!source || !target) co_return;
     std::set<std::string> topics;
     for (const LinkPartitionStatus& one : status.partitions) topics.insert(one.source.topic);
-    auto found = co_await find_stranded_groups(**source, **target, std::move(topics), deadline);
+    const auto renamed = [&](const std::string& group) {
+        return group_name_at_target(pool.topology(), link, group);
+    };
+    auto found =
+        co_await find_stranded_groups(**source, **target, std::move(topics), renamed, deadline);
     // Kafka's offsets differ from those of the other cluster.
     if (found && link.has_kafka())
         std::erase_if(*found, [](const StrandedGroup& group) { return !group.has_members; });

@@ -1,5 +1,8 @@
 #include "topology/links/stranded_groups.hpp"
 
+#include "common/config/pair_logs.hpp"
+#include "topology/model/far_standby.hpp"
+
 #include <algorithm>
 
 namespace sealane::topology {
@@ -16,23 +19,38 @@ bool is_further(const client::GroupOffsets& offsets, const client::GroupOffsets&
 
 }  // namespace
 
+std::string group_name_at_target(
+    const Topology& topology, const Link& link, const std::string& group
+) {
+    const Link* const far = far_link_of(topology, link);
+    const Pair* const pair = far == nullptr ? nullptr : source_pair_of(topology, *far);
+    if (pair == nullptr) return group;
+    const std::string prefix = config::PairKey{pair->name.value, ""}.qualified();
+    if (far != &link) return prefix + group;
+    return group.starts_with(prefix) ? group.substr(prefix.size()) : group;
+}
+
 Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,
     std::set<std::string> topics,
+    std::function<std::string(const std::string&)> name_at_new,
     Instant deadline
 ) {
     SEALANE_CO_TRY(
         const auto groups, co_await groups_of_topics(old_primary, std::move(topics), deadline)
     );
-    std::vector<std::string> empty;
+    std::set<std::string> names;
     for (const auto& [name, group] : groups)
-        if (!group.has_members) empty.push_back(name);
+        if (!group.has_members) names.insert(name_at_new(name));
+    const std::vector<std::string> empty(names.begin(), names.end());
     const auto at_new = co_await client::fetch_all_committed(new_primary, empty, deadline);
     std::vector<StrandedGroup> stranded;
-    for (const auto& [name, group] : groups)
-        if (group.has_members || (at_new.at(name) && is_further(group.offsets, *at_new.at(name))))
+    for (const auto& [name, group] : groups) {
+        const std::string there = name_at_new(name);
+        if (group.has_members || (at_new.at(there) && is_further(group.offsets, *at_new.at(there))))
             stranded.push_back({name, group.has_members});
+    }
     co_return stranded;
 }
 

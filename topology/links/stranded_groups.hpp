@@ -13,11 +13,18 @@ namespace sealane::topology {
 
 using client::GroupsOfTopics;
 
+// Returns the name that a group of the link's source has at its target. A far standby has the
+// groups of its pair under their plain names.
+[[nodiscard]] std::string group_name_at_target(
+    const Topology& topology, const Link& link, const std::string& group
+);
+
 // The stranded groups of `topics`, sorted by name.
 [[nodiscard]] runtime::Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,
     std::set<std::string> topics,
+    std::function<std::string(const std::string&)> name_at_new,
     Instant deadline
 );
 

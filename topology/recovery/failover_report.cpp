@@ -15,8 +15,13 @@ boost::json::value lost_or_null(std::optional<std::int64_t> records) {
     return records ? boost::json::value(*records) : boost::json::value(nullptr);
 }
 
+// While both clusters of a pair are lost, a far link does not know which was the primary.
+std::string lost_source_name(const Link& link) {
+    return link.or_from ? "the pair" : link.from.value;
+}
+
 std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
-    const std::string& from = link.from.value;
+    const std::string from = lost_source_name(link);
     const LastWord& known = loss.known;
     LossCount total;
     for (const PartitionLoss& one : known.partitions)
@@ -103,7 +108,7 @@ std::string loss_text(const FailoverPlan& plan) {
     text += verdict.is_none()
                 ? in_sync_text(plan)
                 : loss_sentence(link, *plan.loss) + loss_details(link, plan.loss->known);
-    return text + "Lost records stay on the disks of " + link.from.value +
+    return text + "Lost records stay on the disks of " + lost_source_name(link) +
            ", and can be salvaged when it is back.\n";
 }
 
@@ -146,8 +151,8 @@ std::string failover_plan_text(const FailoverPlan& plan) {
                (plan.is_fenced_by_hand
                     ? " has fence: manual, so you must keep its producers away.\n"
                     : " accepts writes until its fence's ACLs can be set.\n");
-    text += "Failing over makes the topics of " + link.to.value + " writable and fences " + from +
-            ".\n";
+    text += "Failing over makes the topics of " + link.to.value + " writable and fences " +
+            lost_source_name(link) + ".\n";
     if (plan.options.other_side_is_off && link.lease)
         return text + "Not waiting for the lease of " + from + ". If " + from +
                " is still up, both clusters will accept writes.\n";

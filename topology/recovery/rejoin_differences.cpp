@@ -13,6 +13,7 @@ namespace {
 using runtime::Task;
 
 struct ComparedClusters {
+    const Topology& topology;
     const Link& link;
     const Link& reverse;
     client::ClusterClient& old_primary;
@@ -84,7 +85,10 @@ Task<Status> add_unreplicated_groups(
     );
     client::Admin admin(at.new_primary);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
-    for (const auto& group : listed) groups.erase(group.group_id);
+    for (const auto& group : listed) {
+        groups.erase(group.group_id);
+        groups.erase(group_name_at_target(at.topology, at.reverse, group.group_id));
+    }
     for (const auto& [name, group] : groups)
         if (at.reverse.groups.selects(name) && !group.offsets.empty())
             lines.push_back(concat(
@@ -111,7 +115,7 @@ Task<Result<std::vector<std::string>>> rejoin_differences(
     if (topics.empty()) co_return lines;
     SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool.get(reverse.to.value));
     SEALANE_CO_TRY(client::ClusterClient* const new_primary, pool.get(reverse.from.value));
-    const ComparedClusters at{link, reverse, *old_primary, *new_primary};
+    const ComparedClusters at{pool.topology(), link, reverse, *old_primary, *new_primary};
     std::vector<std::string> names(topics.begin(), topics.end());
     SEALANE_CO_CHECK(co_await add_differing_settings(at, std::move(names), lines, deadline));
     SEALANE_CO_CHECK(co_await add_unreplicated_groups(at, std::move(topics), lines, deadline));

@@ -5,6 +5,7 @@
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/many_partitions.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/recovery/far_salvage.hpp"
 #include "topology/recovery/stranded_topics.hpp"
 
 #include <algorithm>
@@ -268,6 +269,14 @@ class CatalogReader {
     std::set<std::pair<std::int32_t, std::string>> kept_topics_;
 };
 
+Task<Result<SalvageCatalog>> read_own_salvage(
+    ClusterPool& pool, const Link& link, SalvageFilter filter, Duration patience
+) {
+    const Link active = co_await written_side(pool, link, pool.world().now() + patience);
+    CatalogReader reader(pool, active, std::move(filter), patience);
+    co_return co_await reader.read();
+}
+
 }  // namespace
 
 std::string SalvageCatalog::failover_name(std::int32_t authority_epoch) const {
@@ -283,9 +292,18 @@ bool SalvageCatalog::was_produced(const SalvageTail& tail, Offset offset) const 
 Task<Result<SalvageCatalog>> read_salvage_catalog(
     ClusterPool& pool, const Link& link, SalvageFilter filter, Duration patience
 ) {
-    const Link active = co_await written_side(pool, link, pool.world().now() + patience);
-    CatalogReader reader(pool, active, std::move(filter), patience);
-    co_return co_await reader.read();
+    SEALANE_CO_TRY(auto catalog, co_await read_own_salvage(pool, link, filter, patience));
+    if (catalog.tails.empty()) co_return catalog;
+    for (const Link* related : links_sharing_salvage(pool.topology(), link)) {
+        const auto other = co_await read_own_salvage(pool, *related, filter, patience);
+        if (other) SEALANE_CO_CHECK(co_await mark_produced_from(pool, *other, catalog, patience));
+        if (!other || other->silent_target)
+            catalog.notes.push_back(
+                "the salvage of link " + related->name.value +
+                " could not be checked; if it has the same records, produce only one of the two"
+            );
+    }
+    co_return catalog;
 }
 
 TailStream::TailStream(

@@ -9,8 +9,10 @@
 #include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/status_overview.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/salvage_catalog.hpp"
+#include "topology/recovery/salvage_replay.hpp"
 #include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology::testing {
@@ -106,6 +108,12 @@ TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
         EXPECT_FALSE(co_await op.switch_over("tokyo->korea"));
         co_await op.write("region", "c");
         must(co_await commit_at(sites, "region", "billing", 3));
+        EXPECT_EQ(
+            group_name_at_target(
+                sites.topology, *sites.topology.find_link("dr"), "pair:shop:billing"
+            ),
+            "billing"
+        );
         EXPECT_FALSE(co_await op.switch_over("region->korea"));
         must(co_await op.switch_over("region->tokyo"));
         co_await op.expect_refusal("region");
@@ -199,6 +207,55 @@ TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
             co_await read_salvage_catalog(*sites.pool, *sites.topology.find_link("dr"), {}, 30s)
         );
         EXPECT_EQ(salvage.tails.size(), 1U);
+    });
+}
+
+TEST(FarStandby, ATailThatBothClustersSalvageIsProducedOnce) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await commit_at(sites, "korea", "pair:shop:billing", 1));
+        co_await sites.sleep(15s);
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        co_await op.write("korea", "tail");
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        co_await sites.apply("region-m", &SiteProcess::start);
+        must(co_await op.fail_over("dr"));
+        co_await op.write("region", "b");
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        const Link* const far = co_await op.open("dr");
+        auto plan = must(co_await plan_rejoin(*sites.pool, *far, sites.soon()));
+        co_await add_differences(*sites.pool, plan, sites.soon());
+        EXPECT_EQ(plan.differences, Texts{});
+        EXPECT_FALSE(co_await run_rejoin(*sites.pool, plan, sites.soon())) << "korea is down";
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(30s);
+        must(co_await op.switch_over("region->tokyo"));
+        for (const std::string name : {"dr", "korea->tokyo"}) {
+            const Link* const link = co_await op.open(name);
+            const auto salvage = must(co_await read_salvage_catalog(*sites.pool, *link, {}, 30s));
+            EXPECT_EQ(salvage.tails.size(), 1U) << name;
+            must(co_await run_replay(
+                {sites.pool->world(), [] { return false; }}, *sites.pool, salvage, {}
+            ));
+        }
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{"a", "b", "tail"}));
+    });
+}
+
+TEST(FarStandby, TheStatusLeadsThroughItsLossAsThePrimary) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        must(co_await op.switch_over("region->korea"));
+        must(co_await op.fail_over("dr", {.force = true}));
+        co_await op.write("region", "b");
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(30s);
+        co_await op.expect_status({"to the pair: sealane link failover 'region->korea'"});
+        must(co_await op.fail_over("region->korea"));
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(15s);
+        co_await op.expect_refusal("region");
+        co_await op.expect_status({"Writes:    yes, korea", "sealane link rejoin 'dr'"});
     });
 }
 
