@@ -141,6 +141,9 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     if (!is_planned_for_this_failover(image, fences, request))
         return refuse(ErrorCode::kFencedStateEpoch, "the link has moved again meanwhile", link);
     changed = with_role(std::move(changed), *next);
+    // A pair that was rebuilt while its far standby was the primary counts its failovers from the
+    // start. The value 1 still marks the source as a pair.
+    changed.source_reign = std::min(link->source_reign, 1);
     changed.ends = request.ends;
     std::erase_if(changed.ends, [&topics](const kafka::MirrorLinkEnd& end) {
         return topics.contains(end.topic);

@@ -37,6 +37,9 @@ void reconcile_pair_answer(const Link& far, const StatusAnswer& of_far, StatusAn
     };
     if (std::ranges::all_of(of_pair.causes, is_expected)) of_pair.protection_text.clear();
     of_pair.writes_text.clear();
+    if (of_far.protection == Protected::kNo && of_pair.causes.front().finding.kind == kFarPrimary)
+        of_pair.next.advice = "Point the applications to " + far.to.value +
+                              ", whose writes have no second copy until the pair follows it";
     if (!has_cause_about(of_far, kClusterUnreachable, far.to)) return;
     of_pair.next = of_far.next;
     if (of_far.writes == Writes::kNo)

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "common/link/new_primary.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/lost_records.hpp"
@@ -40,6 +41,40 @@ Task<Result<SourceRole>> source_role(
         if (fence.writer_cluster_id == answer.cluster_id) co_return SourceRole::kPrimaryAgain;
     }
     co_return SourceRole::kNotFenced;
+}
+
+// A pair's standby gets the far standby's records through its primary, and may have taken over
+// since. Returns the status without the partitions whose tail is such a copy.
+Task<LinkStatus> without_far_copies(
+    ClusterPool& pool, const Link& link, LinkStatus status, Instant deadline
+) {
+    if (!link.or_from) co_return status;
+    std::map<TopicPartition, Offset> own_ends;
+    for (const LinkPartitionStatus& one : status.partitions) own_ends[one.source] = one.source_end;
+    std::vector<client::DigestRange> tails;
+    for (const kafka::MirrorLinkEnd& end : status.ends) {
+        const auto own = own_ends.find({end.topic, end.partition_index});
+        if (own == own_ends.end() || own->second <= end.end_offset) continue;
+        tails.push_back({end, end.end_offset});
+        tails.back().end.end_offset = own->second;
+    }
+    if (tails.empty()) co_return status;
+    client::ConnectedPrimary source(**pool.get(link.from.value));
+    client::ConnectedPrimary target(**pool.get(link.to.value));
+    const Duration timeout = (deadline - pool.world().now()) / 4;
+    const auto here = co_await source.digests(tails, timeout);
+    const auto there = co_await target.digests(tails, timeout);
+    std::set<TopicPartition> copies;
+    for (std::size_t i = 0; here && there && i < tails.size(); ++i) {
+        const auto& own = here->at(i);
+        if (own.batch_count > 0 && own.next_offset >= tails[i].end.end_offset &&
+            own.digest == there->at(i).digest)
+            copies.insert({tails[i].end.topic, tails[i].end.partition_index});
+    }
+    std::erase_if(status.partitions, [&copies](const auto& one) {
+        return copies.contains(one.source);
+    });
+    co_return status;
 }
 
 }  // namespace
@@ -100,8 +135,9 @@ Task<void> look_at_fence(
     const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
     if (role && *role == SourceRole::kPrimaryAgain) co_return note_unheard_abandonment(status);
     const bool fenced = role && *role == SourceRole::kFenced;
+    const LinkStatus own = co_await without_far_copies(pool, link, status, deadline);
     LossCount lost;
-    for (const auto& [partition, count] : co_await count_lost_records(pool, link, status, deadline))
+    for (const auto& [partition, count] : co_await count_lost_records(pool, link, own, deadline))
         lost += count;
     status.fence = SourceFenceStatus{fenced, lost};
     StatusFinding finding{FindingKind::kSourceNotFenced, "", from};

@@ -174,6 +174,8 @@ TEST(FarStandby, StaysThePrimaryThroughAFailoverWithinThePair) {
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(20s);
         co_await op.expect_refusal("korea");
+        co_await op.expect_status({"tokyo is fenced; 0 records", "follows it: sealane link rejoin"}
+        );
         EXPECT_EQ(co_await op.rejoin("dr"), 0);
         must(co_await op.switch_over("region->tokyo"));
         co_await op.write("tokyo", "d");
@@ -259,24 +261,56 @@ TEST(FarStandby, TheStatusLeadsThroughItsLossAsThePrimary) {
     });
 }
 
+Task<void> rebuild_pair_from_far(ThreeSites& sites, FarOperator& op) {
+    must(co_await op.switch_over("korea->tokyo"));
+    co_await op.apply_to_pair(&SiteProcess::crash);
+    must(co_await op.fail_over("dr"));
+    co_await op.write("region", "b");
+    for (const std::string host : {"korea-1", "tokyo-1"}) sites.disk(host).wipe();
+    // The witness would take the first cluster for a snapshot.
+    for (const Text& link : sites.pair().links) {
+        kafka::AlterMirrorLinkRequest release;
+        release.link_name = link.value;
+        release.operation = kafka::kLinkRelease;
+        must(co_await sites.cluster("region").send_any(release, sites.soon()));
+    }
+    co_await op.apply_to_pair(&SiteProcess::start);
+    co_await sites.sleep(40s);
+}
+
 TEST(FarStandby, RefillsAPairThatWasRebuiltWithEmptyDisks) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
-        co_await op.apply_to_pair(&SiteProcess::crash);
-        must(co_await op.fail_over("dr"));
-        co_await op.write("region", "b");
-        for (const std::string host : {"korea-1", "tokyo-1"}) sites.disk(host).wipe();
-        // The witness would take the first cluster for a snapshot.
-        for (const Text& link : sites.pair().links) {
-            kafka::AlterMirrorLinkRequest release;
-            release.link_name = link.value;
-            release.operation = kafka::kLinkRelease;
-            must(co_await sites.cluster("region").send_any(release, sites.soon()));
-        }
-        co_await op.apply_to_pair(&SiteProcess::start);
-        co_await sites.sleep(40s);
+        co_await rebuild_pair_from_far(sites, op);
         must(co_await op.switch_over("region->korea"));
         co_await op.write("korea", "c");
         co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, FollowsARebuiltPairThatHasHadFewerFailovers) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await rebuild_pair_from_far(sites, op);
+        // The far cluster rejoins before its mirror has registered the rebuilt pair.
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        must(co_await op.fail_over("region->korea", {.force = true}));
+        co_await op.rejoin("region->korea");
+        co_await sites.apply("region-m", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await op.write("korea", "c");
+        co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, IsNotOkIfItsMirrorCannotConnectAfterTheRejoin) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        sites.cut("korea", "region");
+        must(co_await op.fail_over("region->korea", {.force = true}));
+        co_await op.rejoin("region->korea");
+        co_await sites.sleep(60s);
+        const Link* const far = co_await op.open("dr");
+        const auto status = co_await ask_links(*sites.pool, std::vector(1, far), sites.soon());
+        EXPECT_FALSE(status.front().runs());
     });
 }
 
