@@ -223,6 +223,8 @@ TEST(FarStandby, ATailThatBothClustersSalvageIsProducedOnce) {
         must(co_await op.fail_over("dr"));
         co_await op.write("region", "b");
         co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(5s);
+        co_await reconnect(sites);
         EXPECT_LT(co_await time_to_takeover(sites), 60s);
         const Link* const far = co_await op.open("dr");
         auto plan = must(co_await plan_rejoin(*sites.pool, *far, sites.soon()));
@@ -305,12 +307,13 @@ TEST(FarStandby, IsNotOkIfItsMirrorCannotConnectAfterTheRejoin) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
         must(co_await op.switch_over("dr"));
         sites.cut("korea", "region");
+        co_await sites.sleep(40s);
         must(co_await op.fail_over("region->korea", {.force = true}));
         co_await op.rejoin("region->korea");
         co_await sites.sleep(60s);
         const Link* const far = co_await op.open("dr");
         const auto status = co_await ask_links(*sites.pool, std::vector(1, far), sites.soon());
-        EXPECT_FALSE(status.front().runs());
+        EXPECT_EQ(status.front().verdict, LinkHealth::kStalled) << status.front().cause;
     });
 }
 
