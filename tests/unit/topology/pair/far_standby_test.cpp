@@ -2,10 +2,17 @@
 
 #include "topology/recovery/far_standby.hpp"
 
+#include "common/client/admin_cluster.hpp"
+#include "common/kafka/messages/clients.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/links/answer_report.hpp"
+#include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/status_overview.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/salvage_catalog.hpp"
+#include "topology/recovery/salvage_replay.hpp"
 #include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology::testing {
@@ -61,6 +68,19 @@ struct FarOperator {
         for (const std::string cluster : {"korea", "tokyo", "region"})
             EXPECT_EQ(co_await values_at(sites, cluster, partition), values) << cluster;
     }
+    Task<void> expect_status(Texts parts) {
+        co_await reconnect(sites);
+        // Only operations orient the far link. A status reads it as the file has it.
+        Link& far = sites.topology.links.front();
+        if (far.from != "korea") std::swap(far.from, *far.or_from);
+        StatusScope scope{{&sites.pair()}};
+        for (const Link& link : sites.topology.links) scope.links.push_back(&link);
+        const auto overview = co_await gather_overview(*sites.pool, scope, sites.soon());
+        const std::string text = answers_text(overview.answers);
+        for (const std::string& part : parts)
+            EXPECT_TRUE(text.contains(part)) << part << " is not in:\n" << text;
+        co_await reconnect(sites);
+    }
     Task<void> apply_to_pair(void (SiteProcess::*action)()) {
         for (const std::string site : {"korea", "tokyo"}) co_await sites.apply(site, action);
     }
@@ -83,9 +103,17 @@ TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
         EXPECT_EQ(co_await committed_at(sites, "region", "billing"), 2);
         co_await op.expect_refusal("tokyo");
         EXPECT_FALSE((co_await sites.status()).is_ready());
+        co_await op.expect_status({"yes, region accepts writes\n", "Protected: yes, tokyo has"});
+        EXPECT_TRUE(co_await find_far_primary(*sites.pool, sites.pair(), "tokyo", sites.soon()));
         EXPECT_FALSE(co_await op.switch_over("tokyo->korea"));
         co_await op.write("region", "c");
         must(co_await commit_at(sites, "region", "billing", 3));
+        EXPECT_EQ(
+            group_name_at_target(
+                sites.topology, *sites.topology.find_link("dr"), "pair:shop:billing"
+            ),
+            "billing"
+        );
         EXPECT_FALSE(co_await op.switch_over("region->korea"));
         must(co_await op.switch_over("region->tokyo"));
         co_await op.expect_refusal("region");
@@ -96,6 +124,42 @@ TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
         must(co_await op.switch_over("region->korea"));
         co_await op.write("korea", "d");
         co_await op.expect_everywhere({"a", "b", "c", "d"});
+    });
+}
+
+TEST(FarStandby, TheStatusFollowsThePrimaryOfThePair) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await op.write("tokyo", "b");
+        co_await op.expect_status(
+            {"yes, tokyo accepts writes (shop); tokyo accepts writes (dr)\n", "Start korea"}
+        );
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.sleep(30s);
+        co_await op.expect_status({"fail over to region: sealane link failover"});
+        const Link* const far = co_await op.open("dr");
+        const Texts notes = co_await far_takeover_notes(*sites.pool, *far);
+        EXPECT_TRUE(notes.at(0).contains("point them to region. The users, ACLs"));
+        EXPECT_TRUE(notes.at(1).contains("the version of korea is unknown"));
+    });
+}
+
+TEST(FarStandby, TheSecondClusterIsNotTakenForARebuiltSource) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("korea->tokyo"));
+        const Link* const far = co_await op.open("dr");
+        const auto state = must(co_await link_state(*sites.pool, *far, sites.soon()));
+        EXPECT_TRUE(must(co_await find_stale_copies(*sites.pool, *far, state, sites.soon())).empty()
+        );
+
+        client::ClusterAdmin admin(sites.cluster("tokyo"));
+        auto versions = must(co_await admin.features(std::nullopt, sites.soon()));
+        EXPECT_TRUE(knows_far_fence(versions));
+        std::erase_if(versions.api_keys, [](const auto& api) {
+            return static_cast<kafka::ApiKey>(api.api_key) >= kafka::kDescribeClientsApi;
+        });
+        EXPECT_FALSE(knows_far_fence(versions));
     });
 }
 
@@ -110,6 +174,8 @@ TEST(FarStandby, StaysThePrimaryThroughAFailoverWithinThePair) {
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(20s);
         co_await op.expect_refusal("korea");
+        co_await op.expect_status({"tokyo is fenced; 0 records", "follows it: sealane link rejoin"}
+        );
         EXPECT_EQ(co_await op.rejoin("dr"), 0);
         must(co_await op.switch_over("region->tokyo"));
         co_await op.write("tokyo", "d");
@@ -146,24 +212,108 @@ TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
     });
 }
 
-TEST(FarStandby, RefillsAPairThatWasRebuiltWithEmptyDisks) {
+TEST(FarStandby, ATailThatBothClustersSalvageIsProducedOnce) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await commit_at(sites, "korea", "pair:shop:billing", 1));
+        co_await sites.sleep(15s);
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        co_await op.write("korea", "tail");
         co_await op.apply_to_pair(&SiteProcess::crash);
+        co_await sites.apply("region-m", &SiteProcess::start);
         must(co_await op.fail_over("dr"));
         co_await op.write("region", "b");
-        for (const std::string host : {"korea-1", "tokyo-1"}) sites.disk(host).wipe();
-        // The witness would take the first cluster for a snapshot.
-        for (const Text& link : sites.pair().links) {
-            kafka::AlterMirrorLinkRequest release;
-            release.link_name = link.value;
-            release.operation = kafka::kLinkRelease;
-            must(co_await sites.cluster("region").send_any(release, sites.soon()));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(5s);
+        co_await reconnect(sites);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        const Link* const far = co_await op.open("dr");
+        auto plan = must(co_await plan_rejoin(*sites.pool, *far, sites.soon()));
+        co_await add_differences(*sites.pool, plan, sites.soon());
+        EXPECT_EQ(plan.differences, Texts{});
+        EXPECT_FALSE(co_await run_rejoin(*sites.pool, plan, sites.soon())) << "korea is down";
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(30s);
+        must(co_await op.switch_over("region->tokyo"));
+        for (const std::string name : {"dr", "korea->tokyo"}) {
+            const Link* const link = co_await op.open(name);
+            const auto salvage = must(co_await read_salvage_catalog(*sites.pool, *link, {}, 30s));
+            EXPECT_EQ(salvage.tails.size(), 1U) << name;
+            must(co_await run_replay(
+                {sites.pool->world(), [] { return false; }}, *sites.pool, salvage, {}
+            ));
         }
-        co_await op.apply_to_pair(&SiteProcess::start);
-        co_await sites.sleep(40s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{"a", "b", "tail"}));
+    });
+}
+
+TEST(FarStandby, TheStatusLeadsThroughItsLossAsThePrimary) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        must(co_await op.switch_over("region->korea"));
+        must(co_await op.fail_over("dr", {.force = true}));
+        co_await op.write("region", "b");
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(30s);
+        co_await op.expect_status({"to the pair: sealane link failover 'region->korea'"});
+        must(co_await op.fail_over("region->korea"));
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(15s);
+        co_await op.expect_refusal("region");
+        co_await op.expect_status({"Writes:    yes, korea", "sealane link rejoin 'dr'"});
+    });
+}
+
+Task<void> rebuild_pair_from_far(ThreeSites& sites, FarOperator& op) {
+    must(co_await op.switch_over("korea->tokyo"));
+    co_await op.apply_to_pair(&SiteProcess::crash);
+    must(co_await op.fail_over("dr"));
+    co_await op.write("region", "b");
+    for (const std::string host : {"korea-1", "tokyo-1"}) sites.disk(host).wipe();
+    // The witness would take the first cluster for a snapshot.
+    for (const Text& link : sites.pair().links) {
+        kafka::AlterMirrorLinkRequest release;
+        release.link_name = link.value;
+        release.operation = kafka::kLinkRelease;
+        must(co_await sites.cluster("region").send_any(release, sites.soon()));
+    }
+    co_await op.apply_to_pair(&SiteProcess::start);
+    co_await sites.sleep(40s);
+}
+
+TEST(FarStandby, RefillsAPairThatWasRebuiltWithEmptyDisks) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await rebuild_pair_from_far(sites, op);
         must(co_await op.switch_over("region->korea"));
         co_await op.write("korea", "c");
         co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, FollowsARebuiltPairThatHasHadFewerFailovers) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        co_await rebuild_pair_from_far(sites, op);
+        // The far cluster rejoins before its mirror has registered the rebuilt pair.
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        must(co_await op.fail_over("region->korea", {.force = true}));
+        co_await op.rejoin("region->korea");
+        co_await sites.apply("region-m", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await op.write("korea", "c");
+        co_await op.expect_everywhere({"a", "b", "c"});
+    });
+}
+
+TEST(FarStandby, IsNotOkIfItsMirrorCannotConnectAfterTheRejoin) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        sites.cut("korea", "region");
+        co_await sites.sleep(40s);
+        must(co_await op.fail_over("region->korea", {.force = true}));
+        co_await op.rejoin("region->korea");
+        co_await sites.sleep(60s);
+        const Link* const far = co_await op.open("dr");
+        const auto status = co_await ask_links(*sites.pool, std::vector(1, far), sites.soon());
+        EXPECT_EQ(status.front().verdict, LinkHealth::kStalled) << status.front().cause;
     });
 }
 
