@@ -5,7 +5,6 @@
 #include "common/config/scalar.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_advice.hpp"
-#include "mirror/link/far_link.hpp"
 #include "mirror/target/producer_half.hpp"
 
 #include <algorithm>
@@ -125,9 +124,6 @@ std::string cause_of_slowness(const LinkStatus& status) {
 LinkFacts ProducerHalf::facts(Instant now) const {
     LinkFacts facts;
     facts.state = board_.link_state;
-    // Only a session updates that state, and a far standby rejoins without one.
-    if (apart_since_ && is_far_link(board_.context.half) && kafka::has_opened(facts.state))
-        facts.state = board_.registered.state;
     facts.refused = refused_ || (was_refused_ && apart_since_);
     facts.apart_since = apart_since_;
     facts.source = source_;

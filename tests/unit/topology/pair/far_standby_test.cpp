@@ -317,6 +317,20 @@ TEST(FarStandby, IsNotOkIfItsMirrorCannotConnectAfterTheRejoin) {
     });
 }
 
+TEST(FarStandby, IsNotOkIfItIsResumedWhileItsMirrorCannotConnect) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        const Link* const far = co_await op.open("dr");
+        must(co_await order_link(*sites.pool, *far, kafka::kLinkPause, sites.soon()));
+        co_await sites.sleep(10s);
+        sites.cut("korea", "region");
+        co_await sites.sleep(40s);
+        must(co_await order_link(*sites.pool, *far, kafka::kLinkResume, sites.soon()));
+        co_await sites.sleep(10s);
+        const auto status = co_await ask_links(*sites.pool, std::vector(1, far), sites.soon());
+        EXPECT_EQ(status.front().verdict, LinkHealth::kStalled) << status.front().cause;
+    });
+}
+
 TEST(FarStandby, IsGivenUpByBothClustersWhenItIsLostAsThePrimary) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
         must(co_await op.switch_over("dr"));
