@@ -31,7 +31,7 @@ def scaled(key, factor, margin):
 
 
 def cache_growth(early, late):
-    """A broker's tail cache is bounded, but takes long to fill. A small batch costs it about twice its size."""
+    """A broker's tail cache is bounded, but takes long to fill. Its metric estimates the bookkeeping and omits fragmentation."""
     return 2 * max(late["tail_cache"] - early["tail_cache"], 0)
 
 

@@ -203,7 +203,17 @@ class AccidentSteps {
     void spoil_sectors() {
         const TopicPartition kept{kKeptTopic, PartitionId(0)};
         Nodes victims = cluster_.replicas(kept);
-        if (rng_.chance(1, 2)) victims.resize(1);
+        // A gap from an earlier unclean election is in no replica, so a repair would wait for an
+        // operator.
+        const auto has_lost_records = [&kept](SimProcess* node) {
+            const auto is_lost = [&kept](const std::string& path) {
+                return path.starts_with(directory_of(kept) + ".") && path.contains("-lost/");
+            };
+            return std::ranges::any_of(
+                files_under(node->disk(), std::string(kDataDirectory)), is_lost
+            );
+        };
+        if (rng_.chance(1, 2) || std::ranges::any_of(victims, has_lost_records)) victims.resize(1);
         stop_all();
         std::string intact_from;
         for (SimProcess* node : victims) {
