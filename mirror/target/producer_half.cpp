@@ -44,6 +44,26 @@ Task<void> relay_views_after_refusal(runtime::World& world, FrameStream& stream,
     }
 }
 
+// Only a session follows the link's state. Without one, a link that was resumed or has rejoined
+// would still report its old state instead of the lost connection.
+Task<void> notice_resumption(LinkBoard& board) {
+    if (board.link_state != kafka::kLinkPaused && !kafka::has_opened(board.link_state)) co_return;
+    const Instant deadline = board.world().now() + 1s;
+    bool runs = false;
+    if (board.is_registered()) {
+        const kafka::MirrorLinksRequest request{board.context.half.link, ""};
+        const auto report =
+            co_await client::send_link_request(board.context.cluster, request, deadline);
+        runs =
+            report && !report->links.empty() && report->links.front().state == kafka::kLinkRunning;
+    } else if (board.link_state == kafka::kLinkPaused) {
+        client::LinkNotebook notebook(board.context.cluster, board.context.half.link);
+        runs =
+            co_await notebook.read(deadline) && notebook.notes().order.state == kafka::kLinkRunning;
+    }
+    if (runs) board.link_state = kafka::kLinkRunning;
+}
+
 }  // namespace
 
 ProducerHalf::ProducerHalf(HalfContext context, GapLedger& ledger)
@@ -130,6 +150,8 @@ Task<void> ProducerHalf::run() {
                 {{"link", board_.context.half.link}, {"why", why}}
             );
         trouble_ = why;
+        if (board_.world().now() - *apart_since_ >= board_.context.config.stalled_after)
+            co_await notice_resumption(board_);
         if (takes_over || board_.world().now() - began > 10s) backoff.reset();
         co_await tasks_.sleep(backoff.next(board_.world().rng()));
     }

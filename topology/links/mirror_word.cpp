@@ -38,15 +38,11 @@ bool should_move(const LinkStatus& status) {
            status.verdict == LinkHealth::kUnreachable || status.verdict == LinkHealth::kStarting;
 }
 
-bool is_disconnected(const json::object& entry) {
-    const json::value* const connected = entry.if_contains("connected");
-    return connected != nullptr && *connected == false;
-}
-
 // A mirror that is starting has not found the link's faults yet. A pair is judged by its sync
 // state while its mirrors are connected.
 void judge_start(const Link& link, const json::object& entry, LinkStatus& status) {
-    const bool is_apart = is_disconnected(entry) && !status.rests;
+    const json::value* const connected = entry.if_contains("connected");
+    const bool is_apart = connected != nullptr && *connected == false && !status.rests;
     if ((!link.pair.empty() && !is_apart) || status.verdict != LinkHealth::kOk ||
         link_health_named(text_of(entry, "verdict")) != LinkHealth::kStarting)
         return;
@@ -111,15 +107,6 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
     }
 }
 
-// Only a connection to the source's mirror tells a mirror that its link was resumed or has
-// rejoined. Without one, it keeps reporting the old state instead of the lost connection.
-bool has_missed_resumption(const json::object& entry, const LinkStatus& status) {
-    const auto verdict = link_health_named(text_of(entry, "verdict"));
-    return status.runs() && !status.rests && status.state == LinkState::kRunning &&
-           (verdict == LinkHealth::kPaused || verdict == LinkHealth::kPromoted) &&
-           is_disconnected(entry);
-}
-
 void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
     // A fault that the clusters show has a finding already, with a remedy that fits the topology.
     const LinkHealth known = status.verdict;
@@ -132,13 +119,6 @@ void judge_entry(const json::object& entry, std::string_view role, LinkStatus& s
     const json::value* rights = entry.if_contains("acls");
     if (rights != nullptr && rights->is_object())
         status.rights_trouble = text_of(rights->get_object(), "trouble");
-    if (role == "producer" && has_missed_resumption(entry, status))
-        status.add(
-            {FindingKind::kLinkStalled,
-             "",
-             "the mirror of " + status.to + " is not connected to the mirror of " + status.from +
-                 "; check both, and the network between them"}
-        );
     const auto verdict = link_health_named(text_of(entry, "verdict"));
     // A way back that rests is refused the topics that clients write at its target. Only that
     // target can tell whether it rests, and the mirror's advice would be to delete them.

@@ -323,9 +323,9 @@ TEST(FarStandby, IsNotOkIfItIsResumedWhileItsMirrorCannotConnect) {
         must(co_await order_link(*sites.pool, *far, kafka::kLinkPause, sites.soon()));
         co_await sites.sleep(10s);
         sites.cut("korea", "region");
-        co_await sites.sleep(40s);
+        co_await sites.sleep(60s);
         must(co_await order_link(*sites.pool, *far, kafka::kLinkResume, sites.soon()));
-        co_await sites.sleep(10s);
+        co_await sites.sleep(20s);
         const auto status = co_await ask_links(*sites.pool, std::vector(1, far), sites.soon());
         EXPECT_EQ(status.front().verdict, LinkHealth::kStalled) << status.front().cause;
     });
