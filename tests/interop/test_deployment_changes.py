@@ -52,6 +52,11 @@ class Deployment:
             if self.witness:
                 file["pairs"][0] |= {"synchronous": True, "witness": self.witness, "failover": "automatic"}
             file["domains"] = [*names, {"name": "apps"}]
+        if "far" in self.sites:
+            ends = itertools.permutations(("east", "west", "far"), 2)
+            file["crossings"] = [{"from": a, "to": b, "topics": ["*"], "why": "standby"} for a, b in ends]
+            replica = {"kind": "replica", "topics": ["*"], "groups": ["*"]}
+            file["links"] = [{"name": "dr", "from": PAIR, "to": "far"} | replica, {"from": "far", "to": PAIR} | replica]
         for brokers in self.sites.values():
             for number in brokers.values():
                 if not (self.reader.work / host(number)).exists():
@@ -323,6 +328,24 @@ def test_a_replaced_primary_without_a_lease_sends_its_clients_on(deployment):
     deployment.boot(11, mirror_of="east")
     with outdated.writing(PAIR):
         deployment.await_log(11, "sealane-mirror@east", "was retired while it was down")
+    deployment.read_on(PAIR)
+
+
+@pytest.mark.long
+def test_a_far_standby_is_removed_only_after_the_failback(deployment):
+    deployment.sites = {"west": {1: 21}, "far": {1: 41}}
+    deployment.start({1: 11})
+    deployment.reader.do("cp topology.yaml with-far.yaml")
+    with deployment.writing(PAIR):
+        deployment.reader.until("sealane link status --topology=topology.yaml", r"dr +replica +OK +running +\d+ +0 +3")
+    deployment.sealane("link switchover dr --yes")
+    del deployment.sites["far"]
+    deployment.apply("first fail back: sealane link switchover 'far->east'", code=78)
+    deployment.sealane("pair status", "link dr, which is not in the topology file")
+    deployment.sealane("link switchover far->east --yes --topology=with-far.yaml")
+    assert "never reach" not in deployment.sealane("topology apply --yes", "release dr --cluster=east; .* --cluster=west")
+    with deployment.writing(PAIR):
+        deployment.sealane("cluster release dr --cluster=east")
     deployment.read_on(PAIR)
 
 

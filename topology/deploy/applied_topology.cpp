@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "topology/deploy/access_plan.hpp"
+#include "topology/deploy/link_primaries.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
@@ -321,6 +322,7 @@ Topology with_departed_links(Topology topology, const AppliedTopology& departed)
         Link& link = topology.links.emplace_back();
         link.name.value = one.name;
         link.from.value = one.from;
+        link.or_from = second_source_of(topology, one);
         link.to.value = one.to;
         if (one.kind == name_of(LinkKind::kAggregate)) link.kind = LinkKind::kAggregate;
         for (const std::string& pattern : one.include) link.topics.include.push_back({pattern, {}});

@@ -10,6 +10,7 @@
 #include "topology/deploy/step_safety.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/link_release.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -258,6 +259,37 @@ Task<void> read_departures(runtime::World& world, DeploymentPlan& planned, const
     co_await pool.stop();
 }
 
+// The links of a pair have their own checks.
+Task<void> check_departed_links(runtime::World& world, DeploymentPlan& planned) {
+    const Topology& file = planned.topology;
+    ClusterPool pool(world, file);
+    for (const AppliedLink& link : planned.hosts.departed.links) {
+        if (!link.pair.empty() || link.kind != name_of(LinkKind::kReplica) ||
+            file.find_link(link.name) != nullptr)
+            continue;
+        std::set<std::string> ends{link.from, link.to};
+        if (const auto second = second_source_of(file, link)) ends.insert(second->value);
+        LinkRemoval removal{link.name, {}};
+        for (const std::string& name : ends) {
+            if (file.find_cluster(name) == nullptr) {
+                removal.retires_cluster |=
+                    std::ranges::count(
+                        planned.hosts.copies.newest.sites, name, &AppliedSite::name
+                    ) > 0;
+            } else if (planned.pairs.clusters.contains(name)) {
+                removal.clusters.insert(name);
+            }
+        }
+        const auto objection = co_await check_link_removal(
+            pool, std::move(removal), world.now() + kClusterLookTimeout
+        );
+        if (objection)
+            (objection->is_refusal ? planned.situation.conflicts : planned.pairs.warnings)
+                .push_back(objection->text);
+    }
+    co_await pool.stop();
+}
+
 // The links of a replaced site stay, but what they have not shipped remains on the old disks.
 Task<void> read_replaced_sources(runtime::World& world, DeploymentPlan& planned) {
     AppliedTopology old = planned.hosts.copies.newest;
@@ -353,6 +385,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await look_at_running_pairs(context.world, planned, sites, options.skipped);
     co_await read_cluster_states(context.world, planned);
     co_await read_departures(context.world, planned, sites);
+    co_await check_departed_links(context.world, planned);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
     planned.work.needs_second_round |= is_interim;

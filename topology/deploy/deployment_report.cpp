@@ -4,6 +4,7 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/link_primaries.hpp"
 
 #include <algorithm>
 
@@ -63,8 +64,13 @@ std::string unshipped_effect(const DeploymentPlan& planned, const AppliedLink& l
     }
     if (stays || !link.pair.empty() || planned.topology.find_cluster(link.from) == nullptr)
         return text;
-    return text + ". To end its retention hold, run: " +
-           SuggestedCommand{"cluster release", {link.name}, {{"cluster", link.from}}}.text();
+    const auto release_at = [&link](const std::string& cluster) {
+        return SuggestedCommand{"cluster release", {link.name}, {{"cluster", cluster}}}.text();
+    };
+    text += ". To end its retention hold, run: " + release_at(link.from);
+    if (const auto second = second_source_of(planned.topology, link))
+        text += "; " + release_at(second->value);
+    return text;
 }
 
 PlanLines record_lines(const DeploymentPlan& planned) {

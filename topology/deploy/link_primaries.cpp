@@ -2,6 +2,8 @@
 
 #include "topology/links/current_primary.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
 
 runtime::Task<LinkPrimaries> read_link_primaries(runtime::World& world, const Topology& topology) {
@@ -19,6 +21,16 @@ runtime::Task<LinkPrimaries> read_link_primaries(runtime::World& world, const To
     }
     co_await pool.stop();
     co_return primaries;
+}
+
+// The record has only the pair's first cluster, and the exclusion that add_listed_link() adds.
+std::optional<Text> second_source_of(const Topology& topology, const AppliedLink& link) {
+    if (!link.pair.empty() || link.kind != name_of(LinkKind::kReplica)) return std::nullopt;
+    for (const Pair& pair : topology.pairs)
+        if (pair.clusters[0] == link.from &&
+            std::ranges::count(link.exclude, "drill." + pair.name.value + ".*") > 0)
+            return pair.clusters[1];
+    return std::nullopt;
 }
 
 }  // namespace sealane::topology

@@ -29,6 +29,15 @@ void reconcile_pair_answer(const Link& far, const StatusAnswer& of_far, StatusAn
         }
         return;
     }
+    if (pair_is_lost && of_far.writes == Writes::kYes) {
+        of_pair.writes_text.clear();
+        of_pair.next = {
+            1,
+            "Point the applications to " + far.to.value + ". If pair " + of_pair.name +
+                " is only cut off, it may still accept writes; otherwise start it"
+        };
+        return;
+    }
     if (pair_is_lost) of_pair.writes_text += ", and " + far.to.value + " has taken over";
     if (of_pair.writes != Writes::kNo || !has_cause_about(of_pair, kFarPrimary, far.to)) return;
     // The pair is the standby now, so it is meant to refuse writes.
@@ -66,6 +75,24 @@ void reconcile_far_answers(const Topology& topology, std::vector<StatusAnswer>& 
         if (of_pair != answers.end() && &*of_pair != &answer)
             reconcile_pair_answer(*far, answer, *of_pair);
     }
+}
+
+void refine_far_answer(const LinkStatus& link, StatusAnswer& answer) {
+    if (link.from != answer.primary) return;
+    if (answer.writes == Writes::kBoth && !answer.causes.empty() &&
+        answer.causes.front().finding.kind == FindingKind::kSourceNotFenced)
+        answer.next.advice =
+            "Keep producers away from " + link.to + ", and check that the mirrors run";
+    const auto has_copy = [](const LinkPartitionStatus& one) {
+        return one.next > one.source_start;
+    };
+    if (answer.protection > Protected::kAtRisk || link.lag() == 0 ||
+        std::ranges::any_of(link.partitions, has_copy))
+        return;
+    answer.protection = Protected::kNo;
+    answer.protection_text = link.to + " has none of the records of " + link.from + " yet";
+    if (answer.next.advice.empty())
+        answer.next = {kNeedsNoAction - 1, "Wait for " + link.to + " to catch up"};
 }
 
 std::string pair_served_by(const Topology& topology, const Link& link) {

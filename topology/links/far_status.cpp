@@ -1,8 +1,10 @@
 #include "topology/links/far_status.hpp"
 
 #include "common/link/link_order.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/links/link_release.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
@@ -43,13 +45,18 @@ Task<void> add_far_divergence(
     }
 }
 
-// An abandoned far cluster is fenced by the far link. The fence of an earlier failback is gone.
+// The fence of an earlier failback is gone once the far cluster has taken over again. If it was
+// abandoned since, it is fenced by the far link. `far` leads from the pair's primary.
 Task<void> drop_outdated_fence(
     ClusterPool& pool, const Link& far, LinkStatus& failback, Instant deadline
 ) {
     if (!failback.fence || failback.fence->holds) co_return;
     const auto state = co_await link_state(pool, far, deadline);
-    if (!state || !state->is_abandoned()) co_return;
+    if (!state) co_return;
+    if (!state->is_abandoned()) {
+        const PairReports reports = co_await read_pair_reports(pool, far, deadline);
+        if (current_primary(pool.topology(), far, reports) != far.to.value) co_return;
+    }
     failback.fence.reset();
     failback.drop([](const StatusFinding& one) { return one.kind == FindingKind::kSourceNotFenced; }
     );
@@ -87,6 +94,27 @@ Task<StatusFinding> far_primary_finding(
     };
 }
 
+Task<void> add_orphaned_fences(
+    ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
+) {
+    if (pool.silent(status.primary) != nullptr) co_return;
+    deadline = std::min(deadline, pool.world().now() + kFarFenceTimeout);
+    const auto fences = co_await read_orphaned_fences(pool, status.primary, deadline);
+    if (!fences) co_return;  // other findings report a cluster that does not respond
+    for (const OrphanedFence& fence : *fences)
+        if (fence.covers(pair))
+            status.add(
+                {FindingKind::kNoPrimary,
+                 status.primary,
+                 status.primary +
+                     " refuses writes, because another cluster has taken over through link " +
+                     fence.link +
+                     ", which is not in the topology file. Put that cluster and its links back, "
+                     "apply the file, and " +
+                     fence.failback_advice()}
+            );
+}
+
 }  // namespace
 
 Task<Result<kafka::MirrorLinksResponse::Fence>> read_far_fence(
@@ -108,7 +136,7 @@ Task<void> add_far_link_findings(
         if (!status.lag_is_known) co_return;
         const Link active = co_await written_side(pool, *far, deadline);
         if (active.from == link.to.value)
-            co_return co_await drop_outdated_fence(pool, *far, status, deadline);
+            co_return co_await drop_outdated_fence(pool, active, status, deadline);
         status.rests = true;
         status.partitions.clear();
         status.stranded.reset();
@@ -135,6 +163,7 @@ Task<void> add_far_link_findings(
 Task<void> add_far_pair_findings(
     ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
 ) {
+    co_await add_orphaned_fences(pool, pair, status, deadline);
     for (const Link& link : pool.topology().links) {
         if (source_pair_of(pool.topology(), link) != &pair) continue;
         const auto at_primary = co_await read_far_fence(pool, link, status.primary, deadline);

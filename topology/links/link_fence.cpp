@@ -8,6 +8,8 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/lost_records.hpp"
+#include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -77,6 +79,14 @@ Task<LinkStatus> without_far_copies(
     co_return status;
 }
 
+// The partitions of a link from a pair have the topic IDs that the target knows. A topic that was
+// recreated since shares no records with its copy.
+void use_current_topic_ids(const client::MetadataCache& source, LinkStatus& status) {
+    for (LinkPartitionStatus& one : status.partitions)
+        if (const client::TopicInfo* const topic = source.topic(one.source.topic))
+            one.topic_id = topic->id;
+}
+
 }  // namespace
 
 std::string unfenced_text(const ClusterPool& pool, const std::string& from) {
@@ -124,6 +134,11 @@ Task<void> look_at_fence(
         status.add({FindingKind::kSourceNotFenced, "", unfenced_text(pool, from)});
         co_return;
     }
+    // A failback link to the pair's standby is idle, and reads from a standby would time out.
+    if (const Link* const far = reversed_far_link(pool.topology(), link)) {
+        const Link active = co_await written_side(pool, *far, deadline);
+        if (active.from != link.to.value) co_return;
+    }
     // The handover offsets are not known yet, so nothing can be counted.
     if (link.into_kafka && status.is_taking_over()) {
         status.add({FindingKind::kFailingOver, "", link.to.value + " is taking over"});
@@ -135,7 +150,8 @@ Task<void> look_at_fence(
     const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
     if (role && *role == SourceRole::kPrimaryAgain) co_return note_unheard_abandonment(status);
     const bool fenced = role && *role == SourceRole::kFenced;
-    const LinkStatus own = co_await without_far_copies(pool, link, status, deadline);
+    LinkStatus own = co_await without_far_copies(pool, link, status, deadline);
+    if (is_far_link(link)) use_current_topic_ids((*pool.get(from))->metadata(), own);
     LossCount lost;
     for (const auto& [partition, count] : co_await count_lost_records(pool, link, own, deadline))
         lost += count;

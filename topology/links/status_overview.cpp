@@ -54,7 +54,10 @@ Task<std::optional<StatusAnswer>> gather_far_answer(
     }
     const PairReports reports = co_await read_pair_reports(pool, active, deadline);
     const std::string primary = current_primary(pool.topology(), active, reports).value_or("");
-    co_return answer_for_link(status, reverse ? &*reverse : nullptr, primary);
+    StatusAnswer answer = answer_for_link(status, reverse ? &*reverse : nullptr, primary);
+    refine_far_answer(status, answer);
+    if (reverse) refine_far_answer(*reverse, answer);
+    co_return answer;
 }
 
 // Returns nothing for a link that its pair or its reverse link answers for.

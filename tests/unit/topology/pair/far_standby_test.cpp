@@ -5,8 +5,11 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/kafka/messages/clients.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/judge/far_answers.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/far_status.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_release.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/status_overview.hpp"
 #include "topology/links/stranded_groups.hpp"
@@ -194,6 +197,9 @@ TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
         co_await sites.apply("region-m", &SiteProcess::start);
         must(co_await op.fail_over("dr"));
         co_await op.write("region", "b");
+        co_await op.expect_status(
+            {"yes, region accepts writes\n", "Point the applications to region"}
+        );
         co_await op.apply_to_pair(&SiteProcess::start);
         co_await sites.sleep(15s);
         co_await reconnect(sites);
@@ -260,6 +266,91 @@ TEST(FarStandby, TheStatusLeadsThroughItsLossAsThePrimary) {
         co_await sites.sleep(15s);
         co_await op.expect_refusal("region");
         co_await op.expect_status({"Writes:    yes, korea", "sealane link rejoin 'dr'"});
+    });
+}
+
+// An empty `advice` means that the links may be removed.
+Task<void> expect_without_far_links(ThreeSites& sites, std::string advice) {
+    Topology file = sites.topology;
+    std::erase_if(file.links, [](const Link& link) { return link.pair.empty(); });
+    ClusterPool pool(sites.pool->world(), file);
+    const LinkRemoval removal{"dr", {"korea", "tokyo"}};
+    const auto objection = co_await check_link_removal(pool, removal, sites.soon());
+    const PairStatus status = co_await pair_status(pool, file.pairs.front(), sites.soon());
+    EXPECT_EQ(objection.has_value(), !advice.empty());
+    EXPECT_EQ(answer_for_pair(status).writes, advice.empty() ? Writes::kYes : Writes::kNo);
+    if (objection) {
+        EXPECT_TRUE(objection->is_refusal && objection->text.contains(advice)) << objection->text;
+        EXPECT_FALSE(status.is_ready());
+        EXPECT_TRUE(answers_text({answer_for_pair(status)}).contains(advice));
+        // Outside a pair, topics may move for good while their new primary stays.
+        file.pairs.clear();
+        for (const bool retires : {false, true}) {
+            const LinkRemoval ordinary{"dr", {"korea"}, retires};
+            const auto found = co_await check_link_removal(pool, ordinary, sites.soon());
+            EXPECT_TRUE(found && found->is_refusal == retires);
+        }
+    }
+    co_await pool.stop();
+}
+
+TEST(FarStandby, CanBeRemovedOnlyAfterTheFailback) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("dr"));
+        co_await expect_without_far_links(sites, "sealane link switchover 'region->korea'");
+        must(co_await op.switch_over("region->korea"));
+        co_await expect_without_far_links(sites, "");
+    });
+}
+
+TEST(FarStandby, AnEarlierFailbackIsNotCheckedForItsFence) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        for (const std::string link :
+             {"dr", "region->korea", "korea->tokyo", "dr", "region->tokyo"})
+            must(co_await op.switch_over(link));
+        co_await op.write("tokyo", "b");
+        const Link* back = co_await op.open("region->korea");
+        const Instant begun = sites.pool->world().now();
+        EXPECT_FALSE((co_await link_status(*sites.pool, *back, sites.soon())).fence);
+        EXPECT_LT(sites.pool->world().now() - begun, 2s);
+
+        for (const std::string site : {"korea", "tokyo"}) sites.cut(site, "region");
+        const Link* const far = co_await op.open("dr");
+        kafka::AlterMirrorLinkRequest promotion;
+        promotion.link_name = "dr";
+        promotion.operation = kafka::kLinkPromote;
+        promotion.takes_authority = true;
+        must(co_await alter_link(*sites.pool, *far, promotion, sites.soon()));
+        co_await sites.sleep(5s);
+        co_await op.expect_status({"SPLIT BRAIN", "Keep producers away from tokyo"});
+        back = co_await op.open("region->tokyo");
+        const LinkStatus status = co_await link_status(*sites.pool, *back, sites.soon());
+        EXPECT_FALSE(status.has(FindingKind::kSourceNotFenced)) << status.cause;
+    });
+}
+
+TEST(FarStandby, AnEmptyStandbyIsNoCopy) {
+    for (const int copied : {0, 969}) {
+        LinkStatus link;
+        link.from = "region";
+        link.partitions.push_back({kOrders, Offset(970), Offset(copied), Offset(0)});
+        StatusAnswer answer{"region->korea", "region"};
+        refine_far_answer(link, answer);
+        EXPECT_EQ(answer.protection, copied == 0 ? Protected::kNo : Protected::kYes);
+    }
+}
+
+TEST(FarStandby, CountsTheRecordsOfARecreatedTopicAsLost) {
+    play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await op.fail_over("dr", {.force = true}));
+        const Link* const far = co_await op.open("dr");
+        LinkStatus status = co_await link_status(*sites.pool, *far, sites.soon());
+        EXPECT_EQ(status.fence.value().lost.records, 0);
+        // The far cluster knows the topics by other IDs than the pair has now.
+        for (auto& topic : status.bound) topic.source_topic_id = {};
+        for (auto& partition : status.partitions) partition.topic_id = {};
+        co_await look_at_fence(*sites.pool, *far, true, status, sites.soon());
+        EXPECT_EQ(status.fence.value().lost.records, 1);
     });
 }
 
