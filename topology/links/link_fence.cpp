@@ -8,7 +8,6 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/lost_records.hpp"
-#include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -133,11 +132,6 @@ Task<void> look_at_fence(
     if (!answers) {
         status.add({FindingKind::kSourceNotFenced, "", unfenced_text(pool, from)});
         co_return;
-    }
-    // A failback link to the pair's standby is idle, and reads from a standby would time out.
-    if (const Link* const far = reversed_far_link(pool.topology(), link)) {
-        const Link active = co_await written_side(pool, *far, deadline);
-        if (active.from != link.to.value) co_return;
     }
     // The handover offsets are not known yet, so nothing can be counted.
     if (link.into_kafka && status.is_taking_over()) {

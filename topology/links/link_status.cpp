@@ -16,6 +16,7 @@
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
@@ -193,6 +194,11 @@ namespace {
 Task<void> find_stranded(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {
+    // A pair's standby does not coordinate the pair's groups, so requests about them time out.
+    if (const Link* const far = reversed_far_link(pool.topology(), link)) {
+        const Link active = co_await written_side(pool, *far, deadline);
+        if (active.from != link.to.value) co_return;
+    }
     const auto source = pool.get(link.from.value);
     const auto target = pool.get(link.to.value);
     if (!source || !target) co_return;

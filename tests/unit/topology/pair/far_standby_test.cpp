@@ -303,15 +303,16 @@ TEST(FarStandby, CanBeRemovedOnlyAfterTheFailback) {
     });
 }
 
-TEST(FarStandby, AnEarlierFailbackIsNotCheckedForItsFence) {
+TEST(FarStandby, AnEarlierFailbackNeitherDelaysNorMisleadsTheStatus) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        must(co_await commit_at(sites, "korea", "pair:shop:billing", 1));
         for (const std::string link :
              {"dr", "region->korea", "korea->tokyo", "dr", "region->tokyo"})
             must(co_await op.switch_over(link));
         co_await op.write("tokyo", "b");
         const Link* back = co_await op.open("region->korea");
         const Instant begun = sites.pool->world().now();
-        EXPECT_FALSE((co_await link_status(*sites.pool, *back, sites.soon())).fence);
+        EXPECT_TRUE((co_await link_status(*sites.pool, *back, sites.soon())).rests);
         EXPECT_LT(sites.pool->world().now() - begun, 2s);
 
         for (const std::string site : {"korea", "tokyo"}) sites.cut(site, "region");
