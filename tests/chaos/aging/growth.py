@@ -44,13 +44,15 @@ def memory_limit(early, late):
 
 
 def side_files_limit(early, late):
-    """Indexes, digests and histories may grow in proportion to the segments. Each segment also has small snapshots."""
-    return 1.5 * early["side_files"] / max(early["segments"], 1) * late["segments"] + 5 * KB * late["segment_count"]
+    """Indexes and histories may grow in proportion to the segments. Each segment also has small snapshots."""
+    return 1.5 * early["side_files"] / max(early["segments"], 1) * late["segments"] + 3 * KB * late["segment_count"]
 
 
 # The machine's load does not affect these.
 COUNTED = [
     Figure("side_files", "files beside the segments", "kB", side_files_limit),
+    # 40 bytes for each batch of at least 61. They are written late, so the first measurement may have none.
+    Figure("digests", "digests", "kB", lambda early, late: late["segments"] * 40 / 61 + KB * late["segment_count"]),
     Figure("journal", "journal", "MB", scaled("journal", 4, 16 * MB)),  # it doubles when a sync is slow
     Figure("compacted", "compacted topic", "kB", scaled("compacted", 1.5, 100 * KB)),
     Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 750 * KB)),
@@ -82,7 +84,7 @@ def disk_usage(directory):
     for path, size in file_sizes(directory):
         topic = path.parts[0].rpartition("-")[0]
         if topic in (*KEPT, RECENT):
-            usage["segments" if path.suffix == ".log" else "side_files"] += size
+            usage[{".log": "segments", ".digest": "digests"}.get(path.suffix, "side_files")] += size
             usage["segment_count"] += path.suffix == ".log"
         elif topic == SESSIONS:
             usage["compacted"] += size
