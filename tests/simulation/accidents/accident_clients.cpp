@@ -78,13 +78,17 @@ class IdempotentClient final : public SteppingClient {
         const std::size_t transaction = ledger_.begin_transaction();
         ledger_.set_outcome(transaction, TransactionOutcome::kUnknown);
         const kafka::Record record = draw_record(topic_, transaction);
-        workload_.waiting_since.emplace(topic_, world_.now());
+        const Instant sent = world_.now();
+        workload_.waiting_since.emplace(topic_, sent);
         SEALANE_CO_TRY(
             const auto delivery,
             co_await producer_.send(topic_, PartitionId(0), record, world_.now() + 24h)
         );
         workload_.waiting_since.erase(topic_);
-        ledger_.acknowledge(*record_number(record), delivery.offset);
+        // A retry after the producer has expired is appended again, as in Kafka. Compaction then
+        // keeps the later copy, which need not be the acknowledged one.
+        if (topic_ != kCompactedTopic || world_.now() - sent < kShortestProducerExpiration)
+            ledger_.acknowledge(*record_number(record), delivery.offset);
         ledger_.set_outcome(transaction, TransactionOutcome::kCommitted);
         co_return Status{};
     }

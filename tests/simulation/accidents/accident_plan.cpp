@@ -44,7 +44,7 @@ void shorten_timers(Rng rng, const AccidentPlan& plan, broker::BrokerConfig& con
     config.checkpoint_interval = draw_duration(rng, 500ms, 5s);
     config.topic_defaults.file_delete_delay_ms = rng.between(0, 3'000);
     if (rng.chance(1, 2)) config.topic_defaults.replica_hold_ms = rng.between(5'000, 15'000);
-    config.producer_id_expiration = draw_duration(rng, 4s, 20s);
+    config.producer_id_expiration = draw_duration(rng, kShortestProducerExpiration, 20s);
     config.transactional_id_expiration_ms = rng.between(4'000, 15'000);
     config.offsets_retention_ms = to_ms(plan.offsets_retention);
     config.offsets_topic_partitions = 1;

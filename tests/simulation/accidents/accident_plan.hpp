@@ -14,6 +14,8 @@ inline constexpr const char* kExpiringTopic = "recent";  // has a short retentio
 // because a transaction whose marker is lost on every disk has no right outcome.
 inline constexpr const char* kPlainTopic = "plain";
 
+inline constexpr Duration kShortestProducerExpiration = std::chrono::seconds(4);
+
 enum class AccidentKind {
     kLongAbsence,
     kHungDisk,
