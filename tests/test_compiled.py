@@ -35,6 +35,7 @@ SEEDS = {
     "continuity": (0, 15, 100),
     "synchronous": (0, 15, 100),
     "automatic": (0, 10, 100),
+    "far": (0, 10, 100),
 }
 
 
