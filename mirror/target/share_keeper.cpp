@@ -207,6 +207,9 @@ Task<void> ShareKeeper::observe(bool also_idle) {
         // The position includes records that are not committed yet, and may be lost again.
         const Offset committed(next->value - (log.log_end_offset - log.high_watermark));
         carried.copy.observe(board_.world().now(), committed);
+        // The source may have been told this position before its epoch was known. A rejoin needs
+        // the epoch to notice reused offsets.
+        if (carried.remote_epoch != position.last_epoch) carried.told = {};
         carried.remote_epoch = position.last_epoch;
         if (board_.confirms) carried.confirmed_end = std::max(carried.confirmed_end, committed);
     }
