@@ -32,4 +32,5 @@ dependencies:
   - xxhash
   - re2
   - libcurl
+  - krb5
   - pugixml

@@ -58,10 +58,25 @@ void read_oauth(ObjectReader& reader, OauthConfig& oauth) {
     reader.optional("clock.skew.ms", oauth.clock_skew, config::range(0, 300'000));
 }
 
+void read_kerberos(ObjectReader& reader, KerberosConfig& kerberos) {
+    constexpr std::string_view kRules = "principal.to.local.rules";
+    reader.required("keytab", kerberos.keytab, config::not_empty());
+    std::string text;
+    if (!reader.optional(kRules, text)) return;
+    const auto rules = identity::KerberosRules::parse(text);
+    if (rules)
+        kerberos.rules = *rules;
+    else
+        reader.wrong(kRules, rules.error().detail(), "");
+}
+
 void read_sasl(ObjectReader& reader, SaslConfig& sasl) {
     reader.required("enabled.mechanisms", sasl.mechanisms, config::not_empty());
     reader.optional("plain.users.file", sasl.plain_users_file, config::not_empty());
     reader.optional("connections.max.reauth.ms", sasl.max_reauth, config::at_least(0));
+    reader.object("kerberos", [&sasl](ObjectReader& inner) {
+        read_kerberos(inner, sasl.kerberos.emplace());
+    });
     OauthConfig oauth;
     if (reader.object("oauthbearer", [&oauth](ObjectReader& inner) { read_oauth(inner, oauth); })) {
         sasl.oauth = std::move(oauth);

@@ -218,8 +218,12 @@ class Overlay {
 
     void add_login(const std::string& listener, const std::string& login) {
         const std::string_view module = std::string_view(login).substr(0, login.find(' '));
-        for (const std::string_view mechanism : {"plain", "scram-sha-256", "scram-sha-512"}) {
-            if (module.ends_with(mechanism == "plain" ? ".PlainLoginModule" : ".ScramLoginModule"))
+        for (const auto& [mechanism, module_name] :
+             {std::pair{"plain", ".PlainLoginModule"},
+              {"scram-sha-256", ".ScramLoginModule"},
+              {"scram-sha-512", ".ScramLoginModule"},
+              {"gssapi", ".Krb5LoginModule"}}) {
+            if (module.ends_with(module_name))
                 set_default(
                     KafkaKeys::own_key(listener, concat(mechanism, ".sasl.jaas.config")), login
                 );

@@ -20,6 +20,8 @@ constexpr std::string_view kPlainUserOption = "user_";
 constexpr auto kSecurityKeys = std::to_array<std::string_view>({
     "connections.max.reauth.ms",
     "sasl.enabled.mechanisms",
+    "sasl.kerberos.principal.to.local.rules",
+    "sasl.kerberos.service.name",  // a ticket for any key of the keytab is accepted
     "sasl.mechanism.controller.protocol",
     "sasl.mechanism.inter.broker.protocol",
     "sasl.oauthbearer.clock.skew.seconds",
@@ -72,7 +74,7 @@ class ListenerSecurity {
                 keys_->wrong(
                     enabled,
                     name + " is not supported",
-                    "enable PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+                    "enable PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI"
                 );
                 continue;
             }
@@ -80,6 +82,8 @@ class ListenerSecurity {
             check_handler(*mechanism);
             if (mechanism == SaslMechanism::kOauthBearer) {
                 sasl.oauth = oauth();
+            } else if (mechanism == SaslMechanism::kGssapi) {
+                sasl.kerberos = kerberos();
             } else if (auto users = passwords(*mechanism); !users.empty()) {
                 sasl.passwords[*mechanism] = std::move(users);
             }
@@ -91,11 +95,12 @@ class ListenerSecurity {
     std::optional<NodeLogin> login(std::string_view mechanism_key) {
         const std::string name = keys_->text(mechanism_key, "GSSAPI");
         const auto mechanism = identity::sasl_mechanism(name);
-        if (!mechanism || mechanism == SaslMechanism::kOauthBearer) {
+        if (!mechanism || mechanism == SaslMechanism::kOauthBearer ||
+            mechanism == SaslMechanism::kGssapi) {
             keys_->wrong(
                 mechanism_key,
                 "nodes cannot log in to listener " + listener_->name + " with " + name,
-                "set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512"
+                "set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, or give the nodes an SSL listener"
             );
             return std::nullopt;
         }
@@ -198,6 +203,23 @@ class ListenerSecurity {
             );
         }
         return users;
+    }
+
+    KerberosConfig kerberos() {
+        constexpr std::string_view kRules = "sasl.kerberos.principal.to.local.rules";
+        KerberosConfig kerberos{jaas(SaslMechanism::kGssapi)["keyTab"], {}};
+        if (kerberos.keytab.empty())
+            keys_->wrong(
+                mechanism_key_for(SaslMechanism::kGssapi, kJaasKey),
+                "listener " + listener_->name + " offers GSSAPI, but has no keytab",
+                R"(give this key the option keyTab="...", or set sasl.enabled.mechanisms)"
+            );
+        const auto rules = identity::KerberosRules::parse(text(kRules, "DEFAULT"));
+        if (rules)
+            kerberos.rules = *rules;
+        else
+            keys_->wrong(key(kRules), rules.error().detail());
+        return kerberos;
     }
 
     OauthConfig oauth() {

@@ -3,6 +3,7 @@
 #include "common/identity/jwt.hpp"
 #include "common/identity/plain_users.hpp"
 #include "common/identity/secret_file.hpp"
+#include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
 
 namespace sealane::broker {
@@ -29,6 +30,10 @@ Status check_listener(const ListenerConfig& listener) {
         SEALANE_CHECK(check_file(
             listener.sasl->plain_users_file, FileSecrecy::kSecret, &identity::PlainUsers::parse
         ));
+    }
+    if (const auto& kerberos = listener.sasl->kerberos) {
+        SEALANE_CHECK(identity::read_small_file(kerberos->keytab, FileSecrecy::kSecret));
+        SEALANE_CHECK(asio_runtime::check_keytab(kerberos->keytab));
     }
     if (!listener.sasl->oauth || listener.sasl->oauth->jwks_file.empty()) return {};
     return check_file(

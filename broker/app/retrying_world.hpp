@@ -10,6 +10,7 @@
 
 #include "broker/stepdown/disk_timer.hpp"
 #include "common/runtime/http_client.hpp"
+#include "common/runtime/kerberos.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/world.hpp"
 
@@ -20,6 +21,7 @@ namespace sealane::broker {
 
 class RetryingWorld final : public runtime::World,
                             public runtime::HttpAccess,
+                            public runtime::KerberosAccess,
                             public runtime::FileSystem,
                             public runtime::Resources {
  public:
@@ -48,6 +50,9 @@ class RetryingWorld final : public runtime::World,
     [[nodiscard]] runtime::Shards& shards() override { return inner_.shards(); }
     [[nodiscard]] std::unique_ptr<runtime::HttpClient> new_http_client() override {
         return runtime::open_http_client(inner_);
+    }
+    [[nodiscard]] Result<runtime::Kerberos*> kerberos() override {
+        return runtime::kerberos_of(inner_);
     }
 
     runtime::Task<Result<std::unique_ptr<runtime::File>>> open(

@@ -1,6 +1,7 @@
 #include "broker/app/sasl_mechanisms.hpp"
 
 #include "broker/api/security/fake_salt.hpp"
+#include "broker/server/kerberos_exchange.hpp"
 
 namespace sealane::broker {
 
@@ -81,6 +82,11 @@ Status SaslMechanisms::check() {
         if (files.users != nullptr) {
             if (const auto read = files.users->get(); !read) return fail(read.error().in(where));
         }
+        if (const auto& kerberos = files.config->kerberos) {
+            SEALANE_CHECK(runtime::kerberos_of(world_));
+            const auto read = identity::read_small_file(kerberos->keytab, FileSecrecy::kSecret);
+            if (!read) return fail(read.error().in(where));
+        }
         if (files.keys != nullptr) {
             if (const auto read = files.keys->get(); !read) return fail(read.error().in(where));
         }
@@ -118,7 +124,8 @@ bool SaslMechanisms::has_user(
     const ListenerConfig& listener, SaslMechanism mechanism, const std::string& user
 ) {
     Files& files = listeners_.at(listener.name);
-    if (mechanism == SaslMechanism::kOauthBearer) return true;
+    if (mechanism == SaslMechanism::kOauthBearer || mechanism == SaslMechanism::kGssapi)
+        return true;
     if (mechanism == SaslMechanism::kPlain) {
         if (files.configured_users) return true;
         const auto users = current(*files.users);
@@ -153,6 +160,13 @@ Result<SaslMechanisms::Exchange> SaslMechanisms::begin(Files& files, SaslMechani
             return begin_scram(files, ScramMechanism::kSha256);
         case SaslMechanism::kScramSha512:
             return begin_scram(files, ScramMechanism::kSha512);
+        case SaslMechanism::kGssapi: {
+            SEALANE_TRY(runtime::Kerberos* const kerberos, runtime::kerberos_of(world_));
+            const KerberosConfig& config = *files.config->kerberos;
+            return std::make_unique<KerberosExchange>(
+                kerberos->accept(config.keytab), config.rules
+            );
+        }
         case SaslMechanism::kOauthBearer: {
             PublishedKeys* const published = files.published_keys.get();
             SEALANE_TRY(auto keys, published != nullptr ? published->keys() : current(*files.keys));

@@ -239,6 +239,8 @@ Status check_sasl(const ListenerConfig& listener) {
     if (offers(SaslMechanism::kOauthBearer) != sasl.oauth.has_value()) {
         return wrong("OAUTHBEARER and the section oauthbearer go together: write both or neither");
     }
+    if (offers(SaslMechanism::kGssapi) != sasl.kerberos.has_value())
+        return wrong("GSSAPI and the section kerberos go together: write both or neither");
     if (sasl.oauth && (sasl.oauth->jwks_file.empty() == sasl.oauth->jwks_url.empty() ||
                        sasl.oauth->issuer.empty() || sasl.oauth->audience.empty() ||
                        sasl.oauth->principal_claim.empty())) {

@@ -3,6 +3,7 @@
 // Kafka settings they come from are beside them.
 
 #include "common/base/time.hpp"
+#include "common/identity/kerberos_rules.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/identity/sasl_mechanism.hpp"
 
@@ -41,6 +42,11 @@ struct OauthConfig {
     Duration jwks_refresh = std::chrono::minutes(5);
 };
 
+struct KerberosConfig {
+    std::string keytab;             // mode 0600; read at each login
+    identity::KerberosRules rules;  // sasl.kerberos.principal.to.local.rules
+};
+
 // A listener whose clients authenticate with SASL.
 struct SaslConfig {
     std::vector<SaslMechanism> mechanisms;  // sasl.enabled.mechanisms
@@ -50,6 +56,7 @@ struct SaslConfig {
     // Passwords by user name, from the sasl.jaas.config of each mechanism. For PLAIN they replace
     // the users file. For SCRAM they hold until the cluster stores a credential for that user.
     std::map<SaslMechanism, std::map<std::string, std::string>> passwords = {};
+    std::optional<KerberosConfig> kerberos = {};  // for GSSAPI
 };
 
 // How this node logs in to the other nodes on a listener with SASL.

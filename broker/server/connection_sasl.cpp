@@ -92,6 +92,10 @@ Task<bool> Connection::serve_handshake(Answering request, BufferSlice body) {
 Task<bool> Connection::serve_token(Answering request, BufferSlice body) {
     const auto asked = kafka::decode_prefix<kafka::SaslAuthenticateRequest>(body, request.version);
     if (!asked) co_return refuse("connection closed: bad request", asked.error());
+    co_await sasl_->prepare(
+        asked->auth_bytes, shared_.world.now() + shared_.config.sasl_limits.authentication
+    );
+    if (closed_) co_return false;
     auto answer =
         sasl_->authenticate(asked->auth_bytes.view(), shared_.world.now(), shared_.world.wall());
     auto bytes = kafka::encode_chain(answer.response, request.version);
@@ -101,13 +105,18 @@ Task<bool> Connection::serve_token(Answering request, BufferSlice body) {
 
 Task<bool> Connection::serve_raw_token(BufferSlice frame) {
     const ReplyQueue::Place place = queue_.open(frame.size());
+    co_await sasl_->prepare(frame, shared_.world.now() + shared_.config.sasl_limits.authentication);
+    if (closed_) co_return false;
     auto challenge = sasl_->raw_token(frame.view(), shared_.world.now(), shared_.world.wall());
     if (!challenge) {
         note_failed_authentication(challenge.error());
         co_await shared_.world.sleep(shared_.config.sasl_limits.failure_delay);
         co_return false;
     }
-    fill(place, with_length(*challenge));
+    // Clients of GSSAPI expect no frame after their last token.
+    const bool is_silent =
+        !sasl_->wants_raw_token() && sasl_->mechanism() == name_of(SaslMechanism::kGssapi);
+    fill(place, is_silent ? BufferChain() : with_length(*challenge));
     note_authenticated();
     co_return true;
 }

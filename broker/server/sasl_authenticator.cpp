@@ -1,5 +1,7 @@
 #include "broker/server/sasl_authenticator.hpp"
 
+#include "broker/server/kerberos_exchange.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
@@ -46,6 +48,11 @@ SaslAuthenticator::Answered<kafka::SaslHandshakeResponse> SaslAuthenticator::han
     exchange_ = *std::move(begun);
     raw_ = version == 0;
     return answer;
+}
+
+runtime::Task<void> SaslAuthenticator::prepare(BufferSlice token, Instant deadline) {
+    if (auto* const kerberos = dynamic_cast<KerberosExchange*>(exchange_.get()))
+        co_await kerberos->verify(std::string(token.text()), deadline);
 }
 
 Result<std::string> SaslAuthenticator::step(ByteView token, Instant now, WallTime wall) {

@@ -1,12 +1,14 @@
 #pragma once
 // SaslAuthenticator: the authentication of one connection (KIP-43, KIP-152, KIP-368): SaslHandshake
 // names a mechanism, tokens follow until the client has proved who it is; a session may have an
-// end, before which the client authenticates again as the same user. A decider.
+// end, before which the client authenticates again as the same user. A decider, except for
+// `prepare`.
 
 #include "broker/config/security_config.hpp"
 #include "common/base/buffer.hpp"
 #include "common/identity/sasl_exchange.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/runtime/task.hpp"
 
 #include <functional>
 #include <memory>
@@ -34,6 +36,8 @@ class SaslAuthenticator {
     [[nodiscard]] Answered<kafka::SaslHandshakeResponse> handshake(
         const std::string& mechanism, std::int16_t version
     );
+    // Does what blocks in checking a token. It comes before `authenticate` and `raw_token`.
+    [[nodiscard]] runtime::Task<void> prepare(BufferSlice token, Instant deadline);
     [[nodiscard]] Answered<kafka::SaslAuthenticateResponse> authenticate(
         ByteView token, Instant now, WallTime wall
     );

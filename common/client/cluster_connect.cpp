@@ -41,6 +41,7 @@ ConnectionSetup setup_for(
     options.client_id = client.client_id;
     options.in_flight_bytes = client.in_flight_bytes;
     options.sasl = client.sasl;
+    if (options.sasl) options.sasl->kerberos_host = to.host;
     options.server_name = client.server_name.empty() ? to.host : client.server_name;
     return {world, tasks, route_to(client, to), client.tls, std::move(options)};
 }

@@ -5,6 +5,7 @@
 #include "common/identity/sasl_exchange.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/runtime/kerberos.hpp"
 
 namespace sealane::client {
 namespace {
@@ -55,6 +56,34 @@ Task<Result<Duration>> by_one_token(
     co_return std::chrono::milliseconds(answer.session_lifetime_ms);
 }
 
+Task<Result<Duration>> by_kerberos(
+    runtime::World& world,
+    std::shared_ptr<Connection> connection,
+    SaslOptions options,
+    Instant deadline
+) {
+    if (options.kerberos_host.empty()) options.kerberos_host = connection->broker().host;
+    SEALANE_CO_TRY(runtime::Kerberos* const kerberos, runtime::kerberos_of(world));
+    const auto login = kerberos->initiate(
+        {options.user, options.secret_file, options.kerberos_service, options.kerberos_host}
+    );
+    const std::string doing =
+        concat("Kerberos login to ", options.kerberos_service, "/", options.kerberos_host);
+    std::string challenge;
+    while (true) {
+        // The step gives up before its caller does, which would take the broker for unreachable.
+        auto step = co_await login->step(challenge, world.now() + (deadline - world.now()) / 4 * 3);
+        if (!step) co_return fail(step.error().in(doing));
+        const auto answer = co_await send_token(connection, std::move(step->token), deadline);
+        if (!answer) {
+            login->on_refused();
+            co_return fail(answer.error());
+        }
+        if (step->is_last) co_return std::chrono::milliseconds(answer->session_lifetime_ms);
+        challenge = answer->auth_bytes.text();
+    }
+}
+
 }  // namespace
 
 Result<std::string> read_secret(const std::string& file, const std::string& secret) {
@@ -84,7 +113,7 @@ Task<Result<Duration>> authenticate(
     std::string secret;
     if (options.tokens) {
         SEALANE_CO_TRY(secret, co_await options.tokens->token(world));
-    } else {
+    } else if (options.mechanism != SaslMechanism::kGssapi || !options.secret_file.empty()) {
         SEALANE_CO_TRY(secret, read_secret(options.secret_file, options.secret));
     }
     kafka::SaslHandshakeRequest handshake;
@@ -115,6 +144,8 @@ Task<Result<Duration>> authenticate(
                 options.tokens->on_refused();
             co_return lifetime;
         }
+        case SaslMechanism::kGssapi:
+            co_return co_await by_kerberos(world, connection, options, deadline);
         case SaslMechanism::kScramSha256:
         case SaslMechanism::kScramSha512:
             break;

@@ -41,6 +41,9 @@ struct SaslOptions {
     // These two are for OAUTHBEARER.
     std::map<std::string, std::string> extensions = {};  // KIP-342
     std::shared_ptr<TokenSource> tokens = nullptr;       // null: the secret is the token
+    // For GSSAPI, `user` is the principal and `secret_file` its keytab, and both may be empty.
+    std::string kerberos_service = std::string(identity::kKerberosService);
+    std::string kerberos_host = {};  // as the broker advertises it; empty: as it was dialed
     friend bool operator==(const SaslOptions&, const SaslOptions&) = default;
 };
 

@@ -8,7 +8,16 @@
 
 namespace sealane::identity {
 
-enum class SaslMechanism : std::uint8_t { kPlain, kScramSha256, kScramSha512, kOauthBearer };
+enum class SaslMechanism : std::uint8_t {
+    kPlain,
+    kScramSha256,
+    kScramSha512,
+    kOauthBearer,
+    kGssapi
+};
+
+// The first component of the Kerberos principals of brokers, unless another one is configured.
+inline constexpr std::string_view kKerberosService = "kafka";
 
 struct SaslMechanismName {
     SaslMechanism value;
@@ -21,6 +30,7 @@ struct SaslMechanismName {
         SaslMechanismName{SaslMechanism::kScramSha256, "SCRAM-SHA-256"},
         SaslMechanismName{SaslMechanism::kScramSha512, "SCRAM-SHA-512"},
         SaslMechanismName{SaslMechanism::kOauthBearer, "OAUTHBEARER"},
+        SaslMechanismName{SaslMechanism::kGssapi, "GSSAPI"},
     };
 }
 

@@ -1,6 +1,7 @@
 #include "common/runtime/world.hpp"
 
 #include "common/runtime/http_client.hpp"
+#include "common/runtime/kerberos.hpp"
 #include "common/runtime/peer_checks.hpp"
 #include "common/runtime/resolver.hpp"
 
@@ -20,6 +21,12 @@ PeerChecks& peer_checks_of(World& world) {
 
 std::unique_ptr<HttpClient> open_http_client(World& world) {
     return dynamic_cast<HttpAccess&>(world).new_http_client();
+}
+
+Result<Kerberos*> kerberos_of(World& world) {
+    auto* const access = dynamic_cast<KerberosAccess*>(&world);
+    if (access == nullptr) return fail(ErrorCode::kUnsupported, "this World has no Kerberos");
+    return access->kerberos();
 }
 
 Resolver& resolver_of(World& world) {

@@ -4,6 +4,7 @@
 #include "common/runtime_asio/asio_network.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/linux_files.hpp"
+#include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/steady_clock.hpp"
 #include "common/runtime_asio/thread_loops.hpp"
 
@@ -111,6 +112,7 @@ struct AsioWorld::Parts {
     BlockingPool reads;
     BlockingPool syncs;
     BlockingPool urgent_syncs;
+    std::unique_ptr<MitKerberos> kerberos;  // null until the first login
     AsioNetwork network;
     runtime::RoamingNetwork roaming;
     LinuxFileSystem files;
@@ -125,6 +127,7 @@ AsioWorld::~AsioWorld() {
     // exist.
     parts_->pool.stop();
     parts_->resolver.stop();
+    if (parts_->kerberos) parts_->kerberos->stop();
     parts_->handshakes.stop();
     parts_->reads.stop();
     parts_->syncs.stop();
@@ -214,6 +217,13 @@ runtime::LogSink& AsioWorld::log_sink() {
 
 runtime::Shards& AsioWorld::shards() {
     return parts_->shards;
+}
+
+Result<runtime::Kerberos*> AsioWorld::kerberos() {
+    if (!parts_->kerberos) {
+        SEALANE_TRY(parts_->kerberos, MitKerberos::start(*this));
+    }
+    return parts_->kerberos.get();
 }
 
 }  // namespace sealane::asio_runtime

@@ -9,6 +9,7 @@
 //     }
 
 #include "common/runtime/http_client.hpp"
+#include "common/runtime/kerberos.hpp"
 #include "common/runtime/world.hpp"
 #include "common/runtime_asio/stop_signal.hpp"
 #include "common/runtime_asio/tls_versions.hpp"
@@ -27,7 +28,9 @@ struct AsioWorldOptions {
     bool restless = false;
 };
 
-class AsioWorld final : public runtime::World, public runtime::HttpAccess {
+class AsioWorld final : public runtime::World,
+                        public runtime::HttpAccess,
+                        public runtime::KerberosAccess {
  public:
     using Options = AsioWorldOptions;
     // `sink` must outlive the world.
@@ -55,6 +58,7 @@ class AsioWorld final : public runtime::World, public runtime::HttpAccess {
     [[nodiscard]] runtime::LogSink& log_sink() override;
     [[nodiscard]] runtime::Shards& shards() override;
     [[nodiscard]] std::unique_ptr<runtime::HttpClient> new_http_client() override;
+    [[nodiscard]] Result<runtime::Kerberos*> kerberos() override;
 
  private:
     struct Parts;

@@ -71,6 +71,8 @@ void read_cluster(ObjectReader& reader, MirrorConfig& out) {
     const bool has_sasl = reader.object("sasl", [&](ObjectReader& inner) {
         inner.required("mechanism", sasl.mechanism);
         inner.optional("user", sasl.user);
+        if (sasl.mechanism == client::SaslMechanism::kGssapi)
+            inner.optional("service.name", sasl.kerberos_service, config::not_empty());
         if (sasl.mechanism == client::SaslMechanism::kOauthBearer)
             cluster.tokens = config::read_token_access(inner, '.');
         if (cluster.tokens.aws.method.empty())

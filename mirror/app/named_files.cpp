@@ -2,6 +2,7 @@
 
 #include "common/backup/envelope.hpp"
 #include "common/identity/secret_file.hpp"
+#include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
 #include "common/store/bucket_store.hpp"
 
@@ -19,7 +20,8 @@ Status check_cluster(const ClusterAccess& cluster) {
     SEALANE_CHECK(
         identity::read_small_file(cluster.sasl->secret_file, identity::FileSecrecy::kSecret)
     );
-    return {};
+    if (cluster.sasl->mechanism != client::SaslMechanism::kGssapi) return {};
+    return asio_runtime::check_keytab(cluster.sasl->secret_file, cluster.sasl->user);
 }
 
 Status check_store_files(const store::StoreAccess& access) {

@@ -171,6 +171,8 @@ std::string cluster_text(
     }
     text += "    sasl: {mechanism: " + std::string(name_of(cluster.sasl->mechanism));
     if (!cluster.sasl->user.empty()) text += ", user: " + yaml_quote(cluster.sasl->user);
+    if (cluster.sasl->kerberos_service != identity::kKerberosService)
+        text += ", service_name: " + yaml_quote(cluster.sasl->kerberos_service);
     return text + ", secret_file: " + yaml_quote(file) +
            config::token_entries(cluster.tokens, '_') + "}\n";
 }

@@ -146,6 +146,20 @@ class AccessReader {
             );
     }
 
+    void read_keytab_login(client::SaslOptions& sasl) {
+        auto options = config::jaas_options(client_.text("sasl.jaas.config"));
+        options.emplace("serviceName", sasl.kerberos_service);
+        sasl.kerberos_service = client_.text("sasl.kerberos.service.name", options["serviceName"]);
+        sasl.user = options["principal"];
+        sasl.secret_file = options["keyTab"];
+        if (sasl.secret_file.empty())
+            refuse(
+                client_.peek("sasl.mechanism") != nullptr ? "sasl.mechanism" : "sasl.jaas.config",
+                "GSSAPI needs a keytab, with which the mirror renews its tickets",
+                R"(give sasl.jaas.config the options keyTab="..." and principal="...")"
+            );
+    }
+
     client::SaslOptions read_sasl(bool has_tls, config::TokenAccess& tokens) {
         client::SaslOptions sasl;
         sasl.allows_cleartext = !has_tls;  // the file has chosen SASL_PLAINTEXT
@@ -155,14 +169,19 @@ class AccessReader {
             refuse(
                 "sasl.mechanism",
                 "the mirror cannot use the SASL mechanism " + name + " from this file",
-                name == "AWS_MSK_IAM" ? "use aws_msk_iam in a topology file"
-                                      : "use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+                name == "AWS_MSK_IAM"
+                    ? "use aws_msk_iam in a topology file"
+                    : "use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI"
             );
             return sasl;
         }
         sasl.mechanism = *mechanism;
         if (sasl.mechanism == client::SaslMechanism::kOauthBearer) {
             read_client_credentials(sasl, tokens);
+            return sasl;
+        }
+        if (sasl.mechanism == client::SaslMechanism::kGssapi) {
+            read_keytab_login(sasl);
             return sasl;
         }
         if (client_.peek("sasl.jaas.config") == nullptr && client_.peek(kUserKey) != nullptr) {

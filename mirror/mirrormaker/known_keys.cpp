@@ -59,7 +59,7 @@ constexpr auto kHarmlessKeys = std::to_array<HarmlessKeys>({
     {"the mirror negotiates TLS 1.3, or TLS 1.2 with ECDHE and an AEAD cipher",
      "ssl.cipher.suites ssl.enabled.protocols ssl.protocol ssl.provider ssl.keymanager.algorithm "
      "ssl.trustmanager.algorithm ssl.secure.random.implementation"},
-    {"it applies only to Kerberos and OAuth",
+    {"the mirror gets and renews Kerberos tickets and OAuth tokens by itself",
      "sasl.kerberos.* sasl.oauthbearer.* sasl.login.refresh.* sasl.login.retry.* "
      "sasl.login.*.timeout.ms"},
     {"the mirror fetches from partition leaders", "client.rack"},

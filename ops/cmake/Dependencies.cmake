@@ -20,6 +20,8 @@ pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 set_property(TARGET PkgConfig::RE2 PROPERTY INTERFACE_COMPILE_OPTIONS "")
 find_package(Snappy REQUIRED)
 find_package(CURL 7.87 REQUIRED)
+# Only the headers of MIT Kerberos are needed: the library is loaded when GSSAPI is configured.
+find_path(GSSAPI_HEADERS gssapi/gssapi_ext.h REQUIRED)
 find_package(pugixml REQUIRED)
 
 # Asio as separately compiled library: common/runtime_asio/asio_impl.cpp holds its code.

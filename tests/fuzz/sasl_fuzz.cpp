@@ -3,6 +3,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/base64.hpp"
+#include "common/identity/kerberos_rules.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/identity/sasl_exchange.hpp"
 #include "common/identity/scram_dump.hpp"
@@ -62,6 +63,9 @@ void files(std::string_view text) {
     if (text.size() <= 512) {
         const auto rules = PrincipalRules::parse(text);
         if (rules) (void)rules->name("CN=a,O=b");
+        if (const auto kerberos = KerberosRules::parse(text)) (void)kerberos->name("a/b@C", "C");
+        if (const auto name = KerberosRules().name(text, "C"))
+            SEALANE_ASSERT(text.starts_with(*name) && text.ends_with("@C"));
     }
     if (const auto bytes = decode_base64(text)) SEALANE_ASSERT(base64(*bytes) == text);
     if (const auto bytes = decode_base64_url(text)) SEALANE_ASSERT(base64_url(*bytes) == text);

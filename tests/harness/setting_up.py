@@ -194,6 +194,18 @@ def cargo_install(name, version, needs):
     return once(name, [], make, version) / "bin" / name
 
 
+def from_debian(name, *packages):
+    """The folder into which these packages are unpacked. They are not installed, so no service starts."""
+    def make(folder):
+        need_command("apt-get")
+        need(sh(["apt-get", "download", *packages], cwd=folder), f"apt-get download {' '.join(packages)}")
+        for package in folder.glob("*.deb"):
+            need(sh(["dpkg", "-x", str(package), str(folder)]), "dpkg")
+            package.unlink()
+
+    return once(name, [], make, "1")
+
+
 def from_conda_forge(name, *packages):
     def make(folder):
         need_command("micromamba")

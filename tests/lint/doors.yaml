@@ -17,6 +17,7 @@ external:
   isal: [isa-l/, xxhash.h]
   re2: [re2/]
   curl: [curl/]
+  kerberos: [gssapi/, dlfcn.h]
   xml: [pugixml]
   posix: [sys/, netinet/, arpa/, unistd.h, fcntl.h, dirent.h, pwd.h, grp.h, poll.h, linux/]
 
@@ -26,7 +27,7 @@ folders:
   # Where replicas go, for the controller and for the tools that plan; neither includes the other.
   common/placement: {core: true, allow: [common/base]}
   common/runtime: {allow: [common/base], external: [boost]}
-  common/runtime_asio: {allow: [common/base, common/runtime, common/identity], external: [boost, curl, openssl, posix]}
+  common/runtime_asio: {allow: [common/base, common/runtime, common/identity], external: [boost, curl, kerberos, openssl, posix]}
   common/identity: {allow: [common/base, common/runtime], external: [boost, openssl, posix]}  # Boost.JSON for tokens
   common/config: {allow: [common/base, common/runtime], external: [yaml]}
   common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}

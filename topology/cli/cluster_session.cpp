@@ -27,7 +27,13 @@ Result<ChosenCluster> from_bootstrap(const Invocation& invocation) {
     chosen.name = chosen.is_default ? std::string(kLocalBroker) : invocation.text("bootstrap");
     chosen.access_flags = flags_to_repeat(
         invocation,
-        {"tls-ca", "tls-cert", "tls-key", "sasl-mechanism", "sasl-user", "sasl-secret-file"}
+        {"tls-ca",
+         "tls-cert",
+         "tls-key",
+         "sasl-mechanism",
+         "sasl-user",
+         "sasl-secret-file",
+         "sasl-service-name"}
     );
     chosen.access_flags.insert(chosen.access_flags.begin(), {"bootstrap", chosen.name});
     for (std::string address :
@@ -179,13 +185,16 @@ Result<std::optional<client::SaslOptions>> sasl_options(const Invocation& invoca
     if (!mechanism) {
         return fail(
             ErrorCode::kBadConfig,
-            "--sasl-mechanism is PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+            "--sasl-mechanism is PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI"
         );
     }
     client::SaslOptions options;
     options.mechanism = *mechanism;
     options.user = invocation.text("sasl-user");
     options.secret_file = invocation.text("sasl-secret-file");
+    if (invocation.has("sasl-service-name"))
+        options.kerberos_service = invocation.text("sasl-service-name");
+    if (mechanism == client::SaslMechanism::kGssapi) return options;
     const bool has_user = !options.user.empty();
     if (options.secret_file.empty() ||
         has_user == (*mechanism == client::SaslMechanism::kOauthBearer)) {
@@ -209,7 +218,8 @@ std::vector<std::string> with_access(std::vector<std::string> own) {
           "tls-key",
           "sasl-mechanism",
           "sasl-user",
-          "sasl-secret-file"}) {
+          "sasl-secret-file",
+          "sasl-service-name"}) {
         own.emplace_back(name);
     }
     return own;

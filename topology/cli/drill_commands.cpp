@@ -497,7 +497,8 @@ std::vector<CommandSpec> drill_commands() {
               "report",
               "sasl-mechanism",
               "sasl-user",
-              "sasl-secret-file"},
+              "sasl-secret-file",
+              "sasl-service-name"},
          .arguments_max = 1,
          .body = run},
     };

@@ -18,11 +18,15 @@ DEFINE_string(tls_key, "", "FILE: with --bootstrap, the certificate's key (PEM, 
 DEFINE_string(
     sasl_mechanism,
     "",
-    "NAME: with --bootstrap, authenticate by PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+    "NAME: with --bootstrap, authenticate by PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or "
+    "GSSAPI"
 );
 DEFINE_string(sasl_user, "", "USER: with --sasl-mechanism, the user name");
 DEFINE_string(
-    sasl_secret_file, "", "FILE: with --sasl-mechanism, the password or token (mode 0600)"
+    sasl_secret_file, "", "FILE: with --sasl-mechanism, the password, token or keytab (mode 0600)"
+);
+DEFINE_string(
+    sasl_service_name, "", "NAME: with GSSAPI, the brokers' service name, if it is not kafka"
 );
 DEFINE_string(profile, "", "NAME: connect as this saved profile says, instead of the current one");
 DEFINE_string(output, "text", "text|json: output format");
@@ -264,6 +268,7 @@ constexpr std::array kNames = {
     "sasl_mechanism",
     "sasl_user",
     "sasl_secret_file",
+    "sasl_service_name",
     "profile",
     "output",
     "timeout",

@@ -51,6 +51,21 @@ Task<PairStatus> settled_pair_status(ClusterPool& pool, const Pair& pair, Instan
     }
 }
 
+// Each broker has its own Kerberos key and files of users, so one login says nothing about the
+// others. Returns what is wrong, or an empty text.
+Task<std::string> problem_of_logins(
+    runtime::World& world, client::ClusterClient& application, std::size_t side, Instant deadline
+) {
+    for (const BrokerId broker : application.metadata().broker_ids()) {
+        if (side_of_node(broker) != side) continue;
+        const auto connection = co_await application.connection(
+            broker, client::Lane::kControl, std::min(deadline, world.now() + kPairClientTimeout)
+        );
+        if (!connection) co_return connection.error().to_string();
+    }
+    co_return "";
+}
+
 Task<ReadinessCheck> try_pair_side(
     ClusterPool& pool,
     const Pair& pair,
@@ -81,9 +96,10 @@ Task<ReadinessCheck> try_pair_side(
     const Status answered = co_await application.refresh(
         {}, std::min(deadline, pool.world().now() + kPairClientTimeout)
     );
-    const std::string problem =
-        answered ? problem_of_shown_brokers(application.metadata(), pair, primary)
-                 : answered.error().to_string();
+    std::string problem = answered ? problem_of_shown_brokers(application.metadata(), pair, primary)
+                                   : answered.error().to_string();
+    if (problem.empty() && pair.sasl)
+        problem = co_await problem_of_logins(pool.world(), application, side, deadline);
     co_await application.stop();
     if (problem.empty()) co_return ReadinessCheck{name, kOk, where + " leads to " + primary, ""};
     co_return ReadinessCheck{

@@ -3,6 +3,8 @@
 #include "common/login/managed_login.hpp"
 #include "topology/model/identity_files.hpp"
 
+#include <filesystem>
+
 namespace sealane::topology {
 
 Result<client::ClientOptions> client_options(
@@ -54,6 +56,11 @@ Result<client::ClientOptions> client_options(
         sasl.mechanism = cluster.sasl->mechanism;
         sasl.user = cluster.sasl->user;
         sasl.secret_file = cluster.sasl->secret_file.value;
+        sasl.kerberos_service = cluster.sasl->kerberos_service;
+        // An operator who lacks the mirror's keytab logs in with their own ticket.
+        if (std::error_code unreadable; sasl.mechanism == client::SaslMechanism::kGssapi &&
+                                        !std::filesystem::exists(sasl.secret_file, unreadable))
+            sasl.user = sasl.secret_file = "";
         sasl = login::with_tokens(sasl, cluster.sasl->tokens);
     }
     return options;

@@ -28,7 +28,8 @@ std::string who_asks(const Topology& topology, std::string_view cluster) {
     const Domain* domain = topology.find_domain(topology.domain_of(cluster));
     const bool is_named =
         known != nullptr && domain != nullptr && known->uses_domain_ca() && !known->sasl;
-    if (known != nullptr && known->sasl && !known->sasl->user.empty())
+    if (known != nullptr && known->sasl && !known->sasl->user.empty() &&
+        known->sasl->mechanism != identity::SaslMechanism::kGssapi)
         return who_sits_here() + " as User:" + known->sasl->user;
     if (!is_named) return who_sits_here();
     return who_sits_here() + " as " + acting_identity(*domain).principal;

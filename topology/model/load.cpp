@@ -3,6 +3,7 @@
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/pair.hpp"
 #include "topology/model/parse.hpp"
 
 #include <filesystem>
@@ -38,6 +39,7 @@ Result<Topology> load_topology(const std::string& file) {
     const auto resolve_sasl = [&resolve](std::optional<ListenerSasl>& sasl) {
         if (sasl && sasl->plain_users_file) resolve(*sasl->plain_users_file);
         if (sasl && sasl->jwks_file) resolve(*sasl->jwks_file);
+        if (sasl && sasl->keytab) resolve(*sasl->keytab);
     };
     const auto resolve_passwords = [&base](DeclaredAccess& access) {
         for (auto& [user, path] : access.password_files)
@@ -49,7 +51,10 @@ Result<Topology> load_topology(const std::string& file) {
             path = (base / path).lexically_normal().string();
         });
         for (Broker& broker : cluster.brokers)
-            for (Listener& listener : broker.listeners) resolve_sasl(listener.sasl);
+            for (Listener& listener : broker.listeners) {
+                listener.sasl = sasl_of_broker(listener.sasl, cluster, broker);
+                resolve_sasl(listener.sasl);
+            }
     }
     for (Pair& pair : topology.pairs) {
         resolve_sasl(pair.sasl);

@@ -12,7 +12,7 @@ Listener PairSide::listener_on_host(const Broker& broker) const {
     made.name = {"pair-" + pair.name.value, pair.name.mark};
     made.security = pair.client_domain ? ListenerSecurity::kTls : ListenerSecurity::kPlain;
     made.client_auth = pair.client_auth;
-    made.sasl = pair.sasl;
+    made.sasl = sasl_of_broker(pair.sasl, cluster, broker);
     for (const Listener& own : broker.pair_listeners) {
         if (own.name.value != pair.name.value) continue;
         made.address = own.address;
@@ -128,6 +128,15 @@ std::string advertised_host_of(std::string pattern, const std::string& cluster, 
     replace("{cluster}", cluster);
     replace("{id}", std::to_string(id));
     return pattern;
+}
+
+std::optional<ListenerSasl> sasl_of_broker(
+    std::optional<ListenerSasl> sasl, const Cluster& cluster, const Broker& broker
+) {
+    if (sasl && sasl->keytab)
+        sasl->keytab->value =
+            advertised_host_of(sasl->keytab->value, cluster.name.value, broker.id);
+    return sasl;
 }
 
 bool is_dns_name(std::string_view name) {

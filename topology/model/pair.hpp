@@ -63,4 +63,9 @@ struct SecondAddress {
 // Null if the pair's listeners are plain, or the domain is unknown.
 [[nodiscard]] const Domain* client_domain_of(const Topology& topology, const Pair& pair);
 
+// Fills in {cluster} and {id} in the path of the keytab.
+[[nodiscard]] std::optional<ListenerSasl> sasl_of_broker(
+    std::optional<ListenerSasl> sasl, const Cluster& cluster, const Broker& broker
+);
+
 }  // namespace sealane::topology

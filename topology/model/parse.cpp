@@ -558,6 +558,7 @@ void read_pair_clients(ObjectReader& r, Pair& pair) {
     pair.sasl = read_listener_sasl(r, security, pair.client_auth);
     pair.certificate_names = read_certificate_names(r, security == ListenerSecurity::kTls);
     pair.names = read_dns_domain(r);
+    check_pair_keytab(r, pair);
     pair.advertised_host = read_advertised_host(r);
     if (security == ListenerSecurity::kTls) {
         r.required("domain", pair.client_domain);

@@ -2,6 +2,7 @@
 
 #include "common/config/service_keys.hpp"
 #include "common/identity/ip_address.hpp"
+#include "common/identity/kerberos_rules.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/text_codec.hpp"
 
@@ -41,11 +42,19 @@ void read_sasl_keys(config::ObjectReader& r, ListenerSasl& sasl) {
         inner.required("audience", sasl.audience, config::not_empty());
         inner.optional("principal_claim", sasl.principal_claim, config::not_empty());
     });
+    r.object("kerberos", [&sasl](config::ObjectReader& inner) {
+        constexpr std::string_view kRules = "principal_to_local_rules";
+        inner.required("keytab", sasl.keytab, config::not_empty());
+        inner.optional(kRules, sasl.kerberos_rules);
+        if (const auto rules = identity::KerberosRules::parse(sasl.kerberos_rules); !rules)
+            inner.wrong(kRules, rules.error().detail(), "");
+    });
     if (!r.required("mechanisms", sasl.mechanisms, config::not_empty())) return;
     if (std::set(sasl.mechanisms.begin(), sasl.mechanisms.end()).size() != sasl.mechanisms.size())
         r.wrong("mechanisms", "a mechanism is named twice", "remove one");
     check_mechanism_key(r, sasl, SaslMechanism::kPlain, "plain_users_file");
     check_mechanism_key(r, sasl, SaslMechanism::kOauthBearer, "oauthbearer");
+    check_mechanism_key(r, sasl, SaslMechanism::kGssapi, "kerberos");
 }
 
 }  // namespace
@@ -85,6 +94,8 @@ std::optional<SaslAccess> read_sasl_access(config::ObjectReader& r) {
     const bool is_set = r.object("sasl", [&sasl](config::ObjectReader& inner) {
         inner.required("mechanism", sasl.mechanism);
         inner.optional("user", sasl.user);
+        if (sasl.mechanism == SaslMechanism::kGssapi)
+            inner.optional("service_name", sasl.kerberos_service, config::not_empty());
         if (sasl.mechanism == SaslMechanism::kOauthBearer)
             sasl.tokens = config::read_token_access(inner, '_');
         if (sasl.tokens.aws.method.empty())
@@ -103,6 +114,22 @@ void check_sasl_listeners(config::ObjectReader& r, const Broker& broker) {
         "brokers, mirrors and the operator have certificates, and cannot use a listener with SASL",
         "add a TLS listener without sasl"
     );
+}
+
+void check_pair_keytab(config::ObjectReader& r, const Pair& pair) {
+    if (!pair.sasl || !pair.sasl->keytab) return;
+    if (!pair.sasl->keytab->value.contains("{cluster}"))
+        r.wrong(
+            "sasl",
+            "one keytab would give each cluster the keys of the other",
+            "put {cluster} into the keytab's path, and create a file for each cluster"
+        );
+    if (pair.names)
+        r.wrong(
+            "names",
+            "with GSSAPI, both clusters would need the key of each second address",
+            "leave it out, or choose another mechanism"
+        );
 }
 
 std::vector<std::string> read_certificate_names(config::ObjectReader& r, bool has_tls) {
@@ -183,7 +210,10 @@ void read_fence(config::ObjectReader& r, Cluster& cluster) {
     if (r.optional("mirror_principal", cluster.mirror_principal) &&
         !cluster.mirror_principal.starts_with("User:"))
         r.wrong("mirror_principal", "this is no principal", "write User:NAME, as in Kafka's ACLs");
-    const bool is_known = cluster.sasl ? !cluster.sasl->user.empty() : !cluster.own_tls;
+    // Kafka's own rules map a Kerberos principal to a user.
+    const bool is_known = cluster.sasl ? !cluster.sasl->user.empty() &&
+                                             cluster.sasl->mechanism != SaslMechanism::kGssapi
+                                       : !cluster.own_tls;
     if (fence == "acls" && !is_known && cluster.mirror_principal.empty())
         r.wrong(
             "fence",

@@ -31,4 +31,7 @@ void read_fence(config::ObjectReader& r, Cluster& cluster);
 // The key `access`. `is_enforced`: the file turns on the ACLs of this cluster or pair.
 [[nodiscard]] DeclaredAccess read_declared_access(config::ObjectReader& r, bool is_enforced);
 
+// Refuses a pair whose clusters would share Kerberos keys.
+void check_pair_keytab(config::ObjectReader& r, const Pair& pair);
+
 }  // namespace sealane::topology

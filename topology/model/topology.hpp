@@ -85,7 +85,9 @@ struct ListenerSasl {
     std::vector<std::string> audience;
     std::string principal_claim = "sub";
     Mark mark;
-    bool or_certificate = false;  // a client with a certificate need not log in
+    bool or_certificate = false;      // a client with a certificate need not log in
+    std::optional<Text> keytab = {};  // set if GSSAPI is offered; may hold {cluster} and {id}
+    std::string kerberos_rules = "DEFAULT";
     [[nodiscard]] bool offers(identity::SaslMechanism mechanism) const;
     [[nodiscard]] bool offers_scram() const;
 };
@@ -131,6 +133,7 @@ struct SaslAccess {
     std::string user;
     Text secret_file;  // empty if the platform provides the credentials
     config::TokenAccess tokens = {};
+    std::string kerberos_service = std::string(identity::kKerberosService);
 };
 
 // The TLS files of a Kafka cluster that does not use the CA of its domain.

@@ -21,6 +21,7 @@ std::string access_file(const Cluster& cluster, std::string_view suffix) {
 void move_sasl_files(std::optional<ListenerSasl>& sasl, const std::string& stem) {
     if (sasl && sasl->plain_users_file) sasl->plain_users_file->value = stem + ".users";
     if (sasl && sasl->jwks_file) sasl->jwks_file->value = stem + ".jwks";
+    if (sasl && sasl->keytab) sasl->keytab->value = stem + "-{cluster}-{id}.keytab";
 }
 
 void add_sasl_files(
@@ -32,6 +33,7 @@ void add_sasl_files(
         keys.push_back({{here->plain_users_file->value}, there->plain_users_file->value, true});
     if (here && here->jwks_file)
         keys.push_back({{here->jwks_file->value}, there->jwks_file->value, false});
+    if (here && here->keytab) keys.push_back({{here->keytab->value}, there->keytab->value, true});
 }
 
 // The chart mounts each pod's volume at one path, and the kubelet probes the pod's own address.
@@ -59,10 +61,12 @@ Topology on_hosts(Topology topology) {
             path = access_file(cluster, suffix);
         });
         for (Broker& broker : cluster.brokers)
-            for (Listener& listener : broker.listeners)
+            for (Listener& listener : broker.listeners) {
                 move_sasl_files(
                     listener.sasl, folder_of(cluster.domain.value) + "/" + listener.name.value
                 );
+                listener.sasl = sasl_of_broker(listener.sasl, cluster, broker);
+            }
     }
     for (Pair& pair : topology.pairs)
         if (pair.client_domain)
@@ -172,7 +176,11 @@ std::vector<CopiedFile> broker_keys(
     for (std::size_t i = 0; i < std::min(written->listeners.size(), broker.listeners.size()); ++i)
         add_sasl_files(written->listeners[i].sasl, broker.listeners[i].sasl, keys);
     for (const PairSide& side : pair_sides_of(topology, cluster)) {
-        add_sasl_files(side.pair.sasl, hosts.find_pair(side.pair.name.value)->sasl, keys);
+        add_sasl_files(
+            sasl_of_broker(side.pair.sasl, cluster, broker),
+            sasl_of_broker(hosts.find_pair(side.pair.name.value)->sasl, cluster, broker),
+            keys
+        );
         const Domain* const here = client_domain_of(topology, side.pair);
         if (here == nullptr) continue;
         const Domain& there = *hosts.find_domain(here->name.value);

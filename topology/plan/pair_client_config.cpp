@@ -35,6 +35,13 @@ std::string client_login_lines(const Pair& pair, ClientLibrary library) {
     const bool is_plain = mechanism == identity::SaslMechanism::kPlain;
     const std::string jaas = "#sasl.jaas.config=org.apache.kafka.common.security.";
     std::string out = "sasl.mechanism=" + std::string(name_of(mechanism)) + "\n";
+    if (mechanism == identity::SaslMechanism::kGssapi)
+        return out +
+               "sasl.kerberos.service.name=kafka\n# Complete this with the application's "
+               "keytab:\n" +
+               (is_java ? "#sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required "
+                          "useKeyTab=true keyTab=\"FILE\" principal=\"NAME@REALM\";\n"
+                        : "#sasl.kerberos.keytab=FILE\n#sasl.kerberos.principal=NAME@REALM\n");
     if (mechanism == identity::SaslMechanism::kOauthBearer) {
         out +=
             "# Complete these lines with the application's account at the token issuer:\n"

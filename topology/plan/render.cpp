@@ -79,6 +79,9 @@ std::string listener_sasl_block(const ListenerSasl& sasl, const RenderOptions& o
     std::string out = "    sasl:\n      enabled.mechanisms: " + list_of(mechanisms) + "\n";
     if (sasl.plain_users_file)
         out += "      plain.users.file: " + file(*sasl.plain_users_file) + "\n";
+    if (sasl.keytab)
+        out += "      kerberos:\n        keytab: " + file(*sasl.keytab) +
+               "\n        principal.to.local.rules: " + yaml_quote(sasl.kerberos_rules) + "\n";
     if (!sasl.jwks_file && sasl.jwks_url.empty()) return out;
     out += "      oauthbearer:\n";
     out += sasl.jwks_file ? "        jwks.file: " + file(*sasl.jwks_file) + "\n"
@@ -300,6 +303,8 @@ Result<std::string> cluster_block(
     const SaslAccess& sasl = *cluster.sasl;
     out += "    sasl: {mechanism: " + std::string(name_of(sasl.mechanism));
     if (!sasl.user.empty()) out += ", user: " + yaml_quote(sasl.user);
+    if (sasl.mechanism == identity::SaslMechanism::kGssapi)
+        out += ", service.name: " + yaml_quote(sasl.kerberos_service);
     if (!sasl.secret_file.value.empty())
         out += ", secret.file: " + yaml_quote(sasl.secret_file.value);
     return out + config::token_entries(sasl.tokens, '.') + "}\n";

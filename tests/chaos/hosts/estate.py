@@ -25,13 +25,7 @@ TOPIC, PARTITIONS = "logs.app", 3
 
 def set_up_clock():
     """libfaketime, unpacked and not installed. Needs the network once."""
-
-    def make(folder):
-        setting_up.need(setting_up.sh(["apt-get", "download", "libfaketime"], cwd=folder), "apt-get download libfaketime")
-        for package in folder.glob("*.deb"):
-            setting_up.need(setting_up.sh(["dpkg", "-x", str(package), str(folder)]), "dpkg")
-
-    setting_up.once("faketime", [], make, "1")
+    setting_up.from_debian("faketime", "libfaketime")
 
 
 def clock_library():

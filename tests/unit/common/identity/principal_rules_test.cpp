@@ -1,5 +1,7 @@
 #include "common/identity/principal_rules.hpp"
 
+#include "common/identity/kerberos_rules.hpp"
+
 #include <gtest/gtest.h>
 
 namespace sealane::identity {
@@ -61,6 +63,42 @@ TEST(PrincipalRules, WrongRulesSayWhatIsWrong) {
         const auto parsed = PrincipalRules::parse(rules);
         ASSERT_FALSE(parsed.has_value()) << rules;
         EXPECT_EQ(parsed.error().code(), ErrorCode::kBadConfig);
+    }
+}
+
+TEST(KerberosRules, MapPrincipalsAsKafkaDoes) {
+    for (const auto& [rules, principal, name] : std::vector<std::array<const char*, 3>>{
+             {"DEFAULT", "ann@CORP", "ann"},
+             {"DEFAULT", "billing/host1@CORP", "billing"},
+             {"DEFAULT", "ann@OTHER", ""},
+             {"DEFAULT", "a/b/c@CORP", ""},
+             {"DEFAULT", R"(ann\@CORP@OTHER)", ""},
+             {"RULE:[1:$1@$0](.*@OTHER)s/@.*//, DEFAULT", "ann@OTHER", "ann"},
+             {"RULE:[1:$1@$0](.*@OTHER)s/@.*//, DEFAULT", "bob@CORP", "bob"},
+             {"RULE:[1:$1@$0](.*@OTHER)s/@.*//", "ann@OTHER.EXAMPLE", ""},
+             {"RULE:[1:$1@$0](.*@OTHER)s/@.*//", "ann/admin@OTHER", ""},
+             {"RULE:[1:$1@$0], DEFAULT", "ann@CORP", ""},
+             {R"(RULE:[2:$1](App\..*)s/App\.(.*)/$1/g)", "App.pay/host@CORP", "pay"},
+             {"RULE:[2:$1@$0](kafka@CORP)s/.*/broker/", "kafka/host@CORP", "broker"},
+             {"RULE:[1:$1]s/a/o/", "banana@CORP", "bonana"},
+             {"RULE:[1:$1]s/a/o/g/U", "banana@CORP", "BONONO"},
+             {"RULE:[2:$1-$2]/L", "Ann/Admin@CORP", "ann-admin"},
+         })
+        EXPECT_EQ(KerberosRules::parse(rules).value().name(principal, "CORP").value_or(""), name)
+            << rules << " for " << principal;
+}
+
+TEST(KerberosRules, NameTheRuleThatIsWrong) {
+    for (const std::string rule :
+         {"default",
+          "RULE:[1:$2]",
+          "RULE:[1:$1",
+          "RULE:[1:$1](*)",
+          "RULE:[1:$1]s/a/b",
+          "RULE:[1:$1]x"}) {
+        const auto parsed = KerberosRules::parse("DEFAULT," + rule);
+        ASSERT_FALSE(parsed) << rule;
+        EXPECT_TRUE(parsed.error().to_string().contains("'" + rule + "'"));
     }
 }
 

@@ -55,6 +55,20 @@ east.sasl.oauthbearer.token.endpoint.url = )";
     EXPECT_TRUE(trouble(oauth + "http://login.example/token").contains("must be an https URL"));
 }
 
+TEST(MirrorMakerFile, ReadsAKerberosLogin) {
+    const MirrorConfig config = read(std::string(kGood) + R"(east.security.protocol = SASL_PLAINTEXT
+east.sasl.kerberos.service.name = broker
+east.sasl.kerberos.ticket.renew.jitter = 0.1
+east.sasl.jaas.config = m required useKeyTab=true keyTab="/etc/mm.keytab" principal="mm@CORP";
+)");
+    ASSERT_EQ(config.clusters.size(), 2U);
+    const client::SaslOptions& sasl = config.clusters[0].sasl.value();
+    EXPECT_EQ(sasl.mechanism, client::SaslMechanism::kGssapi);
+    EXPECT_EQ(sasl.user, "mm@CORP");
+    EXPECT_EQ(sasl.secret_file, "/etc/mm.keytab");
+    EXPECT_EQ(sasl.kerberos_service, "broker");
+}
+
 TEST(MirrorMakerFile, BecomesBothHalvesOfEachEnabledLink) {
     const MirrorConfig config = read(std::string(kGood));
     ASSERT_EQ(config.clusters.size(), 2U);
@@ -178,7 +192,8 @@ TEST(MirrorMakerFile, RefusesWithItsLineWhatItWouldDoDifferently) {
         {"west.ssl.keystore.type=PKCS11", "JKS, PKCS12 or PEM"},
         {"west.ssl.engine.factory.class=x.Engine", "does not support this security setting"},
         {"west.sasl.login.callback.handler.class=x.Login", "does not support"},
-        {"west.sasl.mechanism=GSSAPI", "SCRAM-SHA-512"},
+        {"west.sasl.mechanism=GSSAPI", "needs a keytab"},
+        {"west.sasl.mechanism=DIGEST-MD5", "SCRAM-SHA-512"},
         {"west.producer.sasl.mechanism=PLAIN", "the producer and the admin client"},
         {"east.admin.bootstrap.servers=e3:9092", "the consumer and the admin client"},
         {"east->west.consumer.interceptor.classes=x.Mask", "interceptor"},

@@ -169,5 +169,24 @@ TEST(ClientIdentity, MistakesAreNamed) {
     EXPECT_THAT(problem("names: orders.example", "names: a..b"), HasSubstr("is not a DNS domain"));
 }
 
+TEST(ClientIdentity, EachBrokerOfAPairHasItsOwnKeytab) {
+    const auto with_keytab = [](const std::string& path, const std::string& more = "") {
+        return logins_with(
+            kWithLogins.substr(kWithLogins.find("sasl: {mechanisms: [SCRAM")),
+            "sasl: {mechanisms: [GSSAPI], kerberos: {keytab: '" + path + "'}}\n" + more
+        );
+    };
+    const auto config = broker::parse_broker_config(
+        render_broker(with_keytab("/k/{cluster}-{id}").value(), "w", 2).value(), "b"
+    );
+    ASSERT_TRUE(config) << config.error().detail();
+    EXPECT_EQ(config->listeners.back().sasl.value().kerberos.value().keytab, "/k/w-2");
+    EXPECT_THAT(with_keytab("/k/all").error().detail(), HasSubstr("the keys of the other"));
+    EXPECT_THAT(
+        with_keytab("/k/{cluster}", "      names: orders.example\n").error().detail(),
+        HasSubstr("each second address")
+    );
+}
+
 }  // namespace
 }  // namespace sealane::topology
