@@ -37,7 +37,7 @@ udp_preference_limit = 1
 [dbmodules]
 db_module_dir = {libraries}/krb5/plugins/kdb
 [logging]
-default = FILE:/dev/null
+kdc = FILE:{self.log_path}
 """)
         self.tool("sbin/kdb5_util", "create", "-s", "-P", os.urandom(16).hex())
 

@@ -1,6 +1,7 @@
 #include "topology/plan/host_scripts.hpp"
 
 #include "common/base/shell_word.hpp"
+#include "common/base/text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -43,14 +44,14 @@ seen() {
     now=none
     [ ! -f "$d/$1" ] || { now=$(sha256sum <"$d/$1"); now=${now%% *}; }
     wanted=$2
-    [ $# -lt 3 ] || wanted=$(printf '%s' "$3" | sha256sum)
+    [ $# -lt 3 ] || wanted=$(printf '%b' "$3" | sha256sum)
     [ "$now" = "$2" ] || [ "$now" = "${wanted%% *}" ] ||
         { echo "$d/$1 was changed by somebody else meanwhile" >&2; exit 3; }
 }
 put() {
     mkdir -p "$(dirname "$d/$1")"
     rm -f "$d/$1.new"
-    (umask 077 && printf '%s' "$4" >"$d/$1.new")
+    (umask 077 && printf '%b' "$4" >"$d/$1.new")
     chown "$3" "$d/$1.new"
     chmod "$2" "$d/$1.new"
     sync "$d/$1.new"
@@ -105,6 +106,19 @@ std::string takeover_script(std::string_view unit, const UnusedBroker& broker) {
     const std::string directory = shell_word(broker.directory) + "\n";
     return std::string(kUnusedFunction) + std::string(kTakeoverFunctions) + "retire " +
            shell_word(unit) + " " + directory + (broker.is_in_the_way ? "vacate " + directory : "");
+}
+
+// For printf's %b. A shell drops the zero bytes of its input, and a keytab has many.
+std::string content_word(std::string_view content) {
+    std::string escaped;
+    for (const char c : content) {
+        const unsigned byte = static_cast<unsigned char>(c);
+        if (c == '\n' || (byte >= ' ' && byte <= '~' && c != '\\'))
+            escaped += c;
+        else
+            escaped += concat("\\0", byte / 64, byte / 8 % 8, byte % 8);
+    }
+    return shell_word(escaped);
 }
 
 // The next line, without its end.
@@ -214,13 +228,13 @@ std::string change_script(
         const std::string digest = there == seen.files.end() ? "none" : there->second.digest;
         script += "seen " + shell_word(file->path) + " " + digest;
         // Another process of the host may have brought a key that both have.
-        if (file->is_key) script += " " + shell_word(file->content);
+        if (file->is_key) script += " " + content_word(file->content);
         script += "\n";
     }
     if (seen.unused_broker) script += takeover_script(unit, *seen.unused_broker);
     for (const WantedFile* file : changed) {
         script += "put " + shell_word(file->path) + (file->is_secret ? " 600 " : " 644 ") +
-                  (file->is_key ? "sealane: " : "root: ") + shell_word(file->content) + "\n";
+                  (file->is_key ? "sealane: " : "root: ") + content_word(file->content) + "\n";
     }
     const bool waits = unit.contains('@');
     const char* command = "";
