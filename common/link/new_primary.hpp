@@ -17,6 +17,16 @@ struct DigestRange {
 };
 using Digests = std::vector<kafka::PartitionDigestResponse>;
 
+// Whether two clusters' digests show the same batches in all of `range`.
+[[nodiscard]] inline bool is_whole_copy(
+    const DigestRange& range,
+    const kafka::PartitionDigestResponse& own,
+    const kafka::PartitionDigestResponse& other
+) {
+    return own.batch_count > 0 && own.next_offset >= range.end.end_offset &&
+           own.digest == other.digest;
+}
+
 // Calls for many partitions return one result for each, in the same order. Their `timeout` limits
 // the time without progress.
 class NewPrimary {

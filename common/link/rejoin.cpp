@@ -35,8 +35,7 @@ Task<Status> raise_over_copies(
     SEALANE_CO_TRY(const auto here, co_await own.digests(tail, timeout));
     // The request fails if the new primary lacks the partition.
     const auto there = co_await new_primary.digests(tail, timeout);
-    if (there && here.front().batch_count > 0 && here.front().next_offset >= own_end &&
-        here.front().digest == there->front().digest) {
+    if (there && is_whole_copy(tail.front(), here.front(), there->front())) {
         end.end_offset = own_end;
         end.open_since = kNoOffset;
     }

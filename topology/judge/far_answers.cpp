@@ -83,16 +83,6 @@ void refine_far_answer(const LinkStatus& link, StatusAnswer& answer) {
         answer.causes.front().finding.kind == FindingKind::kSourceNotFenced)
         answer.next.advice =
             "Keep producers away from " + link.to + ", and check that the mirrors run";
-    const auto has_copy = [](const LinkPartitionStatus& one) {
-        return one.next > one.source_start;
-    };
-    if (answer.protection > Protected::kAtRisk || link.lag() == 0 ||
-        std::ranges::any_of(link.partitions, has_copy))
-        return;
-    answer.protection = Protected::kNo;
-    answer.protection_text = link.to + " has none of the records of " + link.from + " yet";
-    if (answer.next.advice.empty())
-        answer.next = {kNeedsNoAction - 1, "Wait for " + link.to + " to catch up"};
 }
 
 std::string pair_served_by(const Topology& topology, const Link& link) {

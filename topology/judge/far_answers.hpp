@@ -8,8 +8,8 @@ namespace sealane::topology {
 // Corrects each pair's answer if its far standby has taken over, or is the only cluster left.
 void reconcile_far_answers(const Topology& topology, std::vector<StatusAnswer>& answers);
 
-// Names the unfenced cluster, and does not count an empty standby as a copy. Does nothing unless
-// `link`, a far link or a failback link, leads from the answer's primary.
+// Names the unfenced cluster. Does nothing unless `link`, a far link or a failback link, leads from
+// the answer's primary.
 void refine_far_answer(const LinkStatus& link, StatusAnswer& answer);
 
 // Returns the name of the pair that the link belongs to or fails back to, or an empty string.

@@ -158,6 +158,20 @@ ProtectionAnswer protection_by_link(
     };
 }
 
+// A running link is no protection while its target is still empty.
+void discount_empty_standby(const LinkStatus& link, StatusAnswer& answer) {
+    const auto has_copy = [](const LinkPartitionStatus& one) {
+        return one.next > one.source_start;
+    };
+    if (answer.protection > Protected::kAtRisk || link.partitions.empty() || link.lag() == 0 ||
+        std::ranges::any_of(link.partitions, has_copy))
+        return;
+    answer.protection = Protected::kNo;
+    answer.protection_text = link.to + " has none of the records of " + link.from + " yet";
+    if (answer.next.advice.empty())
+        answer.next = {kNeedsNoAction - 1, "Wait for " + link.to + " to catch up"};
+}
+
 ProtectionAnswer protection_of_pair(const PairStatus& status, const StatusFindings& findings) {
     if (!status.link)
         return {Protected::kUnknown, "the copies cannot be compared without a primary"};
@@ -248,6 +262,8 @@ StatusAnswer answer_for_pair(const PairStatus& status) {
     answer.primary = status.primary;
     std::tie(answer.writes, answer.writes_text) = writes_of_pair(status, findings);
     std::tie(answer.protection, answer.protection_text) = protection_of_pair(status, findings);
+    if (status.link && status.sync.state == SyncHealth::kAsynchronous)
+        discount_empty_standby(*status.link, answer);
     if (!status.link && answer.writes == Writes::kUnknown && is_unreachable(findings, ""))
         answer.next = {
             1,
@@ -323,6 +339,7 @@ StatusAnswer answer_for_link(
             writes_by_findings(findings, primary, is_replica ? standby : "");
     std::tie(answer.protection, answer.protection_text) =
         protection_by_link(outward, findings, primary.empty() ? link.from : primary, standby);
+    if (outward != nullptr) discount_empty_standby(*outward, answer);
     const bool is_unfenced =
         !is_detached && inward != nullptr && inward->fence && !inward->fence->holds;
     if (is_detached && answer.next.advice.empty())

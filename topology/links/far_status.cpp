@@ -1,6 +1,7 @@
 #include "topology/links/far_status.hpp"
 
 #include "common/link/link_order.hpp"
+#include "topology/judge/status_answer.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
@@ -94,13 +95,23 @@ Task<StatusFinding> far_primary_finding(
     };
 }
 
+// A known fault, such as a cluster that does not respond, explains a failed request already.
+void add_unread_fences(
+    const ClusterPool& pool, const std::string& cluster, const Error& error, PairStatus& status
+) {
+    if (std::ranges::any_of(findings_of(status), &StatusFinding::is_fault)) return;
+    status.add(failed_request(
+        pool, cluster, "cannot tell whether " + cluster + " is fenced: " + error.to_string()
+    ));
+}
+
 Task<void> add_orphaned_fences(
     ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
 ) {
     if (pool.silent(status.primary) != nullptr) co_return;
     deadline = std::min(deadline, pool.world().now() + kFarFenceTimeout);
     const auto fences = co_await read_orphaned_fences(pool, status.primary, deadline);
-    if (!fences) co_return;  // other findings report a cluster that does not respond
+    if (!fences) co_return add_unread_fences(pool, status.primary, fences.error(), status);
     for (const OrphanedFence& fence : *fences)
         if (fence.covers(pair))
             status.add(
@@ -167,7 +178,8 @@ Task<void> add_far_pair_findings(
     for (const Link& link : pool.topology().links) {
         if (source_pair_of(pool.topology(), link) != &pair) continue;
         const auto at_primary = co_await read_far_fence(pool, link, status.primary, deadline);
-        if (!at_primary) continue;  // other findings report a cluster that does not respond
+        if (!at_primary)
+            co_return add_unread_fences(pool, status.primary, at_primary.error(), status);
         if (!at_primary->topics.empty()) {
             status.add(
                 co_await far_primary_finding(pool, link, status.primary, *at_primary, deadline)
@@ -175,7 +187,9 @@ Task<void> add_far_pair_findings(
             continue;
         }
         const auto at_standby = co_await read_far_fence(pool, link, status.standby, deadline);
-        if (at_standby && !at_standby->topics.empty())
+        if (!at_standby)
+            add_unread_fences(pool, status.standby, at_standby.error(), status);
+        else if (!at_standby->topics.empty())
             status.add(
                 {FindingKind::kFarFenceLeft,
                  status.standby,

@@ -67,9 +67,7 @@ Task<LinkStatus> without_far_copies(
     const auto there = co_await target.digests(tails, timeout);
     std::set<TopicPartition> copies;
     for (std::size_t i = 0; here && there && i < tails.size(); ++i) {
-        const auto& own = here->at(i);
-        if (own.batch_count > 0 && own.next_offset >= tails[i].end.end_offset &&
-            own.digest == there->at(i).digest)
+        if (client::is_whole_copy(tails[i], here->at(i), there->at(i)))
             copies.insert({tails[i].end.topic, tails[i].end.partition_index});
     }
     std::erase_if(status.partitions, [&copies](const auto& one) {

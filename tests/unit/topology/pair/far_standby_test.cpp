@@ -335,8 +335,8 @@ TEST(FarStandby, AnEmptyStandbyIsNoCopy) {
         LinkStatus link;
         link.from = "region";
         link.partitions.push_back({kOrders, Offset(970), Offset(copied), Offset(0)});
-        StatusAnswer answer{"region->korea", "region"};
-        refine_far_answer(link, answer);
+        link.verdict = LinkHealth::kOk;
+        const StatusAnswer answer = answer_for_link(link, nullptr, "region");
         EXPECT_EQ(answer.protection, copied == 0 ? Protected::kNo : Protected::kYes);
     }
 }
