@@ -102,6 +102,13 @@ int consume() {
         rd_kafka_topic_partition_list_add(all, FLAGS_topic.c_str(), i)->offset = 0;
     }
     rd_kafka_poll_set_consumer(client.get());
+    // If a broker's first response arrives before the assignment, librdkafka asks for the leaders
+    // only at its next scan, a second later. That would count against the quicker broker.
+    const Topic topic = open_topic(client.get());
+    const rd_kafka_metadata_t* leaders = nullptr;
+    if (rd_kafka_metadata(client.get(), 0, topic.get(), &leaders, 30'000) ==
+        RD_KAFKA_RESP_ERR_NO_ERROR)
+        rd_kafka_metadata_destroy(leaders);
     const double cpu_before = own_cpu_seconds();
     const double start = now_seconds();
     rd_kafka_assign(client.get(), all);
