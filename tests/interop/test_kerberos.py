@@ -1,5 +1,8 @@
 """GSSAPI with a real KDC, at the broker's listeners, in the command line and in the mirror."""
+import json
+
 import pytest
+import yaml
 from harness import kafka_jars, kcat
 from harness.kdc import REALM, Kdc
 from harness.processes import free_ports
@@ -67,6 +70,17 @@ def test_check_config_names_an_unusable_keytab(workspace, kdc):
         spoil()
         code, printed = workspace.run(*check)
         assert code != 0 and str(keytab) in printed
+
+
+def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
+    keytab = kdc.keytab("east-1", *BROKER_NAMES)
+    sasl = {"mechanisms": ["GSSAPI"], "kerberos": {"keytab": str(keytab.with_name("{cluster}-{id}.keytab"))}}
+    broker = {"id": 1, "listeners": [{"name": "main", "advertised": "a:9093"},
+                                     {"name": "apps", "address": "0.0.0.0:9094", "advertised": "a:9094", "sasl": sasl}]}
+    file = {"version": 1, "name": "first", "domains": [{"name": "one"}], "clusters": [{"name": "east", "domain": "one", "brokers": [broker]}]}
+    reader.write("topology.yaml", yaml.safe_dump(reader.hosts.topology(json.dumps(file))))
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
+    assert [copy.read_bytes() for copy in reader.hosts.root.glob("a/etc/**/*.keytab")] == [keytab.read_bytes()]
 
 
 def start_apache_kafka(stage, keytab):
