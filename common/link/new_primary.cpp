@@ -28,7 +28,8 @@ Task<Result<Offset>> when_all_ended(
                 ErrorCode::kDeadlineExceeded,
                 "a transaction is open in " + partition.to_string() +
                     " at the new primary; it ends when its producer restarts, or a minute after "
-                    "its timeout"
+                    "its timeout. To end it now, use `sealane transaction list` and `sealane "
+                    "transaction abort` there"
             );
         if (!co_await cluster.pause(kLookAtSalvage)) co_return fail(Error::stopped());
     }

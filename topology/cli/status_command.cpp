@@ -48,6 +48,8 @@ class StatusReport {
         if (for_person_) text_ += answers_text(answers);
     }
 
+    void add_json_warning(const std::string& text) { warnings_.emplace_back(text); }
+
     void add_clusters(const std::vector<ClusterGlance>& clusters) {
         Table table({"CLUSTER", "HEALTH", "BROKERS", "TOPICS", "PARTITIONS"});
         std::string notes;
@@ -156,6 +158,7 @@ class StatusReport {
     [[nodiscard]] ExitCode finish(const Invocation& invocation) const {
         if (invocation.json()) {
             print_json(boost::json::object{
+                {"warnings", warnings_},
                 {"ok", is_ok_},
                 {"clusters", clusters_},
                 {"pairs", pairs_},
@@ -193,6 +196,7 @@ class StatusReport {
     boost::json::array pairs_;
     boost::json::array removed_pairs_;
     boost::json::array links_;
+    boost::json::array warnings_;
     std::set<std::string> troubled_pairs_;  // their rows say what is wrong with their links
     bool is_ok_ = true;
 };
@@ -277,6 +281,7 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
         answers.push_back(answer_for_removed_pair(name));
     warn_of_unfinished(unfinished, answers);
     StatusReport report(context.invocation);
+    if (!unfinished.empty()) report.add_json_warning(unfinished);
     report.add_answers(answers);
     report.add_clusters(clusters);
     report.add_pairs(pairs);
