@@ -119,7 +119,11 @@ Task<Status> create_one(
         SEALANE_TRY(
             Records records,
             create_topic(
-                image, services.controller_duties.policy(image), services.world.rng(), created
+                image,
+                services.controller_duties.policy(image),
+                services.world.rng(),
+                created,
+                services.controller_duties.disk_usage()
             )
         );
         SEALANE_CHECK(services.may_create(image, topic.name));
@@ -195,7 +199,9 @@ Task<Status> grow_one(
     const auto decide = [&services, more, client_id](const Image& image) -> Result<Records> {
         if (const auto topic = image.topic(more.topic))
             SEALANE_CHECK(services.may_grow(image, *topic, client_id));
-        return grow_topic(image, services.world.rng(), more);
+        return grow_topic(
+            image, services.world.rng(), more, services.controller_duties.disk_usage()
+        );
     };
     if (!validate_only) co_return co_await services.metadata.change(decide);
     const auto records = decide(*services.metadata.newest());

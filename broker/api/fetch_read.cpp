@@ -285,7 +285,9 @@ bool FetchReader::is_throttled(const Partition& partition) const {
     const auto topic = services_.metadata.image()->topic(partition.topic_id());
     const BrokerId self = services_.config.node_id;
     return topic != nullptr &&
-           is_leader_throttled(*topic, partition.id().partition, self, asker_.replica);
+           is_leader_throttled(
+               *services_.metadata.image(), *topic, partition.id().partition, self, asker_.replica
+           );
 }
 
 // A replica's fetch position says what it holds, once its log is known to fit.

@@ -10,6 +10,7 @@
 #include "broker/app/address_check.hpp"
 #include "broker/app/admission.hpp"
 #include "broker/app/cluster_ports.hpp"
+#include "broker/app/disk_usage_poll.hpp"
 #include "broker/app/disk_watch.hpp"
 #include "broker/app/exporter_figures.hpp"
 #include "broker/app/housekeeping.hpp"
@@ -27,6 +28,7 @@
 #include "broker/app/sasl_mechanisms.hpp"
 #include "broker/app/saturation_watch.hpp"
 #include "broker/app/stray_replicas.hpp"
+#include "broker/app/upkeep_report.hpp"
 #include "broker/app/wiring.hpp"
 #include "broker/audit/audit_log.hpp"
 #include "broker/log/segment_name.hpp"
@@ -132,6 +134,7 @@ class Broker::Impl {
         if (config_.cluster.has(NodeRole::kBroker)) SEALANE_CO_CHECK(co_await join_cluster());
         step_down_.start(inter_broker_listener_name());
         saturation_.start();
+        disk_usage_.start();
         admission_.open();
         serving_ = true;
         co_return Status{};
@@ -178,6 +181,7 @@ class Broker::Impl {
         co_await metadata_.stop();
         co_await step_down_.join();
         co_await peers_.stop();
+        co_await disk_usage_.stop();
         if (!opened_) co_return;
         if (lifecycle_.epoch() != kNoBrokerEpoch) directory_.set_broker_epoch(lifecycle_.epoch());
         auto closed = co_await directory_.close();
@@ -207,6 +211,7 @@ class Broker::Impl {
         log_store_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
+        collect_upkeep(services_, sink);
         hold_.collect(sink);
         ports_.collect(sink);
         access_.collect(sink);
@@ -231,6 +236,7 @@ class Broker::Impl {
     [[nodiscard]] std::vector<NodeHealth::Condition> conditions() const {
         std::vector<NodeHealth::Condition> all = health_.conditions();
         saturation_.add_conditions(all);
+        add_upkeep_conditions(services_, replication_, all);
         if (const std::string problem = tls_files_.problem(); !problem.empty())
             all.push_back(
                 {std::string(kafka::condition::kTlsFiles), "the certificate " + problem, {}}
@@ -588,6 +594,7 @@ class Broker::Impl {
     Admission admission_;
     BrokerLifecycle lifecycle_;
     MetadataLoss metadata_loss_{services_};
+    DiskUsagePoll disk_usage_{services_};
     LateTransactions late_transactions_{services_};
     RetentionHold hold_;
     Housekeeping housekeeping_;

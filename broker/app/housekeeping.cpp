@@ -1,6 +1,7 @@
 #include "broker/app/housekeeping.hpp"
 
 #include "broker/log/disk_space.hpp"
+#include "broker/replication/upkeep_directories.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -27,7 +28,7 @@ Housekeeping::Housekeeping(
 void Housekeeping::start() {
     tasks_.spawn([this]() -> Task<void> {
         constexpr Duration kUrgentInterval = 1s;
-        Instant due = world_.now() + config_.retention_check_interval;
+        Instant due = world_.now() + first_pause();
         while (co_await tasks_.sleep(std::min(due - world_.now(), kUrgentInterval))) {
             if (world_.now() >= due) {
                 co_await run_once();
@@ -36,6 +37,15 @@ void Housekeeping::start() {
             co_await free_space();
         }
     });
+}
+
+// The interval continues across restarts. The shortest pause is Kafka's log.initial.task.delay.ms.
+Duration Housekeeping::first_pause() {
+    const Duration interval = config_.retention_check_interval;
+    Duration age{};
+    for (LogDirectory* directory : upkeep_directories(partitions_))
+        age = std::max(age, directory->upkeep().age(UpkeepTask::kRetention));
+    return std::max(interval - age, std::min<Duration>(interval, 30s));
 }
 
 Task<void> Housekeeping::run_once() {
@@ -48,6 +58,7 @@ Task<void> Housekeeping::run_once() {
         co_await set_aside.expire(config_.cluster.set_aside_retention);
     co_await set_aside.save_ages();
     co_await hold_.look_at_disk();
+    std::vector<LogDirectory*> completed = upkeep_directories(partitions_);
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;
         if (partition->closed()) continue;
@@ -58,8 +69,13 @@ Task<void> Housekeeping::run_once() {
                 "retention failed",
                 {{"partition", partition->id().to_string()}, {"error", done.error()}}
             );
+            // Health names an offline log by itself.
+            if (!partition->log().offline_cause())
+                std::erase(completed, &upkeep_directory_of(partitions_, partition->id()));
         }
     }
+    for (LogDirectory* directory : completed)
+        directory->upkeep().note_complete_pass(UpkeepTask::kRetention);
 }
 
 const std::vector<TopicPartition>& Housekeeping::under_replicated() {

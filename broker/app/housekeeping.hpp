@@ -30,6 +30,7 @@ class Housekeeping {
     [[nodiscard]] runtime::Task<void> run_once();
 
  private:
+    [[nodiscard]] Duration first_pause();
     [[nodiscard]] runtime::Task<void> free_space();
     // The partitions that this node leads with a replica out of sync.
     [[nodiscard]] const std::vector<TopicPartition>& under_replicated();

@@ -1,6 +1,7 @@
 #include "broker/app/log_cleaner.hpp"
 
 #include "broker/metadata/topic_decisions.hpp"
+#include "broker/replication/upkeep_directories.hpp"
 #include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
@@ -29,43 +30,65 @@ void LogCleaner::start() {
 Task<void> LogCleaner::run() {
     while (co_await tasks_.sleep(config_.backoff)) {
         bool more = true;
-        while (more && !tasks_.stopping()) more = co_await clean_one();
+        while (more && !tasks_.stopping()) more = co_await clean_directories();
     }
 }
 
-Task<PartitionPtr> LogCleaner::dirtiest() {
+bool LogCleaner::may_clean(Partition& partition) const {
+    if (tasks_.stopping() || partition.closed() || partition.damage()) return false;
+    if (!partition.config().cleanup_compact || loss_.pauses_cleanup_of(partition)) return false;
+    // What coordinators keep must not grow for ever.
+    return hold_.may_compact(partition) &&
+           (config_.enable || is_internal_topic(partition.id().topic));
+}
+
+Task<LogCleaner::Pass> LogCleaner::plan_pass(LogDirectory& directory) {
+    Pass pass;
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) {
-        if (!partition->config().cleanup_compact || loss_.pauses_cleanup_of(*partition)) continue;
-        if (!hold_.may_compact(*partition)) continue;
-        // What coordinators keep must not grow for ever.
-        if (!config_.enable && !is_internal_topic(id.topic)) continue;
+        if (!may_clean(*partition) || &upkeep_directory_of(partitions_, id) != &directory) continue;
         const auto failed = uncleanable_.find(id);
-        if (failed != uncleanable_.end() && failed->second.partition.lock() == partition) continue;
-        all.push_back(partition);
+        if (failed != uncleanable_.end() && failed->second.partition.lock() == partition) {
+            pass.is_complete = false;
+        } else {
+            all.push_back(partition);
+        }
     }
-    std::erase_if(uncleanable_, [](const auto& item) { return item.second.partition.expired(); });
-    largest_ratio_ = 0;
-    PartitionPtr found;
-    double ratio = 0;
     const WallTime now = partitions_.context().cleanup_time();
     for (const PartitionPtr& partition : all) {
-        if (tasks_.stopping()) co_return nullptr;
-        if (partition->closed() || partition->damage()) continue;
+        if (!may_clean(*partition)) continue;
         const auto due = co_await partition->log().cleaning_due(now, partition->readable_stable());
-        if (!due || partition->closed()) continue;
-        largest_ratio_ = std::max(largest_ratio_, due->dirty_ratio());
-        if (!due->due || (found != nullptr && due->dirty_ratio() <= ratio)) continue;
-        found = partition;
-        ratio = due->dirty_ratio();
+        if (!due) {
+            pass.is_complete = false;
+            continue;
+        }
+        pass.largest_ratio = std::max(pass.largest_ratio, due->dirty_ratio());
+        if (due->due) pass.due.emplace(due->clean_bytes + due->dirty_bytes, partition);
     }
-    co_return found;
+    co_return pass;
 }
 
-Task<bool> LogCleaner::clean_one() {
-    const PartitionPtr partition = co_await dirtiest();
+// Small logs come first, so that restarts during a long cleaning do not keep them waiting.
+Task<bool> LogCleaner::clean_directories() {
+    std::erase_if(uncleanable_, [](const auto& item) { return item.second.partition.expired(); });
+    const std::uint64_t cleanings_before = cleanings_;
+    double largest_ratio = 0;
+    for (LogDirectory* directory : upkeep_directories(partitions_)) {
+        Pass pass = co_await plan_pass(*directory);
+        largest_ratio = std::max(largest_ratio, pass.largest_ratio);
+        largest_ratio_ = std::max(largest_ratio_, largest_ratio);
+        last_run_ = world_.wall();
+        for (const auto& [bytes, partition] : pass.due)
+            if (may_clean(*partition) && !co_await clean(partition)) pass.is_complete = false;
+        if (pass.is_complete && !tasks_.stopping())
+            directory->upkeep().note_complete_pass(UpkeepTask::kCompaction);
+    }
+    largest_ratio_ = largest_ratio;
+    co_return cleanings_ > cleanings_before;
+}
+
+Task<bool> LogCleaner::clean(PartitionPtr partition) {
     last_run_ = world_.wall();
-    if (partition == nullptr || partition->closed()) co_return false;
     CleaningOrder order;
     order.now = partitions_.context().cleanup_time();
     order.bound = partition->readable_stable();

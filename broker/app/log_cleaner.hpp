@@ -1,6 +1,7 @@
 #pragma once
 // LogCleaner: compacts the logs of topics with cleanup.policy=compact on this node, leaders and
-// followers alike, the dirtiest first, one at a time. Each replica does so on its own; what a
+// followers alike, one at a time. A pass cleans every log that is due once, so none starves.
+// Each replica does so on its own; what a
 // cleaning may touch is below the high watermark, so replicas never disagree on latest values.
 
 #include "broker/app/metadata_loss.hpp"
@@ -25,8 +26,6 @@ class LogCleaner final : public runtime::MetricSource {
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
-    // Cleans the dirtiest log that is due. False: none is.
-    [[nodiscard]] runtime::Task<bool> clean_one();
     void collect(runtime::MetricSink& sink) const override;
 
  private:
@@ -37,7 +36,17 @@ class LogCleaner final : public runtime::MetricSource {
         Error cause;
     };
     [[nodiscard]] runtime::Task<void> run();
-    [[nodiscard]] runtime::Task<PartitionPtr> dirtiest();
+    struct Pass {
+        std::multimap<std::uint64_t, PartitionPtr> due;  // by the bytes to read
+        double largest_ratio = 0;
+        bool is_complete = true;
+    };
+    [[nodiscard]] bool may_clean(Partition& partition) const;
+    [[nodiscard]] runtime::Task<Pass> plan_pass(LogDirectory& directory);
+    // Returns whether it has cleaned any log.
+    [[nodiscard]] runtime::Task<bool> clean_directories();
+    // Returns whether the cleaning has finished.
+    [[nodiscard]] runtime::Task<bool> clean(PartitionPtr partition);
     [[nodiscard]] runtime::Task<bool> pace(std::uint64_t bytes);
     void note_result(const CleaningResult& result);
     void note_failure(const PartitionPtr& partition, const Error& cause);

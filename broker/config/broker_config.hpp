@@ -81,8 +81,8 @@ struct ClusterConfig {
     std::int64_t leader_throttle_bytes = 0;                // the same, of what is given to others
     Duration scrub_interval = std::chrono::hours(7 * 24);  // of a whole pass; zero: never
     Duration set_aside_retention = std::chrono::hours(7 * 24);
-    std::int64_t scrub_bytes = 4LL * 1024 * 1024;  // a second, at most
-    std::int16_t default_replication_factor = -1;  // -1: three, or as many as there are brokers
+    std::int64_t scrub_bytes = 128LL * 1024 * 1024;  // a second, at most
+    std::int16_t default_replication_factor = -1;    // -1: three, or as many as there are brokers
     bool leader_rebalance = true;  // leaderships go back to preferred replicas by themselves
     Duration leader_imbalance_check_interval = std::chrono::minutes(5);
     std::int64_t snapshot_bytes = 20LL * 1024 * 1024;  // of metadata records between snapshots

@@ -162,7 +162,8 @@ constexpr auto kClusterRows = std::to_array<Setting>({
      .unit = kBytes,
      .least = 1024,
      .dynamic = true,
-     .meaning = "The most bytes that a scrub reads in a second.",
+     .meaning = "The most bytes that a scrub reads from a data directory in a second. Below that, "
+                "it reads fast enough to finish in half of its interval, and at least 4 MiB/s.",
      .place = kAt<&B::cluster, &ClusterConfig::scrub_bytes>},
     {.broker = {{{"auto.create.topics.enable"}}},
      .type = Type::kBoolean,

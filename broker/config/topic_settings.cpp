@@ -197,11 +197,13 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .type = Type::kList,
      .meaning =
          "Leaders that leader.replication.throttled.rate applies to, as PARTITION:BROKER,... "
-         "or *. Empty: it applies only to replicas that a reassignment adds."},
+         "or *. Empty: it applies only to replicas that a reassignment adds or that have lost "
+         "their disk."},
     {.topic = "follower.replication.throttled.replicas",
      .type = Type::kList,
      .meaning = "Followers that follower.replication.throttled.rate applies to, as "
-                "PARTITION:BROKER,... or *. Empty: only replicas that a reassignment adds."},
+                "PARTITION:BROKER,... or *. Empty: only replicas that a reassignment adds or that "
+                "have lost their disk."},
     {.topic = "max.message.bytes",
      .broker = {{{"message.max.bytes"}}},
      .type = Type::kInt,

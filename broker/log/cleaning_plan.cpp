@@ -7,6 +7,9 @@ namespace sealane::broker {
 namespace {
 
 constexpr std::uint64_t kTimeIndexEntry = 12;  // the larger one of the two kinds
+// A restart loses the key map. So one cleaning maps only this much of a backlog, or twice the
+// clean part that it rewrites anyway.
+constexpr std::uint64_t kDirtyBytesAtOnce = std::uint64_t{16} << 30U;
 
 bool too_young(const LogConfig& config, const CleaningSegment& segment, WallTime now) {
     return config.min_compaction_lag_ms > 0 &&
@@ -41,8 +44,9 @@ DirtyRange plan_cleaning(
         }
         if (segment.next_base > state.bound || too_young(config, segment, state.now)) break;
         if (first == nullptr) first = &segment;
+        if (range.due.dirty_bytes < std::max(kDirtyBytesAtOnce, 2 * range.due.clean_bytes))
+            range.to = segment.next_base;
         range.due.dirty_bytes += segment.size;
-        range.to = segment.next_base;
     }
     range.due.due =
         first != nullptr && (range.due.dirty_ratio() > config.min_cleanable_dirty_ratio ||

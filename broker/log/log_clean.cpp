@@ -1,6 +1,6 @@
 // Compaction: one pass over the dirty part notes the latest offset of every key, another writes the
 // segments again without what is superseded, beside the log (log_clean_swap puts them in place).
-// Appends and reads go on meanwhile; whoever takes records away ends the cleaning.
+// Appends and reads go on meanwhile; a truncation ends the cleaning.
 
 #include "broker/log/batch_time.hpp"
 #include "broker/log/checked_stream.hpp"
@@ -85,6 +85,8 @@ Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
     cleaning = false;
     work->out.reset();
     if (!closed) (void)co_await shared.world.files().remove_tree(path(kCleaningDirectory));
+    if (const auto turn = co_await turns.take(); check_usable())
+        SEALANE_CO_CHECK(co_await drop_first_segments(sealed_below(log_start)));
     figures.cleaned_bytes += work->result.read_bytes;
     figures.kept_bytes += work->result.written_bytes;
     figures.dropped_records += work->result.dropped_records;
@@ -189,6 +191,7 @@ Task<Result<bool>> PartitionLog::Inner::map_segment(
         const auto batch = co_await stream.next();
         // What was taken away meanwhile is nobody's damage.
         SEALANE_CO_CHECK(co_await pace_cleaning(work, stream.position() - before));
+        if (!batch) suspect_segments.insert(work.sources[at]->base);
         SEALANE_CO_CHECK(batch);
         if (!*batch) co_return true;
         work.result.read_bytes += (*batch)->size();
@@ -250,6 +253,7 @@ Task<Status> PartitionLog::Inner::write_segment(Cleaning& work, SegmentPtr segme
         const std::uint64_t before = stream.position();
         const auto batch = co_await stream.next();
         SEALANE_CO_CHECK(co_await pace_cleaning(work, stream.position() - before));
+        if (!batch) suspect_segments.insert(segment->base);
         SEALANE_CO_CHECK(batch);
         if (!*batch) co_return Status{};
         work.result.read_bytes += (*batch)->size();

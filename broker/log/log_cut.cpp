@@ -246,6 +246,10 @@ Task<Status> PartitionLog::Inner::roll_to_delete() {
     co_return co_await roll_now(OldIndexes::kAbandon);
 }
 
+bool PartitionLog::Inner::defers_deletions() const {
+    return cleaning && (shared.disk == nullptr || shared.disk->budget().has_margin());
+}
+
 Task<Status> PartitionLog::Inner::delete_below(Offset start) {
     Status raised = co_await raise_log_start(start);
     if (failed_on_full_disk(raised)) {
@@ -253,6 +257,7 @@ Task<Status> PartitionLog::Inner::delete_below(Offset start) {
         raised = co_await raise_log_start(start);
     }
     SEALANE_CO_CHECK(raised);
+    if (defers_deletions()) co_return Status{};
     co_return co_await drop_first_segments(sealed_below(log_start));
 }
 
@@ -345,7 +350,8 @@ Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
     SEALANE_CO_TRY(const RetentionPlan plan, co_await retention_plan(now, high_watermark, hold));
-    if (plan.segments == 0) co_return std::size_t{0};
+    const std::size_t waiting = defers_deletions() ? sealed_below(log_start) : 0;
+    if (plan.segments <= waiting) co_return std::size_t{0};
     const Offset start = end_of(plan.segments - 1);
     if (plan.roll_first) {
         // Deleting the sealed segments first frees the space and the inodes that a roll needs.
@@ -357,10 +363,10 @@ Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
     log.info(
         "retention deleted segments",
         {{"partition", opening.topic_partition.to_string()},
-         {"segments", plan.segments},
+         {"segments", plan.segments - waiting},
          {"log_start_offset", log_start}}
     );
-    co_return plan.segments;
+    co_return plan.segments - waiting;
 }
 
 Task<Status> PartitionLog::Inner::remove_deleted_files(Instant now) {

@@ -132,14 +132,23 @@ Task<void> LogDirectory::unload(TopicPartition partition, Error cause) {
 Task<ClosedLog> LogDirectory::unload_for_repair(
     TopicPartition partition, Uuid topic_id, Error cause
 ) {
-    const PartitionLog* open = find(partition);
-    const Offset open_end = open == nullptr ? Offset(0) : open->end_offset();
+    const Offset open_end = describe_for_repair(partition, topic_id).open_end;
     co_await unload(partition, std::move(cause));
     accept_replacement(partition);
+    ClosedLog closed = describe_for_repair(partition, topic_id);
+    closed.open_end = open_end;
+    co_return closed;
+}
+
+ClosedLog LogDirectory::describe_for_repair(const TopicPartition& partition, Uuid topic_id) {
+    const PartitionLog* open = find(partition);
+    const Offset open_end = open == nullptr ? Offset(0) : open->end_offset();
     const LogOpening known = inner_->opening_of(partition, {});
-    co_return ClosedLog{
-        partition, topic_id, known.directory, known.recovery_point, known.promised, open_end
-    };
+    return {partition, topic_id, known.directory, known.recovery_point, known.promised, open_end};
+}
+
+Upkeep& LogDirectory::upkeep() {
+    return inner_->upkeep;
 }
 
 SetAsideStore& LogDirectory::set_aside_store() {

@@ -14,6 +14,7 @@
 namespace sealane::broker {
 
 struct ClosedLog;
+class Upkeep;
 
 struct LogDirectoryConfig {
     std::string path;
@@ -75,6 +76,8 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<ClosedLog> unload_for_repair(
         TopicPartition partition, Uuid topic_id, Error cause
     );
+    // Returns the same, but leaves the log open.
+    [[nodiscard]] ClosedLog describe_for_repair(const TopicPartition& partition, Uuid topic_id);
     // Closes the logs and renames their directories to `-delete`, with one write of the files that
     // name all logs; the files go after file.delete.delay.ms, or at once on a disk without space.
     // Returns those that failed, which are retried with every checkpoint, and
@@ -92,6 +95,7 @@ class LogDirectory : public runtime::MetricSource {
         TopicPartition partition, SetAsideReason reason = {SetAsideKind::kDamaged, "a damaged log"}
     );
     [[nodiscard]] SetAsideStore& set_aside_store();
+    [[nodiscard]] Upkeep& upkeep();
     // High watermarks to keep with the checkpoints (Kafka's replication-offset-checkpoint); asked
     // whenever one is written. Without it, or while it says nothing, no such file is written.
     using HighWatermarks = std::map<TopicPartition, Offset>;

@@ -249,8 +249,11 @@ struct PartitionLog::Inner {
 
     // log_scrub.cpp
     static constexpr std::uint64_t kScrubStep = 256U << 10U;
-    runtime::Task<Result<std::uint64_t>> scrub(LogPace pace);
-    runtime::Task<Result<std::uint64_t>> scrub_segment(SegmentPtr segment, const LogPace& pace);
+    runtime::Task<Result<std::uint64_t>> scrub(ScrubRange& range, LogPace pace);
+    // Adds to `total` what it reads. kStopped: the pace has ended the scrub.
+    runtime::Task<Status> scrub_segment(
+        SegmentPtr segment, ScrubRange& range, const LogPace& pace, std::uint64_t& total
+    );
 
     // log_clean.cpp
     struct Cleaning;  // one that is under way
@@ -314,6 +317,8 @@ struct PartitionLog::Inner {
     void note_log_start(Offset start);
     // Raises the log start and deletes the sealed segments below it, also on a disk without space.
     runtime::Task<Status> delete_below(Offset start);
+    // Deleting a segment would end the cleaning, so the files wait for it unless space is short.
+    [[nodiscard]] bool defers_deletions() const;
     runtime::Task<Status> delete_without_space(Offset start);
     // Seals the active segment, which the caller deletes next.
     runtime::Task<Status> roll_to_delete();
@@ -440,6 +445,7 @@ struct PartitionLog::Inner {
     std::array<Hint, 4> hints;
     std::size_t next_hint = 0;
     Offset checking_ahead = kNoOffset;  // from where, while it goes on
+    std::set<Offset> suspect_segments;
 };
 
 }  // namespace sealane::broker

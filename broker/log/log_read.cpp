@@ -132,6 +132,7 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read(LogRead request) {
             outcome = fail(ErrorCode::kCorrupt, outcome.error().to_string());
         }
         if (!outcome) {
+            suspect_segments.insert(segment->base);
             log.error(
                 "records cannot be read",
                 {{"partition", opening.topic_partition.to_string()},

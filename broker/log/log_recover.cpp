@@ -275,6 +275,7 @@ Task<Status> PartitionLog::Inner::handle_damage(
     };
     const DamageVerdict verdict = judge_damage(facts);
     if (verdict == DamageVerdict::kStayOffline) {
+        suspect_segments.insert(segment->base);
         offline = Error(
             ErrorCode::kCorrupt,
             name + " is damaged at position " + std::to_string(position) + " (offset " +

@@ -40,6 +40,11 @@ class LogRepair {
     [[nodiscard]] runtime::Task<Status> apply(
         Loss loss, SetAsideStore& store, std::vector<LogState*> states
     );
+    // Whether there are gaps, and the other copies have exactly the batches that were there.
+    [[nodiscard]] runtime::Task<Result<bool>> can_restore();
+    // Writes such batches back, and gives the damaged bytes to `store`. Unlike apply(), it leaves
+    // indexes and checkpoints valid, so the rest of the log is neither scanned nor compared.
+    [[nodiscard]] runtime::Task<Status> restore(SetAsideStore& store);
     [[nodiscard]] const LogSurvey& survey() const { return survey_; }
 
  private:
@@ -63,6 +68,13 @@ class LogRepair {
         std::span<const LogGap> gaps, Loss loss, SetAsideStore& store
     );
     [[nodiscard]] runtime::Task<Status> write_text_files();
+
+    // In log_repair_segments.cpp. Returns whether the batches are the gap's own. `writer` may be
+    // null.
+    [[nodiscard]] runtime::Task<Result<bool>> refill(LogGap gap, SegmentWriter* writer);
+    [[nodiscard]] runtime::Task<Status> restore_segment(
+        std::vector<LogGap> gaps, SetAsideStore& store
+    );
 
     // In log_repair_transactions.cpp.
     [[nodiscard]] runtime::Task<Status> visit_log(Visitor visitor);

@@ -138,6 +138,7 @@ Status PartitionLog::Inner::note_replayed_damage(const Segment& segment, const s
             ErrorCode::kCorrupt, cause + ", and a transaction may have ended there." + kDamageAdvice
         );
     }
+    suspect_segments.insert(segment.base);
     if (replayed_damage) return {};
     replayed_damage = Error(ErrorCode::kCorrupt, cause);
     ++figures.corrupt_reads;

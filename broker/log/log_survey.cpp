@@ -17,7 +17,7 @@ class Surveyor {
     Surveyor(runtime::FileSystem& files, ClosedLog log, std::function<bool()> is_wanted)
         : files_(files), log_(std::move(log)), is_wanted_(std::move(is_wanted)) {}
 
-    Task<Result<LogSurvey>> run() {
+    Task<Result<LogSurvey>> run(std::set<Offset> only) {
         const auto bases = co_await list_segments(files_, log_.directory);
         if (!bases && bases.error().code() != ErrorCode::kNotFound) co_return fail(bases.error());
         found_.exists = bases.has_value();
@@ -29,6 +29,7 @@ class Surveyor {
         if (!bases->empty() && start < bases->front())
             found_.gaps.push_back({LogGap::Place::kBeforeSegments, start, bases->front()});
         for (std::size_t i = 0; i < bases->size(); ++i) {
+            if (!only.empty() && !only.contains((*bases)[i])) continue;
             const Offset next = i + 1 < bases->size() ? (*bases)[i + 1] : kNoOffset;
             if (next == kNoOffset || next > start)
                 SEALANE_CO_CHECK(co_await scan((*bases)[i], next));
@@ -147,10 +148,13 @@ class Surveyor {
 }  // namespace
 
 Task<Result<LogSurvey>> survey_log(
-    runtime::FileSystem& files, ClosedLog log, std::function<bool()> is_wanted
+    runtime::FileSystem& files,
+    ClosedLog log,
+    std::function<bool()> is_wanted,
+    std::set<Offset> only
 ) {
     Surveyor surveyor(files, std::move(log), std::move(is_wanted));
-    co_return co_await surveyor.run();
+    co_return co_await surveyor.run(std::move(only));
 }
 
 }  // namespace sealane::broker

@@ -1,11 +1,11 @@
 #pragma once
-// Finds out which offsets of a closed log are damaged or missing. It reads the whole log, and
-// changes nothing.
+// Finds out which offsets of a closed log are damaged or missing. It changes nothing.
 
 #include "broker/log/checkpoint_text.hpp"
 #include "common/runtime/files.hpp"
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,9 +46,13 @@ struct LogSurvey {
     std::vector<LogGap> gaps;
 };
 
-// Fails with kStopped once `is_wanted` returns false.
+// Fails with kStopped once `is_wanted` returns false. If `only` has base offsets, it reads just
+// those segments, and the result's `end` means nothing.
 [[nodiscard]] runtime::Task<Result<LogSurvey>> survey_log(
-    runtime::FileSystem& files, ClosedLog log, std::function<bool()> is_wanted
+    runtime::FileSystem& files,
+    ClosedLog log,
+    std::function<bool()> is_wanted,
+    std::set<Offset> only = {}
 );
 
 }  // namespace sealane::broker

@@ -28,6 +28,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -104,6 +105,12 @@ struct LogReadOutcome {
     BufferChain records;
     // Where to read on; `from` when there was nothing.
     Offset next_offset;
+};
+
+// The offsets that a scrub has yet to read.
+struct ScrubRange {
+    Offset next{0};
+    Offset end{INT64_MAX};
 };
 
 struct TimestampOffset {
@@ -214,6 +221,10 @@ class PartitionLog {
     // many bytes that were. kCorrupt names file and position; the disk's errors. `pace` is awaited
     // now and then with the bytes read since; false ends early.
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> scrub(LogPace pace);
+    // The same for a range, whose end is first lowered to the log end. `next` follows the reading.
+    [[nodiscard]] runtime::Task<Result<std::uint64_t>> scrub(ScrubRange& range, LogPace pace);
+    // The base offsets of the segments that have failed a read or a check since the log was opened.
+    [[nodiscard]] const std::set<Offset>& suspect_segments() const;
     // kCorrupt if a segment's file is missing, too short or another one. Files that are still open
     // are written back, and the log then goes offline.
     [[nodiscard]] runtime::Task<Status> check_files();

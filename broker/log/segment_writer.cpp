@@ -2,6 +2,7 @@
 
 #include "broker/log/segment_name.hpp"
 #include "common/base/text.hpp"
+#include "common/runtime/file_time.hpp"
 
 #include <algorithm>
 
@@ -35,6 +36,18 @@ Task<Status> SegmentWriter::append_file(
         SEALANE_CO_CHECK(co_await append(base, std::move(piece)));
     }
     co_return Status{};
+}
+
+Task<Status> SegmentWriter::finish_in_place() {
+    const std::string name = concat(directory_, "/", segment_file_name(base_, kLogSuffix));
+    SEALANE_CO_TRY(const auto old, co_await files_.open(name, runtime::OpenMode::kRead));
+    SEALANE_CO_TRY(const WallTime modified, runtime::time_of(*old).modified());
+    SEALANE_CO_CHECK(runtime::time_of(*file_).set_modified(modified));
+    SEALANE_CO_CHECK(co_await file_->sync());
+    file_.reset();
+    size_ = 0;
+    SEALANE_CO_CHECK(co_await files_.rename(concat(name, kTemporarySuffix), name));
+    co_return co_await files_.sync_directory(directory_);
 }
 
 Task<Status> SegmentWriter::finish() {

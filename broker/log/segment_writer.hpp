@@ -24,6 +24,9 @@ class SegmentWriter {
     );
     // Makes the file durable under its name. The next append begins another.
     [[nodiscard]] runtime::Task<Status> finish();
+    // The same for a file that has the batches of its predecessor at the same positions. It keeps
+    // that file's indexes, digest and modification time.
+    [[nodiscard]] runtime::Task<Status> finish_in_place();
     [[nodiscard]] bool is_full() const { return size_ >= (1U << 30U); }
 
  private:

@@ -31,10 +31,12 @@ struct ClusterLayout {
     bool is_copying = false;
 };
 
-ClusterLayout layout_of(const Image& image) {
+ClusterLayout layout_of(const Image& image, const placement::DiskUsage& disks) {
     ClusterLayout layout;
     for (const auto& [id, broker] : image.brokers())
-        layout.brokers.push_back({id, broker.rack.value_or(""), broker.is_active()});
+        layout.brokers.push_back(
+            {id, broker.rack.value_or(""), broker.is_active(), disks.space_of(id)}
+        );
     const auto is_active = [&image](BrokerId id) { return image.is_active(id); };
     for (const auto& [name, topic] : image.topics()) {
         std::int32_t index = 0;
@@ -43,11 +45,13 @@ ClusterLayout layout_of(const Image& image) {
             const bool has_leader = state.leader != kNoBroker;
             layout.is_copying |= has_leader && state.is_reassigning() &&
                                  std::ranges::all_of(state.adding, is_active);
+            const TopicPartition id{name, PartitionId(index++)};
             layout.partitions.push_back(
-                {{name, PartitionId(index++)},
+                {id,
                  without(state.replicas, state.removing),
                  state.isr,
-                 has_leader}
+                 has_leader,
+                 disks.size_of(id)}
             );
         }
     }
@@ -81,7 +85,12 @@ bool has_replicas_to_move(const Image& image, bool auto_balance) {
     });
 }
 
-Result<Records> move_replicas(const Image& image, const ClusterPolicy& policy, bool auto_balance) {
+Result<Records> move_replicas(
+    const Image& image,
+    const ClusterPolicy& policy,
+    bool auto_balance,
+    const placement::DiskUsage& disks
+) {
     placement::PlanOptions options{.most_steps = kMovesAtOnce};
     Records lost_shares;
     Records new_shares;
@@ -98,7 +107,7 @@ Result<Records> move_replicas(const Image& image, const ClusterPolicy& policy, b
     if (!lost_shares.empty()) return lost_shares;
     const bool balances = auto_balance && all_up && !new_shares.empty();
     if (!balances && options.exclude.empty()) return Records{};
-    const ClusterLayout layout = layout_of(image);
+    const ClusterLayout layout = layout_of(image, disks);
     if (layout.is_copying) return Records{};
     const auto planner = balances ? placement::plan_balance : placement::plan_drain;
     SEALANE_TRY(const placement::Plan plan, planner(layout.brokers, layout.partitions, options));

@@ -4,6 +4,7 @@
 // each new broker. At other times it leaves replicas where an operator put them. Deciders only.
 
 #include "broker/metadata/partition_change.hpp"
+#include "common/placement/disk_usage.hpp"
 
 namespace sealane::broker {
 
@@ -16,9 +17,13 @@ inline constexpr std::string_view kDrainSetting = "sealane.broker.drain";
 
 // The next records: a few reassignments, or the note that the new brokers have their share. Empty
 // when there is nothing to do, or while other reassignments make progress. Balancing also waits
-// until every broker is up. kInvalidReplicationFactor: too few brokers would remain.
+// until every broker is up. kInvalidReplicationFactor: too few brokers would remain. kNoSpace: they
+// lack the space.
 [[nodiscard]] Result<Records> move_replicas(
-    const Image& image, const ClusterPolicy& policy, bool auto_balance
+    const Image& image,
+    const ClusterPolicy& policy,
+    bool auto_balance,
+    const placement::DiskUsage& disks = {}
 );
 
 // Makes a broker that is being unregistered a new one, should it register again.

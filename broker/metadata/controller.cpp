@@ -169,6 +169,13 @@ void Controller::set_auto_balance(bool enabled) {
     kick_.notify_all();
 }
 
+void Controller::set_disk_usage(placement::DiskUsage usage) {
+    disk_usage_ = std::move(usage);
+    if (balance_obstacle_.empty()) return;
+    balanced_ = nullptr;
+    kick_.notify_all();
+}
+
 Task<void> Controller::balance_replicas() {
     balanced_ = metadata_.newest();
     balance_not_before_ = world_.now() + kBalanceInterval;
@@ -176,7 +183,8 @@ Task<void> Controller::balance_replicas() {
     const Status begun =
         co_await metadata_.change([this, &moves](const Image& image) -> Result<Records> {
             SEALANE_TRY(
-                Records records, move_replicas(image, policy(image), settings_.auto_balance)
+                Records records,
+                move_replicas(image, policy(image), settings_.auto_balance, disk_usage_)
             );
             moves = std::ranges::count_if(records, [](const MetadataRecord& record) {
                 return std::holds_alternative<kafka::PartitionChangeRecord>(record);
@@ -184,7 +192,8 @@ Task<void> Controller::balance_replicas() {
             return records;
         });
     if (begun && moves > 0) log_.info("reassigning partitions", {{"partitions", moves}});
-    const bool too_few = !begun && begun.error().code() == ErrorCode::kInvalidReplicationFactor;
+    const bool too_few = !begun && (begun.error().code() == ErrorCode::kInvalidReplicationFactor ||
+                                    begun.error().code() == ErrorCode::kNoSpace);
     if (!begun && !too_few) balanced_ = nullptr;
     const std::string obstacle = too_few ? begun.error().detail() : "";
     if (std::exchange(balance_obstacle_, obstacle) != obstacle && too_few)

@@ -8,6 +8,7 @@
 #include "broker/metadata/broker_sessions.hpp"
 #include "broker/metadata/metadata_store.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "common/placement/disk_usage.hpp"
 
 #include <functional>
 #include <map>
@@ -40,6 +41,8 @@ class Controller {
 
     // The value of sealane.auto.balance.enable at run time.
     void set_auto_balance(bool enabled);
+    void set_disk_usage(placement::DiskUsage usage);
+    [[nodiscard]] const placement::DiskUsage& disk_usage() const { return disk_usage_; }
 
     // What this node is told, and with what is set for all brokers at run time.
     [[nodiscard]] const ClusterPolicy& policy_from_file() const { return settings_.policy; }
@@ -93,6 +96,7 @@ class Controller {
     std::string balance_obstacle_;  // the last one that was logged
     runtime::Event kick_;           // sessions or the metadata changed
     runtime::TaskGroup tasks_;
+    placement::DiskUsage disk_usage_;
 };
 
 }  // namespace sealane::broker

@@ -72,12 +72,20 @@ Status check_assignment(const Image& image, const BrokerIds& replicas, std::size
 }
 
 Result<Assignments> place(
-    const Image& image, std::int32_t partitions, std::size_t replication_factor, Rng& rng
+    const Image& image,
+    std::int32_t partitions,
+    std::size_t replication_factor,
+    Rng& rng,
+    const placement::DiskUsage& disks
 ) {
     std::vector<placement::Broker> brokers;
     for (const auto& [id, broker] : image.brokers()) {
         if (is_draining(image, id)) continue;
-        brokers.push_back({.id = id, .rack = broker.rack.value_or(""), .usable = broker.is_active()}
+        brokers.push_back(
+            {.id = id,
+             .rack = broker.rack.value_or(""),
+             .usable = broker.is_active(),
+             .space = disks.space_of(id)}
         );
     }
     if (brokers.size() < replication_factor && brokers.size() < image.brokers().size()) {
@@ -103,7 +111,11 @@ Status check_new_count(std::int64_t partitions) {
 }
 
 Result<Assignments> assign_new_topic(
-    const Image& image, const ClusterPolicy& policy, Rng& rng, const NewTopic& topic
+    const Image& image,
+    const ClusterPolicy& policy,
+    Rng& rng,
+    const NewTopic& topic,
+    const placement::DiskUsage& disks
 ) {
     if (!topic.assignments.empty()) {
         if (topic.partitions != -1 || topic.replication_factor != -1) {
@@ -124,7 +136,7 @@ Result<Assignments> assign_new_topic(
             ErrorCode::kInvalidReplicationFactor, "replication factor " + std::to_string(factor)
         );
     }
-    return place(image, topic.partitions, static_cast<std::size_t>(factor), rng);
+    return place(image, topic.partitions, static_cast<std::size_t>(factor), rng, disks);
 }
 
 Status check_collision(const Image& image, const std::string& name) {
@@ -213,11 +225,15 @@ std::int16_t default_replication_factor(const Image& image, const ClusterPolicy&
 }
 
 Result<Records> create_topic(
-    const Image& image, const ClusterPolicy& policy, Rng& rng, const NewTopic& topic
+    const Image& image,
+    const ClusterPolicy& policy,
+    Rng& rng,
+    const NewTopic& topic,
+    const placement::DiskUsage& disks
 ) {
     SEALANE_CHECK(check_topic_name(topic.name));
     SEALANE_CHECK(check_collision(image, topic.name));
-    SEALANE_TRY(const Assignments assignments, assign_new_topic(image, policy, rng, topic));
+    SEALANE_TRY(const Assignments assignments, assign_new_topic(image, policy, rng, topic, disks));
     if (image.topic(topic.id) != nullptr) {
         return fail(ErrorCode::kInvalidRequest, "topic id " + topic.id.to_string() + " is in use");
     }
@@ -243,7 +259,11 @@ Result<Records> create_topic(
 namespace {
 
 Result<Assignments> assign_more(
-    const Image& image, Rng& rng, const TopicState& topic, const MorePartitions& asked
+    const Image& image,
+    Rng& rng,
+    const TopicState& topic,
+    const MorePartitions& asked,
+    const placement::DiskUsage& disks
 ) {
     const std::size_t now = topic.partitions.size();
     const auto more = static_cast<std::int64_t>(asked.count) - static_cast<std::int64_t>(now);
@@ -260,7 +280,8 @@ Result<Assignments> assign_more(
         const PartitionState& first = topic.partitions[0];
         factor = without(first.replicas, first.removing).size();
     }
-    if (!asked.assignments) return place(image, static_cast<std::int32_t>(more), factor, rng);
+    if (!asked.assignments)
+        return place(image, static_cast<std::int32_t>(more), factor, rng, disks);
     if (asked.assignments->size() != static_cast<std::size_t>(more)) {
         return fail(
             ErrorCode::kInvalidReplicaAssignment, "one assignment for each new partition is needed"
@@ -274,7 +295,9 @@ Result<Assignments> assign_more(
 
 }  // namespace
 
-Result<Records> grow_topic(const Image& image, Rng& rng, const MorePartitions& asked) {
+Result<Records> grow_topic(
+    const Image& image, Rng& rng, const MorePartitions& asked, const placement::DiskUsage& disks
+) {
     const Image::TopicPtr topic = image.topic(asked.topic);
     if (topic == nullptr) return fail(ErrorCode::kUnknownTopicOrPartition, asked.topic);
     if (is_internal_topic(asked.topic)) {
@@ -285,7 +308,7 @@ Result<Records> grow_topic(const Image& image, Rng& rng, const MorePartitions& a
                 "found by their number"
         );
     }
-    SEALANE_TRY(const Assignments assignments, assign_more(image, rng, *topic, asked));
+    SEALANE_TRY(const Assignments assignments, assign_more(image, rng, *topic, asked, disks));
     Records records;
     const std::size_t now = topic->partitions.size();
     // Around a failover both clusters may add the same partition. Beginning in the range of epochs

@@ -6,6 +6,7 @@
 #include "broker/metadata/config_records.hpp"
 #include "broker/metadata/image.hpp"
 #include "common/base/rng.hpp"
+#include "common/placement/disk_usage.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -46,7 +47,11 @@ inline constexpr std::int16_t kUsualReplicas = 3;
 // kInvalidReplicationFactor, kInvalidReplicaAssignment, kInvalidRequest (assignments together with
 // counts), kPolicyViolation (too many partitions at once), kInvalidConfig.
 [[nodiscard]] Result<Records> create_topic(
-    const Image& image, const ClusterPolicy& policy, Rng& rng, const NewTopic& topic
+    const Image& image,
+    const ClusterPolicy& policy,
+    Rng& rng,
+    const NewTopic& topic,
+    const placement::DiskUsage& disks = {}
 );
 
 struct MorePartitions {
@@ -57,7 +62,12 @@ struct MorePartitions {
 // New partitions have as many replicas as the first one shall have. kUnknownTopicOrPartition,
 // kInvalidPartitions (also for internal topics, where the number decides which coordinator knows
 // what), kInvalidReplicaAssignment, kPolicyViolation.
-[[nodiscard]] Result<Records> grow_topic(const Image& image, Rng& rng, const MorePartitions& asked);
+[[nodiscard]] Result<Records> grow_topic(
+    const Image& image,
+    Rng& rng,
+    const MorePartitions& asked,
+    const placement::DiskUsage& disks = {}
+);
 // kUnknownTopicId.
 [[nodiscard]] Result<Records> delete_topic(const Image& image, const Uuid& topic);
 // Sets (value) or clears (none) keys. kUnknownTopicOrPartition, kInvalidConfig.

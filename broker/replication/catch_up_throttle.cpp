@@ -22,8 +22,17 @@ bool lists_replica(std::string_view list, PartitionId partition, BrokerId broker
     return false;
 }
 
+// The metadata name a replica's previous directory until it joins the ISR again.
+bool is_copied_from_scratch(const Image& image, const PartitionState& state, BrokerId follower) {
+    if (has(state.adding, follower) || state.has_lost_log(follower)) return true;
+    const auto directory = state.directory_of(follower);
+    const BrokerState* broker = image.broker(follower);
+    return directory && broker != nullptr && std::ranges::count(broker->log_dirs, *directory) == 0;
+}
+
 bool is_throttled_by(
     std::string_view key,
+    const Image& image,
     const TopicState& topic,
     PartitionId partition,
     BrokerId listed,
@@ -33,7 +42,8 @@ bool is_throttled_by(
     if (list != topic.configs.end() && !list->second.empty())
         return lists_replica(list->second, partition, listed);
     const auto index = static_cast<std::size_t>(partition.value);
-    return index < topic.partitions.size() && has(topic.partitions[index].adding, follower);
+    return index < topic.partitions.size() &&
+           is_copied_from_scratch(image, topic.partitions[index], follower);
 }
 
 }  // namespace
@@ -61,17 +71,23 @@ Instant CatchUpThrottle::free_at(Instant now, std::int64_t rate) const {
     return now + std::chrono::ceil<std::chrono::milliseconds>(wait);
 }
 
-bool is_follower_throttled(const TopicState& topic, PartitionId partition, BrokerId follower) {
+bool is_follower_throttled(
+    const Image& image, const TopicState& topic, PartitionId partition, BrokerId follower
+) {
     return is_throttled_by(
-        "follower.replication.throttled.replicas", topic, partition, follower, follower
+        "follower.replication.throttled.replicas", image, topic, partition, follower, follower
     );
 }
 
 bool is_leader_throttled(
-    const TopicState& topic, PartitionId partition, BrokerId leader, BrokerId follower
+    const Image& image,
+    const TopicState& topic,
+    PartitionId partition,
+    BrokerId leader,
+    BrokerId follower
 ) {
     return is_throttled_by(
-        "leader.replication.throttled.replicas", topic, partition, leader, follower
+        "leader.replication.throttled.replicas", image, topic, partition, leader, follower
     );
 }
 

@@ -29,13 +29,18 @@ class CatchUpThrottle {
 };
 
 // Whether the follower's rate applies to `follower` while it is out of sync: the topic lists it in
-// follower.replication.throttled.replicas, or has no list and a reassignment adds the follower.
+// follower.replication.throttled.replicas, or has no list and the follower is copied from scratch:
+// a reassignment adds it, its broker has a new disk, or its log is lost.
 [[nodiscard]] bool is_follower_throttled(
-    const TopicState& topic, PartitionId partition, BrokerId follower
+    const Image& image, const TopicState& topic, PartitionId partition, BrokerId follower
 );
 // The same for the leader's rate and leader.replication.throttled.replicas, which lists leaders.
 [[nodiscard]] bool is_leader_throttled(
-    const TopicState& topic, PartitionId partition, BrokerId leader, BrokerId follower
+    const Image& image,
+    const TopicState& topic,
+    PartitionId partition,
+    BrokerId leader,
+    BrokerId follower
 );
 
 }  // namespace sealane::broker

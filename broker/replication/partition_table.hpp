@@ -126,6 +126,12 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<Status> perform(
         TopicPartition id, ReplicaAction action, ReplicaAttempts attempts
     );
+    // Whether nothing but damaged bytes may be wrong with a log that is due for a rebuild.
+    [[nodiscard]] bool may_restore_segments(const TopicPartition& id) const;
+    // Closes such a log for a repair. Fails as perform() does.
+    [[nodiscard]] runtime::Task<Status> close_to_restore(
+        TopicPartition id, ReplicaAttempts attempts
+    );
     // Such a replica takes no role until it is repaired or rebuilt.
     [[nodiscard]] bool is_closed_for_repair(const TopicPartition& id) const;
     [[nodiscard]] runtime::Task<Status> open_repaired(TopicPartition id);
@@ -143,6 +149,7 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<Status> open(const Change& change);
     [[nodiscard]] runtime::Task<Status> unload(PartitionPtr partition);
     [[nodiscard]] runtime::Task<Status> reopen(const Change& change);
+    [[nodiscard]] RetiredLog retired_log(const Change& change) const;
     [[nodiscard]] runtime::Task<Status> rebuild(const Change& change);
     [[nodiscard]] runtime::Task<Status> close_for_repair(const Change& change);
     [[nodiscard]] runtime::Task<Status> take_back_predecessor(TopicPartition id);

@@ -3,6 +3,7 @@
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/repairs.hpp"
 #include "broker/replication/replica_condition_reasons.hpp"
+#include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
 
@@ -99,20 +100,50 @@ Task<Status> PartitionTable::resume(const Change& change) {
     co_return done;
 }
 
-Task<Status> PartitionTable::rebuild(const Change& change) {
+RetiredLog PartitionTable::retired_log(const Change& change) const {
     const TopicPartition& id = change.id;
-    Replica& entry = replicas_.at(id);
-    const PartitionPtr partition = withdraw(id);
     RetiredLog retired{
         .stated_tail = change.state.tail_of(node_), .is_replaced = directory_.is_replaced(id)
     };
-    std::string damage;
-    if (partition != nullptr) {
+    if (const PartitionPtr partition = find(id)) {
         retired.fault = partition->fault();
         retired.tail = partition->tail();
         retired.guards_start = partition->history().guards_start();
-        if (partition->damage()) damage = partition->damage()->detail();
     }
+    return retired;
+}
+
+// Reopening a log forgets what is known about its history, so that must be beyond doubt.
+bool PartitionTable::may_restore_segments(const TopicPartition& id) const {
+    const auto change = change_here(id);
+    const Error* cause = fault(id);
+    if (!change || cause == nullptr || !runtime::is_file_damage(*cause) || !facts(id).is_repairable)
+        return false;
+    if (replica(id)->predecessor) return false;
+    const PartitionPtr open = find(id);
+    if (open != nullptr && change->epochs == LogEpochs::kOwn &&
+        open->log().epochs().latest() > change->state.leader_epoch)
+        return false;
+    const RetiredLog retired = retired_log(*change);
+    return may_be_taken_back(retired) && retired.tail == ReplicaTail::kUncommitted;
+}
+
+Task<Status> PartitionTable::close_to_restore(TopicPartition id, ReplicaAttempts attempts) {
+    const auto turn = co_await turns_.take();
+    if (judge_replica(facts(id, attempts)).action != ReplicaAction::kRebuild ||
+        !may_restore_segments(id))
+        co_return fail(ErrorCode::kReplicaNotAvailable);
+    SEALANE_CO_TRY(const Change change, change_here(id));
+    co_return co_await close_for_repair(change);
+}
+
+Task<Status> PartitionTable::rebuild(const Change& change) {
+    const TopicPartition& id = change.id;
+    Replica& entry = replicas_.at(id);
+    const RetiredLog retired = retired_log(change);
+    const PartitionPtr partition = withdraw(id);
+    const std::string damage =
+        partition != nullptr && partition->damage() ? partition->damage()->detail() : "";
     ClosedLog old = co_await directory_.unload_for_repair(
         id, change.topic->id, Error(ErrorCode::kCorrupt, "being moved aside")
     );

@@ -58,7 +58,7 @@ Task<Status> Repairs::attempt(RepairJob& job, LogRepair::Loss loss) {
     if (!survey) job.progress = RepairJob::Unusable{};
     SEALANE_CO_CHECK(survey);
     LogRepair work(world_.files(), job.log, *survey, [this, &job](EpochRange range) {
-        return gather(job.log, range);
+        return gather(job.log, range, [this, &job] { return is_wanted(job.log); });
     });
     if (loss == LogRepair::Loss::kRefused) {
         SEALANE_CO_TRY(const auto prospect, co_await work.assess());
@@ -83,7 +83,9 @@ Task<Status> Repairs::attempt(RepairJob& job, LogRepair::Loss loss) {
 }
 
 // An active replica that does not answer fails the attempt, because it may have the batches.
-Task<Result<LogRepair::Offer>> Repairs::gather(const ClosedLog& log, EpochRange range) {
+Task<Result<LogRepair::Offer>> Repairs::gather(
+    const ClosedLog& log, EpochRange range, std::function<bool()> is_needed
+) {
     LogRepair::Offer offer;
     SEALANE_CO_TRY(
         offer.batches,
@@ -91,11 +93,13 @@ Task<Result<LogRepair::Offer>> Repairs::gather(const ClosedLog& log, EpochRange 
             world_.files(), config_.directory, log.partition, log.topic_id, range
         )
     );
-    if (!is_wanted(log)) co_return fail(Error::stopped());
+    if (!is_needed()) co_return fail(Error::stopped());
     const kafka::ReadStoredBatchesRequest request{
         log.topic_id, log.partition.partition, range.epoch, range.from, range.to
     };
-    for (const BrokerId replica : without(state_of(log)->replicas, {self_})) {
+    const PartitionState& state = *state_of(log);
+    for (const BrokerId replica :
+         without(joined({state.leader}, state.replicas), {self_, kNoBroker})) {
         const auto first = kafka::RecordBatchView::parse(offer.batches.view());
         if (first && first->base_offset() <= range.from) break;
         if (!table_.image()->is_active(replica)) {
@@ -105,7 +109,7 @@ Task<Result<LogRepair::Offer>> Repairs::gather(const ClosedLog& log, EpochRange 
         auto response = co_await peers_.send(
             replica, PeerLane::kRepair, request, world_.now() + kStoredBatchesTimeout
         );
-        if (!is_wanted(log)) co_return fail(Error::stopped());
+        if (!is_needed()) co_return fail(Error::stopped());
         if (!response && response.error().code() != ErrorCode::kUnsupportedVersion)
             co_return fail(response.error());
         if (response && response->error_code == ErrorCode::kNone) {

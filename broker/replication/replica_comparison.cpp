@@ -24,10 +24,11 @@ Task<Status> ReplicaComparison::compare(PartitionPtr partition) {
     if (partition->closed()) co_return Status{};
     const LeaderEpoch epoch = partition->leader_epoch();
     Offset next = partition->log_start();
+    const Offset end = partition->high_watermark();
     while (follows(*partition, epoch)) {
         next = std::max({next, partition->log_start(), partition->log().rewritten_end()});
         const Range range{
-            next, std::min(partition->log().segment_end(next), partition->high_watermark())
+            next, std::min({partition->log().segment_end(next), partition->high_watermark(), end})
         };
         if (range.from >= range.to) break;
         Look look = co_await same(partition, range);

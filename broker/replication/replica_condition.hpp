@@ -27,7 +27,7 @@ enum class ReplicaAction : std::uint8_t {
     kReopen,
     kReportLost,
     kReportFound,
-    kRebuild,  // sets the whole log aside, and copies the leader's
+    kRebuild,  // restores damaged segments, or else sets the log aside and copies the leader's
     kTakeBackPredecessor,
     kCloseForRepair,
     kRepair,

@@ -117,6 +117,7 @@ Task<void> ReplicaKeeper::keep(TopicPartition id) {
         if (pause.image.lock() == table_.image())
             (void)co_await pause.ended.wait_until(world_.now() + kRoundPause);
     }
+    repairs_.forget(id);
     pauses_.erase(id);
 }
 
@@ -130,10 +131,9 @@ Task<void> ReplicaKeeper::run_round(TopicPartition id, Pause& pause) {
         if (tasks_.stopping() || action == ReplicaAction::kNone || !done.insert(action).second)
             co_return;
         Lane* const lane = lane_of(action);
-        if (lane != nullptr) {
-            co_await lane->enter();
+        if (lane != nullptr) co_await lane->enter();
+        if (lane != nullptr || action == ReplicaAction::kRebuild)
             co_await table_.wait_until_followed();
-        }
         if (next_action(id, attempts) == action) {
             log_.debug(
                 "replica needs an action",
@@ -151,7 +151,6 @@ Task<void> ReplicaKeeper::run_round(TopicPartition id, Pause& pause) {
 ReplicaKeeper::Lane* ReplicaKeeper::lane_of(ReplicaAction action) {
     switch (action) {
         case ReplicaAction::kReopen:
-        case ReplicaAction::kRebuild:
         case ReplicaAction::kTakeBackPredecessor:
         case ReplicaAction::kCloseForRepair:
         case ReplicaAction::kAbandonRepair:
@@ -164,6 +163,7 @@ ReplicaKeeper::Lane* ReplicaKeeper::lane_of(ReplicaAction action) {
             return &repair_lane_;
         case ReplicaAction::kSetTailAside:
             return &tail_lane_;
+        case ReplicaAction::kRebuild:  // its steps enter their own lanes
         case ReplicaAction::kNone:
         case ReplicaAction::kObject:
         case ReplicaAction::kDropTail:
@@ -186,9 +186,11 @@ Task<void> ReplicaKeeper::run(TopicPartition id, ReplicaAction action, ReplicaAt
             co_return co_await report_found(id, topic_id);
         case ReplicaAction::kRebuild:
             co_return co_await rebuild(id, topic_id, attempts);
+        case ReplicaAction::kAbandonRepair:
+            if (!co_await repairs_.check_room_for_copy(id)) co_return;
+            [[fallthrough]];
         case ReplicaAction::kTakeBackPredecessor:
         case ReplicaAction::kCloseForRepair:
-        case ReplicaAction::kAbandonRepair:
             warn_if_failed(
                 "replica not rebuilt", id, co_await table_.perform(id, action, attempts)
             );
@@ -229,7 +231,19 @@ Task<void> ReplicaKeeper::report_found(TopicPartition id, Uuid topic_id) {
 
 Task<void> ReplicaKeeper::rebuild(TopicPartition id, Uuid topic_id, ReplicaAttempts& attempts) {
     const bool was_missing = table_.fault(id)->code() == ErrorCode::kLogDirNotFound;
-    const Status rebuilt = co_await table_.perform(id, ReplicaAction::kRebuild, attempts);
+    if (table_.may_restore_segments(id)) {
+        co_await repair_lane_.enter();
+        const auto restored = co_await repairs_.restore_segments(id, attempts);
+        repair_lane_.leave();
+        if (!restored) warn_if_failed("segments not restored", id, fail(restored.error()));
+        if (restored.value_or(true)) co_return;
+    }
+    co_await transition_lane_.enter();
+    Status rebuilt = fail(ErrorCode::kReplicaNotAvailable);
+    if (next_action(id, attempts) == ReplicaAction::kRebuild &&
+        co_await repairs_.check_room_for_copy(id))
+        rebuilt = co_await table_.perform(id, ReplicaAction::kRebuild, attempts);
+    transition_lane_.leave();
     warn_if_failed("replica not rebuilt", id, rebuilt);
     // A log that could not be moved stays closed until the next round.
     attempts.has_tried_reopening = true;

@@ -25,6 +25,7 @@ class ReplicaKeeper {
     [[nodiscard]] std::size_t damaged() const;
     [[nodiscard]] std::uint64_t rebuilt() const { return rebuilt_; }
     [[nodiscard]] std::uint64_t repaired() const { return repairs_.repaired(); }
+    [[nodiscard]] const Repairs& repairs() const { return repairs_; }
 
  private:
     // Limits how many actions of one kind run at once. They start in the order of their arrival.

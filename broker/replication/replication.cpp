@@ -123,8 +123,9 @@ void Replication::Parts::assign() {
             insync = has(state.isr, fetching.replicas.self);
             needed = is_needed_to_commit(state, partition->config(), fetching.replicas.self);
         }
-        const bool throttled = !insync && topic != nullptr && config.throttle_bytes > 0 &&
-                               is_follower_throttled(*topic, id.partition, fetching.replicas.self);
+        const bool throttled =
+            !insync && topic != nullptr && config.throttle_bytes > 0 &&
+            is_follower_throttled(*image, *topic, id.partition, fetching.replicas.self);
         by_leader[partition->leader()].push_back({partition, insync, throttled, needed});
     }
     for (auto& [leader, partitions] : by_leader) {
@@ -144,6 +145,10 @@ void Replication::set_rates(std::int64_t throttle_bytes, std::int64_t scrub_byte
     parts.config.throttle_bytes = throttle_bytes;
     // Fetchers that wait for the old rate look again.
     if (!parts.fetchers.empty() && !parts.tasks.stopping()) parts.assign();
+}
+
+std::map<TopicPartition, std::string> Replication::repairs_lacking_room() const {
+    return parts_->keeper.repairs().lacking_room();
 }
 
 void Replication::collect(runtime::MetricSink& sink) const {
@@ -192,7 +197,7 @@ void Replication::collect(runtime::MetricSink& sink) const {
     gauge("sealane_replication_damaged_replicas", "Not rebuilt yet.", parts.keeper.damaged());
     gauge("sealane_replication_lack_room", "Replicas whose disk is full.", parts.full_disk.size());
     counter("sealane_replication_rebuilt_total", "Damaged replicas.", parts.keeper.rebuilt());
-    counter("sealane_replication_repaired_total", "Without a leader.", parts.keeper.repaired());
+    counter("sealane_replication_repaired_total", "In place.", parts.keeper.repaired());
     counter("sealane_replication_isr_shrinks_total", "Of led ones.", parts.proposals.shrinks());
     counter("sealane_replication_isr_expands_total", "Of led ones.", parts.proposals.expands());
     counter("sealane_replication_fetches_total", "Sent to leaders.", figures.fetches);

@@ -29,6 +29,8 @@ class Replication final : public runtime::MetricSource {
     void start();
     [[nodiscard]] runtime::Task<void> stop();
     void collect(runtime::MetricSink& sink) const override;
+    // The damaged replicas whose repair does not fit their disk, with the figures in words.
+    [[nodiscard]] std::map<TopicPartition, std::string> repairs_lacking_room() const;
     // Bytes a second of replicas that catch up (0: no limit) and of re-reading, from now on.
     void set_rates(std::int64_t throttle_bytes, std::int64_t scrub_bytes);
 

@@ -20,7 +20,7 @@ struct ReplicationConfig {
     std::int32_t fetch_response_max_bytes = 32 * 1024 * 1024;  // of one answer
     std::int64_t throttle_bytes = 0;  // a second, of replicas that catch up; 0: no limit
     Duration scrub_interval = std::chrono::hours(7 * 24);  // of a whole pass; zero: never
-    std::int64_t scrub_bytes = 4 * 1024 * 1024;            // a second, at most
+    std::int64_t scrub_bytes = 128 * 1024 * 1024;          // a second, at most
 };
 
 struct ReplicationPorts {

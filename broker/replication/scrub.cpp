@@ -1,5 +1,9 @@
 #include "broker/replication/scrub.hpp"
 
+#include "broker/replication/upkeep_directories.hpp"
+
+#include <algorithm>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -7,6 +11,9 @@ using runtime::Task;
 namespace {
 // A node that has just started has better things to do.
 constexpr Duration kFirstPause = std::chrono::minutes(10);
+constexpr Duration kScrubSaveInterval = std::chrono::minutes(1);
+constexpr Duration kIdleSaveInterval = std::chrono::minutes(10);
+constexpr double kSlowestScrubRate = 4 << 20;
 constexpr Duration kFileCheckInterval = 2s;
 constexpr std::size_t kSegmentsPerFileCheck = 200;
 }  // namespace
@@ -23,21 +30,57 @@ Scrub::Scrub(
 
 void Scrub::start() {
     tasks_.spawn([this] { return check_files(); });
-    if (config_.scrub_interval <= Duration::zero() || config_.scrub_bytes <= 0) return;
-    tasks_.spawn([this] { return run(); });
+    for (LogDirectory* directory : upkeep_directories(table_)) {
+        Walk& walk = walks_.emplace_back(*directory);
+        tasks_.spawn([this, &walk] { return keep_progress(walk); });
+    }
 }
 
 Task<void> Scrub::stop() {
     co_await tasks_.stop_and_join();
 }
 
-Task<void> Scrub::run() {
-    Duration pause = std::min(kFirstPause, config_.scrub_interval);
-    while (co_await tasks_.sleep(pause)) {
-        const Instant began = world_.now();
-        co_await scrub_all();
-        ++passes_;
-        pause = std::max(config_.scrub_interval - (world_.now() - began), Duration(1s));
+Task<void> Scrub::keep_progress(Walk& walk) {
+    Upkeep& upkeep = walk.directory.upkeep();
+    co_await upkeep.load();
+    if (tasks_.stopping()) co_return;
+    const bool is_enabled = config_.scrub_interval > Duration::zero() && config_.scrub_bytes > 0;
+    if (is_enabled) tasks_.spawn([this, &walk] { return run(walk); });
+    Instant saved = world_.now();
+    for (bool is_running = true; is_running;) {
+        is_running = co_await tasks_.sleep(kScrubSaveInterval);
+        if (std::ranges::count(upkeep_directories(table_), &walk.directory) == 0) continue;
+        const Duration interval = is_running ? kIdleSaveInterval : kScrubSaveInterval;
+        if (!std::exchange(walk.has_moved, false) && world_.now() - saved < interval) continue;
+        walk.size = walk.directory.size_bytes();
+        saved = world_.now();
+        if (const Status done = co_await upkeep.save(); !done)
+            log_.warning("the scrub's position was not saved", {{"error", done.error()}});
+    }
+}
+
+Task<void> Scrub::run(Walk& walk) {
+    Upkeep& upkeep = walk.directory.upkeep();
+    ScrubProgress& progress = upkeep.scrub();
+    const Duration step = std::clamp<Duration>(config_.scrub_interval / 10, 1s, kScrubSaveInterval);
+    Duration pause = progress.began ? step : std::min(kFirstPause, config_.scrub_interval);
+    while (co_await tasks_.sleep(std::exchange(pause, step))) {
+        const bool is_due =
+            !progress.began || world_.now() - *progress.began >= config_.scrub_interval;
+        if (is_due && !progress.after) progress = {world_.now(), TopicPartition{}, {}};
+        if (progress.after) walk.size = walk.directory.size_bytes();
+        co_await scrub_unfinished(walk);
+        while (progress.after && !tasks_.stopping()) {
+            walk.has_moved = true;
+            const auto next = table_.replicas().upper_bound(*progress.after);
+            if (next == table_.replicas().end()) {
+                progress.after.reset();
+                upkeep.note_complete_pass(UpkeepTask::kScrub);
+            } else {
+                progress.after = next->first;
+                co_await scrub_log(walk, next->first);
+            }
+        }
     }
 }
 
@@ -66,35 +109,54 @@ void Scrub::report(Partition& partition, const Error& damage, Partition::Fault f
     partition.note_damage(damage, fault);
 }
 
-Task<void> Scrub::scrub_all() {
-    std::vector<PartitionPtr> all;
-    for (const auto& [id, partition] : table_.all()) all.push_back(partition);
-    for (const PartitionPtr& partition : all) {
-        if (tasks_.stopping()) co_return;
-        if (partition->closed() || partition->damage()) continue;
-        Status done;
-        const auto read =
-            co_await partition->log().scrub([this](std::uint64_t bytes) { return pace(bytes); });
-        if (read) {
-            done = co_await comparison_.compare(partition);
-        } else {
-            done = fail(read.error());
-        }
-        if (done || partition->closed() || done.error().is_stopped()) continue;
-        report(
-            *partition,
-            done.error(),
-            read ? Partition::Fault::kContradicting : Partition::Fault::kDamaged
-        );
+Task<void> Scrub::scrub_unfinished(Walk& walk) {
+    const auto& unfinished = walk.directory.upkeep().scrub().unfinished;
+    for (auto next = unfinished.begin(); next != unfinished.end() && !tasks_.stopping();) {
+        const TopicPartition id = next->first;
+        co_await scrub_log(walk, id);
+        next = unfinished.upper_bound(id);
     }
 }
 
-Task<bool> Scrub::pace(std::uint64_t bytes) {
+// A damaged log stays unfinished. So the rest of it is read after its repair, and a restart does
+// not forget the damage.
+Task<void> Scrub::scrub_log(Walk& walk, TopicPartition id) {
+    auto& unfinished = walk.directory.upkeep().scrub().unfinished;
+    if (table_.replica(id) == nullptr || &upkeep_directory_of(table_, id) != &walk.directory) {
+        unfinished.erase(id);
+        co_return;
+    }
+    ScrubRange& range = unfinished[id];
+    const PartitionPtr partition = table_.find(id);
+    if (partition == nullptr || partition->closed() || partition->damage()) co_return;
+    const auto read = co_await partition->log().scrub(range, [this, &walk](std::uint64_t bytes) {
+        return pace(walk, bytes);
+    });
+    if (tasks_.stopping() || partition->closed()) co_return;
+    if (!read) co_return report(*partition, read.error());
+    if (range.next < range.end) co_return;
+    const Status same = co_await comparison_.compare(partition);
+    if (partition->closed()) co_return;
+    if (!same) co_return report(*partition, same.error(), Partition::Fault::kContradicting);
+    unfinished.erase(id);
+    walk.has_moved = true;
+}
+
+// A pass aims at half of the interval, which leaves time for growth and for a busy disk.
+Task<bool> Scrub::pace(Walk& walk, std::uint64_t bytes) {
     if (tasks_.stopping()) co_return false;
-    if (bytes == 0) co_return true;
+    using Seconds = std::chrono::duration<double>;
     bytes_ += bytes;
-    const double seconds = static_cast<double>(bytes) / static_cast<double>(config_.scrub_bytes);
-    co_return co_await tasks_.sleep(Duration(static_cast<std::int64_t>(seconds * 1e9)));
+    walk.has_moved = true;
+    const double needed =
+        2 * static_cast<double>(walk.size) / Seconds(config_.scrub_interval).count();
+    const double rate =
+        std::min(std::max(needed, kSlowestScrubRate), static_cast<double>(config_.scrub_bytes));
+    const auto cost =
+        std::chrono::duration_cast<Duration>(Seconds(static_cast<double>(bytes) / rate));
+    const Instant now = world_.now();
+    walk.paced_until = std::max(walk.paced_until + cost, now);
+    co_return co_await tasks_.sleep(walk.paced_until - now);
 }
 
 }  // namespace sealane::broker

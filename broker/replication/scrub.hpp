@@ -1,12 +1,15 @@
 #pragma once
 // Scrub: re-reads the segments of every replica, slowly, so that rot is found while other
 // replicas still have what it takes, and compares followers with their leaders. What it finds is
-// damage of the partition (ReplicaKeeper rebuilds it).
+// damage of the partition (ReplicaKeeper repairs it). Each data directory has its own passes, and
+// keeps their progress in its Upkeep, which this class loads and saves.
 
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/replica_comparison.hpp"
 #include "broker/replication/replication_config.hpp"
 #include "common/runtime/task_group.hpp"
+
+#include <list>
 
 namespace sealane::broker {
 
@@ -19,13 +22,21 @@ class Scrub {
     [[nodiscard]] runtime::Task<void> stop();
 
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
-    [[nodiscard]] std::uint64_t passes() const { return passes_; }
     [[nodiscard]] std::uint64_t found() const { return found_; }
     [[nodiscard]] std::uint64_t compared_records() const { return comparison_.compared(); }
 
  private:
-    [[nodiscard]] runtime::Task<void> run();
-    [[nodiscard]] runtime::Task<void> scrub_all();
+    // The scrub of one data directory.
+    struct Walk {
+        LogDirectory& directory;
+        std::uint64_t size = 0;  // of its logs, as of the start of the pass or the last minute
+        Instant paced_until{};
+        bool has_moved = false;  // since the last save
+    };
+    [[nodiscard]] runtime::Task<void> keep_progress(Walk& walk);
+    [[nodiscard]] runtime::Task<void> run(Walk& walk);
+    [[nodiscard]] runtime::Task<void> scrub_unfinished(Walk& walk);
+    [[nodiscard]] runtime::Task<void> scrub_log(Walk& walk, TopicPartition id);
     // Lists the directories of all logs in turn, which is cheap enough to do all the time.
     [[nodiscard]] runtime::Task<void> check_files();
     void report(
@@ -33,7 +44,7 @@ class Scrub {
         const Error& damage,
         Partition::Fault fault = Partition::Fault::kDamaged
     );
-    [[nodiscard]] runtime::Task<bool> pace(std::uint64_t bytes);
+    [[nodiscard]] runtime::Task<bool> pace(Walk& walk, std::uint64_t bytes);
 
     runtime::World& world_;
     PartitionTable& table_;
@@ -41,8 +52,8 @@ class Scrub {
     runtime::Log log_;
     ReplicaComparison comparison_;
     std::uint64_t bytes_ = 0;
-    std::uint64_t passes_ = 0;
     std::uint64_t found_ = 0;
+    std::list<Walk> walks_;
     runtime::TaskGroup tasks_;
 };
 

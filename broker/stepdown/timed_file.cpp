@@ -1,6 +1,7 @@
 #include "broker/stepdown/timed_file.hpp"
 
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/page_cache.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 
 #include <utility>
@@ -17,7 +18,8 @@ constexpr std::uint64_t kBulkSyncBytes = 32U << 20U;
 
 class TimedFile final : public runtime::File,
                         public runtime::FileTime,
-                        public runtime::UrgentSyncs {
+                        public runtime::UrgentSyncs,
+                        public runtime::CachedPages {
  public:
     TimedFile(const runtime::World& world, DiskTimer& timer, std::unique_ptr<File> file)
         : world_(world), timer_(timer), file_(std::move(file)) {}
@@ -42,6 +44,9 @@ class TimedFile final : public runtime::File,
         return file_->stretch(at, count);
     }
     runtime::FileStamp stamp() const override { return file_->stamp(); }
+    void drop_cached_pages(std::uint64_t at, std::uint64_t count) override {
+        runtime::drop_cached_pages(*file_, at, count);
+    }
     void make_syncs_urgent() override { runtime::make_syncs_urgent(*file_); }
     Result<WallTime> modified() const override { return runtime::time_of(*file_).modified(); }
     Status set_modified(WallTime at) override { return runtime::time_of(*file_).set_modified(at); }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace sealane::placement {
@@ -13,6 +14,50 @@ void shuffle(std::vector<T>& all, Rng& rng) {
     for (std::size_t i = all.size(); i > 1; --i) std::swap(all[i - 1], all[rng.below(i)]);
 }
 
+// Draws the order in proportion to free space, if that is known and differs by more than a quarter.
+void order_by_space(std::vector<Broker>& rack, Rng& rng) {
+    if (!std::ranges::all_of(rack, [](const Broker& one) { return one.space || !one.usable; }))
+        return;
+    const auto weight = [](const Broker& one) {
+        return (static_cast<std::uint64_t>(one.space.value_or(Space{}).free) >> 20U) + 1;
+    };
+    const auto [least, most] = std::ranges::minmax_element(rack, {}, weight);
+    if (weight(*most) * 4 <= weight(*least) * 5) return;
+    std::uint64_t total = 0;
+    for (const Broker& one : rack) total += weight(one);
+    for (auto first = rack.begin(); first != rack.end(); ++first) {
+        auto drawn = first;
+        for (std::uint64_t lot = rng.below(total); lot >= weight(*drawn); ++drawn)
+            lot -= weight(*drawn);
+        total -= weight(*drawn);
+        std::iter_swap(first, drawn);
+    }
+}
+
+// The fullest broker goes first. A partition must still get as many usable brokers and racks.
+void leave_out_full(std::vector<Broker>& brokers, std::size_t replication_factor) {
+    const auto reach_without = [&](BrokerId left_out) {
+        std::set<std::string> racks;
+        std::size_t count = 0;
+        for (const Broker& one : brokers) {
+            if (!one.usable || one.id == left_out) continue;
+            racks.insert(one.rack);
+            ++count;
+        }
+        return std::pair(
+            std::min(count, replication_factor), std::min(racks.size(), replication_factor)
+        );
+    };
+    std::multimap<std::int64_t, BrokerId> full;
+    for (const Broker& one : brokers)
+        if (one.usable && one.space && one.space->used >= one.space->limit())
+            full.emplace(one.space->free, one.id);
+    if (std::ssize(full) == std::ranges::count_if(brokers, &Broker::usable)) return;
+    for (const auto& [free, id] : full)
+        if (reach_without(id) == reach_without(kNoBroker))
+            brokers.erase(std::ranges::find(brokers, id, &Broker::id));
+}
+
 // One broker of each rack in turn, so that neighbours are in different racks. Where the racks begin
 // is chance: topics of one partition must not all end on the same broker.
 std::vector<Broker> alternate_racks(const std::vector<Broker>& brokers, Rng& rng) {
@@ -20,7 +65,10 @@ std::vector<Broker> alternate_racks(const std::vector<Broker>& brokers, Rng& rng
     for (const Broker& broker : brokers) by_rack[broker.rack].push_back(broker);
     std::vector<std::vector<Broker>> racks;
     for (auto& [rack, members] : by_rack) racks.push_back(std::move(members));
-    for (std::vector<Broker>& rack : racks) shuffle(rack, rng);
+    for (std::vector<Broker>& rack : racks) {
+        shuffle(rack, rng);
+        order_by_space(rack, rng);
+    }
     shuffle(racks, rng);
     std::vector<Broker> order;
     for (std::size_t i = 0; order.size() < brokers.size(); ++i) {
@@ -124,6 +172,7 @@ Result<std::vector<Replicas>> place(
             ErrorCode::kInvalidReplicationFactor, "every broker is fenced or shutting down"
         );
     }
+    leave_out_full(brokers, replication_factor);
     Placer placer(alternate_racks(brokers, rng));
     for (std::int32_t i = 0; i < partitions; ++i) placer.add(replication_factor);
     return placer.take();

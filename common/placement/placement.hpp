@@ -5,6 +5,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/base/rng.hpp"
+#include "common/placement/disk_usage.hpp"
 
 #include <cstdint>
 #include <string>
@@ -16,6 +17,7 @@ struct Broker {
     BrokerId id = kNoBroker;
     std::string rack;    // empty: none
     bool usable = true;  // alive and not shutting down
+    std::optional<Space> space = std::nullopt;
 };
 using Replicas = std::vector<BrokerId>;  // the first is the preferred leader
 
@@ -23,6 +25,8 @@ using Replicas = std::vector<BrokerId>;  // the first is the preferred leader
 // spread over racks and, in them, over brokers; no two replicas share a rack while another rack has
 // room. Brokers that are not usable get replicas only when there are not enough others, and never
 // lead then. kInvalidReplicationFactor: there are not that many brokers, or none of them is usable.
+// A broker over its limit of space gets nothing if the others are enough, also in racks. Where a
+// topic does not divide evenly, brokers get the rest in proportion to their free space.
 [[nodiscard]] Result<std::vector<Replicas>> place(
     std::vector<Broker> brokers, std::int32_t partitions, std::size_t replication_factor, Rng& rng
 );

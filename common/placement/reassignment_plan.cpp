@@ -3,6 +3,7 @@
 #include "common/placement/reassignment_plan.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <deque>
 #include <map>
 #include <tuple>
@@ -10,6 +11,9 @@
 namespace sealane::placement {
 
 namespace {
+
+// Smaller differences between brokers are not worth a move.
+constexpr std::int64_t kNegligibleBytes = 64 << 20;
 
 bool contains(const Replicas& replicas, BrokerId id) {
     return std::ranges::find(replicas, id) != replicas.end();
@@ -27,7 +31,8 @@ class Layout {
         for (const Broker& broker : brokers) {
             if (!broker.rack.empty())
                 racks_[broker.id] = numbers.emplace(broker.rack, numbers.size()).first->second;
-            if (broker.usable && !options.exclude.contains(broker.id)) usable_[broker.id];
+            if (broker.usable && !options.exclude.contains(broker.id))
+                usable_[broker.id].limit = broker.space ? broker.space->limit() : INT64_MAX;
         }
         for (const Partition& partition : partitions) {
             Item& item = items_.emplace_back(
@@ -39,13 +44,19 @@ class Layout {
     }
 
     Status leave_excluded() {
-        for (Item& item : items_) {
+        // Large replicas go first, so that the small ones can even out the result.
+        std::multimap<std::int64_t, Item*> by_size;
+        for (Item& item : items_) by_size.emplace(-item.bytes() / kNegligibleBytes, &item);
+        for (const auto& [size, next] : by_size) {
+            Item& item = *next;
             if (!item.movable) continue;
             for (std::size_t at = 0; at < item.replicas.size(); ++at) {
                 if (!options_.exclude.contains(item.replicas[at])) continue;
                 const BrokerId to = best_target(item, at);
                 if (to == kNoBroker) return too_few(item);
-                if (may_move()) replace(item, at, to);
+                if (!may_move()) continue;
+                if (!fits(item.bytes(), to)) return too_large(item, to);
+                replace(item, at, to);
             }
         }
         return {};
@@ -58,6 +69,7 @@ class Layout {
             while (item.replicas.size() < *options_.replication) {
                 const BrokerId to = best_target(item, item.replicas.size());
                 if (to == kNoBroker) return too_few(item);
+                if (!fits(item.bytes(), to)) return too_large(item, to);
                 item.replicas.push_back(to);
                 count(item, to, 1);
                 if (item.replicas.size() == 1) lead(to, 1);
@@ -78,6 +90,11 @@ class Layout {
     // From the fullest broker to the emptiest, while they are two or more apart.
     void level_replicas() {
         while (may_move() && level_once()) {
+        }
+    }
+
+    void level_bytes() {
+        while (may_move() && level_bytes_once()) {
         }
     }
 
@@ -103,18 +120,31 @@ class Layout {
         std::vector<BrokerId> replicas;
         TopicCounts* topic;  // of all partitions of its topic
         bool movable;
+        [[nodiscard]] std::int64_t bytes() const { return partition->bytes; }
     };
     struct Load {
         std::int64_t replicas = 0;
         std::int64_t leaders = 0;
+        std::int64_t bytes = 0;
+        std::int64_t limit = INT64_MAX;
     };
 
     [[nodiscard]] bool may_move() const { return steps_ < options_.most_steps; }
 
     void count(Item& item, BrokerId id, std::int64_t change) {
         (*item.topic)[id] += change;
-        if (const auto found = usable_.find(id); found != usable_.end())
+        if (const auto found = usable_.find(id); found != usable_.end()) {
             found->second.replicas += change;
+            found->second.bytes += change * item.bytes();
+        }
+    }
+    [[nodiscard]] bool fits(std::int64_t bytes, BrokerId to) const {
+        return bytes == 0 || usable_.at(to).bytes + bytes <= usable_.at(to).limit;
+    }
+    // The bytes that `from` has more than `to`, or 0 if they count as even.
+    [[nodiscard]] std::int64_t excess(BrokerId from, BrokerId to) const {
+        const std::int64_t gap = usable_.at(from).bytes - usable_.at(to).bytes;
+        return gap > std::max(kNegligibleBytes, usable_.at(from).bytes / 10) ? gap : 0;
     }
     void lead(BrokerId id, std::int64_t change) {
         if (const auto found = usable_.find(id); found != usable_.end())
@@ -155,14 +185,19 @@ class Layout {
         return found;
     }
 
-    // Where the replica at `at` (or one more) goes best: the emptiest rack, then the emptiest
-    // broker.
+    // Where the replica at `at` (or one more) goes best: the emptiest rack, then a broker that has
+    // room, then the emptiest one: by bytes for a large replica, and otherwise by count.
     [[nodiscard]] BrokerId best_target(const Item& item, std::size_t at) const {
         BrokerId best = kNoBroker;
-        std::tuple<std::int64_t, std::int64_t> best_cost;
+        std::tuple<std::int64_t, bool, std::int64_t, std::int64_t> best_cost;
         for (const auto& [id, load] : usable_) {
             if (contains(item.replicas, id)) continue;
-            const std::tuple cost(in_rack(item, rack_of(id), at), load.replicas);
+            const std::tuple cost(
+                in_rack(item, rack_of(id), at),
+                !fits(item.bytes(), id),
+                item.bytes() < kNegligibleBytes ? 0 : load.bytes,
+                load.replicas
+            );
             if (best != kNoBroker && cost >= best_cost) continue;
             best = id;
             best_cost = cost;
@@ -194,7 +229,8 @@ class Layout {
         for (std::size_t at = item.replicas.size(); at-- > 0;) {
             const std::int64_t here = in_rack(item, rack_of(item.replicas[at]));
             const BrokerId to = best_target(item, at);
-            if (to == kNoBroker || in_rack(item, rack_of(to)) + 2 > here) continue;
+            if (to == kNoBroker || in_rack(item, rack_of(to)) + 2 > here || !fits(item.bytes(), to))
+                continue;
             replace(item, at, to);
             return true;
         }
@@ -221,21 +257,34 @@ class Layout {
         }
         return false;
     }
-    // The replica whose move evens out its topic most; a follower rather than a leader.
+    [[nodiscard]] static std::size_t index_of(const Item& item, BrokerId id) {
+        return static_cast<std::size_t>(
+            std::ranges::find(item.replicas, id) - item.replicas.begin()
+        );
+    }
+    // A move must not make the partition's racks less even.
+    [[nodiscard]] bool can_move(const Item& item, BrokerId from, BrokerId to) const {
+        if (!item.movable || contains(item.replicas, to) || !contains(item.replicas, from))
+            return false;
+        return rack_of(from) == rack_of(to) ||
+               in_rack(item, rack_of(to)) < in_rack(item, rack_of(from));
+    }
+    // The replica whose move evens out its topic most, then the bytes; a follower rather than a
+    // leader.
     bool move_one(BrokerId from, BrokerId to) {
-        const std::int64_t from_rack = rack_of(from);
-        const std::int64_t to_rack = rack_of(to);
+        const std::int64_t ideal =
+            excess(from, to) / (usable_[from].replicas - usable_[to].replicas);
         Item* best = nullptr;
         std::size_t best_at = 0;
-        std::tuple<std::int64_t, bool> best_gain;
+        std::tuple<std::int64_t, std::int64_t, bool> best_gain;
         for (Item& item : items_) {
-            if (!item.movable || contains(item.replicas, to)) continue;
-            const auto found = std::ranges::find(item.replicas, from);
-            if (found == item.replicas.end()) continue;
-            const auto at = static_cast<std::size_t>(found - item.replicas.begin());
-            if (from_rack != to_rack && in_rack(item, to_rack) + 1 > in_rack(item, from_rack))
-                continue;
-            const std::tuple gain((*item.topic)[from] - (*item.topic)[to], at != 0);
+            if (!can_move(item, from, to) || !fits(item.bytes(), to)) continue;
+            const std::size_t at = index_of(item, from);
+            const std::tuple gain(
+                (*item.topic)[from] - (*item.topic)[to],
+                -std::abs(item.bytes() - ideal) / kNegligibleBytes,
+                at != 0
+            );
             if (best != nullptr && gain <= best_gain) continue;
             best = &item;
             best_at = at;
@@ -243,6 +292,48 @@ class Layout {
         }
         if (best == nullptr) return false;
         replace(*best, best_at, to);
+        return true;
+    }
+
+    bool level_bytes_once() {
+        std::set<std::pair<std::int64_t, BrokerId>> by_bytes;
+        for (const auto& [id, load] : usable_) by_bytes.emplace(load.bytes, id);
+        for (auto full = by_bytes.rbegin(); full != by_bytes.rend(); ++full) {
+            for (const auto& [bytes, to] : by_bytes)
+                if (excess(full->second, to) > 0 && swap_one(full->second, to)) return true;
+        }
+        return false;
+    }
+    // Swaps a large replica for a small one, which keeps the counts even. The gap must shrink
+    // noticeably, and by at least a fifth of the bytes that are copied.
+    bool swap_one(BrokerId from, BrokerId to) {
+        const std::int64_t gap = excess(from, to);
+        const std::int64_t ideal = gap / 2;
+        std::map<std::int64_t, Item*> returns;  // by size; null: nothing needs to move back
+        if (usable_[from].replicas > usable_[to].replicas) returns.emplace(0, nullptr);
+        for (Item& item : items_)
+            if (can_move(item, to, from)) returns.emplace(item.bytes(), &item);
+        Item* large = nullptr;
+        Item* small = nullptr;
+        std::int64_t best_gain = 0;
+        for (Item& item : items_) {
+            // Both replicas are on that disk until the swap is done.
+            if (!can_move(item, from, to) || !fits(item.bytes(), to)) continue;
+            auto other = returns.lower_bound(item.bytes() - ideal);
+            if (other != returns.begin()) --other;
+            for (int tried = 0; tried < 2 && other != returns.end(); ++tried, ++other) {
+                const std::int64_t net = item.bytes() - other->first;
+                const std::int64_t gain =
+                    std::min(net, gap - net) - ((item.bytes() + other->first) / 10);
+                if (gain <= best_gain || std::min(net, gap - net) < gap / 10'000) continue;
+                best_gain = gain;
+                large = &item;
+                small = other->second;
+            }
+        }
+        if (large == nullptr) return false;
+        replace(*large, index_of(*large, from), to);
+        if (small != nullptr) replace(*small, index_of(*small, to), from);
         return true;
     }
 
@@ -300,6 +391,17 @@ class Layout {
         );
     }
 
+    [[nodiscard]] static Status too_large(const Item& item, BrokerId to) {
+        return fail(
+            ErrorCode::kNoSpace,
+            "partition " + item.partition->id.to_string() + " (" +
+                std::to_string(item.bytes() >> 20U) + " MiB) would fill broker " +
+                std::to_string(to.value) +
+                " to more than 90 %, and no other broker can take it; add disk space or a broker, "
+                "shorten the retention, or reassign it by hand"
+        );
+    }
+
     const PlanOptions& options_;
     std::size_t steps_ = 0;
     std::map<std::string, TopicCounts> per_topic_;
@@ -320,6 +422,7 @@ Result<Plan> plan_balance(
     SEALANE_CHECK(layout.set_replication());
     layout.spread_over_racks();
     layout.level_replicas();
+    layout.level_bytes();
     layout.level_leaders();
     return layout.plan();
 }

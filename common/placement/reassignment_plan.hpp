@@ -4,6 +4,7 @@
 //
 // A balanced cluster has, in this order: no replica on an excluded broker; each partition spread
 // over racks as evenly as the racks allow; replica counts of the brokers within one of each other;
+// their bytes within 10 % or 64 MiB, as far as swapping replicas helps;
 // preferred leaderships within one of each other as far as the replicas allow. Moving a leadership
 // only changes the order of a partition's replicas and copies no data.
 
@@ -19,7 +20,8 @@ struct Partition {
     TopicPartition id;
     Replicas replicas;  // those that it has when a running reassignment ends
     Replicas in_sync;
-    bool movable = true;  // false: it only counts as load
+    bool movable = true;     // false: it only counts as load
+    std::int64_t bytes = 0;  // of one replica
 };
 
 struct Move {
@@ -38,7 +40,8 @@ struct PlanOptions {
 };
 
 // Brokers that are not usable keep what they hold and get nothing. kInvalidReplicationFactor names
-// a partition that needs more brokers than there are.
+// a partition that needs more brokers than there are, and kNoSpace one that must move and would
+// take its new broker over the limit of its space.
 [[nodiscard]] Result<Plan> plan_balance(
     const std::vector<Broker>& brokers,
     const std::vector<Partition>& partitions,

@@ -186,6 +186,12 @@ std::shared_ptr<const StoredBytes> LinuxFile::stretch(std::uint64_t at, std::siz
     return std::make_shared<FileStretch>(file_, at, count);
 }
 
+void LinuxFile::drop_cached_pages(std::uint64_t at, std::uint64_t count) {
+    (void)::posix_fadvise(
+        file_->fd, static_cast<off_t>(at), static_cast<off_t>(count), POSIX_FADV_DONTNEED
+    );
+}
+
 runtime::FileStamp LinuxFile::stamp() const {
     struct stat status{};
     if (::fstat(file_->fd, &status) != 0) return {};

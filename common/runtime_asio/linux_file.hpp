@@ -2,6 +2,7 @@
 // LinuxFile: one open file (runtime::File) and the descriptor that it shares with work on the pool.
 
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/page_cache.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 #include "common/runtime_asio/file_pools.hpp"
@@ -39,7 +40,8 @@ struct OpenFile {
 
 class LinuxFile final : public runtime::File,
                         public runtime::FileTime,
-                        public runtime::UrgentSyncs {
+                        public runtime::UrgentSyncs,
+                        public runtime::CachedPages {
  public:
     LinuxFile(
         std::shared_ptr<OpenFile> file,
@@ -60,6 +62,7 @@ class LinuxFile final : public runtime::File,
     [[nodiscard]] runtime::FileStamp stamp() const override;
     [[nodiscard]] Result<WallTime> modified() const override;
     [[nodiscard]] Status set_modified(WallTime at) override;
+    void drop_cached_pages(std::uint64_t at, std::uint64_t count) override;
     void make_syncs_urgent() override { file_->has_urgent_syncs = true; }
 
  private:

@@ -200,7 +200,16 @@ groups:
         annotations:
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-replica-is-damaged
           summary: "{{ $labels.instance }} found corrupt data on disk"
-          description: The replica is copied again from its leader. If this repeats, the disk is failing.
+          description: The replica is repaired from its leader. If this repeats, the disk is failing.
+      - alert: SealaneUpkeepOverdue
+        expr: sealane_log_upkeep_overdue > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-background-task-is-overdue
+          summary: "the {{ $labels.task }} of {{ $labels.directory }} on {{ $labels.instance }} does not finish"
+          description: Look for errors in the broker's log, and check the task's rate limit.
       - alert: SealaneRecordsLost
         expr: sealane_log_lost_record_sets > 0
         labels: {severity: critical}

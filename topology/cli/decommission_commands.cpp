@@ -55,8 +55,10 @@ Task<Status> set_draining(ClusterSession& session, std::set<BrokerId> brokers, b
 }
 
 // Refuses if the cluster could not work after these brokers have stopped.
-Status check_can_leave(const ClusterState& state, const std::set<BrokerId>& leaving) {
-    SEALANE_CHECK(plan_balance(state, {.exclude = leaving, .topics = {}}));
+Status check_can_leave(
+    const ClusterState& state, const std::set<BrokerId>& leaving, const placement::DiskUsage& disks
+) {
+    SEALANE_CHECK(plan_balance(state, {.exclude = leaving, .topics = {}}, disks));
     if (!state.quorum) return {};
     const auto& voters = state.quorum->voters;
     const auto staying =
@@ -78,7 +80,8 @@ Task<Result<ExitCode>> decommission(ClusterSession& session) {
         co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     SEALANE_CO_TRY(const std::set<BrokerId> leaving, registered_brokers_named(session, state));
-    SEALANE_CO_CHECK(check_can_leave(state, leaving));
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
+    SEALANE_CO_CHECK(check_can_leave(state, leaving, disk_usage_of(disks)));
     SEALANE_CO_CHECK(co_await set_draining(session, leaving, true));
     const std::string names = "broker " + id_list({leaving.begin(), leaving.end()});
     Progress progress(session.context.invocation.enabled("quiet"));

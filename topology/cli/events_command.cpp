@@ -11,6 +11,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/time_flag.hpp"
 #include "topology/cli/topology_source.hpp"
 
 namespace sealane::topology {
@@ -53,13 +54,6 @@ Result<std::optional<Pair>> pair_of_events(const CommandContext& context) {
     return *pair;
 }
 
-// Also accepts the form of the TIME column.
-auto parse_event_time(std::string text) {
-    if (text.ends_with(" UTC")) text.replace(text.rfind(' '), std::string::npos, "Z");
-    std::ranges::replace(text, ' ', 'T');
-    return config::parse_time(text);
-}
-
 Result<Timeline::Filter> event_filter(const CommandContext& context) {
     const Invocation& invocation = context.invocation;
     Timeline::Filter filter;
@@ -68,17 +62,8 @@ Result<Timeline::Filter> event_filter(const CommandContext& context) {
     if (last < 1 || last > kMostEventsShown)
         return fail(ErrorCode::kBadConfig, concat("--last is 1 to ", kMostEventsShown));
     filter.newest = static_cast<std::size_t>(last);
-    if (!invocation.has("since")) return filter;
-    if (const auto age = config::parse_duration(invocation.text("since"))) {
-        filter.since.ms = context.world.wall().ms - to_ms(*age);
-    } else if (const auto time = parse_event_time(invocation.text("since"))) {
-        filter.since = *time;
-    } else {
-        return fail(
-            ErrorCode::kBadConfig,
-            "--since is a duration such as 24h, or a time such as 2026-12-01T08:00Z"
-        );
-    }
+    SEALANE_TRY(const auto since, past_time_flag(context, "since"));
+    if (since) filter.since = *since;
     return filter;
 }
 

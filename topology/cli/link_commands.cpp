@@ -2,11 +2,13 @@
 // promote.
 
 #include "common/kafka/messages/mirror.hpp"
+#include "topology/base/text_format.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/time_flag.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
@@ -148,7 +150,24 @@ std::string verification_summary(std::vector<LinkVerdict> verdicts) {
     return table.text() + notes + (verdicts.empty() ? "" : "\n" + link_verdicts_text(verdicts));
 }
 
+Result<VerifiedTimes> verified_times(const CommandContext& context) {
+    VerifiedTimes times;
+    SEALANE_TRY(times.since, past_time_flag(context, "since"));
+    if (context.invocation.has("until") && context.invocation.text("until") != "end") {
+        SEALANE_TRY(times.until, past_time_flag(context, "until"));
+    }
+    if (times.since && *times.since >= times.until.value_or(context.world.wall()))
+        return fail(
+            ErrorCode::kBadConfig,
+            std::string("--since must be earlier than ") + (times.until ? "--until" : "now") +
+                ", as in --since=48h --until=24h"
+        );
+    return times;
+}
+
 Task<ExitCode> verify(CommandContext context) {
+    const auto times = verified_times(context);
+    if (!times) co_return refused(times.error());
     const auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
@@ -173,7 +192,7 @@ Task<ExitCode> verify(CommandContext context) {
     }
     const auto method =
         context.invocation.enabled("records") ? VerifyBy::kRecords : VerifyBy::kSize;
-    const auto verdicts = co_await verify_links(pool, links, progress, *deadline, method);
+    const auto verdicts = co_await verify_links(pool, links, progress, *deadline, method, *times);
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());
     if (context.invocation.json()) {
@@ -184,6 +203,8 @@ Task<ExitCode> verify(CommandContext context) {
                 ? verification_summary(*verdicts)
                 : link_verdicts_text(*verdicts)
         );
+        if (times->since) print("not verified: records before " + utc_text(*times->since) + "\n");
+        if (times->until) print("not verified: records since " + utc_text(*times->until) + "\n");
     }
     for (const LinkVerdict& verdict : *verdicts) {
         if (verdict.different() != 0) co_return ExitCode::kBadData;
@@ -337,11 +358,12 @@ std::vector<CommandSpec> link_commands() {
                     "their exact offset map.\n"
                     "A large replica link is compared by the brokers' digests, and read only where "
                     "those are not equal.\n"
+                    "--since and --until each take a time or an age, as in --since=24h.\n"
                     "The exit code is 65 if anything differs. Records that the target does not "
                     "have yet count as\n"
                     "behind, not as different. --timeout limits only the time without "
                     "progress.\nOn a terminal, equal partitions are listed only with --verbose.",
-         .flags = {"topology", "records"},
+         .flags = {"topology", "records", "since", "until"},
          .arguments_min = 0,
          .arguments_max = 100,
          .body = verify},

@@ -94,7 +94,10 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
         const ClusterState state,
         co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
-    SEALANE_CO_TRY(const ReassignmentPlan moves, plan_balance(state, options));
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
+    SEALANE_CO_TRY(
+        const ReassignmentPlan moves, plan_balance(state, options, disk_usage_of(disks))
+    );
     const auto document = reassignment_json(moves, PlanSide::kTo);
     if (invocation.has("to")) SEALANE_CO_CHECK(write_file(invocation.text("to"), document));
     if (invocation.json()) {
@@ -106,7 +109,6 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
         note(session.name + " is balanced: nothing to move");
         co_return ExitCode::kOk;
     }
-    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
     note(plan_summary(moves, bytes_of(moves, disks)));
     if (invocation.has("to")) {
         note("to run it: " + session.line_of({"cluster reassign apply", {invocation.text("to")}}));
@@ -290,7 +292,10 @@ Task<Result<ExitCode>> drain(ClusterSession& session) {
             co_return ExitCode::kOk;
         }
         moved = std::max(moved, held.size());
-        SEALANE_CO_TRY(const ReassignmentPlan moves, plan_drain(state, broker));
+        const auto disks = co_await read_disks(session.cluster, state, deadline);
+        SEALANE_CO_TRY(
+            const ReassignmentPlan moves, plan_drain(state, broker, disk_usage_of(disks))
+        );
         SEALANE_CO_CHECK(co_await carry_out(session, moves, progress, deadline));
         SEALANE_CO_CHECK(co_await await_moves(session, held, progress, deadline));
     }

@@ -10,15 +10,22 @@ namespace {
 Result<ReassignmentPlan> plan_with(
     decltype(&placement::plan_balance) planner,
     const ClusterState& state,
-    const BalanceOptions& options
+    const BalanceOptions& options,
+    const placement::DiskUsage& disks
 ) {
     std::vector<placement::Broker> brokers;
     for (const ClusterBroker& broker : state.brokers)
-        brokers.push_back({broker.id, broker.rack, !broker.fenced});
+        brokers.push_back({broker.id, broker.rack, !broker.fenced, disks.space_of(broker.id)});
     std::vector<placement::Partition> partitions;
     for (const ClusterPartition& partition : state.partitions) {
         const bool movable = options.topics.empty() || options.topics.contains(partition.id.topic);
-        partitions.push_back({partition.id, partition.target(), partition.in_sync, movable});
+        partitions.push_back(
+            {partition.id,
+             partition.target(),
+             partition.in_sync,
+             movable,
+             disks.size_of(partition.id)}
+        );
     }
     SEALANE_TRY(
         const placement::Plan moves,
@@ -33,12 +40,16 @@ Result<ReassignmentPlan> plan_with(
 
 }  // namespace
 
-Result<ReassignmentPlan> plan_balance(const ClusterState& state, const BalanceOptions& options) {
-    return plan_with(placement::plan_balance, state, options);
+Result<ReassignmentPlan> plan_balance(
+    const ClusterState& state, const BalanceOptions& options, const placement::DiskUsage& disks
+) {
+    return plan_with(placement::plan_balance, state, options, disks);
 }
 
-Result<ReassignmentPlan> plan_drain(const ClusterState& state, BrokerId broker) {
-    return plan_with(placement::plan_drain, state, {.exclude = {broker}, .topics = {}});
+Result<ReassignmentPlan> plan_drain(
+    const ClusterState& state, BrokerId broker, const placement::DiskUsage& disks
+) {
+    return plan_with(placement::plan_drain, state, {.exclude = {broker}, .topics = {}}, disks);
 }
 
 }  // namespace sealane::topology

@@ -267,6 +267,11 @@ class Judge {
     [[nodiscard]] static std::string advice_for_process(const ReportedCondition& reported) {
         namespace kind = kafka::condition;
         if (reported.kind == kind::kMetadataFailed) return "fix the cause, then restart the broker";
+        if (reported.kind == kind::kUpkeepOverdue)
+            return "look for errors in the broker's log, and check whether its disk is saturated";
+        if (reported.kind == kind::kRepairLacksSpace)
+            return "free that space, or reassign the partition; if the other replicas are intact, "
+                   "you can also delete that directory while the broker is stopped";
         if (reported.kind == kind::kFileDescriptors)
             return "close idle clients, or raise the limit (LimitNOFILE, ulimit -Hn)";
         if (is_about_address(reported))

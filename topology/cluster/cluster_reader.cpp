@@ -270,6 +270,15 @@ Task<Result<ClusterState>> read_cluster_state(
     co_return state;
 }
 
+placement::DiskUsage disk_usage_of(const std::map<BrokerId, BrokerDisk>& disks) {
+    placement::DiskUsage usage;
+    for (const auto& [broker, disk] : disks) {
+        usage.add_disk(broker, disk.used_bytes, disk.free_bytes);
+        for (const auto& [id, bytes] : disk.sizes) usage.add_replica(id, bytes);
+    }
+    return usage;
+}
+
 Task<std::map<BrokerId, BrokerDisk>> read_disks(
     client::ClusterClient& cluster, const ClusterState& state, Instant deadline
 ) {

@@ -3,6 +3,7 @@
 // same commands work with Sealane and with Apache Kafka.
 
 #include "common/client/cluster_client.hpp"
+#include "common/placement/disk_usage.hpp"
 #include "topology/cluster/cluster_state.hpp"
 
 #include <map>
@@ -22,6 +23,7 @@ struct BrokerDisk {
     std::int64_t free_bytes = -1;  // -1: not told
     std::map<TopicPartition, std::int64_t> sizes;
 };
+[[nodiscard]] placement::DiskUsage disk_usage_of(const std::map<BrokerId, BrokerDisk>& disks);
 // Brokers that do not answer are left out.
 [[nodiscard]] runtime::Task<std::map<BrokerId, BrokerDisk>> read_disks(
     client::ClusterClient& cluster, const ClusterState& state, Instant deadline

@@ -8,6 +8,7 @@
 // leadership only changes the order of a partition's replicas and copies no data.
 
 #include "common/base/result.hpp"
+#include "common/placement/disk_usage.hpp"
 #include "topology/cluster/cluster_state.hpp"
 
 #include <set>
@@ -34,11 +35,13 @@ struct BalanceOptions {
 // Fenced brokers keep what they hold (they may come back) and get nothing. kNotEnoughReplicas: a
 // partition needs more brokers than there are; the text names it.
 [[nodiscard]] Result<ReassignmentPlan> plan_balance(
-    const ClusterState& state, const BalanceOptions& options
+    const ClusterState& state, const BalanceOptions& options, const placement::DiskUsage& disks = {}
 );
 // Every replica of `broker` goes elsewhere, nothing else moves. Empty when it holds nothing.
 // Planned again later, it goes on with what is left.
-[[nodiscard]] Result<ReassignmentPlan> plan_drain(const ClusterState& state, BrokerId broker);
+[[nodiscard]] Result<ReassignmentPlan> plan_drain(
+    const ClusterState& state, BrokerId broker, const placement::DiskUsage& disks = {}
+);
 
 // Somebody's own assignment: partition and replicas. Answers the moves that it asks for, without
 // those that are so already; kBadConfig lists everything that is wrong with it.

@@ -565,7 +565,10 @@ void plan_brokers(const Situation& situation, const ClusterFacts& cluster, StepP
 }
 
 Result<ReassignmentPlan> drain_moves(
-    const Situation& situation, const DeploymentStep& step, ClusterState state
+    const Situation& situation,
+    const DeploymentStep& step,
+    ClusterState state,
+    const placement::DiskUsage& disks
 ) {
     for (ClusterBroker& broker : state.brokers)
         broker.fenced =
@@ -573,7 +576,7 @@ Result<ReassignmentPlan> drain_moves(
             std::ranges::none_of(situation.processes, [&](const ProcessFacts& one) {
                 return one.is_wanted() && one.cluster == step.cluster && one.id == broker.id;
             });
-    return plan_drain(state, step.broker);
+    return plan_drain(state, step.broker, disks);
 }
 
 }  // namespace sealane::topology

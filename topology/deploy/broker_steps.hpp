@@ -12,7 +12,10 @@ void plan_brokers(const Situation& situation, const ClusterFacts& cluster, StepP
 
 // The moves of a step of kind kDrain. They lead only to serving brokers of the file.
 [[nodiscard]] Result<ReassignmentPlan> drain_moves(
-    const Situation& situation, const DeploymentStep& step, ClusterState state
+    const Situation& situation,
+    const DeploymentStep& step,
+    ClusterState state,
+    const placement::DiskUsage& disks = {}
 );
 
 }  // namespace sealane::topology

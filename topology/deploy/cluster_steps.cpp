@@ -48,7 +48,8 @@ Task<Status> drain_broker(const ClusterStep& at, Instant deadline) {
         if (const ClusterPartition* const partition = state.partition(one.partition);
             partition != nullptr && partition->removing != one.removing)
             co_return unless_obstacle("the cluster keeps moving the replicas");
-    SEALANE_CO_TRY(const ReassignmentPlan moves, drain_moves(at.situation, at.step, state));
+    const auto disks = disk_usage_of(co_await read_disks(at.cluster, state, deadline));
+    SEALANE_CO_TRY(const ReassignmentPlan moves, drain_moves(at.situation, at.step, state, disks));
     std::vector<client::PartitionTarget> targets;
     for (const ReplicaMove& move : moves) targets.push_back({move.partition, move.to});
     if (!targets.empty()) {

@@ -4,6 +4,7 @@
 #include "topology/verify/common_records.hpp"
 #include "topology/verify/deleted_records.hpp"
 #include "topology/verify/record_cursor.hpp"
+#include "topology/verify/time_window.hpp"
 
 #include <algorithm>
 
@@ -31,12 +32,23 @@ struct OriginRuns {
     [[nodiscard]] Offset next_source() const {
         return runs.empty() ? position : runs.back().source_end_offset;
     }
-    // From the first run to the end of the last one.
-    [[nodiscard]] LogExtent target_extent() const {
-        if (runs.empty()) return {};
-        const Run& last = runs.back();
-        const std::int64_t count = last.source_end_offset - last.source_base_offset;
-        return {runs.front().target_base_offset, last.target_base_offset + count};
+    // From the first copy of these source offsets to the end of the last one.
+    [[nodiscard]] LogExtent target_extent(LogExtent source) const {
+        LogExtent found;
+        for (const Run& run : runs) {
+            const LogExtent part = source.overlap({run.source_base_offset, run.source_end_offset});
+            if (part.count() == 0) continue;
+            const std::int64_t shift = run.target_base_offset - run.source_base_offset;
+            if (found.start == kNoOffset) found.start = part.start + shift;
+            found.end = part.end + shift;
+        }
+        return found;
+    }
+    [[nodiscard]] std::int64_t count_in(LogExtent source) const {
+        std::int64_t count = 0;
+        for (const Run& run : runs)
+            count += source.overlap({run.source_base_offset, run.source_end_offset}).count();
+        return count;
     }
 };
 
@@ -153,12 +165,17 @@ Task<Result<OriginRuns>> replicated_runs(
             namesakes.insert(namesakes.begin(), origin);
         return false;
     };
+    const kafka::MirrorOrigin own{
+        cluster_id, topic_id, verdict.source.topic, verdict.source.partition
+    };
+    SEALANE_CO_TRY(
+        const LogExtent extent, co_await window_in_aggregate(sides, own, verdict.target)
+    );
     SEALANE_CO_TRY(
         OriginRuns found,
-        co_await read_runs(
-            sides.target, verdict.target, sides.target_extent, is_source, sides.timeout
-        )
+        co_await read_runs(sides.target, verdict.target, extent, is_source, sides.timeout)
     );
+    if (extent.start > sides.target_extent.start) co_return found;
     for (const kafka::MirrorOrigin& origin : namesakes) {
         CopiedLog earlier{origin, {}};
         earlier.position.target_topic = verdict.target.topic;
@@ -175,7 +192,7 @@ Task<OriginRuns> runs_from_target(ComparedSides sides, const PartitionVerdict& v
         return origin.cluster_id == sides.target.metadata().cluster_id();
     };
     const auto runs = co_await read_runs(
-        sides.source, verdict.source, sides.source_extent, is_target, sides.timeout
+        sides.source, verdict.source, sides.source_window(), is_target, sides.timeout
     );
     co_return runs.value_or(OriginRuns{});
 }
@@ -202,10 +219,7 @@ class SideBySide {
             return true;
         }
         const auto wanted = runs_.source_of(ours->offset);
-        if (!wanted) {
-            target.pop();
-        } else if (*wanted < sides_.source_extent.start) {
-            ++verdict_.only_at_target;
+        if (!wanted || *wanted < sides_.source_window().start || *wanted >= sides_.window.end) {
             target.pop();
         } else if (theirs == nullptr || theirs->offset > *wanted) {
             missing_at_source(ours->offset, *wanted);
@@ -296,19 +310,26 @@ Task<Status> compare_aggregate(
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
-    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, verdict));
     verdict.never_replicated = std::max<std::int64_t>(0, sides.source_extent.start - position);
+    if (sides.window.count() == 0) co_return Status{};
+    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, verdict));
     if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
+    // What either side has expired is counted, and not read.
+    LogExtent read = sides.source_window();
+    verdict.only_at_target = runs.count_in({sides.window.start, sides.source_extent.start});
+    const Offset excused_end = std::min({sides.first_required, runs.first_source(), read.end});
+    count_deleted(sides, {read.start, excused_end}, verdict);
+    read.start = std::max(read.start, excused_end);
     RecordCursor source(
         sides.source,
         verdict.source,
-        sides.source_extent.start,
-        sides.source_extent.end,
+        read.start,
+        read.end,
         sides.timeout,
         client::Isolation::kReadCommitted
     );
-    const LogExtent replicated = runs.target_extent();
+    const LogExtent replicated = runs.target_extent({read.start, sides.window.end});
     RecordCursor target(
         sides.target, verdict.target, replicated.start, replicated.end, sides.timeout
     );

@@ -45,6 +45,24 @@ std::optional<Beginning> common_beginning(
     return std::nullopt;
 }
 
+// Narrows the comparison to the nearest known places around the window. A compacted topic is read
+// to its end, because later records supersede those of the window.
+void narrow_to_window(const kafka::LinkPosition& carried, ComparedSides& sides, Beginning& from) {
+    const LogExtent window = sides.window;
+    for (const kafka::CarriedRange& range : carried.ranges) {
+        const auto place_of = [&range](Offset at) {
+            const auto passed = std::clamp<std::int64_t>(at - range.source, 0, range.count);
+            return Beginning{range.source + passed, range.target + passed};
+        };
+        const Beginning first = place_of(window.start);
+        if (first.source > from.source && first.source <= window.start) from = first;
+        const Beginning end = place_of(window.end);
+        if (end.source < window.end || sides.compacted) continue;
+        sides.source_extent.end = std::min(sides.source_extent.end, end.source);
+        sides.target_extent.end = std::min(sides.target_extent.end, end.target);
+    }
+}
+
 // Compaction excuses a missing record, but it keeps a record of each live key, and changes none.
 // Another producer's value of the key has another timestamp.
 class LiveKeys {
@@ -199,6 +217,7 @@ Task<Status> walk_by_contents(
 Task<Status> count_deleted_contents(
     ComparedSides sides, LogExtent offsets, PartitionVerdict& verdict
 ) {
+    offsets = offsets.overlap(sides.window);
     if (offsets.start >= offsets.end) co_return Status{};
     const Offset first = std::clamp(sides.first_required, offsets.start, offsets.end);
     count_deleted(sides, {offsets.start, first}, verdict);
@@ -287,10 +306,11 @@ Task<Status> compare_contents(
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
-    const auto from = carried == nullptr ? std::nullopt : common_beginning(*carried, sides);
+    auto from = carried == nullptr ? std::nullopt : common_beginning(*carried, sides);
+    if (from) narrow_to_window(*carried, sides, *from);
     const Offset carried_to = carried == nullptr ? Offset(0) : carried->next;
     if (from) verdict.not_compared = from->unknown;
-    const Offset first = from ? from->source : std::max(carried_to, sides.source_extent.start);
+    const Offset first = from ? from->source : std::max(carried_to, sides.source_window().start);
     if (carried != nullptr && !carried->ranges.empty() && sides.target_extent.start > Offset(0)) {
         const LogExtent deleted{
             std::max(carried->ranges.front().source, sides.source_extent.start),
@@ -326,7 +346,7 @@ Task<Status> compare_contents(
         verdict.never_replicated =
             std::max<std::int64_t>(0, sides.source_extent.start - carried_to);
     if (status && is_standby && carried != nullptr) {
-        both.keys().judge_deleted(carried_to, sides.source_extent.start == Offset(0), verdict);
+        both.keys().judge_deleted(carried_to, sides.source_window().start == Offset(0), verdict);
         if (carried->others != kNoOffset)
             verdict.differs(
                 "another producer has written to the standby, from target offset " +

@@ -112,7 +112,7 @@ Task<Status> compare_compacted(
         if (theirs != nullptr) SEALANE_CO_CHECK(latest.at_source(*theirs));
         if (ours != nullptr) SEALANE_CO_CHECK(latest.at_target(*ours));
         if (theirs != nullptr && ours != nullptr) {
-            compare_pair(*theirs, *ours, verdict);
+            if (ours->offset < common_end) compare_pair(*theirs, *ours, verdict);
         } else if ((theirs != nullptr ? theirs : ours)->offset < common_end) {
             ++verdict.superseded;
         }
@@ -170,11 +170,9 @@ Task<Status> compare_replica(
 ) {
     const LogExtent common = sides.common_extent();
     const LogExtent source = sides.source_extent;
-    verdict.behind =
-        std::max<std::int64_t>(0, source.end - std::max(source.start, sides.target_extent.end));
-    verdict.only_at_target = std::max<std::int64_t>(
-        0, std::min(source.start, sides.target_extent.end) - sides.target_extent.start
-    );
+    verdict.behind = sides.source_window().overlap({sides.target_extent.end, source.end}).count();
+    verdict.only_at_target =
+        sides.target_extent.overlap({sides.window.start, source.start}).count();
     count_deleted(sides, {source.start, std::min(sides.target_extent.start, source.end)}, verdict);
     const Offset target_end = sides.target_extent.end;
     if (target_end > Offset(0))

@@ -16,6 +16,10 @@ namespace sealane::topology {
 struct LogExtent {
     Offset start = kNoOffset;
     Offset end = kNoOffset;  // high watermark, or last stable offset of an aggregate's source
+    [[nodiscard]] std::int64_t count() const { return std::max<std::int64_t>(0, end - start); }
+    [[nodiscard]] LogExtent overlap(LogExtent other) const {
+        return {std::max(start, other.start), std::min(end, other.end)};
+    }
 };
 
 struct ComparedSides {
@@ -36,13 +40,11 @@ struct ComparedSides {
     // Both are set if the link translates the schema IDs of the topic.
     BatchFilter source_filter = nullptr;
     BatchFilter target_filter = nullptr;
-    // The offsets that both sides have. If there are none, it does not end above its start.
-    [[nodiscard]] LogExtent common_extent() const {
-        return {
-            std::max(source_extent.start, target_extent.start),
-            std::min(source_extent.end, target_extent.end)
-        };
-    }
+    // The offsets of the window that both sides have. If there are none, it does not end above its
+    // start.
+    [[nodiscard]] LogExtent common_extent() const { return source_window().overlap(target_extent); }
+    [[nodiscard]] LogExtent source_window() const { return source_extent.overlap(window); }
+    LogExtent window{Offset(0), Offset(INT64_MAX)};  // the source offsets of the verified times
 };
 
 // Offsets at which both sides are known to have the same batches.

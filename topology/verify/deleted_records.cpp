@@ -48,6 +48,7 @@ runtime::Task<Result<Offset>> first_required_offset(
 }
 
 void count_deleted(const ComparedSides& sides, LogExtent offsets, PartitionVerdict& verdict) {
+    offsets = offsets.overlap(sides.window);
     if (offsets.start >= offsets.end) return;
     const Offset first = std::clamp(sides.first_required, offsets.start, offsets.end);
     verdict.only_at_source += first - offsets.start;

@@ -17,6 +17,7 @@
 #include "topology/verify/compare_replica.hpp"
 #include "topology/verify/deleted_records.hpp"
 #include "topology/verify/schema_comparison.hpp"
+#include "topology/verify/time_window.hpp"
 
 #include <algorithm>
 #include <map>
@@ -147,7 +148,7 @@ class LinkVerification {
           test_idle_(std::move(is_idle)),
           schemas_(schemas) {}
 
-    Task<Result<LinkVerdict>> run(VerifyBy method) {
+    Task<Result<LinkVerdict>> run(VerifyBy method, VerifiedTimes times) {
         // First: whatever is replicated meanwhile is behind it.
         SEALANE_CO_TRY(kept_, co_await positions_kept_by(target_, link_, deadline()));
         SEALANE_CO_TRY(const auto topics, co_await selected_topics());
@@ -164,6 +165,7 @@ class LinkVerification {
             );
         if (link_.kind == LinkKind::kAggregate && !kept_)
             SEALANE_CO_CHECK(co_await read_positions(topics));
+        SEALANE_CO_CHECK(co_await set_windows(times));
         std::vector<Job*> all;
         for (Job& job : jobs_) all.push_back(&job);
         SEALANE_CO_CHECK(co_await look_up_extents(std::move(all)));
@@ -188,6 +190,7 @@ class LinkVerification {
         for (Job* job : alone) SEALANE_CO_CHECK(co_await verify(*job));
         LinkVerdict verdict{link_.name.value, {}};
         for (Job& job : jobs_) verdict.partitions.push_back(std::move(job.verdict));
+        verdict.times = times;
         verdict.gaps = co_await read_ledgered_gaps(target_, link_.name.value, deadline());
         co_return verdict;
     }
@@ -313,6 +316,16 @@ class LinkVerification {
         );
         for (const LinkPartitionStatus& one : partitions)
             by_source.at(one.source)->position = one.next;
+        co_return Status{};
+    }
+
+    Task<Status> set_windows(VerifiedTimes times) {
+        std::vector<TopicPartition> sources;
+        for (const Job& job : jobs_) sources.push_back(job.verdict.source);
+        SEALANE_CO_TRY(
+            const auto windows, co_await look_up_windows(source_, sources, times, deadline())
+        );
+        for (Job& job : jobs_) job.sides.window = windows.at(job.verdict.source);
         co_return Status{};
     }
 
@@ -478,13 +491,14 @@ Task<Result<LinkVerdict>> verify_link(
     Instant deadline,
     VerifyBy method,
     IdleTest is_idle,
-    SchemaComparison* schemas
+    SchemaComparison* schemas,
+    VerifiedTimes times
 ) {
     const Duration timeout = deadline - source.world().now();
     LinkVerification verification(
         source, target, link, std::move(progress), timeout, std::move(is_idle), schemas
     );
-    co_return co_await verification.run(method);
+    co_return co_await verification.run(method, times);
 }
 
 }  // namespace sealane::topology

@@ -11,6 +11,7 @@
 #include "topology/verify/ledgered_gaps.hpp"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,10 +41,19 @@ struct PartitionVerdict {
     void differs(std::string what, std::int64_t records = 1);
 };
 
+// In each source partition: from the first record at or after `since`, up to the first one at or
+// after `until`.
+struct VerifiedTimes {
+    std::optional<WallTime> since = std::nullopt;
+    std::optional<WallTime> until = std::nullopt;
+    [[nodiscard]] bool is_everything() const { return !since && !until; }
+};
+
 struct LinkVerdict {
     std::string link;
     std::vector<PartitionVerdict> partitions;
     Result<std::vector<LedgeredGap>> gaps = {};
+    VerifiedTimes times = {};
     [[nodiscard]] std::int64_t compared() const;
     [[nodiscard]] std::int64_t by_digest() const;
     [[nodiscard]] std::int64_t behind() const;
@@ -71,7 +81,8 @@ using IdleTest = std::function<runtime::Task<bool>()>;
     Instant deadline,
     VerifyBy method = VerifyBy::kSize,
     IdleTest is_idle = nullptr,
-    SchemaComparison* schemas = nullptr  // needed for a link that translates schema IDs
+    SchemaComparison* schemas = nullptr,  // needed for a link that translates schema IDs
+    VerifiedTimes times = {}
 );
 
 }  // namespace sealane::topology

@@ -27,8 +27,9 @@ constexpr Duration kLookForTotal = 2s;
 
 // The offsets that the link's topics hold at the source. Nothing if some are not known.
 runtime::Task<std::optional<std::int64_t>> offsets_to_verify(
-    client::ClusterClient& source, const Link& link, Instant deadline
+    client::ClusterClient& source, const Link& link, VerifiedTimes times, Instant deadline
 ) {
+    if (!times.is_everything()) co_return std::nullopt;
     const auto topics = co_await carried_topics(source, link, deadline);
     if (!topics) co_return std::nullopt;
     std::int64_t total = 0;
@@ -143,7 +144,8 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     std::vector<const Link*> links,
     ProgressSink& progress,
     Instant deadline,
-    VerifyBy method
+    VerifyBy method,
+    VerifiedTimes times
 ) {
     std::vector<LinkVerdict> verdicts;
     runtime::World& world = pool.world();
@@ -170,7 +172,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link->to.value));
         const std::string name = link->name.value;
         const auto total = co_await offsets_to_verify(
-            *source, *link, world.now() + std::min<Duration>(timeout, kLookForTotal)
+            *source, *link, times, world.now() + std::min<Duration>(timeout, kLookForTotal)
         );
         ProgressMeter meter(progress, "verifying " + name, "records", total, world.now());
         const auto told = [&meter, &world](std::int64_t compared) {
@@ -178,10 +180,18 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         };
         const auto is_idle = [&] { return is_idle_link(pool, *asked, world.now() + timeout); };
         auto verdict = co_await verify_link(
-            *source, *target, *link, told, world.now() + timeout, method, is_idle, schemas.get()
+            *source,
+            *target,
+            *link,
+            told,
+            world.now() + timeout,
+            method,
+            is_idle,
+            schemas.get(),
+            times
         );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
-        if (read.pair.empty())
+        if (read.pair.empty() && times.is_everything())
             SEALANE_CO_CHECK(co_await note_verified_copies(
                 *target, name, equal_topics(*verdict), world.now() + timeout
             ));
@@ -302,6 +312,8 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
             {"gaps", ledgered_gaps_json(verdict)},
             {"partitions", std::move(partitions)}
         });
+        if (verdict.times.since) rows.back().as_object()["since_ms"] = verdict.times.since->ms;
+        if (verdict.times.until) rows.back().as_object()["until_ms"] = verdict.times.until->ms;
     }
     return boost::json::object{{"links", std::move(rows)}};
 }

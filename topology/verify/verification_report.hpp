@@ -25,7 +25,8 @@ namespace sealane::topology {
     std::vector<const Link*> links,
     ProgressSink& progress,
     Instant deadline,
-    VerifyBy method = VerifyBy::kSize
+    VerifyBy method = VerifyBy::kSize,
+    VerifiedTimes times = {}
 );
 [[nodiscard]] std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts);
 // The lines of that text about the gap ledger.

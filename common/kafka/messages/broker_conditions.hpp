@@ -24,6 +24,9 @@ inline constexpr std::string_view kRecordsLost = "records-lost";
 // The broker has set aside other records: a damaged log, or some that may not have been committed.
 inline constexpr std::string_view kRecordsSetAside = "records-set-aside";
 inline constexpr std::string_view kLogDamaged = "log-damaged";  // and waiting for a repair
+inline constexpr std::string_view kRepairLacksSpace = "repair-lacks-space";
+// The scrub, compaction or retention has not completed a pass for too long.
+inline constexpr std::string_view kUpkeepOverdue = "upkeep-overdue";
 inline constexpr std::string_view kDefaultsDiffer = "defaults-differ";
 inline constexpr std::string_view kLateTransaction = "late-transaction";
 inline constexpr std::string_view kTlsFiles = "tls-files";

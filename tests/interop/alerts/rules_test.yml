@@ -39,6 +39,7 @@ tests:
       - {series: 'sealane_log_future_timestamp_partitions{instance="b"}', values: "1x40"}
       - {series: 'sealane_log_no_space_total{instance="b"}', values: "0+1x40"}
       - {series: 'sealane_log_corrupt_reads_total{instance="b"}', values: "0+1x40"}
+      - {series: 'sealane_log_upkeep_overdue{instance="b", task="scrub"}', values: "1x40"}
       - {series: 'sealane_log_cleanup_paused{instance="b"}', values: "1x40"}
       - {series: 'sealane_log_lost_record_sets{instance="b"}', values: "1x40"}
       - {series: 'sealane_cleaner_uncleanable_partitions{instance="b"}', values: "1x40"}
@@ -60,6 +61,7 @@ tests:
           - {labels: '{alertname="SealaneRetentionHeldBack"}', value: 1}
           - {labels: '{alertname="SealaneStoredBytesDamaged"}', value: 1}
           - {labels: '{alertname="SealaneRecordsLost"}', value: 1}
+          - {labels: '{alertname="SealaneUpkeepOverdue"}', value: 1}
           - {labels: '{alertname="SealaneCleanupPaused"}', value: 1}
           - {labels: '{alertname="SealaneCompactionStuck"}', value: 1}
           - {labels: '{alertname="SealaneHandshakesFail"}', value: 1}

@@ -78,6 +78,19 @@ TEST_P(Throttles, WithoutAListTheRateBoundsAReassignment) {
     EXPECT_TRUE(run_until([&] { return !state(0, "orders")->is_reassigning(); }));
 }
 
+TEST_P(Throttles, WithoutAListTheRateBoundsAReplacedBroker) {
+    start_all(3);
+    create("orders", {{1, 2, 3}});
+    write("orders", kBacklog, kBatchBytes);
+    set_rate(kThrottleRate);
+    kill(2);
+    nodes_[2]->disk.wipe();
+    start(2);
+    wait_serving(2);
+    expect_rate_for("orders", 10);
+    EXPECT_TRUE(run_until([&] { return in_sync("orders") == 3; }));
+}
+
 INSTANTIATE_TEST_SUITE_P(EitherSide, Throttles, testing::Values("leader", "follower"));
 
 class ReadQuota : public OperatedCluster {

@@ -79,7 +79,7 @@ offsets.retention.minutes 3 10080 no
 offsets.topic.num.partitions 3 4 no
 producer.id.expiration.ms 3 86400000 no
 queued.max.request.bytes 5 536870912 no
-sealane.scrub.bytes.per.second 5 4194304 yes
+sealane.scrub.bytes.per.second 5 134217728 yes
 socket.request.max.bytes 3 104857600 no
 super.users 2 - no
 transaction.max.timeout.ms 3 900000 no

@@ -226,7 +226,7 @@ TEST(LogClean, ReadersGoOnWhileItCleans) {
     EXPECT_TRUE(bench.world.log_sink().errors.empty());
 }
 
-TEST(LogClean, WhoeverTakesRecordsAwayEndsIt) {
+TEST(LogClean, ATruncationEndsACleaningButDeletingRecordsDoesNot) {
     for (const bool truncates : {true, false}) {
         CleanBench bench(compacted_log());
         ASSERT_TRUE(bench.open());
@@ -249,9 +249,9 @@ TEST(LogClean, WhoeverTakesRecordsAwayEndsIt) {
         });
         bench.world.run(tasks.join());
         ASSERT_TRUE(done && *done) << (*done).error().to_string();
-        EXPECT_FALSE((*done)->finished);
-        bench.check("after", truncates ? Offset(0) : Offset(20));
-        EXPECT_LE(bench.log->first_dirty_offset(), Offset(20));
+        EXPECT_EQ((*done)->finished, !truncates);
+        bench.check("after", truncates ? Offset(0) : Offset(36));
+        EXPECT_EQ(bench.log->first_dirty_offset() <= Offset(20), truncates);
     }
 }
 

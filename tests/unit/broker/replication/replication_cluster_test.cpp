@@ -340,7 +340,7 @@ TEST_F(ReplicationTest, RecordsThatHaveAllExpiredLeaveTheFollowersDisksToo) {
     for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(replica(i)->log_end(), Offset(4)) << host(i);
 }
 
-TEST_F(ReplicationTest, AReplicaWhoseRecordsRotIsCopiedAnew) {
+TEST_F(ReplicationTest, AReplicaWhoseRecordsRotIsRepaired) {
     start_all(3);
     create_topic();
     write(20);
@@ -476,7 +476,7 @@ TEST_F(ReplicationTest, ALeaderWhoseRecordsRotHandsOver) {
     stop_asking();
 }
 
-TEST_F(ReplicationTest, AReplicaWhoseProducersComeFromARottenBatchIsCopiedAnew) {
+TEST_F(ReplicationTest, AReplicaWhoseProducersComeFromARottenBatchIsRepaired) {
     start_all(3);
     create_topic();
     write(200);
@@ -488,7 +488,7 @@ TEST_F(ReplicationTest, AReplicaWhoseProducersComeFromARottenBatchIsCopiedAnew) 
     ASSERT_TRUE(inode);
     constexpr std::size_t kInProducerId = 49;
     (*inode)->flip_bit(kInProducerId);
-    // While the partition has no leader, the replica would be repaired in place.
+    // While the partition has no leader, the repair would set nothing aside.
     ASSERT_TRUE(run_until([&] { return leader() < 3 && in_sync(leader()) == 2; }));
     start(victim);
     ASSERT_TRUE(run_until([&] { return keeps_damaged_log(victim) && in_sync(leader()) == 3; }));

@@ -25,14 +25,24 @@ class VerifyDeleted : public testing::TestWithParam<VerifiedSetUp> {
         bench.run(std::move(script));
     }
 
-    static Task<LinkVerdict> verify(LinkBench& b, std::string begin = "earliest") {
+    static Task<LinkVerdict> verify(
+        LinkBench& b, std::string begin = "earliest", VerifiedTimes times = {}
+    ) {
         Link link;
         link.name.value = "link";
         link.kind = is_replica() ? LinkKind::kReplica : LinkKind::kAggregate;
         link.topics.include.emplace_back().value = kTrimmed.topic;
         link.begin = std::move(begin);
         const auto verdict = co_await verify_link(
-            b.cluster("source"), b.cluster("target"), link, [](std::int64_t) {}, b.soon()
+            b.cluster("source"),
+            b.cluster("target"),
+            link,
+            [](std::int64_t) {},
+            b.soon(),
+            VerifyBy::kSize,
+            nullptr,
+            nullptr,
+            times
         );
         EXPECT_TRUE(verdict) << verdict.error().to_string();
         co_return verdict.value_or(LinkVerdict{"", {{}, {}}});
@@ -57,6 +67,49 @@ class VerifyDeleted : public testing::TestWithParam<VerifiedSetUp> {
 
     static bool is_replica() { return GetParam().kind == mirror::LinkKind::kReplica; }
 };
+
+TEST_P(VerifyDeleted, ATimeRangeCountsOnlyItsOwnRecords) {
+    run([](LinkBench& b) -> Task<void> {
+        if (is_replica()) {
+            b.crash_soon(b.mirror(), 0ms, 3600s);
+            co_await b.create("target", kTrimmed.topic, 1, {{"retention.ms", "-1"}});
+        }
+        co_await b.create("source", kTrimmed.topic, 1, {{"retention.ms", "-1"}});
+        // The timestamp of each record is 1000 ms more than its source offset.
+        const auto write = [&b](std::string host, int from, int to) -> Task<void> {
+            client::Producer producer(b.cluster(host), {.linger = 0ms, .delivery_timeout = 20s});
+            for (int i = from; i < to; ++i) {
+                const auto record = kafka::text_record("k", std::to_string(i), WallTime{1000 + i});
+                EXPECT_TRUE(
+                    co_await producer.send(kTrimmed.topic, kTrimmed.partition, record, b.soon())
+                );
+            }
+            co_await producer.stop();
+        };
+        using Counts = std::vector<std::int64_t>;  // equal, different, behind
+        const auto between = [&b](int from, int to) -> Task<Counts> {
+            const auto verdict =
+                co_await verify(b, "earliest", {WallTime{1000 + from}, WallTime{1000 + to}});
+            co_return Counts{verdict.compared(), verdict.different(), verdict.behind()};
+        };
+        co_await write("source", 0, 10);
+        if (is_replica()) co_await write("target", 0, 10);
+        const Offset tenth = co_await write_to_both(b, "", 0);
+        co_await write("source", 10, 25);
+        if (is_replica()) co_await write("target", 10, 25);
+        co_await b.sleep(15s);
+        b.crash_soon(b.mirror(), 0ms, 3600s);
+        co_await b.sleep(1s);
+        EXPECT_EQ(co_await between(3, 17), (Counts{14, 0, 0}));
+        EXPECT_EQ(co_await between(40, 50), (Counts{0, 0, 0}));
+        co_await write("source", 25, 30);
+        co_await trim(b, "target", tenth);
+        EXPECT_EQ(co_await between(12, 20), (Counts{8, 0, 0}));
+        EXPECT_EQ(co_await between(6, 20), (Counts{10, 4, 0}));
+        EXPECT_EQ(co_await between(2, 5), (Counts{0, 3, 0}));
+        EXPECT_EQ(co_await between(20, 99), (Counts{5, 0, 5}));
+    });
+}
 
 TEST_P(VerifyDeleted, RecordsThatOnlyTheTargetHasDeletedAreDifferent) {
     run([](LinkBench& b) -> Task<void> {
