@@ -1,8 +1,8 @@
 #pragma once
 // LogCleaner: compacts the logs of topics with cleanup.policy=compact on this node, leaders and
 // followers alike, one at a time. A pass cleans every log that is due once, so none starves.
-// Each replica does so on its own; what a
-// cleaning may touch is below the high watermark, so replicas never disagree on latest values.
+// Each replica does so on its own; what a cleaning may touch is below the high watermark, so
+// replicas never disagree on latest values.
 
 #include "broker/app/metadata_loss.hpp"
 #include "broker/config/broker_config.hpp"

@@ -89,7 +89,7 @@ void collect_upkeep(const Services& services, runtime::MetricSink& sink) {
             "sealane_log_upkeep_age_seconds",
             "Running time since the last complete pass of a background task.",
             std::chrono::duration<double>(pass.age).count(),
-            {{"task", pass.task}, {"directory", pass.directory}}
+            {{"task", pass.task}, {"log_dir", pass.directory}}
         );
     }
     for (const PassAge& pass : ages) {
@@ -97,7 +97,7 @@ void collect_upkeep(const Services& services, runtime::MetricSink& sink) {
             "sealane_log_upkeep_overdue",
             "1 while that pass is overdue.",
             pass.is_overdue ? 1 : 0,
-            {{"task", pass.task}, {"directory", pass.directory}}
+            {{"task", pass.task}, {"log_dir", pass.directory}}
         );
     }
 }

@@ -8,6 +8,7 @@
 #include "broker/log/log_survey.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/tail_cache.hpp"
+#include "broker/log/upkeep.hpp"
 
 #include <algorithm>
 
@@ -18,7 +19,8 @@ using runtime::Task;
 LogDirectory::LogDirectory(
     runtime::World& world, LogDirectoryConfig config, FileCache& file_cache, TailCache& tail_cache
 )
-    : inner_(std::make_unique<Inner>(world, std::move(config), file_cache, tail_cache)) {}
+    : inner_(std::make_unique<Inner>(world, std::move(config), file_cache, tail_cache)),
+      upkeep_(std::make_unique<Upkeep>(world, inner_->config.path)) {}
 LogDirectory::~LogDirectory() = default;
 
 Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
@@ -148,7 +150,7 @@ ClosedLog LogDirectory::describe_for_repair(const TopicPartition& partition, Uui
 }
 
 Upkeep& LogDirectory::upkeep() {
-    return inner_->upkeep;
+    return *upkeep_;
 }
 
 SetAsideStore& LogDirectory::set_aside_store() {

@@ -131,6 +131,7 @@ class LogDirectory : public runtime::MetricSource {
  private:
     struct Inner;
     std::unique_ptr<Inner> inner_;
+    std::unique_ptr<Upkeep> upkeep_;  // the scrub refers to it for as long as the broker runs
 };
 
 }  // namespace sealane::broker

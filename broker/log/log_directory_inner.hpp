@@ -9,7 +9,6 @@
 #include "broker/log/log_directory.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "broker/log/twin_file.hpp"
-#include "broker/log/upkeep.hpp"
 #include "common/runtime/turn_lock.hpp"
 
 #include <map>
@@ -135,7 +134,6 @@ struct LogDirectory::Inner {
     };
     std::vector<DeletedDirectory> deleted;
     std::uint64_t checkpoint_failures = 0;
-    Upkeep upkeep{world, config.path};
 };
 
 }  // namespace sealane::broker

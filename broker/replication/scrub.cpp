@@ -30,7 +30,13 @@ Scrub::Scrub(
 
 void Scrub::start() {
     tasks_.spawn([this] { return check_files(); });
+    start_walks();
+}
+
+void Scrub::start_walks() {
     for (LogDirectory* directory : upkeep_directories(table_)) {
+        const auto is_its = [directory](const Walk& one) { return &one.directory == directory; };
+        if (std::ranges::any_of(walks_, is_its)) continue;
         Walk& walk = walks_.emplace_back(*directory);
         tasks_.spawn([this, &walk] { return keep_progress(walk); });
     }
@@ -87,6 +93,7 @@ Task<void> Scrub::run(Walk& walk) {
 Task<void> Scrub::check_files() {
     TopicPartition last;
     while (co_await tasks_.sleep(kFileCheckInterval)) {
+        start_walks();
         for (std::size_t checked = 0; checked < kSegmentsPerFileCheck && !tasks_.stopping();) {
             const auto next = table_.all().upper_bound(std::exchange(last, {}));
             if (next == table_.all().end()) break;

@@ -33,6 +33,8 @@ class Scrub {
         Instant paced_until{};
         bool has_moved = false;  // since the last save
     };
+    // Begins the scrub of each directory that has none yet.
+    void start_walks();
     [[nodiscard]] runtime::Task<void> keep_progress(Walk& walk);
     [[nodiscard]] runtime::Task<void> run(Walk& walk);
     [[nodiscard]] runtime::Task<void> scrub_unfinished(Walk& walk);

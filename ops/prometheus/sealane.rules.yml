@@ -208,7 +208,7 @@ groups:
         annotations:
           finding: cluster-unhealthy
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-background-task-is-overdue
-          summary: "the {{ $labels.task }} of {{ $labels.directory }} on {{ $labels.instance }} does not finish"
+          summary: "the {{ $labels.task }} of {{ $labels.log_dir }} on {{ $labels.instance }} does not finish"
           description: Look for errors in the broker's log, and check the task's rate limit.
       - alert: SealaneRecordsLost
         expr: sealane_log_lost_record_sets > 0

@@ -86,6 +86,23 @@ runtime::Task<Status> check_globs_are_visible(
     co_return Status{};
 }
 
+runtime::Task<Status> check_nothing_is_hidden(
+    ClusterPool& pool,
+    client::ClusterClient& source,
+    const Link& link,
+    const LinkVerdict& verdict,
+    Duration timeout
+) {
+    const auto deadline = [&] { return pool.world().now() + timeout; };
+    // The link's state may be closed to a client that can compare its topics.
+    if (const auto state = co_await link_state(pool, link, deadline())) {
+        SEALANE_CO_TRY(const auto listed, co_await carried_topics(source, link, deadline()));
+        SEALANE_CO_CHECK(co_await check_not_hidden(source, link, *state, listed, deadline()));
+    }
+    if (!link.from_kafka || verdict.different() != 0) co_return Status{};
+    co_return co_await check_globs_are_visible(source, link, deadline());
+}
+
 // Each cluster may have a salvage of its own under the same name, which the link leaves alone. If
 // its state cannot be read, everything is compared.
 runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant deadline) {
@@ -195,18 +212,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
             SEALANE_CO_CHECK(co_await note_verified_copies(
                 *target, name, equal_topics(*verdict), world.now() + timeout
             ));
-        // The link's state may be closed to a client that can compare its topics.
-        if (const auto state = co_await link_state(pool, read, world.now() + timeout)) {
-            SEALANE_CO_TRY(
-                const auto listed, co_await carried_topics(*source, read, world.now() + timeout)
-            );
-            SEALANE_CO_CHECK(
-                co_await check_not_hidden(*source, read, *state, listed, world.now() + timeout)
-            );
-        }
-        if (read.from_kafka && verdict->different() == 0)
-            SEALANE_CO_CHECK(co_await check_globs_are_visible(*source, read, world.now() + timeout)
-            );
+        SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
         progress.done(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
             count_text(verdict->different()) + " different"
