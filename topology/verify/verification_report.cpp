@@ -27,8 +27,9 @@ constexpr Duration kLookForTotal = 2s;
 
 // The offsets that the link's topics hold at the source. Nothing if some are not known.
 runtime::Task<std::optional<std::int64_t>> offsets_to_verify(
-    client::ClusterClient& source, const Link& link, Instant deadline
+    client::ClusterClient& source, const Link& link, VerifiedTimes times, Instant deadline
 ) {
+    if (!times.is_everything()) co_return std::nullopt;
     const auto topics = co_await carried_topics(source, link, deadline);
     if (!topics) co_return std::nullopt;
     std::int64_t total = 0;
@@ -83,6 +84,23 @@ runtime::Task<Status> check_globs_are_visible(
             );
     }
     co_return Status{};
+}
+
+runtime::Task<Status> check_nothing_is_hidden(
+    ClusterPool& pool,
+    client::ClusterClient& source,
+    const Link& link,
+    const LinkVerdict& verdict,
+    Duration timeout
+) {
+    const auto deadline = [&] { return pool.world().now() + timeout; };
+    // The link's state may be closed to a client that can compare its topics.
+    if (const auto state = co_await link_state(pool, link, deadline())) {
+        SEALANE_CO_TRY(const auto listed, co_await carried_topics(source, link, deadline()));
+        SEALANE_CO_CHECK(co_await check_not_hidden(source, link, *state, listed, deadline()));
+    }
+    if (!link.from_kafka || verdict.different() != 0) co_return Status{};
+    co_return co_await check_globs_are_visible(source, link, deadline());
 }
 
 // Each cluster may have a salvage of its own under the same name, which the link leaves alone. If
@@ -143,7 +161,8 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     std::vector<const Link*> links,
     ProgressSink& progress,
     Instant deadline,
-    VerifyBy method
+    VerifyBy method,
+    VerifiedTimes times
 ) {
     std::vector<LinkVerdict> verdicts;
     runtime::World& world = pool.world();
@@ -170,7 +189,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link->to.value));
         const std::string name = link->name.value;
         const auto total = co_await offsets_to_verify(
-            *source, *link, world.now() + std::min<Duration>(timeout, kLookForTotal)
+            *source, *link, times, world.now() + std::min<Duration>(timeout, kLookForTotal)
         );
         ProgressMeter meter(progress, "verifying " + name, "records", total, world.now());
         const auto told = [&meter, &world](std::int64_t compared) {
@@ -178,25 +197,22 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         };
         const auto is_idle = [&] { return is_idle_link(pool, *asked, world.now() + timeout); };
         auto verdict = co_await verify_link(
-            *source, *target, *link, told, world.now() + timeout, method, is_idle, schemas.get()
+            *source,
+            *target,
+            *link,
+            told,
+            world.now() + timeout,
+            method,
+            is_idle,
+            schemas.get(),
+            times
         );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
-        if (read.pair.empty())
+        if (read.pair.empty() && times.is_everything())
             SEALANE_CO_CHECK(co_await note_verified_copies(
                 *target, name, equal_topics(*verdict), world.now() + timeout
             ));
-        // The link's state may be closed to a client that can compare its topics.
-        if (const auto state = co_await link_state(pool, read, world.now() + timeout)) {
-            SEALANE_CO_TRY(
-                const auto listed, co_await carried_topics(*source, read, world.now() + timeout)
-            );
-            SEALANE_CO_CHECK(
-                co_await check_not_hidden(*source, read, *state, listed, world.now() + timeout)
-            );
-        }
-        if (read.from_kafka && verdict->different() == 0)
-            SEALANE_CO_CHECK(co_await check_globs_are_visible(*source, read, world.now() + timeout)
-            );
+        SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
         progress.done(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
             count_text(verdict->different()) + " different"
@@ -302,6 +318,8 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
             {"gaps", ledgered_gaps_json(verdict)},
             {"partitions", std::move(partitions)}
         });
+        if (verdict.times.since) rows.back().as_object()["since_ms"] = verdict.times.since->ms;
+        if (verdict.times.until) rows.back().as_object()["until_ms"] = verdict.times.until->ms;
     }
     return boost::json::object{{"links", std::move(rows)}};
 }
