@@ -10,5 +10,5 @@ sealane_core_library(sealane_kafka_control
 sealane_seldom(sealane_kafka_control)
 # What carries records, or is said for each batch of them.
 sealane_core_library(sealane_kafka
-    SOURCES frame.cpp fetch.cpp headers.cpp mirror.cpp offsets.cpp produce.cpp
+    SOURCES frame.cpp fetch.cpp headers.cpp mirror.cpp mirror_roots.cpp offsets.cpp produce.cpp
     DEPS sealane_kafka_control sealane_kafka_codec)

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
 #include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
@@ -44,6 +45,7 @@ constexpr std::array kPrivateApis{
     api_of_request<NodeStatusRequest>(),
     api_of_request<DescribeClientsRequest>(),
     api_of_request<AccessPolicyRequest>(),
+    api_of_request<MirrorRootsRequest>(),
 };
 
 constexpr auto kAllApis = [] {

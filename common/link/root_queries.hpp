@@ -1,0 +1,15 @@
+#pragma once
+// Asks a partition about the roots, or first origins, of its records.
+
+#include "common/client/cluster_client.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
+
+namespace sealane::client {
+
+// Sends the request to the partition's leader. The response's error becomes the call's. Apache
+// Kafka and brokers before 0.4.0 fail with kUnsupportedVersion.
+[[nodiscard]] runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
+    ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
+);
+
+}  // namespace sealane::client
