@@ -8,6 +8,7 @@
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
 #include "common/kafka/messages/pair.hpp"
 
 namespace sealane::broker {
@@ -19,6 +20,7 @@ bool only_reads_status(const RequestContext& context, const BufferSlice& body) {
         case kafka::kMirrorLinksApi:
         case kafka::kMirrorTranslateApi:
         case kafka::kMirrorRunsApi:
+        case kafka::kMirrorRootsApi:
         case kafka::kDescribeClientsApi:
             return true;
         case kafka::kDescribePairApi: {

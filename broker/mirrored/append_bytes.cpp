@@ -56,6 +56,15 @@ Status prepare_run(
     return {};
 }
 
+Result<Offset> source_end_of(const Run& run) {
+    kafka::BatchCursor cursor(run.records, kafka::Truncation::kIsError);
+    for (Offset end = run.source_base_offset;;) {
+        SEALANE_TRY(const auto batch, cursor.next());
+        if (!batch) return end;
+        end = (*batch)->next_offset();
+    }
+}
+
 // The announcement and then the run's batches, if any.
 Status append_run(
     const AggregateAppend& append,
@@ -78,15 +87,16 @@ Status append_run(
 
 }  // namespace
 
-Result<BufferChain> aggregate_bytes(const AggregateAppend& append) {
-    BufferChain all;
+Status check_aggregate_runs(const kafka::MirrorAppendRequest::Partition& partition) {
+    if (partition.runs.empty()) return fail(ErrorCode::kInvalidRequest, "no runs");
     std::optional<Offset> next;
-    for (const Run& run : append.partition.runs) {
+    for (const Run& run : partition.runs) {
         const bool first = run.expected_source_offset == kNoOffset && !next;
         const bool hole = !first && run.expected_source_offset != run.source_base_offset;
-        const bool explained = run.hole_reason > kafka::kNoHole &&
-                               run.hole_reason <= kafka::kHoleInLedger &&
-                               run.expected_source_offset < run.source_base_offset;
+        const bool explained =
+            run.hole_reason > kafka::kNoHole &&
+            (run.hole_reason <= kafka::kHoleInLedger || run.hole_reason == kafka::kHoleFiltered) &&
+            run.expected_source_offset < run.source_base_offset;
         const bool goes_back = run.hole_reason == kafka::kForked && run.records.empty() &&
                                run.expected_source_offset > run.source_base_offset;
         if (run.hole_reason == kafka::kRestated && (first || !run.records.empty()))
@@ -95,16 +105,27 @@ Result<BufferChain> aggregate_bytes(const AggregateAppend& append) {
             return fail(ErrorCode::kInvalidRequest, "a hole before the run without a reason");
         if (next && run.expected_source_offset != *next)
             return fail(ErrorCode::kInvalidRequest, "the runs do not follow each other");
+        if (!run.root.is_valid())
+            return fail(ErrorCode::kInvalidRequest, "a run with an invalid root");
+        SEALANE_TRY(next, source_end_of(run));
+    }
+    return {};
+}
+
+Result<BufferChain> aggregate_bytes(const AggregateAppend& append) {
+    SEALANE_CHECK(check_aggregate_runs(append.partition));
+    BufferChain all;
+    for (const Run& run : append.partition.runs) {
         kafka::MirrorRunRecord announced;
         announced.origin = append.partition.origin;
         announced.origin_chain = run.origin_chain;
         announced.expected_source_offset = run.expected_source_offset;
         announced.source_base_offset = run.source_base_offset;
         announced.hole_reason = run.hole_reason;
+        announced.root = run.root;
+        announced.restated_roots = append.restated_roots;
         SEALANE_CHECK(append_run(append, run, announced, all));
-        next = announced.source_last_offset + 1;
     }
-    if (all.empty()) return fail(ErrorCode::kInvalidRequest, "no runs");
     if (all.size() < all.slices().size() * kWorthASlice) return all.joined();
     return all;
 }

@@ -11,8 +11,12 @@ namespace sealane::broker {
 struct AggregateAppend {
     const kafka::MirrorAppendRequest::Partition& partition;
     WallTime now;
-    std::size_t max_batch_bytes = 0;  // max.message.bytes of the topic
+    std::size_t max_batch_bytes = 0;                    // max.message.bytes of the topic
+    std::vector<kafka::RootState> restated_roots = {};  // if the append is one restatement
 };
+
+// kInvalidRequest unless the runs follow each other, with a reason for each hole.
+[[nodiscard]] Status check_aggregate_runs(const kafka::MirrorAppendRequest::Partition& partition);
 
 // kMessageTooLarge, kCorruptMessage (also: a checksum does not match), kInvalidRequest (runs or
 // batches that do not follow one another, control or transactional batches). The producer fields

@@ -398,6 +398,7 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
     serve(registry, mirror, &partition_digest);
     registry.let_nodes_use(kafka::kPartitionDigestApi);
     serve(registry, mirror, &mirror_runs);
+    serve(registry, mirror, &mirror_roots);
     register_leases(registry, mirror);
     registry.add_controller<kafka::AlterMirrorLinkRequest>(
         ServedVersions(0, 0),

@@ -5,6 +5,7 @@
 
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/mirrored/root_append.hpp"
 #include "broker/replication/first_writes.hpp"
 #include "broker/replication/set_aside_records.hpp"
 
@@ -114,6 +115,9 @@ Status check_primary(const Target& target) {
 
 Task<Status> append_aggregate(const Target& target, const Request::Partition& asked) {
     AggregateAppend append{asked, target.mirror.broker.world.wall(), target.max_batch()};
+    const auto* const index = target.partition->state<OriginIndex>();
+    if (index != nullptr && asked.runs.size() == 1 && asked.runs[0].hole_reason == kafka::kRestated)
+        append.restated_roots = index->roots().offered_by(asked.origin);
     SEALANE_CO_TRY(BufferChain bytes, aggregate_bytes(append));
     SEALANE_CO_CHECK(target.check());
     SEALANE_CO_CHECK(check_primary(target));
@@ -125,6 +129,18 @@ Task<Status> append_aggregate(const Target& target, const Request::Partition& as
     if (outcome->kind == AppendOutcome::Kind::kDuplicate && target.link.source_reign > 0)
         co_return fail(ErrorCode::kOutOfOrderSequenceNumber, "the origin is past these offsets");
     co_return Status{};
+}
+
+Task<Status> append_by_roots(
+    const Target& target, const Request& request, const Request::Partition& asked
+) {
+    SEALANE_CO_CHECK(target.check());
+    SEALANE_CO_TRY(
+        const RootPlan plan, plan_aggregate_append(target.mirror, *target.partition, request, asked)
+    );
+    if (plan.rest || !plan.append.runs.empty())
+        SEALANE_CO_CHECK(co_await append_aggregate(target, plan.append));
+    co_return plan.rest;
 }
 
 // Offsets go on where the source's do, also when there is no record that would say so.
@@ -286,9 +302,17 @@ Task<Appended> append_partition(
         co_return result;
     }
     const TopicPartition id{topic, asked.partition_index};
+    const bool is_planned = link.kind == kafka::kAggregateLink && needs_root_plan(**led, asked);
+    const Instant deadline = mirror.broker.world.now() + std::chrono::milliseconds(kLongestWaitMs);
+    if (is_planned && !co_await mirror.appends.wait_idle(id, deadline)) {
+        refuse(result.answer, ErrorCode::kRequestTimedOut, "another append has not ended");
+        co_return result;
+    }
     mirror.appends.begin(id);
     if (link.kind == kafka::kReplicaLink) {
         done = co_await append_replica(target, asked);
+    } else if (is_planned) {
+        done = co_await append_by_roots(target, request, asked);
     } else {
         done = co_await append_aggregate(target, asked);
     }

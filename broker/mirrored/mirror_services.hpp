@@ -18,6 +18,7 @@
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
 
 #include <map>
 #include <memory>
@@ -96,6 +97,9 @@ struct MirrorServices {
 );
 [[nodiscard]] runtime::Task<Reply<kafka::MirrorRunsResponse>> mirror_runs(
     MirrorServices& mirror, kafka::MirrorRunsRequest request
+);
+[[nodiscard]] runtime::Task<Reply<kafka::MirrorRootsResponse>> mirror_roots(
+    MirrorServices& mirror, kafka::MirrorRootsRequest request
 );
 [[nodiscard]] runtime::Task<Reply<kafka::AlterMirrorLeaseResponse>> alter_mirror_lease(
     MirrorServices& mirror, kafka::AlterMirrorLeaseRequest request

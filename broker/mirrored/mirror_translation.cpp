@@ -1,7 +1,8 @@
-// The private APIs that search a partition's origin map: MirrorTranslate and MirrorRuns.
+// The private APIs that search a partition's origin map: MirrorTranslate, MirrorRuns, MirrorRoots.
 
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/origin_lookup.hpp"
+#include "broker/mirrored/root_lookup.hpp"
 
 #include <algorithm>
 
@@ -11,6 +12,7 @@ namespace {
 using runtime::Task;
 
 constexpr std::int32_t kMostRuns = 10'000;
+constexpr Duration kRootsCommitTimeout = 5s;
 
 // A search may wait for the disk. Its result counts only if the leadership has lasted.
 class MapSearch {
@@ -19,7 +21,7 @@ class MapSearch {
         SEALANE_TRY(PartitionPtr partition, mirror.led(topic, id));
         const auto* const index = partition->state<OriginIndex>();
         if (index == nullptr) return fail(ErrorCode::kUnknownTopicOrPartition);
-        return MapSearch(std::move(partition), *index);
+        return MapSearch(mirror.broker, std::move(partition), *index);
     }
 
     Task<Status> translate(
@@ -70,9 +72,49 @@ class MapSearch {
         co_return Status{};
     }
 
+    Task<Status> find_roots(
+        const kafka::MirrorRootsRequest& request, kafka::MirrorRootsResponse& response
+    ) {
+        const RootMap& roots = index_->roots();
+        response.self = {
+            broker_->cluster_id, partition_->topic_id(), request.topic_name, request.partition_index
+        };
+        if (request.wants_roots) {
+            response.roots = roots.all();
+            const Offset end = partition_->log_end();
+            const Instant deadline = broker_->world.now() + kRootsCommitTimeout;
+            if (end > high_watermark_)
+                SEALANE_CO_CHECK(co_await partition_->wait_visible(end, deadline, leadership_));
+            if (partition_->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+            high_watermark_ = end;
+        }
+        response.log_start_offset = partition_->log_start();
+        response.high_watermark = high_watermark_;
+        for (const Offset target : request.read_to) {
+            auto& positions = response.readers.emplace_back().positions;
+            SEALANE_CO_CHECK(co_await run(root_positions_at(roots, target, positions)));
+            positions.push_back({response.self, target});
+            // Records that expired here before the reader got to them may still be at a sibling.
+            if (target < partition_->log_start() || target > partition_->log_end())
+                positions.clear();
+        }
+        for (kafka::RootReader reader : request.readers) {
+            reader.read_here = std::max(reader.read_here, partition_->log_start());
+            Offset& unread = response.first_unread.emplace_back(high_watermark_);
+            SEALANE_CO_CHECK(
+                co_await run(first_unread_of_roots(map(), roots, response.self, reader, unread))
+            );
+        }
+        if (request.max_ranges <= 0) co_return Status{};
+        const auto limit = static_cast<std::size_t>(std::min(request.max_ranges, kMostRuns));
+        co_return co_await run(root_ranges_from(roots, request.ranges_from, limit, response.ranges)
+        );
+    }
+
  private:
-    MapSearch(PartitionPtr partition, const OriginIndex& index)
-        : partition_(std::move(partition)),
+    MapSearch(Services& broker, PartitionPtr partition, const OriginIndex& index)
+        : broker_(&broker),
+          partition_(std::move(partition)),
           index_(&index),
           leadership_(partition_->reign()),
           high_watermark_(partition_->high_watermark()) {}
@@ -107,6 +149,7 @@ class MapSearch {
         co_return Status{};
     }
 
+    Services* broker_;
     PartitionPtr partition_;
     const OriginIndex* index_;
     std::uint64_t leadership_;
@@ -141,6 +184,12 @@ Task<Reply<kafka::MirrorRunsResponse>> mirror_runs(
     MirrorServices& mirror, kafka::MirrorRunsRequest request
 ) {
     return search_map(mirror, std::move(request), &MapSearch::list_runs);
+}
+
+Task<Reply<kafka::MirrorRootsResponse>> mirror_roots(
+    MirrorServices& mirror, kafka::MirrorRootsRequest request
+) {
+    return search_map(mirror, std::move(request), &MapSearch::find_roots);
 }
 
 }  // namespace sealane::broker

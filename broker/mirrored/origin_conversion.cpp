@@ -181,7 +181,10 @@ Result<std::optional<WholeMapConversion::Piece>> WholeMapConversion::merge() {
             consume(list.cursor, in.consumed());
             heads_.emplace(list.cursor.last.target_base, to_advance_.back());
         }
-        if (heads_.empty()) return std::nullopt;
+        if (heads_.empty()) {
+            roots_.adopt_positions(map_);
+            return std::nullopt;
+        }
         to_advance_.push_back(heads_.top().second);
         heads_.pop();
         add_to_history(lists_[to_advance_.back()]);
@@ -205,6 +208,7 @@ void WholeMapConversion::add_to_history(const List& list) {
     } else {
         whole_run_ = run;
     }
+    roots_.adopt_run(map_.origins_[*list.origin].origin, run);
     map_.history_.add(whole_run_.entry(map_.origins_[*list.origin].key));
 }
 

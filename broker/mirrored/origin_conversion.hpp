@@ -5,6 +5,7 @@
 
 #include "broker/log/log_state.hpp"
 #include "broker/mirrored/origin_map_reader.hpp"
+#include "broker/mirrored/root_map.hpp"
 
 #include <queue>
 
@@ -20,8 +21,8 @@ class WholeMapConversion final : public SnapshotConversion {
         bool needs_open_run = false;  // the snapshot was taken within a run
     };
     // The map must be empty, and is of no use after a failure.
-    WholeMapConversion(OriginMap& map, Layout layout)
-        : map_(map), layout_(layout), file_{layout.checksummed_from} {}
+    WholeMapConversion(OriginMap& map, RootMap& roots, Layout layout)
+        : map_(map), roots_(roots), layout_(layout), file_{layout.checksummed_from} {}
 
     [[nodiscard]] Result<std::optional<Piece>> step(BufferSlice bytes) override;
 
@@ -63,6 +64,7 @@ class WholeMapConversion final : public SnapshotConversion {
     void add_to_history(const List& list);
 
     OriginMap& map_;
+    RootMap& roots_;
     Layout layout_;
     Phase phase_ = Phase::kChecksum;
     Cursor file_;

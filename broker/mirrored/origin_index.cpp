@@ -1,6 +1,7 @@
-// OriginIndex. Snapshot: int16 version 1, uint32 CRC-32C of the rest, int64 next target offset of
+// OriginIndex. Snapshot: int16 version 2, uint32 CRC-32C of the rest, int64 next target offset of
 // the awaited batch (-1: none), int32 count and int32s of the awaited checksums (count -2: none, an
-// int64 end of the run instead), the map.
+// int64 end of the run instead), int32 size and bytes of the roots, the map. Version 1 has no
+// roots.
 #include "broker/mirrored/origin_index.hpp"
 
 #include "broker/mirrored/origin_conversion.hpp"
@@ -14,7 +15,8 @@ namespace sealane::broker {
 namespace {
 
 constexpr std::int16_t kWholeMapVersion = 0;
-constexpr std::int16_t kSnapshotVersion = 1;
+constexpr std::int16_t kRootlessVersion = 1;
+constexpr std::int16_t kSnapshotVersion = 2;
 // A log without origins keeps version 0, so that a downgraded broker need not replay it.
 constexpr std::string_view kEmptyWholeMap("\0\4\0", 3);
 constexpr std::size_t kCrcEnd = 6;
@@ -33,12 +35,18 @@ Error does_not_continue(const kafka::MirrorRunRecord& run, std::optional<Offset>
     );
 }
 
+}  // namespace
+
 // Nothing was before source offset 0, so a run that expects it may begin an origin as well.
-bool may_begin(const kafka::MirrorRunRecord& run) {
-    return run.expected_source_offset == kNoOffset || run.expected_source_offset == Offset(0);
+bool OriginIndex::continues(const kafka::MirrorOrigin& origin, Offset expected) const {
+    const auto position = map_.position(origin);
+    return position ? position->next == expected : expected == kNoOffset || expected == Offset(0);
 }
 
-}  // namespace
+void OriginIndex::extend(std::int64_t count, std::int64_t timestamp_ms) {
+    map_.extend(count, roots_.open_relay());
+    roots_.extend(count, timestamp_ms);
+}
 
 Result<std::optional<DuplicateAppend>> OriginIndex::admit(
     std::span<const kafka::RecordBatchView> batches, AppendOrigin origin
@@ -66,9 +74,9 @@ Result<std::optional<DuplicateAppend>> OriginIndex::admit(
         } else if (position) {
             expected = position->next;
         }
-        const bool continues =
-            expected ? *expected == run->expected_source_offset : may_begin(*run);
-        if (!continues) return fail(does_not_continue(*run, expected));
+        const bool follows = expected ? *expected == run->expected_source_offset
+                                      : continues(run->origin, run->expected_source_offset);
+        if (!follows) return fail(does_not_continue(*run, expected));
         next[run->origin] = run->source_last_offset + 1;
     }
     if (known == 0) return std::nullopt;
@@ -84,7 +92,8 @@ void OriginIndex::extend_complete(const kafka::RecordBatchView& batch) {
     const bool belongs = !batch.is_control() && batch.base_offset() < awaited_->complete_to;
     const Offset to =
         std::min(awaited_->complete_to, belongs ? batch.next_offset() : batch.base_offset());
-    if (to > awaited_->next_target) map_.extend(to - awaited_->next_target);
+    if (to > awaited_->next_target)
+        extend(to - awaited_->next_target, belongs ? batch.max_timestamp().ms : -1);
     awaited_->next_target = std::max(awaited_->next_target, to);
     if (awaited_->next_target == awaited_->complete_to) awaited_.reset();
 }
@@ -113,18 +122,19 @@ void OriginIndex::apply(const kafka::RecordBatchView& batch, AppendOrigin) {
         map_.note_others(batch.base_offset(), batch.next_offset());
         return;
     }
-    map_.extend(std::int64_t{batch.last_offset_delta()} + 1);
+    extend(std::int64_t{batch.last_offset_delta()} + 1, batch.max_timestamp().ms);
     awaited_->next_target = batch.next_offset();
     if (++awaited_->at == awaited_->crcs.size()) awaited_.reset();
 }
 
 void OriginIndex::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
+    roots_.begin(run, target_base);
     if (run.source_last_offset < run.source_base_offset) {
         const OriginPosition to{run.source_base_offset, run.source_epoch, target_base};
         if (run.hole_reason == kafka::kForked) {
             map_.fork(run.origin, to);
         } else {
-            map_.pass_to(run.origin, to);
+            map_.pass_to(run.origin, to, roots_.open_relay());
         }
         return;
     }
@@ -148,12 +158,17 @@ std::optional<Announcement> OriginIndex::when_cleaned(
     kafka::MirrorRunRecord& run = **announced;
     const Offset target = control->next_offset();
     const std::int64_t count = run.source_last_offset - run.source_base_offset + 1;
-    const std::uint64_t key = runs_key_of(run.origin);
+    const kafka::RootRun root = kafka::root_of(run).value_or(kafka::RootRun{run.origin});
+    const std::uint64_t key = path_key_of(run.origin, root.origin);
+    const auto must_stay = [](std::int8_t reason) {
+        return reason == kafka::kForked || reason == kafka::kRewound || kafka::is_gap(reason);
+    };
     Announcement cleaned{
         .bytes = control.bytes(),
         .key = count > 0 ? key : passes_key(key),
         .end = target + count,
-        .must_stay = run.hole_reason == kafka::kForked || run.hole_reason == kafka::kHoleInLedger,
+        .must_stay = must_stay(run.hole_reason) || must_stay(root.hole_reason) ||
+                     !run.restated_roots.empty(),
     };
     if (run.batch_crcs.empty()) return cleaned;
     // One that nothing followed (a crash), or that the log start has passed, stays as it is.
@@ -183,12 +198,13 @@ bool OriginIndex::fits(const kafka::MirrorRunRecord& run) const {
     const bool ordered = !position || run.source_base_offset >= position->next;
     const bool forks =
         run.hole_reason == kafka::kForked && run.source_last_offset < run.source_base_offset;
-    return run.source_base_offset.value >= 0 &&
+    return run.source_base_offset.value >= 0 && run.root.is_valid() &&
            run.source_last_offset >= run.source_base_offset - 1 && (ordered || forks);
 }
 
 void OriginIndex::clear() {
     map_.clear();
+    roots_ = {};
     awaited_.reset();
     ignored_ = 0;
 }
@@ -202,6 +218,11 @@ BufferSlice OriginIndex::snapshot(Offset) const {
     if (complete) append_be(rest, awaited_->complete_to.value);
     for (std::size_t i = 0; i < left; ++i) append_be(rest, awaited_->crcs[awaited_->at + i]);
     const bool is_empty = map_.origins().empty();
+    if (!is_empty) {
+        const BufferSlice roots = roots_.save();
+        append_be(rest, static_cast<std::uint32_t>(roots.size()));
+        rest.append(roots.view());
+    }
     rest.append(is_empty ? as_bytes(kEmptyWholeMap) : map_.save().view());
     const BufferSlice body = std::move(rest).freeze();
     ByteWriter all(kCrcEnd + body.size());
@@ -241,7 +262,20 @@ std::unique_ptr<SnapshotConversion> OriginIndex::convert(
     const WholeMapConversion::Layout layout{
         size, kCrcEnd, load_be<std::uint32_t>(head.data() + 2), *map_from, awaited_.has_value()
     };
-    return std::make_unique<WholeMapConversion>(map_, layout);
+    return std::make_unique<WholeMapConversion>(map_, roots_, layout);
+}
+
+Status OriginIndex::load_maps(const BufferSlice& bytes) {
+    constexpr std::size_t kSizeBytes = 4;
+    if (bytes.size() < kSizeBytes) return OriginMapReader::malformed();
+    const std::size_t size = load_be<std::uint32_t>(bytes.data());
+    if (size > bytes.size() - kSizeBytes) return OriginMapReader::malformed();
+    SEALANE_TRY(roots_, RootMap::restore(bytes.slice(kSizeBytes, size)));
+    SEALANE_TRY(map_, OriginMap::restore(bytes.from(kSizeBytes + size)));
+    for (const kafka::RootState& root : roots_.all())
+        for (const kafka::RootPath& path : root.paths)
+            if (path.target_end != kNoOffset) map_.note_relay(path.source, root.origin);
+    return {};
 }
 
 Status OriginIndex::load(BufferSlice bytes) {
@@ -253,11 +287,17 @@ Status OriginIndex::load(BufferSlice bytes) {
         }
     }
     SEALANE_TRY(const std::size_t map_from, load_awaited(bytes));
-    if (load_be<std::int16_t>(bytes.data()) != kSnapshotVersion)
+    const auto version = load_be<std::int16_t>(bytes.data());
+    if (version != kSnapshotVersion && version != kRootlessVersion)
         return fail(ErrorCode::kMalformed, "origins snapshot: unknown version");
     if (load_be<std::uint32_t>(bytes.data() + 2) != crc32c(bytes.view().subspan(kCrcEnd)))
         return fail(ErrorCode::kCorrupt, "origins snapshot: checksum does not match");
-    SEALANE_TRY(map_, OriginMap::restore(bytes.from(map_from)));
+    if (version == kRootlessVersion) {
+        SEALANE_TRY(map_, OriginMap::restore(bytes.from(map_from)));
+        roots_.adopt_positions(map_);
+    } else {
+        SEALANE_CHECK(load_maps(bytes.from(map_from)));
+    }
     return awaited_ && !map_.has_open_run() ? OriginMapReader::malformed() : Status{};
 }
 

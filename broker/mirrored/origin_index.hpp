@@ -5,6 +5,7 @@
 
 #include "broker/log/log_state.hpp"
 #include "broker/mirrored/origin_map.hpp"
+#include "broker/mirrored/path_waits.hpp"
 #include "common/kafka/records/mirror_run.hpp"
 
 namespace sealane::broker {
@@ -12,6 +13,11 @@ namespace sealane::broker {
 class OriginIndex final : public LogState {
  public:
     [[nodiscard]] const OriginMap& map() const { return map_; }
+    [[nodiscard]] const RootMap& roots() const { return roots_; }
+    // Set once the leader plans this partition's appends by roots.
+    [[nodiscard]] std::optional<PathWaits>& waits() { return waits_; }
+    // Whether a run that expects this source offset continues the origin.
+    [[nodiscard]] bool continues(const kafka::MirrorOrigin& origin, Offset expected) const;
     // Batches announced as runs that did not decode, or that broke the order: they count as
     // ordinary data. Always 0 unless something else wrote control batches of our type.
     [[nodiscard]] std::uint64_t ignored_announcements() const { return ignored_; }
@@ -51,11 +57,15 @@ class OriginIndex final : public LogState {
     };
     // Returns the position of the map in the snapshot.
     [[nodiscard]] Result<std::size_t> load_awaited(const BufferSlice& bytes);
+    [[nodiscard]] Status load_maps(const BufferSlice& bytes);
+    void extend(std::int64_t count, std::int64_t timestamp_ms);
     void extend_complete(const kafka::RecordBatchView& batch);
     void begin(const kafka::MirrorRunRecord& run, Offset target_base);
     [[nodiscard]] bool fits(const kafka::MirrorRunRecord& run) const;
 
     OriginMap map_;
+    RootMap roots_;
+    std::optional<PathWaits> waits_;
     std::optional<Awaited> awaited_;
     std::uint64_t ignored_ = 0;
 };

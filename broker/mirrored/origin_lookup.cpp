@@ -38,19 +38,24 @@ std::vector<BranchPart> branch_parts(const KnownOrigin& of, const HistoryEntry& 
 // and no run that ends by that offset follows them.
 struct RunsAfter {
     RunsAfter(const OriginMap& map, const KnownOrigin& of, Offset offset)
-        : key(of.key), source(offset), from(of.began) {
+        : key(of.key), relayed_keys(of.relayed_keys), source(offset), from(of.began) {
         for (const OriginFork& fork : of.forks)
             if (fork.source_from <= source) from = fork.target_end;
         // The recent entries spare a search of the files.
         for (const HistoryEntry& entry : map.history().recent())
-            if (entry.key == key && !include(entry)) from = std::max(from, entry.end);
+            if (owns(entry.key) && !include(entry)) from = std::max(from, entry.end);
         if (source >= of.runs_source_end) from = std::max(from, map.history().end());
     }
     [[nodiscard]] bool include(const HistoryEntry& entry) const {
-        return entry.key == key && entry.end > from && OriginRun::of(entry).source_end() > source;
+        return owns(entry.key) && entry.end > from && OriginRun::of(entry).source_end() > source;
+    }
+
+    [[nodiscard]] bool owns(std::uint64_t other) const {
+        return other == key || relayed_keys.contains(other);
     }
 
     std::uint64_t key;
+    std::set<std::uint64_t> relayed_keys;
     Offset source;
     Offset from;  // a target offset
 };
@@ -77,7 +82,7 @@ bool may_have_lost(const KnownOrigin& of, const HistoryEntry& entry, Offset from
 std::optional<Offset> first_unread_in(
     const HistoryEntry& entry, const KnownOrigin& own, Offset source, Offset here
 ) {
-    if (entry.key != own.key) return std::max(here, entry.base);
+    if (!own.owns(entry.key)) return std::max(here, entry.base);
     for (const auto& [run, lost_in] : branch_parts(own, entry)) {
         if (lost_in != nullptr && run.target_end() > here) return std::max(here, run.target_base);
         if (lost_in == nullptr && run.source_end() > source)
@@ -101,7 +106,7 @@ HistoryScan scan_for_unread(
         return !unread;
     };
     const auto may_be_unread = [own, copies, here](const HistoryEntry& entry, Offset from) {
-        if (entry.key != own.key) return has_records(entry) && entry.end > here;
+        if (!own.owns(entry.key)) return has_records(entry) && entry.end > here;
         return copies.include(entry) || may_have_lost(own, entry, std::max(here, from));
     };
     return {std::min(copies.from, others_from(map, own, here)), take, may_be_unread};
@@ -129,7 +134,7 @@ HistoryScan select_runs_of(const OriginMap& map, const kafka::MirrorOrigin& orig
         const auto is_it = [&](const auto& fork) { return fork.lost_origin(of.origin) == origin; };
         if (std::ranges::none_of(of.forks, is_it)) continue;
         const auto may_be_lost = [of](const HistoryEntry& entry, Offset from) {
-            return entry.key == of.key && may_have_lost(of, entry, from);
+            return of.owns(entry.key) && may_have_lost(of, entry, from);
         };
         return {of.began, {}, may_be_lost};
     }
@@ -184,9 +189,7 @@ HistoryScan resume_at_origin(
         source = run.source_base + std::max<std::int64_t>(0, target - run.target_base);
         return false;
     };
-    return {target, take, [key = known->key](const auto& entry, Offset) {
-                return entry.key == key;
-            }};
+    return {target, take, [of = *known](const auto& entry, Offset) { return of.owns(entry.key); }};
 }
 
 HistoryScan runs_from(
@@ -201,7 +204,9 @@ HistoryScan runs_from(
     };
     HistoryScan scan = origin ? select_runs_of(map, *origin, from) : HistoryScan{from, {}, is_run};
     scan.visit = [&map, origin, from, limit, &found](const HistoryEntry& entry) {
-        const auto of = std::ranges::find(map.origins(), entry.key, &KnownOrigin::key);
+        const auto of = std::ranges::find_if(map.origins(), [&](const KnownOrigin& one) {
+            return one.owns(entry.key);
+        });
         if (of == map.origins().end()) return true;
         for (const auto& [run, lost_in] : branch_parts(*of, entry)) {
             FoundRun next{lost_in == nullptr ? of->origin : lost_in->lost_origin(of->origin), run};

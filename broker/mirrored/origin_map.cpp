@@ -5,8 +5,19 @@
 #include "common/kafka/records/batch_digest.hpp"
 
 #include <algorithm>
+#include <bit>
 
 namespace sealane::broker {
+namespace {
+
+// A relayed run has its root's shift in the place of the hole's reason, which joins the length.
+constexpr std::int64_t kHoleReasons = 32;
+
+bool is_relayed_entry(const HistoryEntry& entry) {
+    return entry.key % 4 == 0 && entry.key != kLocalRecordsKey;
+}
+
+}  // namespace
 
 std::uint64_t runs_key_of(const kafka::MirrorOrigin& origin) {
     ByteWriter bytes;
@@ -24,8 +35,28 @@ HistoryEntry OriginRun::entry(std::uint64_t key) const {
     return {target_base, target_end(), key, {source_base - target_base, hole, hole_reason}, true};
 }
 
+std::uint64_t path_key_of(const kafka::MirrorOrigin& origin, const kafka::MirrorOrigin& root) {
+    if (origin == root) return runs_key_of(origin);
+    return ((runs_key_of(origin) ^ std::rotl(runs_key_of(root), 21)) & ~std::uint64_t{7}) | 4U;
+}
+
+std::int64_t root_shift_of(const HistoryEntry& entry) {
+    return entry.values[is_relayed_entry(entry) ? 2 : 0];
+}
+
+HistoryEntry OriginRun::entry(const RelayedRun& relayed) const {
+    HistoryEntry made = entry(relayed.key);
+    const auto hole = std::clamp<std::int64_t>(made.values[1], 0, INT64_MAX / kHoleReasons / 2);
+    made.values = {made.values[0], (hole * kHoleReasons) + hole_reason, relayed.root_shift};
+    return made;
+}
+
 OriginRun OriginRun::of(const HistoryEntry& entry) {
-    const auto [shift, hole, reason] = entry.values;
+    auto [shift, hole, reason] = entry.values;
+    if (is_relayed_entry(entry)) {
+        reason = hole % kHoleReasons;
+        hole /= kHoleReasons;
+    }
     OriginRun run{entry.base + shift, entry.base, entry.end - entry.base};
     if (!entry.is_announced || reason == kafka::kNoHole) return run;
     run.hole_base = run.source_base - hole;
@@ -55,7 +86,7 @@ void OriginMap::begin_run(
     mapped_from_ = std::min(mapped_from_, run.target_base - 1);
 }
 
-void OriginMap::extend(std::int64_t count) {
+void OriginMap::extend(std::int64_t count, std::optional<RelayedRun> relayed) {
     SEALANE_ASSERT(open_ && count > 0);
     KnownOrigin& of = origins_[open_->origin];
     OriginRun& run = open_->run;
@@ -69,23 +100,38 @@ void OriginMap::extend(std::int64_t count) {
         if (passed) run.hole_base = of.runs_source_end;
     }
     run.count += count;
-    history_.add(run.entry(of.key));
+    if (relayed) of.relayed_keys.insert(relayed->key);
+    history_.add(relayed ? run.entry(*relayed) : run.entry(of.key));
     of.position = {run.source_end(), open_->epoch, run.target_end()};
     of.runs_source_end = run.source_end();
     of.runs_target_end = run.target_end();
 }
 
-KnownOrigin& OriginMap::note_pass(const kafka::MirrorOrigin& origin, Offset target_end) {
+void OriginMap::note_relay(const kafka::MirrorOrigin& origin, const kafka::MirrorOrigin& root) {
+    if (origin != root && find(origin) != nullptr)
+        origins_[index_of(origin)].relayed_keys.insert(path_key_of(origin, root));
+}
+
+std::optional<std::pair<kafka::MirrorOrigin, OriginRun>> OriginMap::open_run() const {
+    if (!open_) return std::nullopt;
+    return std::pair(origins_[open_->origin].origin, open_->run);
+}
+
+KnownOrigin& OriginMap::note_pass(
+    const kafka::MirrorOrigin& origin, Offset target_end, std::optional<RelayedRun> relayed
+) {
     KnownOrigin& of = origins_[index_of(origin)];
     if (of.began == kNoOffset) of.began = target_end;
     mapped_from_ = std::min(mapped_from_, target_end - 1);
-    history_.add({target_end, target_end, passes_key(of.key), {}, true});
+    history_.add({target_end, target_end, passes_key(relayed ? relayed->key : of.key), {}, true});
     open_.reset();
     return of;
 }
 
-void OriginMap::pass_to(const kafka::MirrorOrigin& origin, OriginPosition position) {
-    KnownOrigin& of = note_pass(origin, position.target_end);
+void OriginMap::pass_to(
+    const kafka::MirrorOrigin& origin, OriginPosition position, std::optional<RelayedRun> relayed
+) {
+    KnownOrigin& of = note_pass(origin, position.target_end, relayed);
     SEALANE_ASSERT(position.next >= of.position.next);
     if (of.position.target_end != kNoOffset) position.target_end = of.position.target_end;
     of.position = position;

@@ -18,6 +18,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace sealane::broker {
@@ -33,6 +34,18 @@ inline constexpr std::uint64_t kLocalRecordsKey = 0;
     return entry.key % 2 == 0;
 }
 
+// The runs that an origin relays from another root have a key for each root, a multiple of 4.
+[[nodiscard]] std::uint64_t path_key_of(
+    const kafka::MirrorOrigin& origin, const kafka::MirrorOrigin& root
+);
+// What turns the entry's target offsets into those of its root.
+[[nodiscard]] std::int64_t root_shift_of(const HistoryEntry& entry);
+
+struct RelayedRun {
+    std::uint64_t key = 0;
+    std::int64_t root_shift = 0;
+};
+
 struct OriginRun {
     Offset source_base;
     Offset target_base;
@@ -42,6 +55,7 @@ struct OriginRun {
     [[nodiscard]] Offset source_end() const { return source_base + count; }
     [[nodiscard]] Offset target_end() const { return target_base + count; }
     [[nodiscard]] HistoryEntry entry(std::uint64_t key) const;
+    [[nodiscard]] HistoryEntry entry(const RelayedRun& relayed) const;
     [[nodiscard]] static OriginRun of(const HistoryEntry& entry);
     friend bool operator==(const OriginRun&, const OriginRun&) = default;
 };
@@ -72,8 +86,12 @@ struct KnownOrigin {
     // No run that the source still has ends after the first, and no run at all after the second.
     Offset runs_source_end = kNoOffset;
     Offset runs_target_end = kNoOffset;
-    std::vector<OriginFork> forks = {};  // oldest first
+    std::vector<OriginFork> forks = {};         // oldest first
+    std::set<std::uint64_t> relayed_keys = {};  // not saved: see OriginMap::note_relay
 
+    [[nodiscard]] bool owns(std::uint64_t runs_key) const {
+        return runs_key == key || relayed_keys.contains(runs_key);
+    }
     void add_fork(OriginFork fork);
     friend bool operator==(const KnownOrigin&, const KnownOrigin&) = default;
 };
@@ -84,10 +102,16 @@ class OriginMap {
     // empty leaves no trace. Its target base must not be below the end of any run.
     void begin_run(const kafka::MirrorOrigin& origin, OriginRun run, LeaderEpoch source_epoch);
     // `count` > 0 more offsets belong to the run begun last. Some run must have been begun.
-    void extend(std::int64_t count);
+    void extend(std::int64_t count, std::optional<RelayedRun> relayed = std::nullopt);
+    // After restore(): the history may have runs that the origin has relayed from this root.
+    void note_relay(const kafka::MirrorOrigin& origin, const kafka::MirrorOrigin& root);
     // The origin goes on there although no record led to it: nothing before it is to come.
     // `target_end` is one past the announcement.
-    void pass_to(const kafka::MirrorOrigin& origin, OriginPosition position);
+    void pass_to(
+        const kafka::MirrorOrigin& origin,
+        OriginPosition position,
+        std::optional<RelayedRun> relayed = std::nullopt
+    );
     // The origin goes on before where it was, with other records than those that came from there.
     void fork(const kafka::MirrorOrigin& origin, OriginPosition position);
     // Records of no run lie in [base, end): something else wrote them here.
@@ -106,6 +130,7 @@ class OriginMap {
     // One past the last record in the history that belongs to no run, or -1.
     [[nodiscard]] Offset local_end() const { return local_end_; }
     [[nodiscard]] bool has_open_run() const { return open_.has_value(); }
+    [[nodiscard]] std::optional<std::pair<kafka::MirrorOrigin, OriginRun>> open_run() const;
     [[nodiscard]] History& history() { return history_; }
     [[nodiscard]] const History& history() const { return history_; }
 
@@ -124,7 +149,11 @@ class OriginMap {
         friend bool operator==(const OpenRun&, const OpenRun&) = default;
     };
     [[nodiscard]] std::size_t index_of(const kafka::MirrorOrigin& origin);
-    KnownOrigin& note_pass(const kafka::MirrorOrigin& origin, Offset target_end);
+    KnownOrigin& note_pass(
+        const kafka::MirrorOrigin& origin,
+        Offset target_end,
+        std::optional<RelayedRun> relayed = std::nullopt
+    );
 
     std::vector<KnownOrigin> origins_;  // few; in order of first arrival
     History history_{"runs"};

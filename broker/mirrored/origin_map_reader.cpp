@@ -1,6 +1,7 @@
 #include "broker/mirrored/origin_map_reader.hpp"
 
 #include "common/base/varint.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 
 #include <algorithm>
 
@@ -57,8 +58,9 @@ OriginRun OriginMapReader::run(const OriginRun& before) {
     const Offset larger = std::max(run.source_base, run.target_base);
     run.count = offset_after(larger) - larger;
     const std::int64_t reason = number();
-    if (!require(reason >= 0 && reason <= kafka::kHoleInLedger) || reason == kafka::kNoHole)
-        return run;
+    const bool is_known =
+        (reason >= 0 && reason <= kafka::kHoleInLedger) || reason == kafka::kHoleFiltered;
+    if (!require(is_known) || reason == kafka::kNoHole) return run;
     run.hole_reason = static_cast<std::int8_t>(reason);
     run.hole_base = run.source_base - offset().value;
     return run;

@@ -8,7 +8,7 @@
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
-#include "common/kafka/messages/mirror_types.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -141,6 +141,7 @@ struct MirrorAppendRequest {
         BufferSlice records;
         LeaderEpoch source_epoch = kNoLeaderEpoch;  // before SourceBaseOffset, without records
         Offset source_purged_to{0};                 // as in the fetch of the records
+        RootRun root = {};  // if the source has got the run over an aggregate link
         static void fields(auto& io, auto& m) {
             io.field("ExpectedSourceOffset", m.expected_source_offset, Since{0});
             io.field("SourceBaseOffset", m.source_base_offset, Since{0});
@@ -149,6 +150,7 @@ struct MirrorAppendRequest {
             io.field("Records", m.records, Since{0}, Records{});
             io.field("SourceEpoch", m.source_epoch, Since{0}, Tagged{0});
             io.field("SourcePurgedTo", m.source_purged_to, Since{0}, Tagged{1});
+            io.field("Root", m.root, Since{0}, Tagged{90});
         }
         friend bool operator==(const Run&, const Run&) = default;
     };
@@ -179,12 +181,18 @@ struct MirrorAppendRequest {
     // `link renew` moves an aggregate link's positions with runs that have no records. The link may
     // be paused, and the origins need not be pinned yet.
     bool is_renewal = false;
+    // The links that may deliver the same records. This one waits for them where it lacks records,
+    // and with AcceptsGaps only briefly.
+    std::vector<std::string> other_paths = {};
+    bool accepts_gaps = false;
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("LinkEpoch", m.link_epoch, Since{0});
         io.field("TimeoutMs", m.timeout_ms, Since{0});
         io.field("Topics", m.topics, Since{0});
         io.field("IsRenewal", m.is_renewal, Since{0}, Tagged{74});
+        io.field("OtherPaths", m.other_paths, Since{0}, Tagged{90});
+        io.field("AcceptsGaps", m.accepts_gaps, Since{0}, Tagged{91});
     }
     friend bool operator==(const MirrorAppendRequest&, const MirrorAppendRequest&) = default;
 };

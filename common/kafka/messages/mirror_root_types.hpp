@@ -10,7 +10,7 @@
 namespace sealane::kafka {
 
 // More values of HoleReason.
-inline constexpr std::int8_t kHoleFiltered = 6;  // record rules kept the records from crossing
+inline constexpr std::int8_t kHoleFiltered = 16;  // record rules have withheld whole batches
 // The records may be lost, or an earlier version may have stored them without their root.
 inline constexpr std::int8_t kHoleUnknown = 7;
 inline constexpr std::int8_t kHoleBeforeFirst = 8;  // before the first record that has arrived
@@ -29,7 +29,14 @@ struct RootRun {
     Offset base = kNoOffset;
     std::int8_t hole_reason = kNoHole;
     LeaderEpoch epoch = kNoLeaderEpoch;
+    // The run is out of order, so it does not show how far its path has come after a break.
+    bool leaves_break = false;
 
+    [[nodiscard]] bool is_valid() const {
+        constexpr Offset kLargest{INT64_MAX / 4};
+        return base >= kNoOffset && base <= kLargest && expected >= kNoOffset &&
+               expected <= kLargest;
+    }
     // If it is not set, the run's source is its root.
     [[nodiscard]] bool is_set() const { return base != kNoOffset; }
     // For a run without records that moves only its link's position.
@@ -40,6 +47,7 @@ struct RootRun {
         io.field("Base", m.base, Since{0});
         io.field("HoleReason", m.hole_reason, Since{0});
         io.field("Epoch", m.epoch, Since{0});
+        io.field("LeavesBreak", m.leaves_break, Since{0});
     }
     friend bool operator==(const RootRun&, const RootRun&) = default;
 };

@@ -8,6 +8,18 @@ namespace sealane::kafka {
 
 template struct MessageCodec<MirrorRunRecord>;
 
+std::optional<RootRun> root_of(const MirrorRunRecord& run) {
+    if (run.root == RootRun::none()) return std::nullopt;
+    if (run.root.is_set()) return run.root;
+    return RootRun{
+        run.origin,
+        run.expected_source_offset,
+        run.source_base_offset,
+        run.hole_reason,
+        run.source_epoch
+    };
+}
+
 Result<RecordBatch> build_run_batch(const MirrorRunRecord& run, WallTime at) {
     SEALANE_TRY(const BufferSlice value, versioned(run));
     return build_control_batch({}, kRunControlType, at, value.view());

@@ -11,7 +11,7 @@
 // A run that ends before it begins (source_last_offset = source_base_offset - 1) has no data: it
 // says that the origin goes on at source_base_offset, and nothing before it is to come.
 
-#include "common/kafka/messages/mirror_types.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/kafka/records/record_batch.hpp"
 
 #include <optional>
@@ -37,6 +37,9 @@ struct MirrorRunRecord {
     LeaderEpoch source_epoch = kNoLeaderEpoch;  // of the last batch
     std::int8_t hole_reason = kNoHole;
     std::vector<std::int32_t> batch_crcs;  // of the data batches, in order
+    RootRun root = {};                     // read it with root_of()
+    // In a restatement: the roots that the origin has offered.
+    std::vector<RootState> restated_roots = {};
 
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
@@ -48,9 +51,15 @@ struct MirrorRunRecord {
         io.field("SourceEpoch", m.source_epoch, Since{0});
         io.field("HoleReason", m.hole_reason, Since{0});
         io.field("BatchCrcs", m.batch_crcs, Since{0});
+        io.field("Root", m.root, Since{0}, Tagged{90});
+        io.field("RestatedRoots", m.restated_roots, Since{0}, Tagged{91});
     }
     friend bool operator==(const MirrorRunRecord&, const MirrorRunRecord&) = default;
 };
+
+// The run's place in the earliest origin that it names. Empty if it only passes over records that
+// have arrived on another path.
+[[nodiscard]] std::optional<RootRun> root_of(const MirrorRunRecord& run);
 
 // The control batch, at base offset 0.
 [[nodiscard]] Result<RecordBatch> build_run_batch(const MirrorRunRecord& run, WallTime at);
