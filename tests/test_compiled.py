@@ -32,6 +32,7 @@ SEEDS = {
     "leases": (0, 30, 300),
     "operations": (0, 30, 100),
     "active-active": (0, 20, 100),
+    "regions": (5, 20, 1000),
     "continuity": (0, 15, 100),
     "synchronous": (0, 15, 100),
     "automatic": (0, 10, 100),

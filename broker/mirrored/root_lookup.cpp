@@ -17,7 +17,7 @@ struct UnreadPath {
 };
 
 kafka::RootPosition position_before_scan(const kafka::RootState& root, Offset target) {
-    kafka::RootPosition position{root.origin, root.next, root.last_epoch()};
+    kafka::RootPosition position{root.origin, root.next, root.last_epoch(), {}, root.gaps};
     for (const kafka::RootFork& fork : root.forks) {
         if (fork.target_end <= target)
             position.forks.push_back(fork);
@@ -32,10 +32,15 @@ struct UnreadFrom {
     Offset offset{0};
     Offset target_from{0};
     Offset ordered_from{0};
+    std::vector<kafka::RootGap> gaps = {};  // unread as well, and at least partly stored here
 };
 
 UnreadFrom unread_from(const kafka::RootState& root, const kafka::RootPosition& read, Offset here) {
     UnreadFrom unread{read.offset, here, root.target_ordered_from};
+    for (const kafka::RootGap& gap : read.gaps) {
+        const RootStretch stored = stretch_at(root, gap.from);
+        if (stored.has_arrived || stored.end < gap.end) unread.gaps.push_back(gap);
+    }
     for (const kafka::RootEpoch& epoch : root.epochs)
         if (read.epoch != kNoLeaderEpoch && epoch.epoch > read.epoch)
             unread.offset = std::min(unread.offset, epoch.from);
@@ -55,7 +60,12 @@ UnreadFrom unread_from(const kafka::RootState& root, const kafka::RootPosition& 
 }
 
 Offset first_unread_of(const HistoryEntry& entry, const UnreadFrom& unread) {
-    return std::max({entry.base, unread.target_from, unread.offset - root_shift_of(entry)});
+    const std::int64_t shift = root_shift_of(entry);
+    const Offset first = std::max(entry.base, unread.target_from);
+    Offset offset = unread.offset;
+    for (const kafka::RootGap& gap : unread.gaps)
+        if (gap.end > first + shift) offset = std::min(offset, gap.from);
+    return std::max(first, offset - shift);
 }
 
 struct RangesOfPath {
@@ -156,6 +166,8 @@ HistoryScan first_unread_of_roots(
     const auto may_be_unread = [from_of](const HistoryEntry& entry, Offset scanned_to) {
         if (!has_records(entry)) return false;
         const UnreadFrom from = from_of(entry);
+        const Offset root_end = entry.end + root_shift_of(entry);
+        if (!from.gaps.empty() && root_end > from.gaps.front().from) return true;
         return scanned_to < from.ordered_from || first_unread_of(entry, from) < entry.end;
     };
     return {here, take, may_be_unread};

@@ -1,5 +1,7 @@
 #include "common/link/root_queries.hpp"
 
+#include <algorithm>
+
 namespace sealane::client {
 
 runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
@@ -13,6 +15,23 @@ runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
     cluster.leader_changed(partition);
     if (!response) co_return response;
     co_return fail(code, "reading the origins of " + partition.to_string());
+}
+
+runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(
+    ClusterClient& cluster, TopicPartition partition, Instant deadline
+) {
+    const kafka::MirrorRootsRequest request{partition.topic, partition.partition, true};
+    auto response = co_await request_roots(cluster, request, deadline);
+    if (response) co_return std::move(response->roots);
+    if (response.error().code() != ErrorCode::kUnsupportedVersion) co_return fail(response.error());
+    co_return std::vector<kafka::RootState>{};
+}
+
+bool has_relayed(const std::vector<kafka::RootState>& roots, const kafka::MirrorOrigin& source) {
+    return std::ranges::any_of(roots, [&source](const kafka::RootState& root) {
+        return root.origin != source &&
+               std::ranges::count(root.paths, source, &kafka::RootPath::source) > 0;
+    });
 }
 
 }  // namespace sealane::client

@@ -12,4 +12,14 @@ namespace sealane::client {
     ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
 );
 
+// What the partition has of each root. The list is empty if the cluster keeps no roots.
+[[nodiscard]] runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(
+    ClusterClient& cluster, TopicPartition partition, Instant deadline
+);
+
+// Whether the source has offered records of other roots than itself.
+[[nodiscard]] bool has_relayed(
+    const std::vector<kafka::RootState>& roots, const kafka::MirrorOrigin& source
+);
+
 }  // namespace sealane::client

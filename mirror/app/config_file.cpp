@@ -235,6 +235,9 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("other.peer", half.other_peer, config::not_empty());
     reader.optional("other.source", half.other_source, config::not_empty());
     reader.optional("pair.links", half.pair_links, config::not_empty());
+    reader.optional("origins.relay", half.relays);
+    reader.optional("origins.other.paths", half.other_paths, config::not_empty());
+    reader.optional("origins.second.of.pair", half.names_first_of_pair);
     reader.optional("target.pair", half.target_pair, config::not_empty());
     reader.optional("target.cluster", half.target_cluster, config::not_empty());
     reader.optional("target.links", half.target_links, config::not_empty());

@@ -119,6 +119,13 @@ struct HalfConfig : config::LinkOptions {
     std::vector<std::string> target_pair = {};
     std::string target_cluster = {};             // consumer half: the one of the two that it serves
     std::vector<std::string> target_links = {};  // producer half: the replica links between the two
+    // Both halves: the source is an aggregate, and its records keep their first origins.
+    bool relays = false;
+    // Producer half: the links that deliver some of the same records to the target.
+    std::vector<std::string> other_paths = {};
+    // Consumer half at the second cluster of a pair: a new link names the first as its source, so
+    // that all paths agree on the origin.
+    bool names_first_of_pair = false;
     // Replica links: clients write at the source only while the target or the witness has promised,
     // for so long each time, that nobody takes over. 0: they always do.
     Duration lease{0};

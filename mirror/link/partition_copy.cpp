@@ -135,6 +135,7 @@ void PartitionCopy::on_started(Instant now, const Started& started) {
         const bool notes = position_.begins_later && rules_.kind == LinkKind::kAggregate;
         if (notes && can_begin_) queue_.push_back(splitter_->pass());
     }
+    if (splitter_->read_position() == started.offset) splitter_->begin_within(started.run);
     moved_ = now;
     if (started.forked) lag_.on_source(now, started.high_watermark);
     lag_.on_source_at_least(now, started.high_watermark);
@@ -183,7 +184,7 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
     arrived_ = now;
     std::int64_t kept = 0;
     for (SourceRun& run : outcome.runs) {
-        if (translate) {
+        if (translate && !run.records.empty()) {
             auto translated = translate(run.records);
             if (!translated) {
                 outcome.stop =
@@ -238,7 +239,7 @@ PartitionCopy::Portion PartitionCopy::portion(std::size_t max_bytes) const {
         if (portion.runs > 0 && bytes > max_bytes) break;
         ++portion.runs;
         if (!run.torn) portion.whole = portion.runs;
-        if (run.records.empty()) break;  // alone in its request
+        if (run.records.empty() && !run.root.is_set()) break;  // alone in its request
     }
     return portion;
 }
@@ -274,7 +275,8 @@ std::vector<SourceRun> PartitionCopy::take(std::size_t max_bytes) {
         queue_.pop_front();
     }
     if (taken.empty()) return taken;
-    part.begins = taken.front().records.empty() && taken.front().hole_reason != kafka::kForked;
+    part.begins = taken.front().records.empty() && !taken.front().root.is_set() &&
+                  taken.front().hole_reason != kafka::kForked;
     SEALANE_ASSERT(queued_bytes_ >= bytes);
     queued_bytes_ -= bytes;
     part.bytes = static_cast<std::int64_t>(bytes);

@@ -84,6 +84,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
         if (batch.next_offset() <= read_position_) continue;
         outcome.stop = check_position(**next);
         if (outcome.stop) return outcome;
+        relay_pass(outcome, batch.base_offset());
         const std::vector<std::string> chain = take_chain(batch);
         const auto carried = is_carried(batch, chain, transactions);
         if (!carried) {
@@ -98,30 +99,75 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
         }
         if (!*carried) {
             pass_over(batch);
+            relay_pass(outcome, read_position_);
             run_open = false;
             if (open_.empty() && outcome.runs.empty()) outcome.earlier_are_whole = true;
             if (open_.empty() && !outcome.runs.empty()) outcome.runs.back().torn = false;
             continue;
         }
-        const bool joins =
-            run_open && hole_reason_ == kafka::kNoHole && outcome.runs.back().origin_chain == chain;
-        if (!joins) {
-            const Offset expected = expected_.value_or(kNoOffset);
-            outcome.runs.push_back(
-                {expected, batch.base_offset(), batch.base_offset(), hole_reason_, chain, {}}
-            );
+        SourceRun begun = begin_run(batch, chain);
+        if (!run_open || !joins(outcome.runs.back(), begun)) {
+            outcome.runs.push_back(std::move(begun));
             run_begin = begin;
             run_open = true;
         }
         SourceRun& run = outcome.runs.back();
         run.end = batch.next_offset();
-        run.last_epoch = batch.leader_epoch();
+        last_epoch_ = run.last_epoch = batch.leader_epoch();
         run.record_count += batch.record_count();
         run.torn = !open_.empty();
         run.records = records.slice(run_begin, cursor.position() - run_begin);
         expected_ = read_position_ = batch.next_offset();
         hole_reason_ = kafka::kNoHole;
     }
+}
+
+SourceRun RunSplitter::begin_run(
+    const kafka::RecordBatchView& batch, const std::vector<std::string>& chain
+) {
+    const Offset base = batch.base_offset();
+    SourceRun run{expected_.value_or(kNoOffset), base, base, hole_reason_, chain, {}};
+    run.last_epoch = batch.leader_epoch();
+    if (!chain.empty() && announced_.root) run.root = take_root(base, batch.next_offset());
+    if (announced_.end <= batch.next_offset()) announced_.root.reset();
+    return run;
+}
+
+// An aggregate's run has one leader epoch, by which later tiers tell the branches of a fork apart.
+bool RunSplitter::joins(const SourceRun& before, const SourceRun& next) const {
+    return next.hole_reason == kafka::kNoHole && !before.records.empty() &&
+           before.origin_chain == next.origin_chain &&
+           (rules_.kind == LinkKind::kReplica || before.last_epoch == next.last_epoch);
+}
+
+kafka::RootRun RunSplitter::take_root(Offset from, Offset end) {
+    const bool is_filtered = hole_reason_ == kafka::kHoleFiltered;
+    return announced_.root->take(from, end, is_filtered ? hole_reason_ : kafka::kHoleCompacted);
+}
+
+// Once the log has passed an announced run that had no records, or has lost its last ones, the
+// root's position follows without them. A run with checksums that ends early was torn by a crash.
+void RunSplitter::relay_pass(Outcome& outcome, Offset reached) {
+    if (!announced_.root || !announced_.crcs.empty() || reached < announced_.end) return;
+    const kafka::RootRun root = take_root(announced_.end, announced_.end);
+    announced_.root.reset();
+    read_position_ = reached;
+    SourceRun& run = outcome.runs.emplace_back(pass());
+    run.origin_chain = announced_.chain;
+    run.root = root;
+    run.torn = !open_.empty();
+}
+
+void RunSplitter::begin_within(const RunInProgress& run) {
+    if (!first_ || !run.root.is_set()) return;
+    announced_ = {run.chain, {}, 0, run.end, std::nullopt};
+    follow_root(run.root, read_position_);
+}
+
+void RunSplitter::follow_root(const kafka::RootRun& root, Offset base) {
+    const bool returns = std::ranges::count(announced_.chain, rules_.target_cluster_id) > 0;
+    if (rules_.relays && !returns && root.is_set() && root.is_valid())
+        announced_.root.emplace(root, base);
 }
 
 // Leaves out what lies before the place to begin in the first batch.
@@ -224,6 +270,7 @@ Status RunSplitter::take_control_batch(const kafka::RecordBatchView& batch) {
     );
     announced_.crcs = run->batch_crcs;
     announced_.end = batch.next_offset() + (run->source_last_offset - run->source_base_offset) + 1;
+    if (const auto root = kafka::root_of(*run)) follow_root(*root, batch.next_offset());
     return {};
 }
 

@@ -6,6 +6,7 @@
 #include "common/kafka/records/link_position.hpp"
 #include "common/kafka/records/mirror_run.hpp"
 #include "common/kafka/records/record_batch.hpp"
+#include "mirror/link/announced_root.hpp"
 #include "mirror/link/link_types.hpp"
 
 #include <optional>
@@ -27,6 +28,7 @@ struct SourceRun {
     bool torn = false;                        // a transaction goes on behind it
     kafka::SourceMark mark = {};              // as in Data
     Offset purged_to{0};                      // as in the fetch of the records
+    kafka::RootRun root = {};                 // set if the source has got the run over a link
     friend bool operator==(const SourceRun&, const SourceRun&) = default;
 };
 
@@ -39,6 +41,7 @@ class RunSplitter {
         bool source_compacts = false;  // holes between batches are its doing
         // The target's log start hides trimmed records. A batch without them would look compacted.
         bool follows_log_start = false;
+        bool relays = false;  // runs keep the roots that the source has announced
     };
     // `position`: the target's next expected source offset; `read_from`: where reading began. They
     // differ when a gap was entered into the ledger. Nothing: the target knows no position, the
@@ -67,6 +70,9 @@ class RunSplitter {
     }
     [[nodiscard]] SourceRun pass();
 
+    // Reading begins inside a run whose announcement is not read.
+    void begin_within(const RunInProgress& run);
+
     void source_compacts() { rules_.source_compacts = true; }
     // The first batch may then begin before the position.
     void target_is_empty() { is_target_empty_ = true; }
@@ -80,7 +86,8 @@ class RunSplitter {
         std::vector<std::string> chain;
         std::vector<std::int32_t> crcs;
         std::size_t at = 0;
-        Offset end = kNoOffset;  // of the run in this log
+        Offset end = kNoOffset;             // of the run in this log
+        std::optional<AnnouncedRoot> root;  // if it is relayed
     };
     [[nodiscard]] Status begin_inside(BufferSlice& records, Transactions& transactions);
     [[nodiscard]] std::optional<StopCause> check_position(const kafka::RecordBatch& found);
@@ -92,6 +99,13 @@ class RunSplitter {
     );
     [[nodiscard]] Status take_control_batch(const kafka::RecordBatchView& batch);
     [[nodiscard]] std::vector<std::string> take_chain(const kafka::RecordBatchView& batch);
+    [[nodiscard]] SourceRun begin_run(
+        const kafka::RecordBatchView& batch, const std::vector<std::string>& chain
+    );
+    [[nodiscard]] bool joins(const SourceRun& before, const SourceRun& next) const;
+    void follow_root(const kafka::RootRun& root, Offset base);
+    [[nodiscard]] kafka::RootRun take_root(Offset from, Offset end);
+    void relay_pass(Outcome& outcome, Offset reached);
     void pass_over(const kafka::RecordBatchView& batch);
 
     Rules rules_;

@@ -99,12 +99,17 @@ class RecordFeed {
         LeaderSession session;
         bool is_contradicted = false;
         kafka::RecordSample last_record;  // as in Started
+        RunInProgress run;                // likewise
     };
     [[nodiscard]] runtime::Task<Result<MarkCheck>> check_mark(
         Assign what, Result<client::LogExtent> log
     );
     [[nodiscard]] runtime::Task<std::vector<Result<MarkCheck>>> check_marks(
         std::vector<Assign> led, const std::map<TopicPartition, Result<client::LogExtent>>& logs
+    );
+    // Adds the run that holds the offset.
+    [[nodiscard]] runtime::Task<void> add_run_in_progress(
+        TopicPartition partition, Offset from, Result<MarkCheck>& check
     );
     [[nodiscard]] bool needs_recheck(const TopicPartition& partition, const Assigned& assigned)
         const;

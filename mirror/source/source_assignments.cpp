@@ -3,6 +3,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/link/many_partitions.hpp"
 #include "common/link/source_mark.hpp"
 #include "mirror/link/restored_source.hpp"
 #include "mirror/source/record_feed.hpp"
@@ -57,9 +58,10 @@ Stopped stopped_by_mark(const Assign& what, const HalfConfig& half) {
     return stopped(Cause::kTruncated, restored_source_text(marked, half), marked);
 }
 
-// The offset of `what.begin`, which is `place` when it is a time. That may lie behind the end: of
-// what can be read, or as it was when that was asked for.
+// The assigned offset, or that of `what.begin`, which is `place` when it is a time. That may lie
+// behind the end: of what can be read, or as it was when that was asked for.
 Offset beginning(const Assign& what, const LogExtent& log, Offset place) {
+    if (what.offset != kNoOffset) return what.offset;
     if (what.begin == kBeginEarliest) return log.start;
     if (what.begin == kBeginLatest || place == kNoOffset) return log.end;
     return std::max(place, log.start);
@@ -194,7 +196,19 @@ Task<void> RecordFeed::begin_at(BrokerId leader, std::vector<Assign> led) {
         found = co_await client::list_offsets(
             context_.cluster, std::move(places), false, context_.world.now() + kPatience
         );
-    const auto marks = co_await check_marks(led, logs);
+    auto marks = co_await check_marks(led, logs);
+    const auto add_run = [&](std::size_t i) -> Task<Status> {
+        const TopicPartition partition{led[i].topic, led[i].partition};
+        const auto place = found.find(partition);
+        const Offset at = place != found.end() && place->second ? place->second->offset : kNoOffset;
+        if (const Result<LogExtent>& log = logs.at(partition))
+            co_await add_run_in_progress(partition, beginning(led[i], *log, at), marks[i]);
+        co_return Status{};
+    };
+    if (context_.half.relays)
+        (void)co_await client::for_each_index(
+            context_.world, led.size(), client::kShortReadsAtOnce, add_run
+        );
     for (std::size_t i = 0; i < led.size(); ++i) {
         const Assign& what = led[i];
         const TopicPartition partition{what.topic, what.partition};
@@ -225,7 +239,7 @@ void RecordFeed::begin_reading(
         !begins_in_common(assigned, log))
         return;
     const Assign what = assigned.what;
-    const Offset from = what.offset == kNoOffset ? beginning(what, log, place) : what.offset;
+    const Offset from = beginning(what, log, place);
     if (from > log.end && from <= place)
         return begin_later(
             assigned, Error(ErrorCode::kBusy, "the starting position cannot be read yet")
@@ -244,6 +258,7 @@ void RecordFeed::begin_reading(
     started.forked = std::exchange(assigned.forked, false);
     started.last_epoch = what.last_epoch;
     if (!started.forked) started.last_record = mark.last_record;
+    if (!started.forked) started.run = mark.run;
     out_.send(started);
     session_.hold.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;

@@ -7,6 +7,7 @@
 #include "common/link/restore_signs.hpp"
 #include "common/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
+#include "mirror/source/run_in_progress.hpp"
 
 namespace sealane::mirror {
 
@@ -63,6 +64,20 @@ Task<std::vector<Result<RecordFeed::MarkCheck>>> RecordFeed::check_marks(
         context_.world, led.size(), client::kShortReadsAtOnce, check_one
     );
     co_return checks;
+}
+
+Task<void> RecordFeed::add_run_in_progress(
+    TopicPartition partition, Offset from, Result<MarkCheck>& check
+) {
+    if (!check || from <= Offset(0) || tasks_.stopping()) co_return;
+    auto run = co_await find_run_in_progress(
+        context_.cluster, partition, from, context_.world.now() + kPatience
+    );
+    if (run) {
+        check->run = *std::move(run);
+    } else {
+        check = fail(run.error());
+    }
 }
 
 bool RecordFeed::needs_recheck(const TopicPartition& partition, const Assigned& assigned) const {

@@ -33,7 +33,10 @@ PairWord SourcePair::word() const {
     return {standing.authority + 1, standing.is_primary};
 }
 
-std::string SourcePair::told_cluster_id() const {
+std::string SourcePair::told_cluster_id(bool prefers_other) const {
+    if (prefers_other && source_cluster_id_.empty() && pair_)
+        for (const std::string& id : pair_->cluster_ids())
+            if (!id.empty() && id != cluster_.metadata().cluster_id()) return id;
     const bool known = !source_cluster_id_.empty() && pair_ && pair_->has(source_cluster_id_);
     return known ? source_cluster_id_ : cluster_.metadata().cluster_id();
 }

@@ -18,7 +18,7 @@ class SourcePair {
     [[nodiscard]] runtime::Task<Status> look(Instant deadline);
 
     [[nodiscard]] PairWord word() const;
-    [[nodiscard]] std::string told_cluster_id() const;
+    [[nodiscard]] std::string told_cluster_id(bool prefers_other) const;
     // The ids of both clusters. Call it only after a successful look().
     [[nodiscard]] std::vector<std::string> cluster_ids() const { return pair_->cluster_ids(); }
     // Whether the topic that has `id` here is the one that has `other` at the other cluster.

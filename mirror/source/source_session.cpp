@@ -248,7 +248,7 @@ Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
     pair_.emplace(context_.cluster, hello);
     const Status told = co_await pair_->look(context_.world.now() + kPatience);
     welcome.pair = pair_->word();
-    welcome.cluster_id = pair_->told_cluster_id();
+    welcome.cluster_id = pair_->told_cluster_id(context_.half.names_first_of_pair);
     fence_.set_in_pair();
     // A replica keeps such a topic until an operator decides.
     if (told && context_.half.kind == LinkKind::kAggregate)

@@ -29,13 +29,17 @@ Run request_of(SourceRun run) {
     sent.source_base_offset = run.base;
     sent.hole_reason = run.hole_reason;
     sent.source_purged_to = run.purged_to;
+    sent.root = std::move(run.root);
     sent.origin_chain = std::move(run.origin_chain);
     if (run.records.empty()) sent.source_epoch = run.last_epoch;
     sent.records = std::move(run.records);
     return sent;
 }
 
-bool joins(const SourceRun& before, const SourceRun& next, std::size_t joined_bytes) {
+bool joins(
+    const SourceRun& before, const SourceRun& next, std::size_t joined_bytes, LinkKind kind
+) {
+    if (kind == LinkKind::kAggregate && next.last_epoch != before.last_epoch) return false;
     const bool follows = next.expected == before.end && next.base == before.end;
     const bool small = joined_bytes + next.records.size() <= kSmallRun;
     return follows && small && !before.records.empty() && !next.records.empty() &&
@@ -43,12 +47,13 @@ bool joins(const SourceRun& before, const SourceRun& next, std::size_t joined_by
            next.purged_to == before.purged_to;
 }
 
-std::vector<Run> requests_of(std::vector<SourceRun> runs) {
+std::vector<Run> requests_of(std::vector<SourceRun> runs, LinkKind kind) {
     std::vector<Run> sent;
     for (std::size_t i = 0; i < runs.size();) {
         BufferChain records(runs[i].records);
         std::size_t next = i + 1;
-        for (; next < runs.size() && joins(runs[next - 1], runs[next], records.size()); ++next)
+        for (; next < runs.size() && joins(runs[next - 1], runs[next], records.size(), kind);
+             ++next)
             records.append(runs[next].records);
         if (next > i + 1) runs[i].records = records.joined();
         sent.push_back(request_of(std::move(runs[i])));
@@ -124,6 +129,8 @@ Appender::Batch Appender::collect(Window& window, std::vector<LinkBoard::Copies:
     Batch batch;
     batch.request.link_name = board_.context.half.link;
     batch.request.link_epoch = board_.link_epoch;
+    batch.request.other_paths = board_.context.half.other_paths;
+    batch.request.accepts_gaps = board_.context.half.on_gap == OnGap::kLedger;
     batch.request.timeout_ms = kAppendTimeoutMs;
     const auto was_served = [&window](const auto& copy) { return copy->first <= window.last; };
     std::ranges::rotate(ready, std::ranges::partition_point(ready, was_served));
@@ -134,7 +141,7 @@ Appender::Batch Appender::collect(Window& window, std::vector<LinkBoard::Copies:
         part.origin = carried.origin;
         std::vector<SourceRun> runs = carried.copy.take(window.part_bytes());
         batch.ends.push_back({runs.back().last_epoch, runs.back().end});
-        part.runs = requests_of(std::move(runs));
+        part.runs = requests_of(std::move(runs), board_.context.half.kind);
         for (const Run& run : part.runs) batch.bytes += run.records.size();
         auto& topics = batch.request.topics;
         if (topics.empty() || topics.back().name != carried.target_topic) {

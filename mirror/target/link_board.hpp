@@ -160,6 +160,7 @@ struct LinkBoard {
         RunSplitter::Rules rules;
         rules.kind = context.half.copy_kind();
         if (!context.half.into_kafka) rules.target_cluster_id = target_cluster_id;
+        rules.relays = context.half.relays && foreign == nullptr;
         rules.source_compacts = source_compacts;
         rules.follows_log_start = follows_log_start();
         return rules;

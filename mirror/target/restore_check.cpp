@@ -30,6 +30,11 @@ std::optional<kafka::RecordSample> sample_first_committed(const Data& data, Offs
     return std::nullopt;
 }
 
+bool begins_with_announcement(const Data& data) {
+    const auto first = kafka::RecordBatchView::parse(data.records.view());
+    return first && kafka::run_announced_by(*first).value_or(std::nullopt).has_value();
+}
+
 }  // namespace
 
 std::map<kafka::MirrorOrigin, Offset> earlier_origins(
@@ -82,6 +87,11 @@ Task<Result<std::string>> RestoreCheck::check_start(Started started) {
 
 Task<Result<std::string>> RestoreCheck::check_records(const Data& data) {
     CarriedPartition& carried = *board_.by_id(data.assignment);
+    // A rebuilt region does repeat records, and the target recognizes them by their roots.
+    if (board_.context.half.relays && begins_with_announcement(data)) {
+        carried.unchecked_origins.clear();
+        co_return "";
+    }
     const auto next = sample_first_committed(data, carried.copy.read_from());
     if (!next) co_return "";
     std::optional<client::CopiedLog> own;

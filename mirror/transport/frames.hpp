@@ -31,6 +31,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/kafka/messages/pair_changes.hpp"
 #include "common/kafka/messages/pair_sync_state.hpp"
 #include "common/kafka/records/link_note.hpp"
@@ -170,6 +171,19 @@ struct Topics {
     friend bool operator==(const Topics&, const Topics&) = default;
 };
 
+// The rest of the source's own mirrored run in which an assignment begins.
+struct RunInProgress {
+    kafka::RootRun root;
+    Offset end = kNoOffset;
+    std::vector<std::string> chain;
+    static void fields(auto& io, auto& m) {
+        io.field("Root", m.root, kafka::Since{0});
+        io.field("End", m.end, kafka::Since{0});
+        io.field("Chain", m.chain, kafka::Since{0});
+    }
+    friend bool operator==(const RunInProgress&, const RunInProgress&) = default;
+};
+
 struct Started {
     static constexpr auto kSchema = frame_schema("Started", 7);
     std::int64_t assignment = 0;
@@ -183,6 +197,7 @@ struct Started {
     std::int64_t sequence = 0;  // on data connections
     // The source's last record before `offset`, if the assignment's mark could not be checked.
     kafka::RecordSample last_record = {};
+    RunInProgress run = {};
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("Offset", m.offset, kafka::Since{0});
@@ -192,6 +207,7 @@ struct Started {
         io.field("LastEpoch", m.last_epoch, kafka::Since{0}, kafka::Tagged{1});
         io.field("LastRecord", m.last_record, kafka::Since{0}, kafka::Tagged{2});
         io.field("Sequence", m.sequence, kafka::Since{0}, kafka::Tagged{80});
+        io.field("Run", m.run, kafka::Since{0}, kafka::Tagged{90});
     }
     friend bool operator==(const Started&, const Started&) = default;
 };

@@ -27,6 +27,7 @@
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
 #include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -273,6 +274,8 @@ using Mirror = MessageList<
     PartitionDigestResponse,
     MirrorRunsRequest,
     MirrorRunsResponse,
+    MirrorRootsRequest,
+    MirrorRootsResponse,
     MirrorPromoteRequest,
     MirrorPromoteResponse,
     MirrorLeaseRequest,

@@ -36,6 +36,7 @@ REPLICA_LINKS = "ops/docs/replication/replica-links.md"
 VERIFY = "ops/docs/replication/verify.md"
 LINK_TROUBLESHOOTING = "ops/docs/replication/troubleshooting.md"
 ACTIVE_ACTIVE = "ops/docs/replication/active-active.md"
+REGIONS = "ops/docs/replication/regions.md"
 KAFKA_RECOVERY = "ops/docs/disaster-recovery/kafka.md"
 FROM_KAFKA = "ops/docs/replication/migrate-from-apache-kafka.md"
 FROM_MIRRORMAKER = "ops/docs/replication/migrate-from-mirrormaker-2.md"
@@ -388,6 +389,15 @@ def two_datacenters(reader):
     seoul = topology["clusters"][0]["brokers"][0]["admin"]
     reader.until(f"curl -s {seoul}/metrics", r"^sealane_mirror_hold_partitions\S+ 1$")
     reader.follow(LINK_TROUBLESHOOTING)
+
+
+@story(REGIONS)
+def regions(reader):
+    reader.follow(REGIONS)
+    records = reader.do("kcat $GLOBAL_KCAT -C -t trips -e -q").split()
+    for site in "seoul", "busan", "daegu":
+        own = [record for record in records if record.startswith(site)]
+        check(own == [f"{site}-{number}" for number in range(1, 301)], f"global does not have each record once and in order: {own}")
 
 
 @story(ACTIVE_ACTIVE)

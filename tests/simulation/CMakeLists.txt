@@ -15,13 +15,14 @@ sealane_library(sealane_simulation_scenario
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
             scenario/record_checks.cpp scenario/recovery_commands.cpp scenario/reference_model.cpp
             scenario/active_active.cpp scenario/topology_servers.cpp
+            scenario/regions.cpp
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
             scenario/topology_sites.cpp scenario/pair_face.cpp scenario/pair_clients.cpp
             scenario/pair_applications.cpp scenario/continuity_plan.cpp scenario/continuity.cpp
     DEPS sealane_simulation_world sealane_checker sealane_checker_json sealane_broker
          sealane_broker_config_file sealane_mirror sealane_mirror_config_file sealane_client sealane_telemetry
-         sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules)
+         sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules sealane_topology_verify)
 sealane_test(simulation_plan_test
     SOURCES pair_face_test.cpp plan_test.cpp reference_model_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)

@@ -26,7 +26,8 @@ DEFINE_string(
     scenario,
     "all",
     "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases, "
-    "moves and operations (failover between two clusters), active-active, continuity, synchronous "
+    "moves and operations (failover between two clusters), active-active, regions, continuity, "
+    "synchronous "
     "and automatic (a pair and its clients), far (with a far standby), accidents (to disks and "
     "data directories), or all in "
     "turn"
@@ -146,7 +147,8 @@ void print_result(const RunRequest& request, const ScenarioResult& result) {
 
 void shrink_and_print(const RunRequest& request, const ScenarioResult& failed) {
     const bool shrinks = request.scenario != "mirrored" && request.scenario != "moves" &&
-                         request.scenario != "leases" && request.scenario != "active-active";
+                         request.scenario != "leases" && request.scenario != "active-active" &&
+                         request.scenario != "regions";
     if (FLAGS_shrink_seconds <= 0 || !shrinks) return;
     const Shrunk smallest = shrink(request, failed, FLAGS_shrink_seconds);
     std::printf("  shrunk in %d runs to:\n", smallest.runs);
@@ -202,7 +204,7 @@ int usage() {
         stderr,
         "usage: tests/simulation/run "
         "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
-        "active-active|continuity|synchronous|automatic|far|accidents|all] "
+        "active-active|regions|continuity|synchronous|automatic|far|accidents|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -216,6 +218,7 @@ int main(int argc, char** argv) {
     constexpr std::string_view kScenarios[] = {
         "accidents",
         "active-active",
+        "regions",
         "all",
         "automatic",
         "continuity",

@@ -13,6 +13,8 @@
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/model/tiers.hpp"
+#include "topology/rules/shared_paths.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -416,6 +418,40 @@ std::string reverse_link_line(const Topology& topology, const Link& link) {
     return name.empty() ? "" : "    reverse.link: " + yaml_quote(name) + "\n";
 }
 
+// Writes the `origins` keys of halves. The paths are searched at most once, and only with tiers.
+class OriginLines {
+ public:
+    explicit OriginLines(const Topology& topology) : topology_(topology) {}
+
+    std::string of(const Link& flow, Role role) {
+        if (flow.kind != LinkKind::kAggregate) return "";
+        const Link& link = *topology_.find_link(flow.name.value);
+        std::string out = relays_origins(topology_, link) ? "    origins.relay: true\n" : "";
+        if (role == Role::kProducer) {
+            const auto& others = shared().other_paths[link.name.value];
+            if (!others.empty())
+                out += "    origins.other.paths: " +
+                       list_of(std::vector(others.begin(), others.end())) + "\n";
+        } else if (flow.from.value != link.from.value &&
+                   shared().first_links.contains(link.name.value)) {
+            out += "    origins.second.of.pair: true\n";
+        }
+        return out;
+    }
+
+ private:
+    SharedPaths& shared() {
+        const auto relays = [this](const Link& link) { return relays_origins(topology_, link); };
+        if (!shared_)
+            shared_ = std::ranges::any_of(topology_.links, relays) ? find_shared_paths(topology_)
+                                                                   : SharedPaths{};
+        return *shared_;
+    }
+
+    const Topology& topology_;
+    std::optional<SharedPaths> shared_;
+};
+
 std::string half_block(
     const Topology& topology, const Link& link, Role role, const RenderOptions& options
 ) {
@@ -553,6 +589,7 @@ Result<Halves> halves_of(
         }
     }
     Halves halves;
+    OriginLines origins(topology);
     const auto take_if_here = [&](const Text& name) {
         const Cluster* cluster = topology.find_cluster(name.value);
         if (cluster == nullptr || cluster->domain.value != domain) return false;
@@ -566,7 +603,7 @@ Result<Halves> halves_of(
         for (const Role role : {Role::kConsumer, Role::kProducer}) {
             if (is_second && role == Role::kProducer) continue;
             if (take_if_here(role == Role::kConsumer ? link.from : link.to))
-                halves.blocks += half_block(topology, link, role, options);
+                halves.blocks += half_block(topology, link, role, options) + origins.of(link, role);
         }
         if (link.witness && take_if_here(*link.witness))
             halves.blocks += witness_block(topology, link, options);

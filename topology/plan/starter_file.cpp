@@ -88,8 +88,16 @@ Status check_sites(const Starter& starter) {
             );
     } else if (starter.kind == "aggregate") {
         if (count < 2) return refuse("name the sources and then the target, each as NAME=HOST,...");
+    } else if (starter.kind == "regions") {
+        if (count < 4)
+            return refuse(
+                "name the sites, then two regions, and then the global cluster, each as "
+                "NAME=HOST,..."
+            );
     } else {
-        return refuse("the kind is pair, aggregate, kafka or cluster, not '" + starter.kind + "'");
+        return refuse(
+            "the kind is pair, aggregate, regions, kafka or cluster, not '" + starter.kind + "'"
+        );
     }
     if (has_kafka && (starter.kind == "pair" || starter.kind == "cluster"))
         return refuse("name the hosts of a " + starter.kind + " without ports");
@@ -246,6 +254,18 @@ std::string starter_links(const Starter& starter) {
         const std::string_view keys = ", groups: [\"*\"], kind: replica}";
         crossings += concat(forward, ", why: standby}\n", reverse, ", why: failback}\n");
         links += concat(forward, keys, "\n", reverse, keys, "  # for the failback\n");
+    } else if (starter.kind == "regions") {
+        const auto add = [&](const StarterSite& from, const StarterSite& to) {
+            const std::string flow = starter_flow(from, to, starter.topics);
+            crossings += flow + ", why: aggregation}\n";
+            links += flow + ", kind: aggregate}\n";
+        };
+        const std::size_t sites = starter.sites.size() - 3;
+        for (const std::size_t region : {sites, sites + 1}) {
+            for (std::size_t site = 0; site < sites; ++site)
+                add(starter.sites[site], starter.sites[region]);
+            add(starter.sites[region], target);
+        }
     } else {
         for (const StarterSite& source : starter.sites) {
             if (&source == &target) break;

@@ -4,6 +4,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "common/link/restore_signs.hpp"
+#include "common/link/root_queries.hpp"
 #include "common/link/source_mark.hpp"
 
 namespace sealane::topology {
@@ -244,6 +245,18 @@ Task<Result<PartitionFinding>> find_resume_point(
     PartitionCopies history,
     Duration timeout
 ) {
+    // A rebuilt region interleaves its sites anew, so one equal record says nothing about those
+    // before it. It is read from its start, and the target drops what it has by the records' roots.
+    if (!history.earlier.empty() && !history.earlier.front().has_ranges) {
+        const Instant deadline = target.world().now() + timeout;
+        SEALANE_CO_TRY(
+            const auto roots,
+            co_await client::read_root_states(target, history.earlier.front().target(), deadline)
+        );
+        std::erase_if(history.earlier, [&roots](const CopiedLog& copy) {
+            return client::has_relayed(roots, copy.origin);
+        });
+    }
     ResumeSearch search(
         {source, target, {}, {}, timeout, history.is_compacted, history.is_restamped}, history
     );

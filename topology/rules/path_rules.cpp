@@ -1,8 +1,9 @@
-// Finds records that reach one topic over two paths. A target knows only the last hop of a record,
-// so it stores both copies.
+// Finds records that reach one topic over two paths. The target stores them once if both paths
+// keep the same first origin.
 
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
+#include "topology/rules/shared_paths.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -98,6 +99,8 @@ class DoublePathSearch {
         }
     }
 
+    [[nodiscard]] const SharedPaths& shared() const { return shared_; }
+
  private:
     void search(std::deque<TopicRoute> open) {
         std::map<std::string, std::vector<TopicRoute>> by_origin;
@@ -149,19 +152,62 @@ class DoublePathSearch {
             if (name != second.naming().target_of(other_before)) continue;
             // The paths have met earlier, or T008 or T031 reports their last links.
             if (before == other_before && read_same_log(first, second, before)) continue;
+            const std::string obstacle = obstacle_to_merging(one, other);
+            if (obstacle.empty()) {
+                note_shared(one, other);
+                note_shared(other, one);
+                return false;
+            }
             const Link& later = *std::max(&first, &second);
             if (!reported_.insert(later.name.value).second) return true;
             judgement_.find(
                 later.topics.mark,
                 "link " + later.name.value,
                 "records of topics such as '" + topic + "' would reach '" + name + "' at " +
-                    later.to.value + " twice, over " + one.text() + " and " + other.text(),
+                    later.to.value + " twice, over " + one.text() + " and " + other.text() +
+                    ", because " + obstacle,
                 "remove one of the links, exclude the topics on it, or give its copies another "
                 "name with target_topic"
             );
             return true;
         }
         return false;
+    }
+
+    // Why the target cannot recognize the copies of the two routes as the same records. The result
+    // is empty if it can.
+    [[nodiscard]] std::string obstacle_to_merging(const TopicRoute& one, const TopicRoute& other)
+        const {
+        const Topology& topology = judgement_.topology();
+        const auto [ours, theirs] = std::ranges::mismatch(one.links, other.links);
+        // Routes that begin alike are also compared from the cluster at which they part.
+        if (ours != one.links.begin() && ours != one.links.end() && theirs != other.links.end())
+            return "";
+        for (const TopicRoute* route : {&one, &other}) {
+            for (const Link* link : route->links) {
+                const Cluster* const cluster = topology.find_cluster(link->to.value);
+                if (cluster != nullptr && cluster->kind == ClusterKind::kKafka)
+                    return link->to.value + " is Apache Kafka, which stores no origins";
+            }
+            const Link& last = *route->links.back();
+            for (const Link& back : links_)
+                if (back.kind == LinkKind::kAggregate && back.from.value == last.to.value &&
+                    back.to.value == last.from.value &&
+                    may_overlap(source_topics(back), source_topics(last)))
+                    return last.from.value + " and " + last.to.value + " also mirror each other";
+        }
+        const Link& first = *topology.find_link(one.aggregate_links().front());
+        const Link& second = *topology.find_link(other.aggregate_links().front());
+        if (first.from.value == second.from.value) return "";
+        return "links " + first.name.value + " and " + second.name.value +
+               " name different sources";
+    }
+
+    void note_shared(const TopicRoute& route, const TopicRoute& other) {
+        const std::string& last = route.links.back()->name.value;
+        if (last != other.links.back()->name.value)
+            shared_.other_paths[last].insert(other.links.back()->name.value);
+        shared_.first_links.emplace(route.aggregate_links().front());
     }
 
     // Whether the links read the topic from one cluster, or from a cluster and its replica.
@@ -184,9 +230,18 @@ class DoublePathSearch {
     std::map<std::string, std::vector<const Link*>> entering_;  // by target
     std::set<std::string> reported_;  // a link into a pair has two targets
     std::size_t steps_ = 0;
+    SharedPaths shared_;
 };
 
 }  // namespace
+
+SharedPaths find_shared_paths(const Topology& topology) {
+    Findings unused;
+    Judgement judgement(topology, "", Severity::kError, unused);
+    DoublePathSearch search(judgement);
+    search.run();
+    return search.shared();
+}
 
 void judge_double_paths(Judgement& judgement) {
     DoublePathSearch(judgement).run();

@@ -539,10 +539,10 @@ constexpr std::array kRules{
         "T057",
         kError,
         "two paths into one topic",
-        "A target knows only the last link that a record has taken. If two paths lead from one "
-        "topic into another, it stores every record twice.",
-        "Keep one path for each topic, or separate the copies with `target_topic`. To survive the "
-        "loss of a cluster on the way, make it a pair, and name the pair in one link.",
+        "A target stores a record once if all paths name the same first origin. That fails behind "
+        "Apache Kafka, between active/active clusters, and if one path begins at a replica.",
+        "Keep one path for each topic, or separate the copies with `target_topic`. Or begin "
+        "both paths at the same source, and lead them through Sealane clusters only.",
         judge_double_paths
     },
     Rule{

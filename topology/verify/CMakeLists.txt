@@ -4,5 +4,5 @@ sealane_client_library(sealane_topology_verify
 # Every record that `link verify` reads passes through these.
 sealane_client_library(sealane_topology_comparison OPTIMIZED
     SOURCES compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp deleted_records.cpp
-            latest_values.cpp record_cursor.cpp common_records.cpp
+            latest_values.cpp other_paths.cpp record_cursor.cpp common_records.cpp
     DEPS sealane_client sealane_config sealane_link_client sealane_link_settings)

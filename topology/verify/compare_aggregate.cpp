@@ -1,8 +1,10 @@
 #include "topology/verify/compare_aggregate.hpp"
 
 #include "common/link/origin_runs.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/verify/common_records.hpp"
 #include "topology/verify/deleted_records.hpp"
+#include "topology/verify/other_paths.hpp"
 #include "topology/verify/record_cursor.hpp"
 
 #include <algorithm>
@@ -17,6 +19,11 @@ using Run = kafka::MirrorRunsResponse::Run;
 struct OriginRuns {
     std::vector<Run> runs;
     Offset position{0};  // where the origin continues, which the target knows without any run
+    std::vector<LogExtent> elsewhere;  // source offsets that have arrived over another path
+    [[nodiscard]] bool is_elsewhere(Offset source) const {
+        const auto found = std::ranges::upper_bound(elsewhere, source, {}, &LogExtent::end);
+        return found != elsewhere.end() && found->start <= source;
+    }
     // The source offset behind a target offset; nothing when another origin wrote it.
     [[nodiscard]] std::optional<Offset> source_of(Offset target) const {
         const auto after = std::ranges::upper_bound(runs, target, {}, &Run::target_base_offset);
@@ -59,16 +66,6 @@ class ExplainedHoles {
     std::vector<LogExtent> holes_;
     std::size_t next_ = 0;
 };
-
-bool is_origin(
-    const kafka::MirrorOrigin& origin,
-    const std::string& cluster_id,
-    const Uuid& topic_id,
-    const TopicPartition& source
-) {
-    return origin.cluster_id == cluster_id && origin.topic_id == topic_id &&
-           origin.topic_name == source.topic && origin.partition_index == source.partition;
-}
 
 // The part of a run that is compared: what the mirror has appended since the ends were looked up is
 // not, nor what the target has expired.
@@ -137,18 +134,40 @@ Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vec
     co_return Status{};
 }
 
+// A recreated topic is another origin: what the old one left is not compared.
+kafka::MirrorOrigin compared_origin(const ComparedSides& sides, const TopicPartition& source) {
+    if (sides.origin)
+        return {sides.origin->cluster_id, sides.origin->topic_id, source.topic, source.partition};
+    const client::TopicInfo* const topic = sides.source.metadata().topic(source.topic);
+    const Uuid topic_id = topic == nullptr ? Uuid{} : topic->id;
+    return {sides.source.metadata().cluster_id(), topic_id, source.topic, source.partition};
+}
+
+// The source offsets below the link's position that are in none of its runs.
+std::vector<LogExtent> passed_offsets(const OriginRuns& own, LogExtent source, Offset position) {
+    std::vector<LogExtent> passed;
+    const auto add_until = [&](Offset next) {
+        const Offset end = std::min({next, position, source.end});
+        if (source.start < end) passed.push_back({source.start, end});
+    };
+    for (const Run& run : own.runs) {
+        add_until(run.source_base_offset);
+        source.start = std::max(source.start, run.source_end_offset);
+    }
+    add_until(position);
+    return passed;
+}
+
 Task<Result<OriginRuns>> replicated_runs(
-    ComparedSides sides, Offset position, const PartitionVerdict& verdict
+    ComparedSides sides,
+    Offset position,
+    const std::vector<kafka::RootState>& roots,
+    const PartitionVerdict& verdict
 ) {
-    // A recreated topic is another origin: what the old one left is not compared.
-    const client::TopicInfo* const topic = sides.source.metadata().topic(verdict.source.topic);
-    Uuid topic_id = topic == nullptr ? Uuid{} : topic->id;
-    std::string cluster_id = sides.source.metadata().cluster_id();
-    if (sides.origin) topic_id = sides.origin->topic_id;
-    if (sides.origin) cluster_id = sides.origin->cluster_id;
+    const kafka::MirrorOrigin own = compared_origin(sides, verdict.source);
     std::vector<kafka::MirrorOrigin> namesakes;  // the newest first
     const auto is_source = [&](const kafka::MirrorOrigin& origin) {
-        if (is_origin(origin, cluster_id, topic_id, verdict.source)) return true;
+        if (origin == own) return true;
         if (origin.topic_name == verdict.source.topic && std::ranges::count(namesakes, origin) == 0)
             namesakes.insert(namesakes.begin(), origin);
         return false;
@@ -160,6 +179,7 @@ Task<Result<OriginRuns>> replicated_runs(
         )
     );
     for (const kafka::MirrorOrigin& origin : namesakes) {
+        if (client::has_relayed(roots, origin) || client::has_relayed(roots, own)) continue;
         CopiedLog earlier{origin, {}};
         earlier.position.target_topic = verdict.target.topic;
         earlier.position.next = position;
@@ -195,6 +215,10 @@ class SideBySide {
     [[nodiscard]] bool step(RecordCursor& source, RecordCursor& target) {
         const kafka::Record* const theirs = source.front();
         const kafka::Record* const ours = target.front();
+        if (theirs != nullptr && runs_.is_elsewhere(theirs->offset)) {
+            source.pop();
+            return true;
+        }
         if (ours == nullptr) {
             if (theirs == nullptr) return false;
             after_the_target(theirs->offset);
@@ -296,7 +320,24 @@ Task<Status> compare_aggregate(
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
-    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, verdict));
+    const Instant deadline = sides.target.world().now() + sides.timeout;
+    std::vector<kafka::RootState> roots;
+    if (sides.target_extent.end > Offset(0)) {
+        SEALANE_CO_TRY(
+            roots, co_await client::read_root_states(sides.target, verdict.target, deadline)
+        );
+    }
+    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, roots, verdict));
+    SEALANE_CO_TRY(
+        runs.elsewhere,
+        co_await compare_other_paths(
+            sides,
+            compared_origin(sides, verdict.source),
+            roots,
+            passed_offsets(runs, sides.source_extent, position),
+            verdict
+        )
+    );
     verdict.never_replicated = std::max<std::int64_t>(0, sides.source_extent.start - position);
     if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);

@@ -162,11 +162,13 @@ struct RootPosition {
     Offset offset{};
     LeaderEpoch epoch = kNoLeaderEpoch;  // the reader has read no record of a later epoch
     std::vector<RootFork> forks = {};    // the reader has read their lost records
+    std::vector<RootGap> gaps = {};      // the reader's cluster lacks them, so they are unread
     static void fields(auto& io, auto& m) {
         io.field("Origin", m.origin, Since{0});
         io.field("Offset", m.offset, Since{0});
         io.field("Epoch", m.epoch, Since{0});
         io.field("Forks", m.forks, Since{0});
+        io.field("Gaps", m.gaps, Since{0});
     }
     friend bool operator==(const RootPosition&, const RootPosition&) = default;
 };

@@ -1,10 +1,10 @@
-"""Compares the records of the pair and of its backup with those that were acknowledged."""
+"""Compares the records of the pair, its backup and the global cluster with those that were acknowledged."""
 import itertools
 
 from harness.waiting import poll, wait_for
 
 from .applications import PARTITIONS, RECENT, SESSIONS, read
-from .region import HUBS, STANDBY, TIMEOUT
+from .region import GLOBAL, HUBS, STANDBY, TIMEOUT
 
 
 def latest(values):
@@ -51,7 +51,7 @@ def count_records(checks, region, workload):
         counts, differences = poll(ask, lambda result: not result[1], TIMEOUT / 2, 2)
         checks.count(f"{name} has every record once and in order ({counts})", not differences, differences)
 
-    for hub in HUBS:
+    for hub in (*HUBS, GLOBAL):
         count(hub, lambda hub=hub: compare(workload, region.brokers[hub].address()))
     address = region.workspace.broker("restored", "super.users: ['User:ANONYMOUS']\n").start(TIMEOUT).address()
     suffixes = (f".{attempt}" for attempt in itertools.count())

@@ -1,4 +1,4 @@
-"""Three sites that aggregate into a pair with a backup, on loopback, with shortened timers."""
+"""Three sites that aggregate into a pair with a backup and into a second region, which both feed a global cluster."""
 import json
 
 import yaml
@@ -9,6 +9,8 @@ from harness.waiting import wait_for
 
 SITES = ("seoul", "busan", "daegu")
 HUBS = PRIMARY, STANDBY = "korea", "tokyo"
+SIBLING, GLOBAL = "osaka", "world"
+CLUSTERS = (*SITES, *HUBS, SIBLING, GLOBAL)
 PAIR, STORE, PATTERN = "region", "vault", "app.*"
 TIMEOUT = 240  # seconds; it outlasts the stalls of a busy machine
 TOPIC_ALREADY_EXISTS = 36
@@ -31,8 +33,8 @@ class Region:
         self.must("domain", "init")
         self.must("topology", "render", f"--to={workspace.path('hosts')}")
         self.data = {}  # the data directories, by the names of the processes
-        self.brokers = {name: self._broker(name) for name in SITES + HUBS}
-        self.mirrors = [mirror for name in SITES + HUBS for mirror in self._mirrors(name)]
+        self.brokers = {name: self._broker(name) for name in CLUSTERS}
+        self.mirrors = [mirror for name in CLUSTERS for mirror in self._mirrors(name)]
         self.processes = [*self.brokers.values(), *self.mirrors]
 
     def ms(self, days):
@@ -44,6 +46,10 @@ class Region:
     def _describe(self):
         directions = [(source, target) for source in SITES + HUBS for target in HUBS if source != target]
         aggregates = [{"from": site, "to": PAIR, "kind": "aggregate", "topics": [PATTERN], "groups": [f"{site}-*"]} for site in SITES]
+        tiers = [*((site, SIBLING) for site in SITES), (SIBLING, GLOBAL)]
+        directions += tiers + [(hub, GLOBAL) for hub in HUBS]
+        for source, target in [*tiers, (PAIR, GLOBAL)]:
+            aggregates.append({"from": source, "to": target, "kind": "aggregate", "topics": list(self.settings)})
         # A broker keeps tombstones for 60 s after a full copy has read them, so the copies must be further apart.
         keep = max(self.ms(30), 240_000)
         backup = {"from": PAIR, "to": STORE, "kind": "backup", "topics": ["*"], "keep": f"{keep}ms",
@@ -51,14 +57,14 @@ class Region:
         return {
             "version": 1, "name": "endurance",
             "paths": {folder: str(self.workspace.path(folder)) for folder in ("data", "run")},
-            "domains": [{"name": name} for name in SITES + HUBS],
-            "datacenters": [{"name": name} for name in SITES + HUBS],
-            "clusters": [self._cluster(name) for name in SITES + HUBS],
+            "domains": [{"name": name} for name in CLUSTERS],
+            "datacenters": [{"name": name} for name in CLUSTERS],
+            "clusters": [self._cluster(name) for name in CLUSTERS],
             "crossings": [{"from": source, "to": target, "topics": [PATTERN], "why": "test"} for source, target in directions],
             "pairs": [{"name": PAIR, "clusters": HUBS, "topics": [PATTERN], "clients": {"tls": "none", "ports": free_ports(2)}}],
             "stores": [{"name": STORE, "url": str(self.store)}],
             "links": [*aggregates, backup],
-            "mirrors": [{"domain": name, "admin": free_address()} for name in SITES + HUBS],
+            "mirrors": [{"domain": name, "admin": free_address()} for name in CLUSTERS],
         }  # fmt: skip
 
     def _cluster(self, name):
@@ -77,7 +83,7 @@ class Region:
         listeners = [{"name": "tls", "address": free_address()}, {"name": "plain", "tls": "none", "address": free_address()}]
         broker = {"id": 1, "admin": free_address(), "listeners": listeners}
         cluster = {"name": name, "domain": name, "datacenter": name, "options": options, "brokers": [broker]}
-        if name == PRIMARY:
+        if name in (PRIMARY, SIBLING, GLOBAL):
             cluster["topics"] = [{"name": topic, "config": config} for topic, config in self.settings.items()]
         return cluster
 

@@ -7,6 +7,7 @@
 #include "tests/simulation/scenario/mirrored_clusters.hpp"
 #include "tests/simulation/scenario/moves.hpp"
 #include "tests/simulation/scenario/operations.hpp"
+#include "tests/simulation/scenario/regions.hpp"
 #include "tests/simulation/scenario/replicated_cluster.hpp"
 #include "tests/simulation/scenario/replicated_pair.hpp"
 #include "tests/simulation/scenario/transactional_cluster.hpp"
@@ -126,6 +127,7 @@ ScenarioResult run_once(const RunRequest& request) {
         return run_continuity(request.seed, *mode, request.options);
     if (request.scenario == "accidents") return run_accidents(request.seed, request.options);
     if (request.scenario == "operations") return run_operations(request.seed, request.options);
+    if (request.scenario == "regions") return run_regions(request.seed, request.options);
     if (request.scenario == "active-active")
         return run_active_active(request.seed, request.options);
     if (request.scenario == "pair") return run_replicated_pair(request.seed, request.options);

@@ -112,6 +112,20 @@ void TopologySites::cut(
             faults_.schedule({{FaultKind::kCutBoth, simulator_.now(), lasts, host, {}, 0, other}});
 }
 
+void TopologySites::destroy(const std::vector<std::string>& hosts) {
+    for (const auto& server : servers_)
+        if (std::ranges::count(hosts, server->host()) > 0 && server->running()) server->crash();
+}
+
+void TopologySites::rebuild(const std::vector<std::string>& hosts) {
+    destroy(hosts);  // the end of an earlier fault may have started one
+    for (const auto& server : servers_) {
+        if (std::ranges::count(hosts, server->host()) == 0) continue;
+        server->disk().wipe();
+        server->start();
+    }
+}
+
 void TopologySites::wait_until_faults_end() {
     simulator_.run_until([] { return false; }, std::max(faults_end_, simulator_.now()) + 10ms);
 }

@@ -46,6 +46,9 @@ class TopologySites {
         Duration lasts
     );
     void wait_until_faults_end();
+    // The hosts go down. rebuild() starts them with empty disks.
+    void destroy(const std::vector<std::string>& hosts);
+    void rebuild(const std::vector<std::string>& hosts);
 
     // Returns the records of every cluster, by name.
     [[nodiscard]] Result<std::map<std::string, WholeCluster>> read_records();

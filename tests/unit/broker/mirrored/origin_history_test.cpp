@@ -115,7 +115,7 @@ TEST(OriginHistory, MemorySnapshotsAndSearchesDoNotGrowWithTheRuns) {
         while (bench.records.size() < runs) bench.mirror("seoul", {"key"});
         bench.disk.world.settle();
         EXPECT_LE(bench.index.history()->recent().size(), 64U);
-        EXPECT_LT(bench.index.snapshot(bench.end()).size(), 600U);
+        EXPECT_LT(bench.index.snapshot(bench.end()).size(), 1200U);
         EXPECT_LT(bench.bytes_in(".runs"), 8 * runs);
         const std::uint64_t before = bench.disk.world.files().steps();
         EXPECT_EQ(

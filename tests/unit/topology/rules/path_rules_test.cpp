@@ -1,7 +1,9 @@
 // Which layouts deliver a record twice (T057), and which only look as if they did.
 
 #include "topology/model/parse.hpp"
+#include "topology/model/tiers.hpp"
 #include "topology/rules/rules.hpp"
+#include "topology/rules/shared_paths.hpp"
 
 #include <gmock/gmock.h>
 
@@ -18,18 +20,44 @@ std::string prefixed_hop(const std::string& from, const std::string& to) {
     return hop(from, to, "topics: ['*'], target_topic: '" + from + ".{topic}'");
 }
 
-std::string double_paths(const std::string& links) {
+Topology tiered_layout(const std::string& links, const std::string& kafka = "") {
     std::string text = "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n";
     for (const std::string name : {"site", "east", "west", "global", "archive"})
-        text += "  - {name: " + name + ", domain: d, brokers: [{id: 1}]}\n";
+        text += "  - {name: " + name +
+                (name == kafka ? ", domain: d, kind: kafka, bootstrap: ['k:9092']}\n"
+                               : ", domain: d, brokers: [{id: 1}]}\n");
+    return parse_topology(text + "links:\n" + links, "t.yaml").value();
+}
+
+// By default the global cluster is Apache Kafka, which stores the copies of all paths.
+std::string double_paths(const std::string& links, const std::string& kafka = "global") {
     std::string found;
-    for (const Finding& finding :
-         judge(parse_topology(text + "links:\n" + links, "t.yaml").value()))
+    for (const Finding& finding : judge(tiered_layout(links, kafka)))
         if (finding.rule == "T057") found += finding.what + "; " + finding.mend + "\n";
     return found;
 }
 
-TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApart) {
+TEST(DoublePaths, SealaneMergesPathsThatKeepTheOrigin) {
+    const std::string upper = hop("east", "global") + hop("west", "global");
+    const std::string links = hop("site", "east") + hop("site", "west") + upper;
+    EXPECT_EQ(double_paths(links, ""), "");
+    EXPECT_EQ(double_paths(links + hop("archive", "site"), "site"), "");
+    EXPECT_THAT(double_paths(links, "west"), testing::HasSubstr("west is Apache Kafka"));
+    const std::string replica = "  - {from: site, to: west, kind: replica, topics: ['*']}\n";
+    EXPECT_THAT(
+        double_paths(hop("site", "east") + replica + upper, ""),
+        testing::HasSubstr("name different sources")
+    );
+
+    const Topology layout = tiered_layout(links + hop("archive", "global"));
+    const decltype(SharedPaths::other_paths
+    ) others{{"east->global", {"west->global"}}, {"west->global", {"east->global"}}};
+    EXPECT_EQ(find_shared_paths(layout).other_paths, others);
+    for (const Link& link : layout.links)
+        EXPECT_EQ(relays_origins(layout, link), others.contains(link.name.value));
+}
+
+TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApartInKafka) {
     const std::string regions = hop("site", "east") + hop("site", "west");
     EXPECT_THAT(
         double_paths(regions + hop("east", "global") + hop("west", "global")),
@@ -80,6 +108,7 @@ TEST(DoublePaths, OneOfTwoActiveClustersHasAllRecords) {
         hop("east", "west") + hop("west", "east") + hop("site", "east") + hop("east", "global");
     EXPECT_EQ(double_paths(active), "");
     EXPECT_NE(double_paths(active + hop("west", "global")), "");
+    EXPECT_EQ(double_paths(active + hop("west", "global"), ""), "");
     EXPECT_NE(double_paths(active + hop("site", "west")), "");
     EXPECT_EQ(
         double_paths(

@@ -330,14 +330,15 @@ domains: [{name: d}]
 clusters:
   - {name: a, domain: d, brokers: [{id: 1}]}
   - {name: b, domain: d, brokers: [{id: 1}]}
-  - {name: c, domain: d, brokers: [{id: 1}]}
+  - {name: c, domain: d, kind: kafka, bootstrap: ["k:9092"]}
 links:
   - {from: a, to: b, kind: aggregate, topics: [x]}
   - {from: a, to: c, kind: aggregate, topics: [x]}
   - {from: b, to: c, kind: aggregate, topics: [x]}
 )"),
          "t.yaml:11:47: error[T057]: link b->c: records of topics such as 'x' would reach 'x' at c "
-         "twice, over a -> c and a -> b -> c; remove one of the links, exclude the topics on it, "
+         "twice, over a -> c and a -> b -> c, because c is Apache Kafka, which stores no origins; "
+         "remove one of the links, exclude the topics on it, "
          "or give its copies another name with target_topic\n"},
         {"GroupsOverwritten",
          std::string(R"(version: 1

@@ -1,0 +1,19 @@
+#pragma once
+// What the links of a layout with tiers must know about each other. See path_rules.cpp.
+
+#include "topology/model/topology.hpp"
+
+#include <map>
+#include <set>
+
+namespace sealane::topology {
+
+struct SharedPaths {
+    // For each link, the other links that deliver some of the same records into the same topic.
+    std::map<std::string, std::set<std::string>> other_paths;
+    // The links with which such paths begin. They must agree on the name of their source.
+    std::set<std::string> first_links;
+};
+[[nodiscard]] SharedPaths find_shared_paths(const Topology& topology);
+
+}  // namespace sealane::topology
