@@ -72,6 +72,15 @@ std::string manifests_prefix(std::int64_t generation) {
     return first.substr(0, first.rfind('/') + 1);
 }
 
+// A checkpoint's key sorts after that of its first manifest, and is of no use without that one.
+void note_checkpoint(Generation& generation, const store::StoredObject& object) {
+    for (const std::int64_t span : kCheckpointSpans) {
+        const ManifestRange range{generation.last_manifest(), span};
+        if (range.first % span == 0 && object.key == checkpoint_key(generation.number, range))
+            generation.checkpoints.emplace(range, object.version);
+    }
+}
+
 // A listing without versions lacks the manifests that have delete markers.
 Task<Status> find_hidden_ends(store::Store& store, std::vector<Generation>& all) {
     for (Generation& one : all) {
@@ -150,10 +159,7 @@ class ChainWalk {
     Task<Result<bool>> visit(ChainedManifest next) {
         if ((previous_ && next.manifest.previous != *previous_) ||
             next.manifest.last_point_ms < last_point_ms_)
-            co_return fail(
-                ErrorCode::kCorrupt,
-                manifest_key(generation_, next.number) + " does not continue the manifest before it"
-            );
+            co_return fail(broken_chain_at(generation_, next.number));
         previous_ = next.digest;
         last_point_ms_ = next.manifest.last_point_ms;
         co_return co_await visit_(next);
@@ -169,6 +175,13 @@ class ChainWalk {
 };
 
 }  // namespace
+
+Error broken_chain_at(std::int64_t generation, std::int64_t manifest) {
+    return {
+        ErrorCode::kCorrupt,
+        manifest_key(generation, manifest) + " does not continue the manifest before it"
+    };
+}
 
 Result<BackupKeys> keys_of_store(const store::StoreAccess& access) {
     if (access.key.empty() && access.key_file.empty()) return BackupKeys{};
@@ -203,6 +216,8 @@ Task<Result<std::vector<Generation>>> Archive::list_manifests(std::string prefix
         const bool is_manifest = generation >= 0 && number >= 0 && parts[1].size() == 8 &&
                                  parts[2].size() == 12 &&
                                  manifest_key(generation, number) == object.key;
+        if (!is_manifest && !all.empty() && options_.uses_checkpoints)
+            note_checkpoint(all.back(), object);
         if (!is_manifest) continue;
         if (all.empty() || all.back().number != generation) all.emplace_back().number = generation;
         if (SEALANE_MUTANT("backup-reads-newest-version")) all.back().versions.erase(number);
@@ -219,6 +234,7 @@ Task<Result<Generation>> Archive::list_generation(std::int64_t number) {
 }
 
 Task<Result<std::vector<Generation>>> Archive::generations() {
+    if (listed_) co_return *listed_;
     SEALANE_CO_TRY(auto all, co_await list_manifests("log/"));
     for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
     SEALANE_CO_CHECK(co_await find_lost_ends(all));
@@ -228,6 +244,7 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
         for (const Generation& one : all)
             if (one.problem && one.problem->code() != ErrorCode::kCorrupt)
                 all.back().problem = one.problem;
+    if (options_.lists_once) listed_ = all;
     co_return all;
 }
 
@@ -309,6 +326,14 @@ Task<bool> Archive::store_responds() {
     co_return probe || probe.error().code() == ErrorCode::kNotFound;
 }
 
+// S3 throttles each prefix by itself, so a busy response is no evidence even while other objects
+// can be read.
+bool Archive::may_be_about_object(const Error& error) const {
+    const ErrorCode code = error.code();
+    return code == ErrorCode::kPermissionDenied || code == ErrorCode::kIo ||
+           (options_.skips_unavailable && store::is_transient_store_error(code));
+}
+
 Task<Result<BufferSlice>> Archive::read_object(
     store::StoredObject object, std::optional<store::ByteRange> range
 ) {
@@ -319,8 +344,7 @@ Task<Result<BufferSlice>> Archive::read_object(
         co_return fail(ErrorCode::kCorrupt, object.key + " is missing");
     if (code == ErrorCode::kOutOfBounds)
         co_return fail(ErrorCode::kCorrupt, object.key + " is damaged: it is too large");
-    if (code != ErrorCode::kPermissionDenied && code != ErrorCode::kIo && code != ErrorCode::kBusy)
-        co_return bytes;
+    if (!may_be_about_object(bytes.error())) co_return bytes;
     // Expired credentials or an outage must not look like lost objects. The object counts as lost
     // only if it fails both before and after a successful read of another one.
     if (!co_await store_responds()) co_return bytes;
@@ -348,6 +372,36 @@ Task<Result<Manifest>> Archive::read_manifest(std::int64_t generation, std::int6
     const std::string key = manifest_key(generation, number);
     SEALANE_CO_TRY(const BufferSlice bytes, co_await store_->read({key}, std::nullopt));
     co_return open_manifest(bytes, key);
+}
+
+Task<Result<Checkpoint>> Archive::read_checkpoint(
+    const Generation& generation, ManifestRange range
+) {
+    const std::string key = checkpoint_key(generation.number, range);
+    const store::StoredObject object{key, generation.checkpoints.at(range)};
+    SEALANE_CO_TRY(const BufferSlice bytes, co_await read_object(object, std::nullopt));
+    SEALANE_CO_TRY(const BufferSlice content, open_envelope(bytes, key, keys_));
+    auto checkpoint = kafka::decode<Checkpoint>(content, 0);
+    if (checkpoint) co_return checkpoint;
+    co_return fail(ErrorCode::kCorrupt, key + " is damaged: " + checkpoint.error().detail());
+}
+
+Task<Status> Archive::write_checkpoint(
+    std::int64_t generation, ManifestRange range, const Checkpoint& checkpoint
+) {
+    const std::string key = checkpoint_key(generation, range);
+    SEALANE_CO_TRY(const BufferSlice content, kafka::encode(checkpoint, 0));
+    // Readers use its parts instead.
+    if (content.size() > kLargestEnvelopeContent) co_return Status{};
+    const Uuid salt = world_.random_uuid();
+    Result<BufferSlice> envelope;
+    co_await store::run_on_spare_shard(world_, 16 * content.size(), [&] {
+        envelope = seal_envelope(content.view(), key, keys_, salt, true);
+    });
+    SEALANE_CO_CHECK(envelope);
+    Status created = co_await store_->create(key, *envelope);
+    if (!created && created.error().code() == ErrorCode::kAlreadyExists) co_return Status{};
+    co_return created;
 }
 
 Task<Status> Archive::walk(
@@ -429,9 +483,9 @@ Task<void> Archive::read_pack(
     const std::string& pack = entries.front().pack;
     auto versions = co_await store_->list(pack);
     // What forbids or breaks one pack may do the same to the listing of its versions.
-    if (!versions && co_await store_responds()) {
+    if (!versions && may_be_about_object(versions.error()) && co_await store_responds()) {
         versions = co_await store_->list(pack);
-        if (!versions) versions.emplace();
+        if (!versions && may_be_about_object(versions.error())) versions.emplace();
     }
     if (!versions) {
         for (Result<Section>& section : sections) section = fail(versions.error());

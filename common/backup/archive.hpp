@@ -5,6 +5,7 @@
 // Every read checks digests. It takes the oldest version of an object, because a bucket with Object
 // Lock still accepts delete markers and newer versions.
 
+#include "common/backup/checkpoint.hpp"
 #include "common/backup/envelope.hpp"
 #include "common/backup/restore_point.hpp"
 #include "common/store/store.hpp"
@@ -37,6 +38,7 @@ struct Generation {
     WallTime current_as_of = {0};  // as in Manifest
     std::int64_t keep_ms = 0;      // as in Manifest
     bool has_expiry_mark = false;
+    std::map<ManifestRange, std::string> checkpoints = {};  // their versions
 
     [[nodiscard]] std::int64_t last_manifest() const { return versions.rbegin()->first; }
     // No manifest of it could be read.
@@ -55,6 +57,16 @@ struct ChainedManifest {
     Manifest manifest;
 };
 
+[[nodiscard]] Error broken_chain_at(std::int64_t generation, std::int64_t manifest);
+
+struct ReadOptions {
+    // generations() repeats its first result. A listing takes a request for every 1,000 manifests.
+    bool lists_once = false;
+    bool uses_checkpoints = true;
+    // An object that keeps getting server errors counts as damaged, although it may be intact.
+    bool skips_unavailable = false;
+};
+
 // Reads the key file. The result is empty for a store without encryption.
 [[nodiscard]] Result<BackupKeys> keys_of_store(const store::StoreAccess& access);
 
@@ -70,6 +82,7 @@ class Archive {
     [[nodiscard]] runtime::World& world() { return world_; }
     [[nodiscard]] store::Store& store() { return *store_; }
     [[nodiscard]] const BackupKeys& keys() const { return keys_; }
+    void set_options(ReadOptions options) { options_ = options; }
 
     // The oldest first.
     [[nodiscard]] runtime::Task<Result<std::vector<Generation>>> generations();
@@ -92,6 +105,14 @@ class Archive {
     [[nodiscard]] runtime::Task<Result<Manifest>> read_manifest(
         std::int64_t generation, std::int64_t number
     );
+    // The generation must list it. kCorrupt: it is missing or damaged.
+    [[nodiscard]] runtime::Task<Result<Checkpoint>> read_checkpoint(
+        const Generation& generation, ManifestRange range
+    );
+    // Succeeds if it exists already.
+    [[nodiscard]] runtime::Task<Status> write_checkpoint(
+        std::int64_t generation, ManifestRange range, const Checkpoint& checkpoint
+    );
     // Returns the sections in order, with one request for consecutive entries of a pack. Their runs
     // are as the entries list them. kCorrupt names a pack that is missing, damaged or forbidden.
     [[nodiscard]] runtime::Task<std::vector<Result<Section>>> read_sections(
@@ -99,6 +120,7 @@ class Archive {
     );
     // Why an earlier read found the section damaged. Empty if none did.
     [[nodiscard]] std::string known_damage(const SectionEntry& entry) const;
+    [[nodiscard]] bool has_known_damage() const { return !damage_.empty(); }
     // Ends the newest generation with a manifest that fences its writer, which then begins a full
     // copy. Returns the key of that manifest, or an empty one if the generation was closed already.
     [[nodiscard]] runtime::Task<Result<std::string>> close_newest_generation();
@@ -117,6 +139,7 @@ class Archive {
     [[nodiscard]] runtime::Task<Status> find_lost_ends(std::vector<Generation>& all);
     [[nodiscard]] runtime::Task<Result<std::vector<Generation>>> list_manifests(std::string prefix);
     [[nodiscard]] runtime::Task<bool> store_responds();
+    [[nodiscard]] bool may_be_about_object(const Error& error) const;
     [[nodiscard]] runtime::Task<Status> check_removed(
         const std::vector<store::StoredObject>& objects
     );
@@ -138,6 +161,8 @@ class Archive {
     std::unique_ptr<store::Store> store_;
     BackupKeys keys_;
     std::map<std::string, std::string> damage_;  // by the place of the section
+    ReadOptions options_;
+    std::optional<std::vector<Generation>> listed_;
 };
 
 // The start of the last `keep`. That period ends at the latest when the mirror's next manifest was

@@ -1,5 +1,7 @@
 #include "common/backup/catalog.hpp"
 
+#include "common/backup/checkpoint_builder.hpp"
+#include "common/backup/checkpoint_walk.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 
@@ -220,6 +222,27 @@ class GenerationCheck {
         co_return Status{};
     }
 
+    // Restores rely on checkpoints, so each must be what its manifests add up to.
+    Task<Status> compare_checkpoints(const Generation& generation, const ChainedManifest& next) {
+        if (!builder_.is_continued_by(next.number, next.manifest.previous)) co_return Status{};
+        const auto completed = builder_.add(next);
+        for (const CheckpointBuilder::Built& built : completed) {
+            if (!generation.checkpoints.contains(built.range)) continue;
+            const auto stored = co_await archive_.read_checkpoint(generation, built.range);
+            if (!stored && stored.error().code() != ErrorCode::kCorrupt)
+                co_return fail(stored.error());
+            if (!stored)
+                note(stored.error().detail() + "; a restore reads its manifests instead");
+            else if (*stored != built.checkpoint)
+                note(
+                    checkpoint_key(generation.number, built.range) +
+                    " contradicts its manifests; restore with --accept-gaps, which ignores "
+                    "checkpoints"
+                );
+        }
+        co_return Status{};
+    }
+
     // For a check that reads no records.
     Task<Status> find_packs(const Manifest& manifest, std::int64_t generation) {
         if (!packs_) {
@@ -272,6 +295,45 @@ class GenerationCheck {
     StoredLogs logs_;
     std::optional<PackListing> packs_;
     std::set<std::string> incomplete_;
+    CheckpointBuilder builder_;
+};
+
+void note_times(FoundPoint& found, const Manifest& manifest) {
+    found.current_as_of.ms =
+        std::max({found.current_as_of.ms, manifest.last_point_ms, manifest.current_as_of_ms});
+    if (manifest.interval_ms > 0) found.interval_ms = manifest.interval_ms;
+}
+
+void advance_to_point(FoundPoint& found, const ChainedManifest& next) {
+    const Manifest& manifest = next.manifest;
+    if (manifest.point.is_whole && !found.lost_manifests.empty()) {
+        // The point is complete again, but the history of its topics is not.
+        if (found.history_damage.empty())
+            found.history_damage.push_back(found.lost_manifests.front());
+        found.lost_manifests.clear();
+    }
+    found.history.note(found.point, manifest.point, WallTime{manifest.last_point_ms});
+    found.point.advance(manifest);
+    found.manifest = next.number;
+    if (manifest.pair_epoch != kNotPairPrimary) found.last_as_pair_primary = found.point.time;
+}
+
+void advance_past(FoundPoint& found, const Checkpoint& checkpoint) {
+    const Manifest merged = merged_manifest(checkpoint);
+    note_times(found, merged);
+    for (const LogSpan& span : checkpoint.logs)
+        found.logs.add(RunExtent{span.log, span.from, span.to, span.bytes}, "");
+    found.history.merge(checkpoint.topics);
+    found.point.advance(merged);
+    found.manifest = std::max(found.manifest, checkpoint.point_manifest);
+    found.last_as_pair_primary.ms =
+        std::max(found.last_as_pair_primary.ms, checkpoint.last_as_pair_primary_ms);
+}
+
+enum class Replay : std::uint8_t {
+    kTopicsOnly,  // the result's logs do not show lost packs
+    kLastPoint,
+    kEveryPoint,  // the others skip the points inside checkpoints
 };
 
 // Advances through the points of a generation up to `wanted`, and calls `on_point` at each. The
@@ -280,11 +342,14 @@ Task<Result<FoundPoint>> replay_generation(
     Archive& archive,
     const Generation& generation,
     WallTime wanted,
-    std::function<void(const FoundPoint&, const PointChanges&)> on_point
+    Replay replay,
+    std::function<void(const FoundPoint&, const PointChanges&)> on_point = nullptr
 ) {
-    SEALANE_CO_TRY(
-        const PackListing packs, co_await PackListing::read(archive.store(), generation.number)
-    );
+    std::optional<PackListing> packs;
+    if (replay != Replay::kTopicsOnly) {
+        SEALANE_CO_TRY(packs, co_await PackListing::read(archive.store(), generation.number));
+    }
+    const auto fault_of = [&packs](PackMark pack) { return packs ? packs->fault_of(pack) : ""; };
     FoundPoint found;
     found.generation = generation;
     const auto visit = [&](const ChainedManifest& next) -> Task<Result<bool>> {
@@ -297,26 +362,15 @@ Task<Result<FoundPoint>> replay_generation(
                     found.outage_until ? WallTime{manifest.outage_since_ms} : wanted;
             co_return false;
         }
-        found.current_as_of.ms =
-            std::max({found.current_as_of.ms, manifest.last_point_ms, manifest.current_as_of_ms});
-        if (manifest.interval_ms > 0) found.interval_ms = manifest.interval_ms;
+        note_times(found, manifest);
         for (const SectionEntry& entry : manifest.sections) {
-            const std::string_view fault = packs.fault_of(PackMark(entry));
+            const std::string_view fault = fault_of(PackMark(entry));
             found.logs.add(
                 entry, fault.empty() ? archive.known_damage(entry) : concat(entry.pack, " ", fault)
             );
         }
         if (!manifest.has_point) co_return true;
-        if (manifest.point.is_whole && !found.lost_manifests.empty()) {
-            // The point is complete again, but the history of its topics is not.
-            if (found.history_damage.empty())
-                found.history_damage.push_back(found.lost_manifests.front());
-            found.lost_manifests.clear();
-        }
-        found.history.note(found.point, manifest.point, WallTime{manifest.last_point_ms});
-        found.point.advance(manifest);
-        found.manifest = next.number;
-        if (manifest.pair_epoch != kNotPairPrimary) found.last_as_pair_primary = found.point.time;
+        advance_to_point(found, next);
         if (on_point) on_point(found, manifest.point);
         co_return found.point.time < wanted;
     };
@@ -324,7 +378,19 @@ Task<Result<FoundPoint>> replay_generation(
         auto& list = is_recovered ? found.recovered_manifests : found.lost_manifests;
         if (list.size() < kProblemsListed) list.push_back(error.detail());
     };
-    const Status walked = co_await archive.walk(generation, 0, visit, on_damage);
+    // Only the manifests say which offsets a damaged pack held.
+    const auto take = [&](ManifestRange, const Checkpoint& checkpoint) {
+        if (checkpoint.last_point_ms >= wanted.ms || !found.lost_manifests.empty() ||
+            !std::ranges::all_of(PackMark::decode(checkpoint.packs), std::ranges::empty, fault_of))
+            return false;
+        advance_past(found, checkpoint);
+        if (on_point && checkpoint.point_manifest >= 0) on_point(found, checkpoint.point);
+        return true;
+    };
+    auto walk = replay == Replay::kEveryPoint || archive.has_known_damage()
+                    ? archive.walk(generation, 0, visit, on_damage)
+                    : walk_with_checkpoints(archive, generation, 0, take, visit, on_damage);
+    const Status walked = co_await std::move(walk);
     if (!walked && walked.error().code() != ErrorCode::kCorrupt) co_return fail(walked.error());
     if (!walked) on_damage(walked.error(), false);
     found.history.close(found.point);
@@ -371,7 +437,8 @@ Task<Result<FoundPoint>> find_point(
         if (one.lost_manifests.empty()) last_intact = one.point.time;
     };
     SEALANE_CO_TRY(
-        FoundPoint found, co_await replay_generation(archive, *generation, wanted, on_point)
+        FoundPoint found,
+        co_await replay_generation(archive, *generation, wanted, Replay::kLastPoint, on_point)
     );
     found.lost_manifests.insert(found.lost_manifests.end(), later.begin(), later.end());
     if (found.manifest >= 0 && (accepts || found.lost_manifests.empty())) co_return found;
@@ -398,7 +465,7 @@ Task<bool> may_have_been_wiped(std::vector<Archive*> archives, const FoundPoint&
             (archive == archives.front() && oldest->number == found.generation.number))
             continue;
         const auto first =
-            co_await replay_generation(*archive, *oldest, oldest->first_point, nullptr);
+            co_await replay_generation(*archive, *oldest, oldest->first_point, Replay::kTopicsOnly);
         if (!first || !shares_topic(first->point, found.point)) co_return true;
     }
     co_return false;
@@ -414,7 +481,7 @@ Task<Status> add_earlier_history(std::vector<Archive*> archives, FoundPoint& fou
                 one.first_point > found.point.time)
                 continue;
             const auto earlier =
-                co_await replay_generation(*archive, one, found.point.time, nullptr);
+                co_await replay_generation(*archive, one, found.point.time, Replay::kTopicsOnly);
             // A generation under a key that was removed cannot be restored either.
             if (!earlier && earlier.error().code() == ErrorCode::kPermissionDenied) continue;
             SEALANE_CO_CHECK(earlier);
@@ -451,7 +518,9 @@ Task<Result<std::optional<WallTime>>> newest_complete_point(
     };
     for (auto at = all.rbegin(); at != all.rend() && !newest; ++at)
         if (at->has_points() && at->first_point <= wanted)
-            SEALANE_CO_CHECK(co_await replay_generation(archive, *at, wanted, on_point));
+            SEALANE_CO_CHECK(
+                co_await replay_generation(archive, *at, wanted, Replay::kEveryPoint, on_point)
+            );
     co_return newest;
 }
 
@@ -491,6 +560,7 @@ Task<Result<ArchiveReport>> inspect_archive(
                 progress ? check.take(manifest, progress)
                          : check.find_packs(manifest, generation.number)
             ));
+            if (progress) SEALANE_CO_CHECK(co_await check.compare_checkpoints(generation, next));
             if (!manifest.has_point) co_return true;
             const RestorePoint& before = one.points++ == 0 ? report.newest : point;
             if (before.time.ms >= 0) note_topic_events(before, manifest, report.events);

@@ -60,7 +60,7 @@ enum class LostManifests : std::uint8_t { kRefuse, kAccept };
 );
 // Whether `earlier` has a topic of `later` with the same ID, or a copy of one.
 [[nodiscard]] bool shares_topic(const RestorePoint& earlier, const RestorePoint& later);
-// Adds all other generations up to the point. It reads all their manifests, and skips damage.
+// Adds all other generations up to the point. It skips damage.
 [[nodiscard]] runtime::Task<Status> add_earlier_history(
     std::vector<Archive*> archives, FoundPoint& found
 );

@@ -1,5 +1,6 @@
 #include "common/backup/inventory.hpp"
 
+#include "common/base/endian.hpp"
 #include "common/base/text.hpp"
 
 #include <algorithm>
@@ -24,6 +25,32 @@ PackMark::PackMark(const SectionEntry& entry)
           entry.pack,
           static_cast<std::uint64_t>(entry.position) + static_cast<std::uint64_t>(entry.size)
       ) {}
+
+std::vector<PackMark> PackMark::all_of(const Manifest& manifest) {
+    const auto& sections = manifest.sections;
+    std::vector<PackMark> marks;
+    for (std::size_t i = 0; i < sections.size(); ++i)
+        if (i + 1 == sections.size() || sections[i + 1].pack != sections[i].pack)
+            marks.emplace_back(sections[i]);
+    return marks;
+}
+
+BufferSlice PackMark::encode(const std::vector<PackMark>& marks) {
+    ByteWriter bytes(marks.size() * sizeof(bits_));
+    for (const PackMark mark : marks) {
+        std::array<std::byte, sizeof(bits_)> one{};
+        store_be(one.data(), mark.bits_);
+        bytes.append(ByteView(one));
+    }
+    return std::move(bytes).freeze();
+}
+
+std::vector<PackMark> PackMark::decode(const BufferSlice& bytes) {
+    std::vector<PackMark> marks;
+    for (std::size_t at = 0; at + sizeof(bits_) <= bytes.size(); at += sizeof(bits_))
+        marks.push_back(PackMark(load_be<std::uint64_t>(bytes.view().data() + at)));
+    return marks;
+}
 
 bool PackMark::has_same_id(PackMark other) const {
     return bits_ >> kMarkSizeBits == other.bits_ >> kMarkSizeBits;
@@ -62,19 +89,21 @@ void add_gap(std::vector<OffsetGap>& gaps, OffsetGap gap) {
 }
 
 void StoredLogs::add(const SectionEntry& entry, const std::string& damage) {
-    for (const RunExtent& run : entry.runs) {
-        Log& log = logs_[run.log];
-        if (run.from > log.next)
-            log.gaps.push_back({log.next, run.from, std::string(kUnlistedRecords)});
-        // The offsets before a log's first run are usually in no point, so their cause must not
-        // spread.
-        if (!damage.empty() && log.bytes == 0)
-            log.gaps.push_back({run.from, run.to, damage});
-        else if (!damage.empty())
-            add_gap(log.gaps, {run.from, run.to, damage});
-        log.next = run.to;
-        log.bytes += run.bytes;
-    }
+    for (const RunExtent& run : entry.runs) add(run, damage);
+}
+
+void StoredLogs::add(const RunExtent& run, const std::string& damage) {
+    Log& log = logs_[run.log];
+    if (run.from > log.next)
+        log.gaps.push_back({log.next, run.from, std::string(kUnlistedRecords)});
+    // The offsets before a log's first run are usually in no point, so their cause must not
+    // spread.
+    if (!damage.empty() && log.bytes == 0)
+        log.gaps.push_back({run.from, run.to, damage});
+    else if (!damage.empty())
+        add_gap(log.gaps, {run.from, run.to, damage});
+    log.next = run.to;
+    log.bytes += run.bytes;
 }
 
 std::vector<OffsetGap> StoredLogs::gaps_in(const SavedPartition& partition) const {

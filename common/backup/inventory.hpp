@@ -17,11 +17,17 @@ class PackMark {
     PackMark(std::string_view key, std::uint64_t size);
     // The least that the store must have for this section.
     explicit PackMark(const SectionEntry& entry);
+    // Returns one mark for each pack of the manifest.
+    [[nodiscard]] static std::vector<PackMark> all_of(const Manifest& manifest);
+    [[nodiscard]] static BufferSlice encode(const std::vector<PackMark>& marks);
+    [[nodiscard]] static std::vector<PackMark> decode(const BufferSlice& bytes);
     [[nodiscard]] bool has_same_id(PackMark other) const;
     [[nodiscard]] std::string id_prefix() const;
     friend auto operator<=>(PackMark, PackMark) = default;
 
  private:
+    explicit PackMark(std::uint64_t bits) : bits_(bits) {}
+
     std::uint64_t bits_ = 0;
 };
 
@@ -51,6 +57,7 @@ class StoredLogs {
  public:
     // `damage` says why the section cannot be read, and is usually empty.
     void add(const SectionEntry& entry, const std::string& damage);
+    void add(const RunExtent& run, const std::string& damage);
     [[nodiscard]] std::vector<OffsetGap> gaps_in(const SavedPartition& partition) const;
     // Includes the bytes below the log's start.
     [[nodiscard]] std::int64_t bytes_of(const Uuid& log) const;

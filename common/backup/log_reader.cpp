@@ -1,5 +1,6 @@
 #include "common/backup/log_reader.hpp"
 
+#include "common/backup/checkpoint_walk.hpp"
 #include "common/backup/spare_packs.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
@@ -47,20 +48,21 @@ class PackPass {
     };
 
     Task<Status> read_all() {
-        const auto visit = [this](const ChainedManifest& next) -> Task<Result<bool>> {
+        const auto is_needed = [this](const RunExtent& run) { return needs(run); };
+        const auto visit = [&](const ChainedManifest& next) -> Task<Result<bool>> {
             for (const SectionEntry& entry : next.manifest.sections) {
-                if (std::ranges::none_of(entry.runs, [this](const auto& run) {
-                        return needs(run);
-                    }))
-                    continue;
+                if (std::ranges::none_of(entry.runs, is_needed)) continue;
                 if (window_.is_full_before(entry)) SEALANE_CO_CHECK(co_await read_window());
                 window_.add(entry);
             }
             co_return next.number < plan_.manifest;
         };
+        SEALANE_CO_TRY(
+            const Generation selected,
+            co_await manifests_with_runs(archive_, plan_.generation, plan_.manifest, is_needed)
+        );
         // A lost manifest shows as a gap in the logs that need it.
-        SEALANE_CO_CHECK(co_await archive_.walk(plan_.generation, 0, visit, [](const Error&, bool) {
-        }));
+        SEALANE_CO_CHECK(co_await archive_.walk(selected, 0, visit, [](const Error&, bool) {}));
         SEALANE_CO_CHECK(co_await read_window());
         SEALANE_CO_CHECK(co_await deliver_oldest());
         for (const auto& [log, range] : unread_)

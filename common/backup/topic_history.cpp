@@ -35,6 +35,18 @@ void TopicHistory::merge(const TopicHistory& other) {
     for (const auto& [key, life] : other.lives_) add(key, life);
 }
 
+void TopicHistory::merge(const std::vector<TopicLife>& saved) {
+    for (const TopicLife& one : saved)
+        add({one.name, one.id}, Life{{one.first_ms}, {one.last_ms}, one.offsets});
+}
+
+std::vector<TopicLife> TopicHistory::saved() const {
+    std::vector<TopicLife> all;
+    for (const auto& [key, life] : lives_)
+        all.push_back({key.first, key.second, life.first.ms, life.last.ms, life.offsets});
+    return all;
+}
+
 FormerTopics TopicHistory::former_topics(const RestorePoint& now) const {
     // For each time at which a topic began: the latest end of the topics that had begun by then.
     std::map<WallTime, WallTime> reach;

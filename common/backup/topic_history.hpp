@@ -2,6 +2,7 @@
 // When each topic was in the points of a backup. Histories of several generations, and of both
 // clusters of a pair, merge into one. No I/O.
 
+#include "common/backup/checkpoint.hpp"
 #include "common/backup/restore_point.hpp"
 
 namespace sealane::backup {
@@ -23,6 +24,8 @@ class TopicHistory {
     // Call it with the last point of a generation.
     void close(const RestorePoint& last);
     void merge(const TopicHistory& other);
+    void merge(const std::vector<TopicLife>& saved);
+    [[nodiscard]] std::vector<TopicLife> saved() const;
 
     // Of the topics with one name, the result has those that went with all others, and the one that
     // had the most records.

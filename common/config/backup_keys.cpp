@@ -1,6 +1,9 @@
 #include "common/config/backup_keys.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/link_keys.hpp"
+#include "common/config/service_access.hpp"
+#include "common/config/store_encryption.hpp"
 
 #include <algorithm>
 
@@ -76,6 +79,7 @@ void read_store_access(ObjectReader& reader, StoreAccess& access, char separator
     read_store_auth(reader, access, separator);
     read_http_url(reader, "endpoint", access.endpoint);
     reader.optional("ca", access.ca_file, not_empty());
+    if (access.ca_file == kSystemCa) access.ca_file.clear();
     if (reader.optional("proxy", access.proxy, not_empty()) && access.proxy.contains('@'))
         reader.wrong(
             "proxy",
@@ -101,6 +105,9 @@ void read_store_access(ObjectReader& reader, StoreAccess& access, char separator
          "GLACIER_IR",
          "REDUCED_REDUNDANCY"}
     );
+    reader.optional("sse", access.sse, not_empty());
+    if (const std::string why = sse_problem(access); !why.empty())
+        reader.wrong("sse", why, "write the value that the bucket's policy demands, or remove sse");
     reader.optional("region", access.region, not_empty());
     reader.optional("addressing", access.addressing, not_empty());
     check_one_of(reader, "addressing", access.addressing, {"host", "path"});
@@ -112,6 +119,7 @@ void read_backup_schedule(ObjectReader& reader, BackupScheduleKeys keys, BackupS
     reader.optional(keys.keep, schedule.keep, millis(10'000, kTenYearsMs));
     schedule.full_every = std::chrono::milliseconds(to_ms(schedule.keep) / 3);
     reader.optional(keys.full_every, schedule.full_every, millis(1000, kTenYearsMs));
+    schedule.full_bandwidth = read_bandwidth(reader, keys.full_bandwidth);
 }
 
 }  // namespace sealane::config

@@ -13,6 +13,7 @@ struct BackupScheduleKeys {
     std::string_view interval;
     std::string_view keep;
     std::string_view full_every;
+    std::string_view full_bandwidth;
 };
 // Without its key, `full_every` is a third of `keep`.
 void read_backup_schedule(ObjectReader& reader, BackupScheduleKeys keys, BackupSchedule& schedule);

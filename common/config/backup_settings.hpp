@@ -40,6 +40,7 @@ struct StoreAccess {
     std::string kms_key = {};
     std::string storage_class = {};
     std::string proxy = {};  // a URL or "none"; empty: as the environment says
+    std::string sse = {};    // S3: the value of x-amz-server-side-encryption
     [[nodiscard]] bool is_folder() const { return !url.contains("://"); }
     [[nodiscard]] bool is_gcs() const { return url.starts_with("gs://"); }
     [[nodiscard]] bool is_azure() const { return url.starts_with("az://"); }
@@ -65,6 +66,7 @@ struct BackupSchedule {
     Duration interval = 10s;  // between restore points
     Duration keep = 30 * 24h;
     Duration full_every = 10 * 24h;
+    std::int64_t full_bandwidth = 0;  // in bytes a second; 0: no limit
     friend bool operator==(const BackupSchedule&, const BackupSchedule&) = default;
 };
 

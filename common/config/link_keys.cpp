@@ -108,14 +108,14 @@ std::vector<RenameRule> read_renames(ObjectReader& link) {
     return rules;
 }
 
-std::int64_t read_bandwidth(ObjectReader& link) {
+std::int64_t read_bandwidth(ObjectReader& link, std::string_view key) {
     std::string text;
-    if (!link.optional("bandwidth", text, not_empty())) return 0;
+    if (!link.optional(key, text, not_empty())) return 0;
     const std::size_t unit = text.ends_with("/s") ? 2 : 0;
     const auto bytes = parse_bytes(std::string_view(text).substr(0, text.size() - unit));
     if (bytes && *bytes >= kLowestBandwidth && *bytes <= kHighestBandwidth) return *bytes;
     link.wrong(
-        "bandwidth",
+        key,
         "'" + text + "' is not a rate in bytes between 1KiB/s and 1TiB/s",
         "write a rate such as 10MiB/s, or remove the key for no limit"
     );

@@ -25,6 +25,6 @@ void read_link_option_keys(
 void read_declared_topics(ObjectReader& half, TopicPolicy& policy);
 [[nodiscard]] std::vector<RenameRule> read_renames(ObjectReader& link);
 // In bytes per second; 0: the link has no limit.
-[[nodiscard]] std::int64_t read_bandwidth(ObjectReader& link);
+[[nodiscard]] std::int64_t read_bandwidth(ObjectReader& link, std::string_view key = "bandwidth");
 
 }  // namespace sealane::config

@@ -3,10 +3,9 @@
 #include "common/base/base64.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
+#include "common/identity/system_ca.hpp"
 #include "common/store/credential_source.hpp"
 #include "common/store/s3_protocol.hpp"
-
-#include <cstdlib>
 
 namespace sealane::login {
 namespace {
@@ -157,9 +156,7 @@ client::SaslOptions with_tokens(client::SaslOptions sasl, const config::TokenAcc
 }
 
 std::string ca_file_of(const std::string& configured) {
-    if (configured != config::kSystemCa) return configured;
-    const char* const named = std::getenv("SSL_CERT_FILE");
-    return named != nullptr && *named != 0 ? named : "/etc/ssl/certs/ca-certificates.crt";
+    return configured == config::kSystemCa ? identity::system_ca_file() : configured;
 }
 
 }  // namespace sealane::login

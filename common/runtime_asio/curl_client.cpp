@@ -3,6 +3,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/identity/system_ca.hpp"
 #include "common/runtime/event.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 
@@ -30,14 +31,6 @@ constexpr long kHttpIdleSeconds = 15;
 constexpr long kHttpBlockBytes = 512L << 10U;
 constexpr long kHttpConnectionsKept = 64;
 constexpr std::size_t kHttpHeaderBytesMax = 128U << 10U;
-
-// libcurl's own default is a path of the machine that built it.
-const char* system_authorities() {
-    if (const char* const named = ::secure_getenv("SSL_CERT_FILE")) return named;
-    for (const char* const path : {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"})
-        if (::access(path, R_OK) == 0) return path;
-    return "/etc/ssl/certs/ca-certificates.crt";
-}
 
 bool is_loopback_url(std::string_view url) {
     const std::string_view rest = url.substr(std::min(url.size(), url.find("//") + 2));
@@ -148,8 +141,9 @@ class CurlTransfer {
         // HTTP/2 would put all transfers on one TCP connection.
         set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
         set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
-        set(CURLOPT_CAINFO, call_.ca_file.empty() ? system_authorities() : call_.ca_file.c_str());
-        set(CURLOPT_PROXY_CAINFO, system_authorities());
+        set(CURLOPT_CAINFO,
+            call_.ca_file.empty() ? identity::system_ca_file() : call_.ca_file.c_str());
+        set(CURLOPT_PROXY_CAINFO, identity::system_ca_file());
         set<const char*>(CURLOPT_CAPATH, nullptr);
         set<const char*>(CURLOPT_PROXY_CAPATH, nullptr);
         set(CURLOPT_CA_CACHE_TIMEOUT, 60L);

@@ -1,4 +1,4 @@
-// Azure Blob Storage, with an account key (Shared Key) or an access token.
+// Azure Blob Storage, with an account key (Shared Key), a SAS token or an access token.
 
 #include "common/base/base64.hpp"
 #include "common/base/text.hpp"
@@ -96,6 +96,13 @@ class AzureProtocol final : public BucketProtocol {
         };
         request.headers["x-ms-date"] = http_time(now);
         request.headers["x-ms-version"] = kAzureApiVersion;
+        if (!credentials.sas.empty())
+            return {
+                std::move(request.method),
+                concat(url.text(), url.query.empty() ? "?" : "&", credentials.sas),
+                std::move(request.headers),
+                std::move(request.body)
+            };
         std::string authorization =
             credentials.token.empty()
                 ? concat(

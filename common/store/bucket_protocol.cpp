@@ -3,10 +3,34 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/config/store_encryption.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace sealane::store {
+namespace {
+
+// These come with a status of 400 or 403, but a repeated request can succeed.
+constexpr auto kTransientErrorCodes = std::to_array<std::string_view>(
+    {"BadDigest",
+     "IDPCommunicationError",
+     "IncompleteBody",
+     "Md5Mismatch",
+     "RequestLimitExceeded",
+     "RequestTimeout",
+     "SlowDown",
+     "XAmzContentSHA256Mismatch",
+     "rateLimitExceeded",
+     "userRateLimitExceeded"}
+);
+
+}  // namespace
+
+bool asks_to_retry(int status, std::string_view code) {
+    return (status >= 500 && status != 501) || status == 408 || status == 429 || status == 499 ||
+           code.contains("Throttl") || std::ranges::count(kTransientErrorCodes, code) > 0;
+}
 
 bool is_plain_name(std::string_view name) {
     return !name.empty() && !name.starts_with('.') && url_encoded(name) == name;
@@ -51,6 +75,8 @@ bool BucketProtocol::confirms(const BucketRequest& /*upload*/, const runtime::Ht
 
 Result<std::unique_ptr<BucketProtocol>> protocol_for(const StoreAccess& access) {
     SEALANE_TRY(BucketName name, BucketName::of(access));
+    if (const std::string why = config::sse_problem(access); !why.empty())
+        return fail(ErrorCode::kBadConfig, why);
     if (access.is_s3()) return s3_protocol(access, std::move(name));
     return access.is_gcs() ? gcs_protocol(access, std::move(name))
                            : azure_protocol(access, std::move(name));
@@ -105,6 +131,7 @@ Error bucket_error_of(const runtime::HttpReply& reply, bool is_upload) {
     const auto [code, said] = server_error_in(reply);
     // Azure and Google may check a lock, or the permission to replace, before the precondition.
     const bool is_taken = status == 412 || code == "BlobAlreadyExists" ||
+                          code == "UnauthorizedBlobOverwrite" ||
                           code.starts_with("BlobImmutable") || code == "retentionPolicyNotMet" ||
                           said.contains("storage.objects.delete");
     if (is_upload && is_taken) return {ErrorCode::kAlreadyExists, said};
@@ -121,17 +148,17 @@ Error bucket_error_of(const runtime::HttpReply& reply, bool is_upload) {
         return {ErrorCode::kCorrupt, said + " (bring the object back from its archive class)"};
     if (status / 100 == 3 || code == "AuthorizationHeaderMalformed")
         return {ErrorCode::kBadConfig, said + " (check the store's region and endpoint)"};
-    if (status == 507 || code.contains("Quota") || code.contains("StorageFull"))
+    if (status == 507 || (status != 429 && code.contains("Quota")) || code.contains("StorageFull"))
         return {ErrorCode::kNoSpace, said + " (the store is full)"};
+    if (asks_to_retry(status, code))
+        return {ErrorCode::kBusy, said + " (this usually passes, and is no sign of damage)"};
     if (status == 403 || code.starts_with("BlobImmutable"))
         return {ErrorCode::kPermissionDenied, said + " (check the credentials and their policy)"};
     if (status == 404) return {ErrorCode::kNotFound, said};
     if (status == 501) return {ErrorCode::kUnsupported, said};
     if (status / 100 == 2)
         return {ErrorCode::kBusy, said + " (the response does not confirm the request)"};
-    const bool is_transient = status >= 500 || status == 408 || status == 409 || status == 429 ||
-                              code == "RequestTimeout" || code.contains("Throttling");
-    return {is_transient ? ErrorCode::kBusy : ErrorCode::kIo, said};
+    return {status == 409 ? ErrorCode::kBusy : ErrorCode::kIo, said};
 }
 
 }  // namespace sealane::store

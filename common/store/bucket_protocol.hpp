@@ -96,6 +96,8 @@ struct ServerError {
     std::string text;  // "HTTP 403 AccessDenied: ..."
 };
 [[nodiscard]] ServerError server_error_in(const runtime::HttpReply& reply);
+// Whether a store or an issuer of credentials is throttling, or has failed for the moment.
+[[nodiscard]] bool asks_to_retry(int status, std::string_view code);
 [[nodiscard]] bool says_credentials_expired(const runtime::HttpReply& reply);
 // What a response that is no success means, and what to do about it. kBusy: retry.
 // kCorrupt: the object is archived.

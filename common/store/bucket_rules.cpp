@@ -30,22 +30,30 @@ RuleFindings judge_rules(const BucketRules& rules, const config::BackupSchedule&
         " needs them for ",
         days_text(needed)
     );
+    using enum BucketRules::Expiry::Sizes;
     if (rules.lifecycle) {
         for (const BucketRules::Expiry& rule : *rules.lifecycle) {
             if (rule.days >= needed) continue;
-            (rule.days >= needed - kFullCopyDays ? found.warnings : found.problems)
+            (rule.days >= needed - kFullCopyDays || rule.sizes == kHuge ? found.warnings
+                                                                        : found.problems)
                 .push_back(concat(
                     "the bucket's lifecycle rule '",
                     rule.name,
                     rule.archives ? "' archives" : "' deletes",
-                    " objects ",
+                    rule.sizes == kAll    ? " objects "
+                    : rule.sizes == kSome ? " objects of some sizes "
+                                          : " unusually large objects ",
                     rule.days ? "after " + days_text(*rule.days) : "whatever their age",
                     need
                 ));
         }
-        if (std::ranges::all_of(*rules.lifecycle, &BucketRules::Expiry::archives))
+        const auto deletes_all = [](const BucketRules::Expiry& rule) {
+            return !rule.archives && rule.sizes == kAll;
+        };
+        if (std::ranges::none_of(*rules.lifecycle, deletes_all))
             found.warnings.emplace_back(
-                "no lifecycle rule deletes expired objects; add one, or run `sealane backup "
+                "no lifecycle rule deletes expired objects of all sizes; add one, or run `sealane "
+                "backup "
                 "expire` regularly"
             );
     }

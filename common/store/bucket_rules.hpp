@@ -16,6 +16,9 @@ struct BucketRules {
         std::optional<std::int64_t> days;  // empty: it does not go by age
         bool archives =
             false;  // it moves objects to a class that cannot be read; otherwise it deletes them
+        // The objects that its size filter selects. kHuge: only those with unusually large batches.
+        enum class Sizes : std::uint8_t { kAll, kSome, kHuge };
+        Sizes sizes = Sizes::kAll;
     };
     struct Lock {
         std::int64_t days = 0;  // 0: there is none

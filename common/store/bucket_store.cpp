@@ -6,6 +6,7 @@
 #include "common/runtime/task_group.hpp"
 #include "common/store/bucket_protocol.hpp"
 #include "common/store/credential_source.hpp"
+#include "common/store/credentials_file.hpp"
 
 #include <algorithm>
 #include <set>
@@ -21,12 +22,6 @@ constexpr Duration kFirstContactWithin = 3s;
 constexpr std::uint64_t kBucketDocumentMax = 16U << 20U;
 constexpr int kImmediateRepeats = 3;
 constexpr std::int64_t kLongestRetryAfterSeconds = 60;
-
-bool is_transient_bucket_error(ErrorCode code) {
-    return code == ErrorCode::kBusy || code == ErrorCode::kConnectionRefused ||
-           code == ErrorCode::kConnectionReset || code == ErrorCode::kEndOfStream ||
-           code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kNetworkException;
-}
 
 bool refuses_versions(const Error& error) {
     const ErrorCode code = error.code();
@@ -149,6 +144,8 @@ class BucketStore final : public Store {
         co_return fail(reply.error());
     }
 
+    void on_busy(const BusyHandler& handler) override { on_busy_ = handler; }
+
     void stop() override {
         waits_.stop();
         http_->stop();
@@ -178,8 +175,13 @@ class BucketStore final : public Store {
     ) {
         BucketRequest request = protocol_->list(prefix, with_versions);
         request.query.merge(marker);
-        const auto reply = co_await call(std::move(request));
-        if (reply) co_return protocol_->parse_listing(reply->body.text());
+        auto reply = co_await call(request);
+        // S3 may cut a listing short after it has sent the status 200.
+        for (int repeats = 0; reply; ++repeats) {
+            auto page = protocol_->parse_listing(reply->body.text());
+            if (page || repeats == kImmediateRepeats) co_return page;
+            reply = co_await call(request);
+        }
         if (reply.error().code() != ErrorCode::kNotFound) co_return fail(reply.error());
         co_return fail(
             ErrorCode::kBadConfig,
@@ -240,18 +242,27 @@ class BucketStore final : public Store {
         BucketRequest request, std::uint64_t body_limit = kBucketDocumentMax
     ) {
         const Instant began = world_.now();
+        Instant period_began = began;
         client::Backoff backoff(50ms, 2s);
-        while (true) {
+        for (bool is_first = true;; is_first = false) {
             if (world_.now() < throttled_until_)
                 (void)co_await waits_.sleep(throttled_until_ - world_.now());
             auto reply = co_await attempt(request, body_limit);
             if (reply) co_return reply;
             if (waits_.stopping()) co_return fail(Error::stopped());
             const ErrorCode code = reply.error().code();
+            if (!is_transient_store_error(code)) co_return reply;
             const bool is_absent = !has_responded_ && code == ErrorCode::kConnectionRefused;
             const Duration limit =
                 is_absent ? std::min(retry_for_, kFirstContactWithin) : retry_for_;
-            if (!is_transient_bucket_error(code) || world_.now() - began >= limit) co_return reply;
+            // A timeout can last the whole period, and the request must still be repeated.
+            if (is_first && !is_absent) period_began = world_.now();
+            if (world_.now() - period_began >= limit) {
+                if (code != ErrorCode::kBusy || !on_busy_ ||
+                    !on_busy_(reply.error(), world_.now() - began))
+                    co_return reply;
+                period_began = world_.now();
+            }
             (void)co_await waits_.sleep(backoff.next(world_.rng()));
         }
     }
@@ -264,6 +275,7 @@ class BucketStore final : public Store {
     std::unique_ptr<runtime::HttpClient> http_;
     CredentialSource credentials_;
     runtime::TaskGroup waits_;  // has no tasks: stop() ends its sleeps
+    BusyHandler on_busy_;
     Instant throttled_until_;
     bool has_responded_ = false;
 };

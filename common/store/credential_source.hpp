@@ -6,7 +6,7 @@
 #include "common/runtime/event.hpp"
 #include "common/runtime/http_client.hpp"
 #include "common/runtime/world.hpp"
-#include "common/store/credentials.hpp"
+#include "common/store/credentials_file.hpp"
 
 namespace sealane::store {
 
@@ -24,16 +24,14 @@ class CredentialSource {
     [[nodiscard]] bool discard(const Credentials& refused);
 
  private:
-    [[nodiscard]] Result<Credentials> from_file();
-    [[nodiscard]] runtime::Task<Result<std::string>> fetch(runtime::HttpCall call);
-    [[nodiscard]] runtime::Task<Result<runtime::HttpCall>> aws_instance_call();
-    [[nodiscard]] runtime::Task<Result<runtime::HttpCall>> issuing_call();
-    [[nodiscard]] runtime::Task<Status> renew();
+    [[nodiscard]] Status read_file();
+    [[nodiscard]] runtime::Task<Status> renew(std::shared_ptr<const CredentialsFile> file);
 
     runtime::World& world_;
     runtime::HttpClient& http_;
     const config::StoreAccess& access_;
-    identity::WatchedFile<Credentials> file_;
+    identity::WatchedFile<CredentialsFile> file_;
+    std::shared_ptr<const CredentialsFile> content_;  // null with an `auth` method
     Credentials issued_;
     Instant renew_at_;
     Instant expires_at_;

@@ -45,13 +45,27 @@ Result<Url> s3_bucket_url(
     return url;
 }
 
+// Empty if the filter selects no object of a backup. Both of its bounds are exclusive.
+std::optional<BucketRules::Expiry::Sizes> sizes_selected_by(pugi::xml_node filter) {
+    constexpr std::uint64_t kSmallestEnvelope = 68;
+    constexpr std::uint64_t kLargestUsualObject = 64U << 20U;
+    const std::uint64_t above = filter.child("ObjectSizeGreaterThan").text().as_ullong();
+    std::uint64_t below = filter.child("ObjectSizeLessThan").text().as_ullong();
+    if (below == 0) below = UINT64_MAX;
+    if (above >= kLargestObjectRead || below <= kSmallestEnvelope) return std::nullopt;
+    using enum BucketRules::Expiry::Sizes;
+    if (above >= kLargestUsualObject) return kHuge;
+    return above < kSmallestEnvelope && below > kLargestObjectRead ? kAll : kSome;
+}
+
 std::vector<BucketRules::Expiry> s3_lifecycle(pugi::xml_node document, const BucketName& name) {
     std::vector<BucketRules::Expiry> found;
     for (const pugi::xml_node rule : document.children("Rule")) {
         pugi::xml_node filter = rule.child("Filter");
         if (!filter.child("And").empty()) filter = filter.child("And");
+        const auto sizes = sizes_selected_by(filter);
         // The backup's objects have no tags.
-        if (std::string_view(rule.child_value("Status")) != "Enabled" ||
+        if (!sizes || std::string_view(rule.child_value("Status")) != "Enabled" ||
             !filter.child("Tag").child("Key").text().empty() ||
             !name.is_covered_by(concat(rule.child_value("Prefix"), filter.child_value("Prefix"))))
             continue;
@@ -62,9 +76,9 @@ std::vector<BucketRules::Expiry> s3_lifecycle(pugi::xml_node document, const Buc
                                   (storage_class == "GLACIER" || storage_class == "DEEP_ARCHIVE");
             if (!archives && kind != "Expiration") continue;
             if (const pugi::xml_node days = action.child("Days"))
-                found.push_back({rule.child_value("ID"), days.text().as_int(), archives});
+                found.push_back({rule.child_value("ID"), days.text().as_int(), archives, *sizes});
             else if (!action.child("Date").empty())
-                found.push_back({rule.child_value("ID"), std::nullopt, archives});
+                found.push_back({rule.child_value("ID"), std::nullopt, archives, *sizes});
         }
     }
     return found;
@@ -88,6 +102,7 @@ class S3Protocol final : public BucketProtocol {
             request.headers["x-amz-server-side-encryption"] = "aws:kms";
             request.headers["x-amz-server-side-encryption-aws-kms-key-id"] = access_.kms_key;
         }
+        if (!access_.sse.empty()) request.headers["x-amz-server-side-encryption"] = access_.sse;
         if (!access_.storage_class.empty() && bytes.size() >= kLeastBytesForStorageClass)
             request.headers["x-amz-storage-class"] = access_.storage_class;
         return request;
@@ -171,34 +186,9 @@ class S3Protocol final : public BucketProtocol {
         const override {
         Url url =
             request.redirected_to.value_or(Url{url_.scheme, url_.host, url_.path + request.path});
-        url.query = std::move(request.query);
-        const std::string time = compact_time(now);
-        runtime::HttpHeaders& headers = request.headers;
-        headers["host"] = url.host;
-        headers["x-amz-date"] = time;
-        headers.try_emplace("x-amz-content-sha256", identity::sha256_hex(""));
-        if (!credentials.token.empty()) headers["x-amz-security-token"] = credentials.token;
-        std::string names;
-        std::string canonical =
-            concat(request.method, "\n", url.path, "\n", query_text(url.query), "\n");
-        for (const auto& [name, value] : headers) {
-            names += concat(names.empty() ? "" : ";", name);
-            canonical += concat(name, ":", value, "\n");
-        }
-        canonical += concat("\n", names, "\n", headers.at("x-amz-content-sha256"));
-
-        const std::string scope = concat(time.substr(0, 8), "/", region_, "/s3/aws4_request");
-        headers["authorization"] = concat(
-            "AWS4-HMAC-SHA256 Credential=",
-            credentials.id,
-            "/",
-            scope,
-            ", SignedHeaders=",
-            names,
-            ", Signature=",
-            aws_signature(credentials, time, scope, canonical)
-        );
-        return {std::move(request.method), url.text(), std::move(headers), std::move(request.body)};
+        url.query = request.query;
+        request.headers.try_emplace("x-amz-content-sha256", identity::sha256_hex(""));
+        return aws_signed(std::move(request), url, region_ + "/s3", credentials, now);
     }
 
     // The signature covers the region and the host, so libcurl cannot follow these by itself.
@@ -249,6 +239,47 @@ std::string aws_signature(
     return identity::hex_of(
         {reinterpret_cast<const unsigned char*>(signature.data()), signature.size()}
     );
+}
+
+runtime::HttpCall aws_signed(
+    BucketRequest request,
+    const Url& url,
+    const std::string& region_and_service,
+    const Credentials& credentials,
+    WallTime now
+) {
+    const std::string time = compact_time(now);
+    runtime::HttpHeaders& headers = request.headers;
+    headers["host"] = url.host;
+    headers["x-amz-date"] = time;
+    if (!credentials.token.empty()) headers["x-amz-security-token"] = credentials.token;
+    std::string names;
+    std::string canonical =
+        concat(request.method, "\n", url.path, "\n", query_text(url.query), "\n");
+    for (const auto& [name, value] : headers) {
+        names += concat(names.empty() ? "" : ";", name);
+        canonical += concat(name, ":", value, "\n");
+    }
+    const auto hash = headers.find("x-amz-content-sha256");
+    canonical += concat(
+        "\n",
+        names,
+        "\n",
+        hash == headers.end() ? identity::sha256_hex(request.body.text()) : hash->second
+    );
+
+    const std::string scope = concat(time.substr(0, 8), "/", region_and_service, "/aws4_request");
+    headers["authorization"] = concat(
+        "AWS4-HMAC-SHA256 Credential=",
+        credentials.id,
+        "/",
+        scope,
+        ", SignedHeaders=",
+        names,
+        ", Signature=",
+        aws_signature(credentials, time, scope, canonical)
+    );
+    return {std::move(request.method), url.text(), std::move(headers), std::move(request.body)};
 }
 
 AwsPartition aws_partition_of(std::string_view region) {

@@ -19,5 +19,13 @@ struct AwsPartition {
     const std::string& scope,
     const std::string& canonical_request
 );
+// Signs the method, headers and body of the request, for a scope such as "us-east-1/sts".
+[[nodiscard]] runtime::HttpCall aws_signed(
+    BucketRequest request,
+    const Url& url,
+    const std::string& region_and_service,
+    const Credentials& credentials,
+    WallTime now
+);
 
 }  // namespace sealane::store

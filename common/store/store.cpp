@@ -30,6 +30,12 @@ Task<Result<std::vector<StoredObject>>> Store::list(std::string prefix) {
     co_return sorted;
 }
 
+bool is_transient_store_error(ErrorCode code) {
+    return code == ErrorCode::kBusy || code == ErrorCode::kConnectionRefused ||
+           code == ErrorCode::kConnectionReset || code == ErrorCode::kEndOfStream ||
+           code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kNetworkException;
+}
+
 Result<std::unique_ptr<Store>> open_store(
     runtime::World& world, const StoreAccess& access, Duration retry_for
 ) {

@@ -67,7 +67,14 @@ class Store {
     [[nodiscard]] virtual runtime::Task<Status> remove_empty_folder(std::string /*prefix*/) {
         co_return Status{};
     }
+    // The handler is called whenever a request has been throttled for another retry period. It
+    // returns whether to continue.
+    using BusyHandler = std::function<bool(const Error&, Duration waited)>;
+    virtual void on_busy(const BusyHandler& /*handler*/) {}
 };
+
+// Whether the error may pass by itself. Such an error says nothing about an object.
+[[nodiscard]] bool is_transient_store_error(ErrorCode code);
 
 // Does no I/O. A transient error is retried for `retry_for`. kBadConfig says what is wrong with
 // `access`.

@@ -66,6 +66,13 @@ std::string path_encoded(std::string_view path) {
     return encoded;
 }
 
+std::string lower_ascii(std::string_view name) {
+    std::string lower(name);
+    for (char& c : lower)
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    return lower;
+}
+
 std::string query_text(const QueryParameters& query) {
     std::string text;
     for (const auto& [name, value] : query)

@@ -29,6 +29,7 @@ struct Url {
 [[nodiscard]] std::string url_encoded(std::string_view text);
 // Keeps the slashes.
 [[nodiscard]] std::string path_encoded(std::string_view path);
+[[nodiscard]] std::string lower_ascii(std::string_view name);
 // Sorted by name. It is also the body of a form.
 [[nodiscard]] std::string query_text(const QueryParameters& query);
 

@@ -261,7 +261,7 @@ void read_backup(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("pair.links", backup.pair_links, config::not_empty());
     reader.optional("pair.first", backup.is_first_of_pair);
     config::read_backup_schedule(
-        reader, {"interval.ms", "keep.ms", "full.every.ms"}, backup.schedule
+        reader, {"interval.ms", "keep.ms", "full.every.ms", "full.bandwidth"}, backup.schedule
     );
     out.backups.push_back(std::move(backup));
 }

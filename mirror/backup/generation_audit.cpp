@@ -1,6 +1,10 @@
 #include "mirror/backup/generation_audit.hpp"
 
+#include "common/backup/checkpoint_walk.hpp"
 #include "common/base/text.hpp"
+
+#include <algorithm>
+#include <iterator>
 
 namespace sealane::mirror {
 
@@ -18,11 +22,8 @@ void GenerationAudit::add(const backup::Manifest& manifest) {
 }
 
 void GenerationAudit::add_packs(const backup::Manifest& manifest) {
-    const auto& sections = manifest.sections;
-    if (!sections.empty()) ++manifests_with_packs_;
-    for (std::size_t i = 0; i < sections.size(); ++i)
-        if (i + 1 == sections.size() || sections[i + 1].pack != sections[i].pack)
-            packs_.emplace_back(sections[i]);
+    if (!manifest.sections.empty()) ++manifests_with_packs_;
+    std::ranges::copy(backup::PackMark::all_of(manifest), std::back_inserter(packs_));
 }
 
 Task<Status> GenerationAudit::run(backup::Archive& archive, std::int64_t manifests_read) {
@@ -37,11 +38,21 @@ Task<Status> GenerationAudit::run(backup::Archive& archive, std::int64_t manifes
             );
     const auto inherit = [this](const backup::ChainedManifest& next) -> Task<Result<bool>> {
         if (tasks_.stopping()) co_return fail(Error::stopped());
+        if (inherited_read_ == inherited_) co_return false;
         add_packs(next.manifest);
         co_return ++inherited_read_ < inherited_;
     };
+    const auto inherit_all = [this](backup::ManifestRange range, const backup::Checkpoint& sum) {
+        if (range.end() > inherited_) return false;
+        std::ranges::copy(backup::PackMark::decode(sum.packs), std::back_inserter(packs_));
+        if (!sum.packs.empty()) manifests_with_packs_ += range.count;
+        inherited_read_ = range.end();
+        return true;
+    };
     if (inherited_read_ < inherited_)
-        SEALANE_CO_CHECK(co_await archive.walk(listed, inherited_read_, inherit));
+        SEALANE_CO_CHECK(co_await backup::walk_with_checkpoints(
+            archive, listed, inherited_read_, inherit_all, inherit
+        ));
     SEALANE_CO_CHECK(co_await compare_packs(archive));
     // An idle link reads few objects, and a busy one about as many as it has written.
     const std::int64_t busy = std::min<std::int64_t>(std::exchange(manifests_with_packs_, 0), 1000);

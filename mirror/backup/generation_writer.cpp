@@ -5,6 +5,7 @@
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/backoff.hpp"
+#include "mirror/backup/checkpoint_writer.hpp"
 
 #include <algorithm>
 
@@ -15,6 +16,8 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kLargestClockJump = 15min;
+// The lifecycle rule allows two days for a full copy, and then shortens the history.
+constexpr Duration kFullCopyThrottledFor = 24h;
 
 // Requests to a bucket are billed.
 struct AuditPace {
@@ -97,6 +100,7 @@ void GenerationWriter::start() {
     copier_.start();
     tasks_.spawn([this] { return run(); });
     tasks_.spawn([this] { return audit_loop(); });
+    tasks_.spawn([this] { return checkpoint_loop(); });
 }
 
 Task<void> GenerationWriter::stop() {
@@ -108,6 +112,7 @@ Task<void> GenerationWriter::stop() {
 Task<void> GenerationWriter::run() {
     while (!tasks_.stopping() && !failure_) {
         const Instant until = context_.world.now() + context_.config.schedule.interval;
+        copier_.throttle(copy_bandwidth());
         auto point = co_await find_point(until);
         if (tasks_.stopping() || failure_) co_return;
         obstacle_ = point ? "" : obstacle_text(point.error());
@@ -116,6 +121,30 @@ Task<void> GenerationWriter::run() {
         if (!written && !written.error().is_stopped()) failure_ = written.error();
         if (!written) co_return;
         (void)co_await tasks_.sleep(std::max<Duration>(until - context_.world.now(), 1ms));
+    }
+}
+
+std::int64_t GenerationWriter::copy_bandwidth() const {
+    const bool is_overdue = context_.newest_point.ms >= 0 &&
+                            context_.world.wall().ms - end_.began.ms > to_ms(kFullCopyThrottledFor);
+    return end_.first_point.ms >= 0 || is_overdue ? 0 : context_.config.schedule.full_bandwidth;
+}
+
+Task<void> GenerationWriter::checkpoint_loop() {
+    CheckpointWriter checkpoints(tasks_, end_.generation);
+    const Duration interval = context_.config.schedule.interval;
+    client::Backoff backoff(interval, backup::kCheckpointParts * interval);
+    for (Duration pause = interval; co_await tasks_.sleep(pause);) {
+        const Status written = co_await checkpoints.catch_up(*context_.archive, end_.next_number);
+        pause = written ? interval : backoff.next(context_.world.rng());
+        if (written)
+            backoff.reset();
+        else if (!written.error().is_stopped())
+            context_.world.log("mirror.backup")
+                .warning(
+                    "cannot write a checkpoint, so restores are slower until a retry succeeds",
+                    {{"link", context_.config.link}, {"error", written.error()}}
+                );
     }
 }
 

@@ -82,6 +82,8 @@ class GenerationWriter {
     };
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> audit_loop();
+    [[nodiscard]] runtime::Task<void> checkpoint_loop();
+    [[nodiscard]] std::int64_t copy_bandwidth() const;
     [[nodiscard]] runtime::Task<void> read_back(const std::vector<backup::SectionEntry>& uploaded);
     [[nodiscard]] Status add_offline_partitions(Candidate& candidate);
     [[nodiscard]] runtime::Task<Status> fill_from_previous_point(backup::RestorePoint& point);

@@ -19,6 +19,8 @@ namespace {
 constexpr std::int64_t kPackBytes = 8 << 20;
 constexpr std::int64_t kUploadingBytesMax = 4 * kPackBytes;
 constexpr Duration kLeaderConnectTimeout = 10s;
+// The throttle saves up at most so much unused time, and notices this soon that it was lifted.
+constexpr Duration kCopyThrottleStep = 1s;
 
 client::ConsumerOptions backup_reading() {
     client::ConsumerOptions options;
@@ -76,12 +78,23 @@ Task<void> LogCopier::read_loop() {
             (void)co_await uploaded_.wait_until(Instant::never());
             continue;
         }
+        if (const Duration wait = throttled_until_ - context_.world.now();
+            bandwidth_ > 0 && wait > 0s) {
+            (void)co_await tasks_.sleep(std::min(wait, kCopyThrottleStep));
+            continue;
+        }
         auto fetched = co_await consumer_.poll_batches(context_.world.now() + 1h);
         if (!fetched) co_return;
         if (*fetched) take(**fetched);
         if (unpacked_bytes_ >= kPackBytes) close_pack();
         progressed_.notify_all();
     }
+}
+
+void LogCopier::charge(std::size_t bytes) {
+    if (bandwidth_ == 0) return;
+    throttled_until_ = std::max(throttled_until_, context_.world.now() + -kCopyThrottleStep) +
+                       Duration(1s) * static_cast<std::int64_t>(bytes) / bandwidth_;
 }
 
 void LogCopier::take(client::FetchedPartition& fetched) {
@@ -132,6 +145,7 @@ void LogCopier::take(client::FetchedPartition& fetched) {
             if (log.is_in_a_point && log.tombstone_retention && away > *log.tombstone_retention)
                 return restart();
         }
+        if (batch->base_offset() < log.backlog_end) charge(batch.bytes().size());
         log.transactions.add(batch.view());
         log.unpacked.append(batch.bytes().view());
         unpacked_bytes_ += std::ssize(batch.bytes().view());
@@ -232,6 +246,7 @@ Task<Status> LogCopier::follow_log(
     CopiedLog& log = logs_.at(id);
     log.source_start = extent.start;
     log.source_end = extent.end;
+    if (log.backlog_end == kNoOffset) log.backlog_end = extent.end;
     log.tombstone_retention.reset();
     if (const auto ms = config::parse_int(backup::saved_setting(topic, "delete.retention.ms")))
         log.tombstone_retention =

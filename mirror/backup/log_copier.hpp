@@ -18,6 +18,7 @@ struct CopiedLog {
     ByteWriter unpacked{0};
     Offset source_start = kNoOffset;
     Offset source_end = kNoOffset;
+    Offset backlog_end = kNoOffset;  // the first `source_end` that this process saw
     // Compaction had removed records when they were read, in favor of later ones below this offset.
     // An earlier point would have neither.
     Offset compacted_below = kNoOffset;
@@ -46,6 +47,9 @@ class LogCopier {
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop();
+    // Limits the reading of backlogs; 0 lifts the limit. Newer records do not count, so a full copy
+    // catches up even with a source that is written faster.
+    void throttle(std::int64_t bytes_per_second) { bandwidth_ = bytes_per_second; }
 
     // Starts, restarts and stops logs, so that they match the survey. `last_point` is the time of
     // the generation's newest point.
@@ -92,6 +96,7 @@ class LogCopier {
     void note_failure(const TopicPartition& id, const Error& error);
     void forget_failure(const TopicPartition& id);
     void drop(const TopicPartition& id);
+    void charge(std::size_t bytes);
     void close_pack();
     [[nodiscard]] runtime::Task<Status> upload(Pack& pack);
 
@@ -113,6 +118,8 @@ class LogCopier {
     WallTime last_point_;
     std::int64_t unpacked_bytes_ = 0;
     std::int64_t uploading_bytes_ = 0;
+    std::int64_t bandwidth_ = 0;
+    Instant throttled_until_;
 };
 
 }  // namespace sealane::mirror

@@ -4,6 +4,7 @@
 #include "common/backup/restore_plan.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/store/bucket_protocol.hpp"
+#include "common/store/credentials_file.hpp"
 
 #include <cstdint>
 
@@ -34,6 +35,8 @@ void read_envelope(const BufferSlice& input) {
 void read_manifest(const BufferSlice& input) {
     if (const auto section = kafka::decode<backup::Section>(input, 0))
         SEALANE_ASSERT(kafka::decode<backup::Section>(*kafka::encode(*section, 0), 0) == *section);
+    if (const auto checkpoint = kafka::decode<backup::Checkpoint>(input, 0))
+        (void)backup::PackMark::decode(checkpoint->packs);
     const auto manifest = kafka::decode<backup::Manifest>(input, 0);
     if (!manifest) return;
     SEALANE_ASSERT(kafka::decode<backup::Manifest>(*kafka::encode(*manifest, 0), 0) == *manifest);

@@ -1,6 +1,7 @@
 #include "topology/backup/bucket_setup.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
 #include "common/store/s3_protocol.hpp"
 
 #include <boost/json/array.hpp>
@@ -110,6 +111,8 @@ object azure_setup(const store::BucketName& name, std::int64_t days) {
         {"writer_policy",
          object{
              {"Name", "Sealane backup writer"},
+             {"Description", "Reads and writes the blobs of a backup"},
+             {"AssignableScopes", array_of_one("/subscriptions/SUBSCRIPTION_ID")},
              {"Actions", array_of_one((containers + "read").c_str())},
              {"DataActions", array{containers + "blobs/read", containers + "blobs/write"}}
          }},
@@ -120,6 +123,25 @@ object azure_setup(const store::BucketName& name, std::int64_t days) {
 }
 
 }  // namespace
+
+std::string full_copy_costs(const config::BackupSchedule& schedule) {
+    const auto line = [keep = schedule.keep](Duration every) {
+        const std::chrono::days lifetime(
+            store::object_lifetime_days({.keep = keep, .full_every = every})
+        );
+        return concat(
+            "With full_every ",
+            config::format_duration(every),
+            ", the bucket holds up to ",
+            (lifetime + every - 1ms) / every,
+            " full copies, and erased records stay restorable for ",
+            lifetime.count(),
+            " days.\n"
+        );
+    };
+    return line(schedule.full_every) +
+           (schedule.full_every < schedule.keep ? line(schedule.keep) : "");
+}
 
 Result<object> bucket_setup(
     const config::StoreAccess& access, const config::BackupSchedule& schedule

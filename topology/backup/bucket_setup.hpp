@@ -12,5 +12,7 @@ namespace sealane::topology {
 [[nodiscard]] Result<boost::json::object> bucket_setup(
     const config::StoreAccess& access, const config::BackupSchedule& schedule
 );
+// Compares the schedule with one that has a single full copy in each `keep`.
+[[nodiscard]] std::string full_copy_costs(const config::BackupSchedule& schedule);
 
 }  // namespace sealane::topology

@@ -86,6 +86,9 @@ Task<Result<ExitCode>> probe_backup_store(
         print("problem: " + printable(problem) + "\n");
     for (const std::string& warning : rules.warnings)
         print("warning: " + printable(warning) + "\n");
+    print(full_copy_costs(schedule));
+    if (chosen.access.is_azure())
+        print("In the policy, replace SUBSCRIPTION_ID with that of the storage account.\n");
     if (context.invocation.json()) {
         setup["problems"] = boost::json::array(rules.problems.begin(), rules.problems.end());
         setup["warnings"] = boost::json::array(rules.warnings.begin(), rules.warnings.end());
@@ -586,6 +589,7 @@ CommandSpec backup_restore_row() {
              "skip-acls",
              "keep-retention",
              "accept-gaps",
+             "skip-unavailable",
              "new-offsets",
              "replace",
              "yes",
@@ -605,7 +609,7 @@ std::vector<CommandSpec> backup_commands() {
             "It never replaces a key. For a bucket, it checks the lifecycle and lock rules, and "
             "prints those and the\npolicy that it should have. The exit code is 3 if a rule "
             "deletes or archives objects too early.",
-            {"topology", "keep", "kms-key"},
+            {"topology", "keep", "kms-key", "sse"},
             init_backup
         ),
         backup_row(
@@ -630,7 +634,7 @@ std::vector<CommandSpec> backup_commands() {
             "Run it when `backup verify` finds the newest generation damaged. It deletes nothing, "
             "and needs the\nmirror's permissions at the store. There is no new restore point until "
             "the full copy is complete.",
-            {"topology", "kms-key", "yes"},
+            {"topology", "kms-key", "sse", "yes"},
             on_archive(renew_backup)
         ),
         backup_row(
@@ -639,7 +643,7 @@ std::vector<CommandSpec> backup_commands() {
             "The mirror does this by itself in a folder. In a bucket, use a lifecycle rule, or run "
             "this "
             "command with\ncredentials that may delete.",
-            {"topology", "keep", "kms-key", "yes"},
+            {"topology", "keep", "kms-key", "sse", "yes"},
             on_archive(expire_backup)
         ),
         backup_row(

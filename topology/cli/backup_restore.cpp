@@ -754,6 +754,7 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
             "--replace does not work with --new-offsets; delete the topic, or use --as"
         );
     const bool accepts_gaps = asked.enabled("accept-gaps");
+    prepare_for_restore(asked, backups);
     using enum backup::LostManifests;
     auto found = co_await find_point_in(backups, time, accepts_gaps ? kAccept : kRefuse);
     if (!found && found.error().code() == ErrorCode::kCorrupt && !accepts_gaps)

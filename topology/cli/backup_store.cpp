@@ -14,6 +14,20 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kToleratedPointAhead = 1min;
+// S3 throttles for minutes while it scales a prefix.
+constexpr Duration kBusyStoreWait = 10min;
+constexpr Duration kBusyStoreNoteEvery = 10s;
+
+void wait_while_busy(const CommandContext& context, store::Store& store) {
+    if (context.invocation.has("timeout") || context.invocation.enabled("skip-unavailable")) return;
+    store.on_busy([&context, next_note = Instant{}](const Error& error, Duration waited) mutable {
+        if (context.interrupted() || waited >= kBusyStoreWait) return false;
+        if (context.world.now() < next_note) return true;
+        next_note = context.world.now() + kBusyStoreNoteEvery;
+        note("the store is busy, so the command waits: " + error.detail());
+        return true;
+    });
+}
 
 Result<ChosenStore> store_of_topology(const Invocation& invocation, const std::string& name) {
     const std::string hint =
@@ -45,9 +59,13 @@ enum class StoreLayout : std::uint8_t { kCluster, kPair };
 
 // A store has both layouts once its link's source has changed between a cluster and a pair.
 Task<Result<bool>> holds_layout(
-    runtime::World& world, config::StoreAccess access, StoreLayout layout, Duration retry_for
+    const CommandContext& context,
+    config::StoreAccess access,
+    StoreLayout layout,
+    Duration retry_for
 ) {
-    SEALANE_CO_TRY(const auto whole, store::open_store(world, access, retry_for));
+    SEALANE_CO_TRY(const auto whole, store::open_store(context.world, access, retry_for));
+    if (retry_for > 0s) wait_while_busy(context, *whole);
     Result<bool> holds = false;
     if (layout == StoreLayout::kPair) {
         holds = co_await backup::holds_pair_backup(*whole);
@@ -71,9 +89,8 @@ Task<Result<StoreLayout>> choose_layout(
     if (chosen.link) {
         const bool is_pair = !chosen.parts.empty();
         // The command itself reports a store that cannot be read.
-        const auto has_other = co_await holds_layout(
-            context.world, chosen.access, is_pair ? kCluster : kPair, Duration(0)
-        );
+        const auto has_other =
+            co_await holds_layout(context, chosen.access, is_pair ? kCluster : kPair, Duration(0));
         if (has_other.value_or(false))
             note(concat(
                 "warning: ",
@@ -86,12 +103,11 @@ Task<Result<StoreLayout>> choose_layout(
         co_return is_pair ? kPair : kCluster;
     }
     SEALANE_CO_TRY(
-        const bool has_pair, co_await holds_layout(context.world, chosen.access, kPair, retry_for)
+        const bool has_pair, co_await holds_layout(context, chosen.access, kPair, retry_for)
     );
     if (!has_pair) co_return kCluster;
     SEALANE_CO_TRY(
-        const bool has_both,
-        co_await holds_layout(context.world, chosen.access, kCluster, retry_for)
+        const bool has_both, co_await holds_layout(context, chosen.access, kCluster, retry_for)
     );
     if (!has_both) co_return kPair;
     co_return fail(
@@ -117,6 +133,7 @@ Task<Result<OpenBackups>> open_backups(
     OpenBackups backups;
     for (const ChosenStore& one : chosen.parts.empty() ? std::vector{chosen} : chosen.parts) {
         SEALANE_CO_TRY(auto archive, backup::Archive::open(world, one.access, retry_for));
+        wait_while_busy(context, archive->store());
         backups.push_back({one, std::move(archive)});
     }
     co_return backups;
@@ -144,12 +161,14 @@ Result<ChosenStore> choose_store(const Invocation& invocation) {
           std::pair{"store-auth", &access.auth.method},
           std::pair{"store-auth-endpoint", &access.auth.endpoint},
           std::pair{"kms-key", &access.kms_key},
+          std::pair{"sse", &access.sse},
           std::pair{"store-ca", &access.ca_file}}) {
         if (!invocation.has(flag)) continue;
         *value = invocation.text(flag);
         // An empty shell variable must not send the request to AWS, or drop the key.
         if (value->empty()) return fail(ErrorCode::kBadConfig, concat("--", flag, " is empty"));
     }
+    if (access.ca_file == config::kSystemCa) access.ca_file.clear();
     for (std::size_t i = 0; i < chosen.parts.size(); ++i)
         chosen.parts[i].access = config::pair_cluster_store(access, i);
     return chosen;
@@ -183,6 +202,15 @@ Task<ExitCode> with_archive(CommandContext context, ArchiveBody body) {
     // The errors of a pair name their cluster's store themselves.
     const bool is_named = code.error().detail().starts_with(chosen->name) && backups->size() > 1;
     co_return refused(is_named ? code.error() : code.error().in(chosen->name));
+}
+
+void prepare_for_restore(const Invocation& invocation, const OpenBackups& backups) {
+    for (const OpenBackup& one : backups)
+        one.archive->set_options(
+            {.lists_once = true,
+             .uses_checkpoints = !invocation.enabled("accept-gaps"),
+             .skips_unavailable = invocation.enabled("skip-unavailable")}
+        );
 }
 
 Error with_pair_advice(const Error& error, const OpenBackups& backups) {

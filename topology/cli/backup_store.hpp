@@ -30,6 +30,8 @@ using ArchiveBody =
     std::function<runtime::Task<Result<ExitCode>>(const CommandContext&, const OpenBackups&)>;
 // Opens the chosen store and runs the body. Errors are printed and become exit codes.
 [[nodiscard]] runtime::Task<ExitCode> with_archive(CommandContext context, ArchiveBody body);
+// Sets how the archives are read, by the flags of `backup restore`.
+void prepare_for_restore(const Invocation& invocation, const OpenBackups& backups);
 // Adds to an error of a pair's backup how to read the backup of one cluster alone.
 [[nodiscard]] Error with_pair_advice(const Error& error, const OpenBackups& backups);
 // That of the topology's link, of --keep, or the default.

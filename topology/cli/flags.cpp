@@ -102,6 +102,12 @@ DEFINE_string(
 );
 DEFINE_string(layout, "", "cluster|pair: which backup to use, if the store holds one of each");
 DEFINE_string(kms_key, "", "KEY: the KMS key with which the bucket encrypts uploads");
+DEFINE_string(sse, "", "AES256|aws:kms|aws:kms:dsse: the encryption that an S3 bucket demands");
+DEFINE_bool(
+    skip_unavailable,
+    false,
+    "treat objects that fail for --timeout as lost, although they may be intact"
+);
 DEFINE_bool(purge, false, "also delete data, keys and logs");
 DEFINE_bool(yes, false, "do not ask for confirmation");
 DEFINE_bool(abort, false, "abort a switchover or a restore that is in progress");
@@ -380,6 +386,8 @@ constexpr std::array kNames = {
     "store_auth_endpoint",
     "layout",
     "kms_key",
+    "sse",
+    "skip_unavailable",
     "points",
     "keep",
     "key_file",

@@ -520,7 +520,9 @@ void read_backup_link(ObjectReader& r, Topology& topology) {
     read_selection(r, "groups", link.groups);
     link.acls = pair == nullptr;  // a cluster's own ACLs do not belong to the pair
     r.optional("acls", link.acls);
-    config::read_backup_schedule(r, {"interval", "keep", "full_every"}, link.schedule);
+    config::read_backup_schedule(
+        r, {"interval", "keep", "full_every", "full_bandwidth"}, link.schedule
+    );
     r.object("objectives", [&link](ObjectReader& inner) {
         link.rpo_mark = inner.mark_of("rpo");
         inner.optional("rpo", link.rpo, config::millis(0));

@@ -505,7 +505,8 @@ std::string store_block(const config::StoreAccess& access, const RenderOptions& 
            line("region", access.is_s3() ? access.region : "") +
            line("addressing", access.addressing) + line("ca", file(access.ca_file)) +
            line("credentials", file(access.credentials_file)) + line("proxy", access.proxy) +
-           line("kms.key", access.kms_key) + line("storage.class", access.storage_class) +
+           line("sse", access.sse) + line("kms.key", access.kms_key) +
+           line("storage.class", access.storage_class) +
            (auth.method.empty() ? "" : "      auth:\n") + line("  method", auth.method) +
            line("  endpoint", auth.endpoint) + line("  token.file", auth.token_file) +
            line(access.is_s3() ? "  role.arn" : "  client.id", auth.role) +
@@ -531,6 +532,8 @@ std::string backup_block(
     }
     out += "    interval.ms: " + std::to_string(to_ms(link.schedule.interval)) + "\n";
     out += "    keep.ms: " + std::to_string(to_ms(link.schedule.keep)) + "\n";
+    if (const std::int64_t rate = link.schedule.full_bandwidth; rate > 0)
+        out += "    full.bandwidth: " + std::to_string(rate) + "/s\n";
     return out + "    full.every.ms: " + std::to_string(to_ms(link.schedule.full_every)) + "\n";
 }
 

@@ -95,16 +95,6 @@ TEST(S3Protocol, ChoosesTheAddressingStyle) {
     EXPECT_THAT(target("s3://acme", "https://host/path"), HasSubstr("is not an endpoint"));
 }
 
-TEST(S3Protocol, ReadsCredentialsOfAProfileOrAShell) {
-    for (const char* text :
-         {"\xEF\xBB\xBF"
-          "aws_access_key_id = id\r\naws_secret_access_key = a=b\r\n",
-          "export AWS_ACCESS_KEY_ID=\"id\"\nAWS_SECRET_ACCESS_KEY='a=b'\n"}) {
-        const auto read = must(store::parse_credentials({"s3://acme"}, text));
-        EXPECT_EQ(read.id + " " + read.secret, "id a=b");
-    }
-}
-
 TEST(S3Protocol, RefusesAListingThatIsCutShort) {
     const auto s3 = must(store::protocol_for({"s3://acme"}));
     const std::string whole =
@@ -144,6 +134,14 @@ TEST(BucketRules, OnlyThoseThatTakeTheBackupsObjectsEarlyAreProblems) {
     EXPECT_EQ(s3(early + "<Filter><And><Prefix>korea/data/0</Prefix></And></Filter>"), 1U);
     EXPECT_EQ(s3(early + "<Filter><Prefix>tokyo/</Prefix></Filter>"), 0U);
     EXPECT_EQ(s3(early + "<Filter><Tag><Key>temporary</Key></Tag></Filter>"), 0U);
+    const auto sized = [&](const std::string& bound, std::int64_t bytes) {
+        return s3(concat(early, "<Filter><", bound, ">", bytes, "</", bound, "></Filter>"));
+    };
+    EXPECT_EQ(sized("ObjectSizeGreaterThan", 128 << 10), 1U);
+    EXPECT_EQ(sized("ObjectSizeGreaterThan", 100 << 20), 0U);
+    EXPECT_EQ(sized("ObjectSizeGreaterThan", 1 << 30), 0U);
+    EXPECT_EQ(sized("ObjectSizeLessThan", 1), 0U);
+    EXPECT_EQ(sized("ObjectSizeLessThan", 1024), 1U);
     EXPECT_EQ(s3("<Expiration><Days>42</Days></Expiration>"), 0U);
     EXPECT_EQ(
         s3("<Transition><Days>7</Days><StorageClass>GLACIER</StorageClass></Transition>"), 1U

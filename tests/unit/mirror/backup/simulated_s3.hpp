@@ -25,6 +25,8 @@ struct Bucket {
     int requests = 0;
     // One request in so many is throttled, loses its response, or is written after a timeout.
     std::uint64_t faulty_one_in = 0;
+    int unanswered = 0;    // the next so many requests get no response
+    int cut_listings = 0;  // the next so many lack their end
     bool ignores_conditions = false;
     bool refuses_versions = false;
     std::optional<std::pair<int, std::string>> refusal;  // the status and code of every response
@@ -113,6 +115,10 @@ class SimulatedS3 final : public simulation::Program {
         }
         request->body = std::move(bytes);
         ++bucket_.requests;
+        if (bucket_.unanswered > 0) {
+            --bucket_.unanswered;
+            co_return true;
+        }
         enum Fault { kThrottled, kLost, kLate, kNone };
         const bool is_faulty =
             bucket_.faulty_one_in > 0 && world_.rng().below(bucket_.faulty_one_in) == 0;
@@ -196,6 +202,10 @@ class SimulatedS3 final : public simulation::Program {
     // Pages are short, so that every test follows markers.
     Response list(Request& request) {
         std::string xml = "<ListVersionsResult>";
+        if (bucket_.cut_listings > 0) {
+            --bucket_.cut_listings;
+            return {200, xml};
+        }
         int listed = 0;
         for (const std::string& key : bucket_.keys(request.fields["prefix"])) {
             if (key <= request.fields["key-marker"]) continue;
