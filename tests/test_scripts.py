@@ -59,7 +59,7 @@ LONG_FORMS = [
     ("group_migration", "tests/interop/group_migration"),
     ("kafka_errors", "tests/interop/kafka_errors"),
     ("kafka_settings", "tests/interop/kafka_settings"),
-    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --source=2.7 --target=4.1"),
+    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --source=2.7 --target=4.4"),
     ("kafka_to_kafka_managed", "tests/interop/kafka_to_kafka --managed"),
     ("kafka_security", "tests/interop/kafka_security"),
     ("kafka_tools", "tests/interop/kafka_tools"),

@@ -28,7 +28,7 @@ TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand"
 RENAMED = {CONSOLE_PRODUCE: "org.apache.kafka.tools.ConsoleProducer"}
 folder = "kafka-tools"
 # Brokers, by version, and the folders with their jars.
-VERSIONS = {"2.7": "kafka2.7", "3.9": "kafka-tools", "4.1": "kafka-tools4"}
+VERSIONS = {"2.7": "kafka2.7", "3.9": "kafka-tools", "4.4": "kafka-tools4"}
 
 
 def use_kafka_4():

@@ -17,7 +17,7 @@ LONG = [pytest.mark.long, pytest.mark.timeout(3600)]
 
 @pytest.fixture(scope="module", autouse=True)
 def kafka_jars():
-    set_up_broker("4.1")
+    set_up_broker("4.4")
 
 
 class Trial:

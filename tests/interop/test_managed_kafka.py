@@ -229,7 +229,7 @@ def test_the_documented_acls_suffice(stage, workspace):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("version", [None, "4.1"])
+@pytest.mark.parametrize("version", [None, "4.4"])
 def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
     sites = Restricted(stage, workspace, version)
     sites.work()

@@ -1,4 +1,4 @@
-"""The tools of Apache Kafka 4.1 give the same results at a pair, before and after a failover, as at one cluster.
+"""The tools of Apache Kafka 4.4 give the same results at a pair, before and after a failover, as at one cluster.
 
     tests/run -m long tests/interop/test_pair_tools.py
 """
@@ -51,8 +51,8 @@ QUERIES = [
 
 @pytest.fixture(scope="module")
 def jars():
-    kafka_jars.set_up_broker("4.1")
-    return kafka_jars.class_path(kafka_jars.VERSIONS["4.1"])
+    kafka_jars.set_up_broker("4.4")
+    return kafka_jars.class_path(kafka_jars.VERSIONS["4.4"])
 
 
 def comparable(tool, output):

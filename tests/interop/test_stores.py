@@ -384,7 +384,7 @@ def test_init_and_the_drill_fail_if_the_bucket_deletes_objects_early(workspace):
         assert "does not lock new objects" in out
 
 
-@pytest.mark.parametrize("version", [pytest.param(version, marks=DOWNLOADS) for version in ("3.9", "4.1")])
+@pytest.mark.parametrize("version", [pytest.param(version, marks=DOWNLOADS) for version in ("3.9", "4.4")])
 def test_apache_kafka_is_drilled_and_restored(stage, workspace, version):
     set_up_broker(version)
     broker = KafkaBroker(workspace.directory, version=version)

@@ -41,7 +41,7 @@ class Site:
             command = [workspace.binaries / "sealane-broker", "--config=broker.yaml"]
             self.daemons.append(workspace.add(Daemon(name, command, workspace.directory, cwd=workspace.path(f"hosts/{name}-1"))))
         for node in range(size if kind == "kafka" else 0):
-            self.broker = KafkaBroker(workspace.directory, f"{name}{node}", CLUSTER_IDS[name], "4.1", heeds_rights=True)
+            self.broker = KafkaBroker(workspace.directory, f"{name}{node}", CLUSTER_IDS[name], "4.4", heeds_rights=True)
             self.broker.require_scram(plain[node], self.logins[node], voters, node)
             self.broker.format()
             self.daemons.append(workspace.add(self.broker.daemon))
