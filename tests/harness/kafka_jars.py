@@ -25,7 +25,7 @@ TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand"
 
 
 # Kafka 4 has them under other names.
-RENAMED = {CONSOLE_PRODUCE: "org.apache.kafka.tools.ConsoleProducer"}
+RENAMED = {name: "org.apache.kafka.tools." + name.rpartition(".")[2] for name in (ACLS, CONFIGS, CONSOLE_PRODUCE, DUMP)}
 folder = "kafka-tools"
 # Brokers, by version, and the folders with their jars.
 VERSIONS = {"2.7": "kafka2.7", "3.9": "kafka-tools", "4.4": "kafka-tools4"}

@@ -1,4 +1,4 @@
-"""The same random histories leave the same state in Sealane and in Apache Kafka 4.1.
+"""The same random histories leave the same state in Sealane and in Apache Kafka 4.4.
 
 Each history has its own topic, and all of them advance in rounds. Timers that default to days take seconds. After each
 round both brokers compact, and new librdkafka consumers read everything at both isolation levels. Only Sealane is
@@ -38,8 +38,8 @@ RESTARTS = {2: signal.SIGKILL, 4: signal.SIGTERM}  # by round
 
 @pytest.fixture
 def kafka(stage):
-    kafka_jars.set_up_broker("4.1")
-    broker = kafka_jars.KafkaBroker(stage.work, version="4.1")
+    kafka_jars.set_up_broker("4.4")
+    broker = kafka_jars.KafkaBroker(stage.work, version="4.4")
     settings = SETTINGS | dict.fromkeys(KAFKA_TIMERS, 1500) | {"log.index.size.max.bytes": 65536}
     with broker.properties.open("a") as file:
         file.writelines(f"{name}={value}\n" for name, value in settings.items())

@@ -24,7 +24,7 @@ def set_up_asking() -> None:
         (folder / "jars").symlink_to((TOOLS / "kafka-tools4" / "jars").resolve())
         compile_java(folder, [SOURCE])
 
-    once("ask", [SOURCE], make)
+    once("ask", [SOURCE, CLIENTS / "kafka-tools4" / "pom.xml"], make)
 
 
 def codes(answer: Any) -> Iterator[str]:
