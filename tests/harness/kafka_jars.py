@@ -45,8 +45,8 @@ def set_up_broker(version):
     maven(VERSIONS[version])
 
 
-def class_of(name):
-    return RENAMED.get(name, name) if folder == "kafka-tools4" else name
+def class_of(name, of=None):
+    return RENAMED.get(name, name) if (of or folder) == "kafka-tools4" else name
 
 
 def class_path(of=None):
@@ -129,7 +129,7 @@ log.cleaner.dedupe.buffer.size=2097152
     def command(self, name, *arguments, memory="256m"):
         """Of this very version. Names are looked up in the file alone: the network is not asked."""
         names = "-Djdk.net.hosts.file=/etc/hosts"
-        return java(names, "-cp", class_path(self.jars), name, *arguments, memory=memory)
+        return java(names, "-cp", class_path(self.jars), class_of(name, self.jars), *arguments, memory=memory)
 
     def keeper(self, work, name, port):
         settings = work / f"{name}-zookeeper.properties"

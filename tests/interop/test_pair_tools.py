@@ -79,7 +79,7 @@ class Target:
 
     def run(self, tool, arguments):
         server = [] if tool == PRODUCE else ["--bootstrap-server", self.bootstrap]
-        words = [tool, *server, SETTINGS_FLAGS.get(tool, "--command-config"), self.file, *arguments.split()]
+        words = [kafka_jars.RENAMED.get(tool, tool), *server, SETTINGS_FLAGS.get(tool, "--command-config"), self.file, *arguments.split()]
         print(*words, sep="\t", file=self.jvm.stdin, flush=True)
         output = ""
         while (line := self.jvm.stdout.readline()) and not line.startswith("exit "):
