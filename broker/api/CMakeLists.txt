@@ -18,7 +18,8 @@ sealane_handler_library(sealane_broker_api
 sealane_handler_library(sealane_broker_api_topics
     SOURCES api_versions.cpp coordinator_topic.cpp core_apis.cpp create_topics.cpp
             delete_records.cpp delete_topics.cpp describe_cluster.cpp
-            forwarding.cpp internal_topics.cpp list_offsets.cpp local_call.cpp metadata.cpp topic_creation.cpp
+            forwarding.cpp internal_topics.cpp list_offsets.cpp local_call.cpp metadata.cpp mutation_quota.cpp
+            topic_creation.cpp
     DEPS sealane_broker_api)
 sealane_seldom(sealane_broker_api_topics)
 # They call each other, and whoever links one has both.

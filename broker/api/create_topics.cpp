@@ -4,9 +4,14 @@
 #include "broker/api/handlers.hpp"
 #include "broker/api/internal_topics.hpp"
 #include "broker/api/mentions.hpp"
+#include "broker/api/mutation_quota.hpp"
+#include "broker/api/own_clients.hpp"
+#include "broker/api/setting_warning.hpp"
 #include "broker/api/topic_creation.hpp"
 #include "broker/config/settings.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/metadata/topic_limits.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/runtime/task_group.hpp"
 
@@ -110,10 +115,30 @@ void count(TopicResult& result, const Records& records) {
     }
 }
 
-Task<Status> create_one(
-    Services& services, NewTopic topic, bool validate_only, TopicResult* result
+// A limit must stop neither a link nor a topic that the cluster or a recovery needs. A restore also
+// validates topics that it never creates, to learn what the cluster accepts.
+TopicLimits limits_for(
+    const Services& services,
+    const RequestContext& context,
+    const std::string& topic,
+    bool validate_only
 ) {
-    const auto decide = [&services, topic, result](const Image& image) -> Result<Records> {
+    const bool is_privileged = context.private_apis || context.cluster_action;
+    const bool is_exempt = is_from_mirror(context) || is_internal_topic(topic) ||
+                           (is_privileged && config::is_reserved_topic(topic)) ||
+                           (validate_only && has_own_client_id(context));
+    return is_exempt ? TopicLimits{} : services.config.topic_limits;
+}
+
+Task<Status> create_one(
+    Services& services,
+    const RequestContext& context,
+    NewTopic topic,
+    bool validate_only,
+    TopicResult* result
+) {
+    const TopicLimits limits = limits_for(services, context, topic.name, validate_only);
+    const auto decide = [&services, topic, result, limits](const Image& image) -> Result<Records> {
         NewTopic created = topic;
         created.id = services.id_of_copy(image, topic.name).value_or(topic.id);
         SEALANE_TRY(
@@ -123,6 +148,7 @@ Task<Status> create_one(
             )
         );
         SEALANE_CHECK(services.may_create(image, topic.name));
+        SEALANE_CHECK(check_topic_limits(limits, image, topic.name, records));
         result->topic_id = created.id;
         count(*result, records);
         return records;
@@ -135,13 +161,16 @@ Task<Status> create_one(
 Task<void> answer_one(
     Services& services,
     CreatableTopic asked,
-    std::int16_t version,
+    const RequestContext& context,
     bool validate_only,
     TopicResult& result
 ) {
-    auto topic = new_topic(services, asked, version);
+    auto topic = new_topic(services, asked, context.api_version);
     Status done = topic ? Status{} : Status(fail(topic.error()));
-    if (done) done = co_await create_one(services, *topic, validate_only, &result);
+    if (done) done = co_await create_one(services, context, *topic, validate_only, &result);
+    if (done && !validate_only)
+        for (const auto& [key, value] : topic->configs)
+            warn_if_without_effect(services.world, config::SettingOf::kTopic, topic->name, key);
     if (done) co_return describe(result, services, *topic);
     result.topic_id = {};
     result.error_code = wire_code(done.error());
@@ -172,7 +201,7 @@ Task<Reply<CreateTopicsResponse>> create_topics(
             continue;
         }
         making.spawn([&services, &asked, &context, &request, &result] {
-            return answer_one(services, asked, context.api_version, request.validate_only, result);
+            return answer_one(services, asked, context, request.validate_only, result);
         });
     }
     co_await making.join();
@@ -183,7 +212,7 @@ Task<Status> grow_one(
     Services& services,
     CreatePartitionsRequest::CreatePartitionsTopic asked,
     bool validate_only,
-    std::string client_id
+    const RequestContext& context
 ) {
     MorePartitions more;
     more.topic = asked.name;
@@ -192,10 +221,14 @@ Task<Status> grow_one(
         auto& lists = more.assignments.emplace();
         for (auto& assignment : *asked.assignments) lists.push_back(assignment.broker_ids);
     }
-    const auto decide = [&services, more, client_id](const Image& image) -> Result<Records> {
+    const TopicLimits limits = limits_for(services, context, asked.name, validate_only);
+    const auto decide = [&services, more, limits, client_id = context.client_id](const Image& image
+                        ) -> Result<Records> {
         if (const auto topic = image.topic(more.topic))
             SEALANE_CHECK(services.may_grow(image, *topic, client_id));
-        return grow_topic(image, services.world.rng(), more);
+        SEALANE_TRY(Records records, grow_topic(image, services.world.rng(), more));
+        SEALANE_CHECK(check_topic_limits(limits, image, more.topic, records));
+        return records;
     };
     if (!validate_only) co_return co_await services.metadata.change(decide);
     const auto records = decide(*services.metadata.newest());
@@ -203,7 +236,7 @@ Task<Status> grow_one(
 }
 
 Task<Reply<CreatePartitionsResponse>> create_partitions(
-    Services& services, CreatePartitionsRequest request, std::string client_id
+    Services& services, RequestContext context, CreatePartitionsRequest request
 ) {
     Mentions<std::string_view> named;
     for (const auto& asked : request.topics) named.add(asked.name);
@@ -214,7 +247,7 @@ Task<Reply<CreatePartitionsResponse>> create_partitions(
         response.results.emplace_back().name = asked.name;
         Status done = fail(ErrorCode::kInvalidRequest, "the topic is there more than once");
         if (times == 1) {
-            done = co_await grow_one(services, asked, request.validate_only, client_id);
+            done = co_await grow_one(services, asked, request.validate_only, context);
         }
         if (done) continue;
         response.results.back().error_code = wire_code(done.error());
@@ -229,7 +262,12 @@ void add_create_topics(ApiRegistry& registry, Services& services) {
     registry.add_controller<CreateTopicsRequest>(
         {0, 7},
         [&services](RequestContext context, CreateTopicsRequest request) {
-            return create_topics(services, std::move(context), std::move(request));
+            return within_mutation_quota<CreateTopicsRequest>(
+                services,
+                std::move(context),
+                std::move(request),
+                std::bind_front(&create_topics, std::ref(services))
+            );
         }
     );
 }
@@ -238,7 +276,12 @@ void add_create_partitions(ApiRegistry& registry, Services& services) {
     registry.add_controller<CreatePartitionsRequest>(
         {0, 3},
         [&services](RequestContext context, CreatePartitionsRequest request) {
-            return create_partitions(services, std::move(request), std::move(context.client_id));
+            return within_mutation_quota<CreatePartitionsRequest>(
+                services,
+                std::move(context),
+                std::move(request),
+                std::bind_front(&create_partitions, std::ref(services))
+            );
         }
     );
 }

@@ -4,6 +4,7 @@
 #include "broker/api/handlers.hpp"
 #include "broker/api/local_call.hpp"
 #include "broker/api/mentions.hpp"
+#include "broker/api/mutation_quota.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/errors/error_map.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
@@ -148,7 +149,12 @@ void add_delete_topics(ApiRegistry& registry, Services& services) {
     registry.add_controller<DeleteTopicsRequest>(
         {0, 6},
         [&services](RequestContext context, DeleteTopicsRequest request) {
-            return delete_topics(services, std::move(context), std::move(request));
+            return within_mutation_quota<DeleteTopicsRequest>(
+                services,
+                std::move(context),
+                std::move(request),
+                std::bind_front(&delete_topics, std::ref(services))
+            );
         }
     );
 }

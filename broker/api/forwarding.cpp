@@ -147,6 +147,7 @@ Task<Result<BufferChain>> Forwarding::send(
         kafka::take_response_header(answer, kafka::ApiKey{context.api_key}, context.api_version)
     );
     (void)header;
+    if (ports_.on_response) ports_.on_response(context, answer);
     co_return BufferChain(std::move(answer));
 }
 

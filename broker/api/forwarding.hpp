@@ -21,6 +21,8 @@ class Forwarding {
         // For how long nothing was heard of one.
         std::function<Duration()> without;
         std::function<runtime::Task<void>(Instant)> wait_changed;
+        // Sees each response body that the active controller returns.
+        std::function<void(const RequestContext&, const BufferSlice&)> on_response = {};
     };
     Forwarding(runtime::World& world, Peers& peers, Ports ports)
         : world_(world), peers_(peers), ports_(std::move(ports)) {}

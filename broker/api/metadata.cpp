@@ -6,6 +6,7 @@
 #include "broker/api/cluster_view.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/security/access.hpp"
+#include "broker/api/security/request_quotas.hpp"
 #include "broker/api/topic_creation.hpp"
 #include "broker/errors/error_map.hpp"
 #include "broker/peers/peers.hpp"
@@ -148,6 +149,9 @@ class MetadataAnswer {
             services_.is_replica(*asked.name) || !services_.may_auto_create(*asked.name)) {
             co_return failure(asked, ErrorCode::kUnknownTopicOrPartition);
         }
+        // The controller sees this broker as the creator, so the client's quota applies here.
+        if (services_.quotas.charge_mutations(context_, 0) > Duration::zero())
+            co_return failure(asked, ErrorCode::kUnknownTopicOrPartition);
         NewTopic created;
         created.name = *asked.name;
         created.partitions = -1;
@@ -155,6 +159,7 @@ class MetadataAnswer {
         if (!done) co_return failure(asked, done.error().code());
         const Image::TopicPtr made = services_.metadata.image()->topic(*asked.name);
         if (made == nullptr) co_return failure(asked, ErrorCode::kLeaderNotAvailable);
+        services_.quotas.charge_mutations(context_, std::ssize(made->partitions));
         services_.on_topic_auto_created(context_, made->name);
         co_return describe_topic(*made);
     }

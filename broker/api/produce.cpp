@@ -7,6 +7,7 @@
 
 #include "broker/api/drill_access.hpp"
 #include "broker/api/handlers.hpp"
+#include "broker/api/own_clients.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/record_inspector.hpp"
 #include "broker/api/rights.hpp"
@@ -16,6 +17,7 @@
 #include "common/base/mutants.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/kafka/records/batch_patch.hpp"
+#include "common/kafka/records/compression.hpp"
 #include "common/kafka/records/produce_validation.hpp"
 
 namespace sealane::broker {
@@ -55,6 +57,7 @@ kafka::ProduceRules rules_for(const TopicConfig& config, WallTime now, std::int1
     rules.max_batch_bytes = static_cast<std::size_t>(config.max_message_bytes);
     rules.api_version = version;
     rules.records.key_required = config.cleanup_compact;
+    rules.records.max_decompressed_record = config.max_decompressed_bytes;
     if (!config.log_append_time) {
         // Unset is the largest number: then times before 1970 pass too.
         const bool far_back = config.timestamp_before_max_ms == INT64_MAX;
@@ -64,6 +67,25 @@ kafka::ProduceRules rules_for(const TopicConfig& config, WallTime now, std::int1
         rules.records.latest = WallTime{far ? INT64_MAX : now.ms + config.timestamp_after_max_ms};
     }
     return rules;
+}
+
+// Returns nothing if batches are stored as they come. A mirror produces only to a target that it
+// treats as Apache Kafka.
+std::optional<StoredForm> stored_form(const Partition& partition, const RequestContext& context) {
+    constexpr int kFastLz4Level = 9;  // Kafka's default selects the fast compressor
+    const TopicConfig& config = partition.config();
+    if (config.compression_type == "producer" || has_mirror_client_id(context) ||
+        is_internal_topic(partition.id().topic))
+        return std::nullopt;
+    kafka::Compression wanted{
+        kafka::codec_named(config.compression_type).value_or(kafka::Codec::kNone)
+    };
+    if (wanted.codec == kafka::Codec::kGzip) wanted.level = config.gzip_level;
+    if (wanted.codec == kafka::Codec::kZstd) wanted.level = config.zstd_level;
+    if (wanted.codec == kafka::Codec::kLz4 && config.lz4_level != kFastLz4Level)
+        wanted.level = config.lz4_level;
+    // A restore or a replay must be able to write every record that the topic once held.
+    return StoredForm{wanted, has_own_client_id(context)};
 }
 
 class ProduceCall {
@@ -220,7 +242,9 @@ class ProduceCall {
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
         SEALANE_CO_TRY(
             const kafka::RecordBatch batch,
-            accept(co_await inspector_.inspect(*data.records, rules))
+            accept(
+                co_await inspector_.inspect(*data.records, rules, stored_form(*partition, context_))
+            )
         );
         if (const Status verified = gate_.check(*partition, batch.view()); !verified)
             co_return refuse_producer(*partition, verified.error());

@@ -4,6 +4,7 @@
 // turns. A helper does the work when the owner is full.
 
 #include "common/kafka/records/produce_validation.hpp"
+#include "common/kafka/records/recompression.hpp"
 #include "common/runtime/event.hpp"
 #include "common/runtime/world.hpp"
 
@@ -18,11 +19,23 @@ struct Inspection {
     WallTime max_timestamp = {};                  // -1: no record has a time
 };
 
+// The compression in which a topic stores its batches.
+struct StoredForm {
+    kafka::Compression compression;
+    // Whether a batch that would exceed the size limit is stored as it came, instead of refused.
+    bool keeps_oversized = false;
+};
+
 class RecordInspector {
  public:
     explicit RecordInspector(runtime::World& world) : world_(world), returned_(world.waits()) {}
 
-    [[nodiscard]] runtime::Task<Inspection> inspect(BufferSlice records, kafka::ProduceRules rules);
+    // A batch whose codec differs from that of `form` is recompressed.
+    [[nodiscard]] runtime::Task<Inspection> inspect(
+        BufferSlice records,
+        kafka::ProduceRules rules,
+        std::optional<StoredForm> form = std::nullopt
+    );
 
  private:
     // Further batches wait: that bounds the memory that decompressing takes (its window, up to
@@ -33,7 +46,10 @@ class RecordInspector {
     using CheckPtr = std::unique_ptr<kafka::RecordCheck>;
     class Lease;
     [[nodiscard]] runtime::Task<Inspection> inspect_in_steps(
-        kafka::RecordBatch batch, kafka::RecordRules rules
+        kafka::RecordBatch batch, kafka::ProduceRules rules, std::optional<StoredForm> form
+    );
+    [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> recompress(
+        kafka::RecordBatch batch, std::size_t plain_bytes, StoredForm form, std::size_t max_bytes
     );
 
     runtime::World& world_;

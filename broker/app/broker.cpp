@@ -2,6 +2,7 @@
 
 #include "broker/api/controller_channel.hpp"
 #include "broker/api/forwarding.hpp"
+#include "broker/api/mutation_quota.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/access.hpp"
 #include "broker/api/security/access_policy.hpp"
@@ -100,7 +101,7 @@ class Broker::Impl {
               .quotas = quotas_,
           },
           server_(world, config_, registry_, server_ports()),
-          forwarding_(world, peers_, ports_.forwarding()),
+          forwarding_(world, peers_, with_mutation_throttle(ports_.forwarding(), quotas_)),
           admission_(world, forwarding_, config_.cluster.has(NodeRole::kBroker)),
           lifecycle_(world, config_, controller_, metadata_),
           hold_(services_),

@@ -5,6 +5,7 @@
 #include "broker/config/settings.hpp"
 #include "common/base/words.hpp"
 #include "common/config/endpoint.hpp"
+#include "common/config/ineffective_settings.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/yaml.hpp"
@@ -176,7 +177,11 @@ void judge_other_keys(const Node& root, Form form, Problems& problems, BrokerCon
     for (const config::NodeEntry& entry : root.entries) {
         const std::string& key = entry.key;
         const NamedSetting* named = find_broker_setting(key);
-        if (named != nullptr && named->setting->place.broker.store != nullptr) continue;
+        if (named != nullptr && named->setting->place.broker.store != nullptr) {
+            if (!config::why_without_effect(config::SettingOf::kBroker, key).empty())
+                out.ignored_keys.push_back(key);
+            continue;
+        }
         if (key == kListeners || (form.kafka_listeners && is_kafka_listener_key(key))) continue;
         if (const auto why = promise_not_kept(key, entry.value.scalar)) {
             problems.add(entry.value.mark, key, "cannot be followed", *why);

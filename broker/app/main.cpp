@@ -7,6 +7,7 @@
 #include "broker/app/load_figures.hpp"
 #include "broker/app/named_files.hpp"
 #include "broker/app/node_health.hpp"
+#include "broker/config/ignored_effects.hpp"
 #include "broker/config/settings.hpp"
 #include "common/base/version.hpp"
 #include "common/identity/secret_file.hpp"
@@ -114,7 +115,21 @@ broker::Environment whole_environment() {
 
 void warn_of(const std::vector<std::string>& ignored_keys) {
     std::string keys;
-    for (const std::string& key : ignored_keys) keys += (keys.empty() ? "" : ", ") + key;
+    for (const std::string& key : ignored_keys) {
+        const std::string effect(sealane::broker::effect_of_ignoring(key));
+        if (effect.empty()) {
+            keys += (keys.empty() ? "" : ", ") + key;
+            continue;
+        }
+        std::fprintf(
+            stderr,
+            "sealane-broker: warning: %s: %s is ignored: %s\n",
+            config_name().c_str(),
+            key.c_str(),
+            effect.c_str()
+        );
+    }
+    if (keys.empty()) return;
     std::fprintf(
         stderr,
         "sealane-broker: warning: %s: these keys have no meaning here: %s\n",

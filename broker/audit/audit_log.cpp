@@ -1,6 +1,7 @@
 #include "broker/audit/audit_log.hpp"
 
 #include "broker/api/drill_access.hpp"
+#include "broker/api/own_clients.hpp"
 #include "broker/api/rights.hpp"
 #include "broker/audit/file_settings.hpp"
 #include "broker/audit/request_filter.hpp"
@@ -155,10 +156,8 @@ EventReader AuditLog::reader_for(const RequestContext& context) const {
 
 bool AuditLog::is_mirror(const RequestContext& context) const {
     // Without TLS, the operator has the mirror's principal.
-    const bool says_so = context.client_id.starts_with(kafka::kMirrorClientIdPrefix) ||
-                         context.client_id == kafka::kPairLinkClientId;
     const auto& mirrors = services_.config.mirror_principals;
-    return says_so && context.private_apis &&
+    return is_from_mirror(context) &&
            (mirrors.empty() || std::ranges::count(mirrors, context.principal) > 0);
 }
 

@@ -1,6 +1,7 @@
 #include "broker/audit/change_events.hpp"
 
 #include "broker/audit/role_events.hpp"
+#include "broker/config/per_group_settings.hpp"
 #include "broker/config/settings.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/acl.hpp"
@@ -88,7 +89,7 @@ bool may_show_setting(const std::string& name) {
     if (name.contains("password") || name.contains("jaas") || name.contains("secret") ||
         name.ends_with(".key"))
         return false;
-    return find_broker_setting(name) != nullptr ||
+    return find_broker_setting(name) != nullptr || find_group_setting(name) != nullptr ||
            std::ranges::any_of(topic_settings(), [&name](const Setting* setting) {
                return setting->topic == name;
            });
@@ -185,6 +186,7 @@ std::string configured_resource(const auto& resource) {
     if (resource.resource_type == kAuditedTopicType) return name;
     if (resource.resource_type == kBrokerType)
         return name.empty() ? "all brokers" : "broker " + name;
+    if (resource.resource_type == kGroupResource) return "group " + name;
     if (resource.resource_type == kLoggerType) return "loggers of broker " + name;
     return concat(name, " (resource type ", resource.resource_type, ")");
 }
@@ -193,8 +195,9 @@ template <class Request>
     requires requires(Request request) { request.resources; }
 void gather(const Request& request, const auto& response, ChangeSet& changes) {
     for (const auto& resource : request.resources) {
-        const char* const action =
-            resource.resource_type == kAuditedTopicType ? "topic.configure" : "cluster.configure";
+        const char* const action = resource.resource_type == kAuditedTopicType ? "topic.configure"
+                                   : resource.resource_type == kGroupResource  ? "group.configure"
+                                                                              : "cluster.configure";
         const std::string name = configured_resource(resource);
         add_settings(changes, action, name, resource.configs);
         if (std::is_same_v<Request, kafka::AlterConfigsRequest>)

@@ -121,6 +121,14 @@ struct ConsumerGroupOptions {
     std::string migration_policy = "bidirectional";
 };
 
+// Limits on the topics that clients create or grow. 0 means no limit.
+struct TopicLimits {
+    std::int32_t min_replicas = 0;
+    std::int32_t max_replicas = 0;
+    std::int32_t max_partitions = 0;
+    std::int32_t max_cluster_partitions = 0;
+};
+
 struct BrokerConfig {
     BrokerId node_id{0};
     ClusterConfig cluster;
@@ -141,6 +149,7 @@ struct BrokerConfig {
     bool delete_topic_enable = true;
     bool audit_enable = false;  // a file that names super users turns it on by default
     TopicConfig topic_defaults;
+    TopicLimits topic_limits;
     CleanerConfig cleaner;
     ServerLimits limits;
     Duration retention_check_interval = std::chrono::minutes(5);

@@ -64,6 +64,7 @@ struct Setting {
     char separator = 0;             // between the items of a list that Kafka calls a string
     bool required = false;          // a broker's file must have it
     bool dynamic = false;           // may be set at run time, for one broker or for all
+    bool cluster_wide = false;      // a dynamic setting that cannot be set for one broker
     bool legacy = false;            // Kafka 4 removed it: accepted, and described only where set
     std::string_view unkept = {};   // the value where no member keeps one
     std::string_view meaning = {};  // a sentence

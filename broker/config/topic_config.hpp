@@ -21,6 +21,7 @@ struct TopicConfig {
     std::int32_t segment_index_bytes = 10 << 20;
     std::int64_t segment_ms = 7LL * 24 * 3600 * 1000;
     std::int32_t max_message_bytes = 1'048'588;
+    std::int32_t max_decompressed_bytes = INT32_MAX - 8;
     std::int32_t index_interval_bytes = 4096;
     std::int32_t min_insync_replicas = 0;  // 0: nobody has set it (partition_list.hpp)
     bool unclean_leader_election = false;
@@ -41,7 +42,6 @@ struct TopicConfig {
     std::int64_t hold_ms = 24LL * 3600 * 1000;          // sealane.mirror.hold.ms, 0: nothing waits
     std::int64_t hold_bytes = 10LL << 30U;              // sealane.mirror.hold.bytes
     std::int64_t replica_hold_ms = 24LL * 3600 * 1000;  // sealane.replica.hold.ms
-    // Kept for those who ask: batches stay as producers made them, files grow as they need.
     std::string compression_type = "producer";
     std::int32_t gzip_level = -1;
     std::int32_t lz4_level = 9;

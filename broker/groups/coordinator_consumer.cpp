@@ -227,7 +227,7 @@ void CoordinatorCore::consumer_append_failed(Step step, const ConsumerRecord& re
         // It did not become a classic group: everybody is where they were.
         send_back(step, group->live);
         group->live = ClassicGroup{};
-        consumer.begin(step.clock.now, config_.consumer.session_timeout_ms);
+        consumer.begin(step.clock.now, config_.consumer.timeouts_of(id).session_ms);
     }
     touch(id);
 }

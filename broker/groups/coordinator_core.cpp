@@ -45,7 +45,7 @@ void CoordinatorCore::begin(Instant now) {
     std::vector<std::string> ids;
     for (auto& [id, group] : groups_) {
         if (group.persisted) group.live = ClassicGroup::loaded(*group.persisted, now);
-        if (group.consumer) group.consumer->begin(now, config_.consumer.session_timeout_ms);
+        if (group.consumer) group.consumer->begin(now, config_.consumer.timeouts_of(id).session_ms);
         ids.push_back(id);
     }
     for (const std::string& id : ids) touch(id);

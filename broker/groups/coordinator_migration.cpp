@@ -133,7 +133,7 @@ void CoordinatorCore::upgrade(
     ConsumerGroup next;
     if (records)
         for (const ConsumerRecord& record : *records) (void)next.apply(record);
-    next.begin(step.clock.now, config_.consumer.session_timeout_ms);
+    next.begin(step.clock.now, config_.consumer.timeouts_of(group.id).session_ms);
     Result<ConsumerHeartbeatReply> reply =
         records ? ConsumerHeartbeat(config_.consumer, step.clock, group.id, next, *records)
                       .beat(request)

@@ -5,9 +5,16 @@
 #include "common/base/time.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <string_view>
 #include <vector>
 
 namespace sealane::broker::groups {
+
+struct MemberTimeouts {
+    std::int32_t session_ms = 0;
+    std::int32_t heartbeat_ms = 0;
+};
 
 // Groups of the protocol of KIP-848.
 struct ConsumerGroupConfig {
@@ -26,6 +33,13 @@ struct ConsumerGroupConfig {
         bool to_classic = true;
     };
     Migration migration;
+    // Looks up a group's own settings. If it is empty, all groups have the values above.
+    std::function<MemberTimeouts(std::string_view group)> group_timeouts = {};
+
+    [[nodiscard]] MemberTimeouts timeouts_of(std::string_view group) const {
+        if (group_timeouts) return group_timeouts(group);
+        return {session_timeout_ms, heartbeat_interval_ms};
+    }
 };
 
 struct GroupConfig {

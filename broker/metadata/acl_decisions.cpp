@@ -1,6 +1,7 @@
 // Access control entries: made, removed, shown.
 
 #include "broker/metadata/security_decisions.hpp"
+#include "common/identity/acl_principal.hpp"
 
 #include <set>
 
@@ -81,7 +82,16 @@ AclCreation create_acls(
             refuse(answer, host.error());
             continue;
         }
-        if (!host) decision.for_names.push_back(entry.host);
+        // The source may enforce such a DENY with a plug-in, so a link must not report it as
+        // replicated.
+        const bool is_mirrored_deny =
+            origin == AclOrigin::kMirrored && entry.permission == AclPermission::kDeny;
+        const Status principal = identity::check_acl_principal(entry.principal);
+        if (!principal && (origin == AclOrigin::kNew || is_mirrored_deny)) {
+            refuse(answer, principal.error());
+            continue;
+        }
+        if (!host || !principal) decision.for_names.push_back(host ? entry.principal : entry.host);
         decision.records.emplace_back(acl_record(fresh_id(), entry));
         made.insert(std::move(entry));
     }

@@ -1,9 +1,11 @@
 #include "broker/metadata/dynamic_config.hpp"
 
+#include "broker/config/ignored_effects.hpp"
+#include "broker/config/kafka_only.hpp"
 #include "broker/metadata/auto_balance.hpp"
-#include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/metadata/partition_change.hpp"
+#include "common/config/ineffective_settings.hpp"
 #include "common/config/revision_keys.hpp"
 
 namespace sealane::broker {
@@ -14,12 +16,33 @@ std::unexpected<Error> refused(std::string text) {
     return fail(ErrorCode::kInvalidRequest, std::move(text));
 }
 
+// Scripts for Kafka tune its threads and buffers, so those numbers are stored. Any other key might
+// be relied on, or hold a secret.
+Result<std::string> checked_kafka_key(const std::string& key, std::string_view value) {
+    if (!config::why_without_effect(config::SettingOf::kBroker, key).empty()) {
+        constexpr Setting kNumber{.type = ConfigType::kDouble, .least = -2};
+        if (!parse_value(kNumber, value)) return refused(key + " must be a number");
+        return std::string(value);
+    }
+    if (const std::string_view effect = effect_of_ignoring(key); !effect.empty())
+        return refused(key + " is not supported: " + std::string(effect));
+    if (key.starts_with("listener.") || key.starts_with("ssl.") || key.starts_with("sasl."))
+        return refused(
+            key + " cannot be set while brokers run: change their files and restart them"
+        );
+    if (has_no_meaning_here(key))
+        return refused(
+            key + " is not supported: it configures a part of Kafka that Sealane does not have"
+        );
+    return refused("unknown broker config: " + key);
+}
+
 // The value as it is kept.
 Result<std::string> checked(BrokerId broker, std::string_view key, std::string_view value) {
     if (broker == kNoBroker && config::is_revision_key(key)) return std::string(value);
     const std::string name(key);
     const NamedSetting* named = find_broker_setting(key);
-    if (named == nullptr) return refused("unknown broker config: " + name);
+    if (named == nullptr) return checked_kafka_key(name, value);
     const Setting& setting = *named->setting;
     if (!setting.changes_at_run_time()) {
         return refused(
@@ -31,7 +54,7 @@ Result<std::string> checked(BrokerId broker, std::string_view key, std::string_v
             name + " cannot be set while brokers run: set " + std::string(setting.broker[0].name)
         );
     }
-    if (broker != kNoBroker && (setting.is_default_of_topics() || key == kCleanupPausedSetting)) {
+    if (broker != kNoBroker && (setting.is_default_of_topics() || setting.cluster_wide)) {
         return refused(
             name +
             " is the same for all brokers: set it for all (sealane without --broker, or "

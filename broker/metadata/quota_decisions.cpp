@@ -28,7 +28,8 @@ Status check_value(const kafka::AlterClientQuotasRequest::OpData& op) {
     if (!std::isfinite(op.value) || op.value <= 0) {
         return invalid("the quota " + op.key + " must be above zero");
     }
-    const bool whole = op.key != quotas::kRequestPercentage;
+    const bool whole =
+        op.key != quotas::kRequestPercentage && op.key != quotas::kControllerMutationRate;
     if (whole && std::abs(op.value - std::round(op.value)) > 1e-6) {
         return invalid("the quota " + op.key + " must be a whole number");
     }
@@ -37,12 +38,9 @@ Status check_value(const kafka::AlterClientQuotasRequest::OpData& op) {
 
 Status check_op(const QuotaEntity& entity, const kafka::AlterClientQuotasRequest::OpData& op) {
     const bool of_address = op.key == quotas::kConnectionCreationRate;
-    const bool of_client = op.key == quotas::kProducerByteRate ||
-                           op.key == quotas::kConsumerByteRate ||
-                           op.key == quotas::kRequestPercentage;
-    if (op.key == "controller_mutation_rate") {
-        return invalid("controller_mutation_rate is not enforced by this broker, so not accepted");
-    }
+    const bool of_client =
+        op.key == quotas::kProducerByteRate || op.key == quotas::kConsumerByteRate ||
+        op.key == quotas::kRequestPercentage || op.key == quotas::kControllerMutationRate;
     if (!of_address && !of_client) return invalid("there is no quota " + op.key);
     if (of_address != entity.ip.has_value()) {
         return invalid(

@@ -26,7 +26,7 @@ struct AclCreation : SecurityDecision<kafka::CreateAclsResponse> {
     std::vector<std::string> for_names;  // hosts of new entries that no client will match
 };
 // A new ACL is refused if no client can match its host.
-enum class AclOrigin : std::uint8_t { kNew, kCopied };
+enum class AclOrigin : std::uint8_t { kNew, kCopied, kMirrored };
 // `fresh_id` gives the ids of new entries. An entry that is there already is a success.
 [[nodiscard]] AclCreation create_acls(
     const Image& image,

@@ -1,5 +1,7 @@
 // Changes of topics on a pair listener, and the way of every change to the controller.
 
+#include "broker/api/mutation_quota.hpp"
+#include "broker/pair/act_as_broker.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "common/kafka/messages/topics.hpp"
 
@@ -21,13 +23,17 @@ Task<Result<BufferSlice>> pass_to_controller(
     co_return response.joined();
 }
 
-// The pair's ACLs have allowed the request. The controller would ask the cluster's ACLs about a
-// principal that they do not know, so the broker passes the request on as its own.
-void act_as_broker(const BrokerConfig& config, RequestContext& context) {
-    context.cluster_action = true;
-    const auto& brokers = config.cluster.broker_principals;
-    const auto& principals = brokers.empty() ? config.super_users : brokers;
-    if (!principals.empty()) context.principal = principals.front();
+// The controller does not know the pair's quotas.
+template <class Request>
+Task<PairReply> mutate_at_primary(
+    Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
+) {
+    return within_mutation_quota<Request>(
+        pair.services(),
+        std::move(context),
+        std::move(request),
+        std::bind_front(&change_at_primary<Request>, std::ref(pair), std::cref(ordinary))
+    );
 }
 
 Task<PairReply> pair_create_topics(
@@ -35,7 +41,7 @@ Task<PairReply> pair_create_topics(
 ) {
     for (auto& topic : request.topics)
         for (auto& partition : topic.assignments) to_own_ids(pair.config(), partition.broker_ids);
-    return change_at_primary(pair, ordinary, std::move(context), std::move(request));
+    return mutate_at_primary(pair, ordinary, std::move(context), std::move(request));
 }
 
 Task<PairReply> pair_create_partitions(
@@ -48,7 +54,7 @@ Task<PairReply> pair_create_partitions(
         if (topic.assignments)
             for (auto& partition : *topic.assignments)
                 to_own_ids(pair.config(), partition.broker_ids);
-    return change_at_primary(pair, ordinary, std::move(context), std::move(request));
+    return mutate_at_primary(pair, ordinary, std::move(context), std::move(request));
 }
 
 }  // namespace
@@ -81,7 +87,7 @@ Task<PairReply> run_at_controller(
 void add_pair_admin_apis(const PairApis& apis) {
     apis.add_waiting<kafka::CreateTopicsRequest>(pair_create_topics);
     apis.add_waiting<kafka::CreatePartitionsRequest>(pair_create_partitions);
-    apis.add_waiting<kafka::DeleteTopicsRequest>(change_at_primary<kafka::DeleteTopicsRequest>);
+    apis.add_waiting<kafka::DeleteTopicsRequest>(mutate_at_primary<kafka::DeleteTopicsRequest>);
 }
 
 }  // namespace sealane::broker

@@ -1,13 +1,34 @@
-// Settings on a pair listener. Clients can change those of the pair's topics, and can read the
-// brokers' defaults and limits.
+// Settings on a pair listener. Clients can change those of the pair's topics and groups, and can
+// read the brokers' defaults and limits.
 
+#include "broker/metadata/group_configs.hpp"
+#include "broker/pair/act_as_broker.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "broker/pair/view_settings.hpp"
+#include "common/config/pair_logs.hpp"
 
 namespace sealane::broker {
 namespace {
 
 using runtime::Task;
+
+// Returns whether there was a group among the resources.
+bool qualify_groups(const PairConfig& pair, auto& resources) {
+    bool has_group = false;
+    for (auto& one : resources) {
+        if (one.resource_type != kGroupResource) continue;
+        one.resource_name = config::PairKey{pair.name, one.resource_name}.qualified();
+        has_group = true;
+    }
+    return has_group;
+}
+
+void unqualify_groups(auto& results) {
+    for (auto& one : results) {
+        const auto name = config::PairKey::parse(one.resource_name);
+        if (one.resource_type == kGroupResource && name) one.resource_name = std::string(name->key);
+    }
+}
 
 // The access rule may have refused every resource. The standby must then deliver that refusal,
 // because a client sends a change of a broker to that broker only.
@@ -16,7 +37,12 @@ Task<PairReply> pair_alter_configs(
     Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
 ) {
     if (request.resources.empty()) return reply_now(typename Request::Response{});
-    return change_at_primary(pair, ordinary, std::move(context), std::move(request));
+    if (qualify_groups(pair.config(), request.resources))
+        act_as_broker(pair.services().config, context);
+    return amended(
+        change_at_primary(pair, ordinary, std::move(context), std::move(request)),
+        [](AnyMessage& any) { unqualify_groups(any.as<typename Request::Response>().responses); }
+    );
 }
 
 bool names_one_broker(const auto& resource) {
@@ -52,10 +78,12 @@ Task<PairReply> pair_describe_configs(
     if (route == PairRoute::kClose) co_return pair.turn_away();
     const BrokerId self = pair.services().config.node_id;
     kafka::DescribeConfigsRequest own = request;
+    qualify_groups(pair.config(), own.resources);
     for (auto& resource : own.resources)
         if (names_one_broker(resource)) resource.resource_name = std::to_string(self.value);
     const auto show = [&pair, route, self, request = std::move(request)](AnyMessage& any) {
         auto& response = any.as<kafka::DescribeConfigsResponse>();
+        unqualify_groups(response.results);
         if (route == PairRoute::kRedirect)
             show_primary_settings(pair.other_view(), request, response);
         show_broker_settings(pair.config().shown(self), request, response);
@@ -67,6 +95,11 @@ Task<PairReply> pair_describe_configs(
 kafka::ListConfigResourcesResponse pair_config_resources(Pair& pair, PairRoute route) {
     kafka::ListConfigResourcesResponse response;
     auto& all = response.config_resources;
+    for (const std::string& group : configured_groups(*pair.services().metadata.image())) {
+        const auto name = config::PairKey::parse(group);
+        if (name && name->pair == pair.config().name)
+            all.push_back({std::string(name->key), kGroupResource});
+    }
     const auto add_brokers = [&all](const std::vector<kafka::PairView::Broker>& brokers) {
         for (const auto& one : brokers)
             all.push_back({std::to_string(one.node_id.value), kBrokerResource});

@@ -76,6 +76,16 @@ Duration ClientQuotas::use_time(
     return std::min(charge(kRequestPercentage, *limit, percent, now), kLongestForTime);
 }
 
+Duration ClientQuotas::mutate(
+    const QuotaTable& table, const QuotaClient& client, double partitions, Instant now
+) {
+    const auto limit = table.limit(kControllerMutationRate, client.user, client.client_id);
+    if (!limit) return Duration::zero();
+    const Duration rest = mutations_.take(*limit, partitions, now);
+    if (partitions > 0 && rest > Duration::zero()) ++throttled_;
+    return rest;
+}
+
 Duration ClientQuotas::connect(const QuotaTable& table, std::string_view ip, Instant now) {
     const auto limit = table.connection_limit(ip);
     return limit ? charge(kConnectionCreationRate, *limit, 1, now) : Duration::zero();

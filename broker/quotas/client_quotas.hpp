@@ -3,6 +3,7 @@
 // long the client has to rest (KIP-13, KIP-124, KIP-219, KIP-612). One per broker; meters are made
 // on demand, bounded in number, and forgotten when they rest for an hour.
 
+#include "broker/quotas/mutation_buckets.hpp"
 #include "broker/quotas/quota_table.hpp"
 #include "broker/quotas/rate_meter.hpp"
 
@@ -37,6 +38,10 @@ class ClientQuotas {
     [[nodiscard]] Duration use_time(
         const QuotaTable& table, const QuotaClient& client, Duration spent, Instant now
     );
+    // Partitions that are created or deleted, as in MutationBuckets::take().
+    [[nodiscard]] Duration mutate(
+        const QuotaTable& table, const QuotaClient& client, double partitions, Instant now
+    );
     // One more connection of an address.
     [[nodiscard]] Duration connect(const QuotaTable& table, std::string_view ip, Instant now);
 
@@ -49,6 +54,7 @@ class ClientQuotas {
         std::string_view key, const QuotaLimit& limit, double amount, Instant now
     );
     std::map<std::string, RateMeter, std::less<>> meters_;
+    MutationBuckets mutations_;
     Instant swept_;
     std::uint64_t throttled_ = 0;
 };

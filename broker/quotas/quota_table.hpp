@@ -17,6 +17,7 @@ inline constexpr std::string_view kIp = "ip";
 inline constexpr std::string_view kProducerByteRate = "producer_byte_rate";
 inline constexpr std::string_view kConsumerByteRate = "consumer_byte_rate";
 inline constexpr std::string_view kRequestPercentage = "request_percentage";
+inline constexpr std::string_view kControllerMutationRate = "controller_mutation_rate";
 inline constexpr std::string_view kConnectionCreationRate = "connection_creation_rate";
 
 // One part of an entity: a name, or the default of its kind.

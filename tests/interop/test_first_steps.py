@@ -132,8 +132,10 @@ def test_options_that_a_broker_refuses_are_not_deployed(reader):
         for command in ("validate", "render --to=out", "apply --yes"):
             expect_refusal(reader, f"sealane topology {command}", key)
     assert not (reader.work / "out").exists()
-    write({"log.retention.hours": 1, "num.io.threads": 8})
-    assert "not checked" not in reader.do("sealane topology render --to=out")
+    write({"log.retention.hours": 1, "num.io.threads": 8, "max.connection.creation.rate": 5})
+    output = reader.do("sealane topology render --to=out")
+    assert "not checked" not in output
+    assert output.count("cluster one: max.connection.creation.rate is ignored") == 1
     write({"config.providers": "env", "config.providers.env.class": "org.apache.kafka.common.config.provider.EnvVarConfigProvider",
            "log.retention.hours": "${env:HOURS}"})
     assert "log.retention.hours of cluster one was not checked" in reader.do("sealane topology validate")

@@ -1,7 +1,7 @@
 sealane_client_library(sealane_topology_cli
     SOURCES apply_commands.cpp cluster_commands.cpp cluster_session.cpp command_table.cpp console_commands.cpp
             demo_commands.cpp domain_commands.cpp drift_commands.cpp drill_commands.cpp drill_evidence.cpp
-            drill_plan.cpp environment.cpp everyday/acl_commands.cpp everyday/group_changes.cpp
+            drill_plan.cpp environment.cpp everyday/acl_commands.cpp everyday/group_changes.cpp everyday/group_config.cpp
             everyday/quota_commands.cpp everyday/topic_changes.cpp everyday/transaction_commands.cpp
             everyday/user_commands.cpp flags.cpp group_commands.cpp help.cpp link_choice.cpp link_commands.cpp link_hold.cpp link_recovery.cpp manual_page.cpp membership_commands.cpp output.cpp pair_commands.cpp parse.cpp
             question.cpp reassign_commands.cpp reassignment_file.cpp reassignment_run.cpp salvage_commands.cpp

@@ -38,4 +38,6 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<CommandSpec> drill_commands();   // run
 [[nodiscard]] std::vector<CommandSpec> shell_commands();   // completion, reference, version
 
+[[nodiscard]] CommandSpec group_config_command();
+
 }  // namespace sealane::topology

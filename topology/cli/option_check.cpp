@@ -2,21 +2,28 @@
 
 #include "common/base/shell_word.hpp"
 #include "common/base/text.hpp"
+#include "common/base/words.hpp"
 #include "topology/base/child_process.hpp"
+#include "topology/cli/everyday/setting_changes.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/plan/render.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::topology {
 namespace {
 
 using runtime::Task;
 
-// Returns why the broker refuses this configuration, or an empty text. The settings may hold
-// passwords, so they pass through pipes only.
-Task<Result<std::string>> broker_refusal(OperationContext context, std::string configuration) {
+struct OptionVerdict {
+    bool is_accepted = false;
+    std::string output;  // the broker's warnings, or why it refuses the configuration
+};
+
+// The settings may hold passwords, so they pass through pipes only.
+Task<Result<OptionVerdict>> broker_verdict(OperationContext context, std::string configuration) {
     constexpr Duration kOptionCheckTimeout = 30s;
     SEALANE_CO_TRY(const std::string program, sibling_program("sealane-broker"));
     const std::string script = concat(
@@ -25,12 +32,16 @@ Task<Result<std::string>> broker_refusal(OperationContext context, std::string c
         " | ",
         shell_word(program),
         " --config=/dev/stdin --check_settings 2>&1)\n",
-        R"(case $? in 0) ;; 2) printf %s "$said" ;; *) printf %s "$said" >&2; exit 1 ;; esac)",
+        R"(code=$?; case $code in 0|2) printf %s "$code$said" ;; )",
+        R"(*) printf %s "$said" >&2; exit 1 ;; esac)",
         "\n"
     );
-    co_return co_await run_on_host(
-        context, {}, "", script, context.world.now() + kOptionCheckTimeout
+    SEALANE_CO_TRY(
+        const std::string printed,
+        co_await run_on_host(context, {}, "", script, context.world.now() + kOptionCheckTimeout)
     );
+    if (printed.empty()) co_return fail(ErrorCode::kMalformed, "the check printed no exit code");
+    co_return OptionVerdict{printed.front() == '0', printed.substr(1)};
 }
 
 // The options are the last lines of the configuration. Errors name their places in the topology.
@@ -61,13 +72,21 @@ std::string with_option_places(
 Task<Result<std::string>> refusal_of_options(
     OperationContext context, const Topology& topology, const Cluster& cluster
 ) {
+    constexpr std::string_view kWarningPrefix = "sealane-broker: warning: /dev/stdin: ";
+    std::set<std::string> warnings;
     for (const Broker& broker : cluster.brokers) {
         SEALANE_CO_TRY(
             const std::string text, render_broker(topology, cluster.name.value, broker.id)
         );
-        SEALANE_CO_TRY(const std::string refusal, co_await broker_refusal(context, text));
-        if (!refusal.empty()) co_return with_option_places(refusal, text, topology, cluster);
+        SEALANE_CO_TRY(const OptionVerdict verdict, co_await broker_verdict(context, text));
+        if (!verdict.is_accepted)
+            co_return with_option_places(verdict.output, text, topology, cluster);
+        for (const std::string& line : words_of(verdict.output, '\n'))
+            if (line.starts_with(kWarningPrefix))
+                warnings.insert(line.substr(kWarningPrefix.size()));
     }
+    for (const std::string& warning : warnings)
+        note(concat("warning: the options of cluster ", cluster.name.value, ": ", warning));
     co_return std::string();
 }
 
@@ -88,10 +107,19 @@ void drop_provided_options(Cluster& cluster) {
     });
 }
 
+void note_ineffective_topic_settings(const Cluster& cluster) {
+    if (cluster.kind != ClusterKind::kSealane) return;
+    std::set<std::string> keys;
+    for (const WantedTopic& topic : cluster.topics)
+        for (const auto& [key, value] : topic.config) keys.insert(key);
+    for (const std::string& key : keys) note_if_without_effect(config::SettingOf::kTopic, key);
+}
+
 }  // namespace
 
 Task<Status> check_broker_options(OperationContext context, Topology topology) {
     for (Cluster& cluster : topology.clusters) {
+        note_ineffective_topic_settings(cluster);
         drop_provided_options(cluster);
         if (cluster.options.empty()) continue;
         const std::string subject = "the options of cluster " + cluster.name.value;

@@ -75,6 +75,8 @@ Task<Result<ExitCode>> create(ClusterSession& session) {
             " partition(s)"
         );
     }
+    for (const auto& [key, value] : topic.configs)
+        note_if_without_effect(config::SettingOf::kTopic, key);
     co_return ExitCode::kOk;
 }
 

@@ -13,6 +13,7 @@ Task<Reply<AlterConfigsResponse>> alter_configs(
     Services& services, std::string client_id, AlterConfigsRequest request
 ) {
     const auto named = mentions_of(request.resources);
+    const bool has_key_store = names_key_store(request);
     AlterConfigsResponse response;
     for (const auto& resource : request.resources) {
         std::vector<ConfigEdit> edits;
@@ -24,6 +25,7 @@ Task<Reply<AlterConfigsResponse>> alter_configs(
         alteration.decide = [edits](const ConfigOverrides& before) {
             return replaced(before, edits);
         };
+        alteration.stayed_here = has_key_store;
         alteration.validate_only = request.validate_only;
         alteration.repeated = named.repeats({resource.resource_type, resource.resource_name});
         const Status altered = co_await alter_config(services, std::move(alteration));
@@ -47,6 +49,14 @@ void add_alter_configs(ApiRegistry& registry, Services& services) {
             RequestContext context, AlterConfigsRequest request
         ) -> Task<Reply<AlterConfigsResponse>> {
             return alter_configs(services, std::move(context.client_id), std::move(request));
+        }
+    );
+    registry.keep_local(
+        kafka::ApiKey::kAlterConfigs,
+        [](const RequestContext& context, BufferSlice body) {
+            const auto request =
+                kafka::decode_prefix<AlterConfigsRequest>(body, context.api_version);
+            return request && names_key_store(*request);
         }
     );
 }

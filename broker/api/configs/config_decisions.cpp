@@ -1,6 +1,8 @@
 #include "broker/api/configs/config_decisions.hpp"
 
 #include "broker/metadata/dynamic_config.hpp"
+#include "broker/metadata/group_configs.hpp"
+#include "common/config/ineffective_settings.hpp"
 #include "common/config/revision_keys.hpp"
 
 #include <algorithm>
@@ -59,6 +61,25 @@ DescribedConfig shown(
     return config;
 }
 
+// These keys have no row in the table of settings, and are described only where they are set.
+void add_stored_kafka_keys(
+    std::vector<DescribedConfig>& configs,
+    const ConfigLayers& layers,
+    const DescribeOptions& options
+) {
+    static constexpr Setting kStored{.meaning = "Accepted without effect."};
+    for (const config::IneffectiveSetting& one : config::kIneffectiveSettings) {
+        if (one.resource != config::SettingOf::kBroker || !wanted(options, one.name) ||
+            find_broker_setting(one.name) != nullptr)
+            continue;
+        const NamedSetting named{{one.name}, &kStored};
+        std::vector<Synonym> chain;
+        add_override(chain, layers.own, one.name, named, ConfigSource::kBroker);
+        add_override(chain, layers.everywhere, one.name, named, ConfigSource::kAllBrokers);
+        if (!chain.empty()) configs.push_back(shown(named, std::move(chain), options));
+    }
+}
+
 std::vector<std::string> items(std::string_view list) {
     std::vector<std::string> found;
     while (!list.empty()) {
@@ -83,6 +104,7 @@ Result<std::string> changed_list(const ConfigOverrides& before, const ConfigEdit
     const Setting* setting = find_topic_setting(edit.key);
     if (const NamedSetting* named = find_broker_setting(edit.key); setting == nullptr && named)
         setting = named->setting;
+    if (setting == nullptr) setting = find_group_setting(edit.key);
     if (setting == nullptr || setting->type != ConfigType::kList) {
         return fail(
             ErrorCode::kInvalidConfig,
@@ -175,6 +197,37 @@ std::vector<DescribedConfig> describe_broker_configs(
         DescribedConfig described = shown(named, std::move(chain), options);
         described.read_only = !is_dynamic(named);
         configs.push_back(std::move(described));
+    }
+    add_stored_kafka_keys(configs, layers, options);
+    return configs;
+}
+
+std::vector<DescribedConfig> describe_group_configs(
+    const Image& image,
+    const BrokerConfig& broker,
+    std::string_view group,
+    const DescribeOptions& options
+) {
+    const ConfigOverrides own = own_group_configs(image, group);
+    const ConfigOverrides inherited = inherited_group_configs(image, group);
+    const GroupTimeouts capped = timeouts_of_group(image, broker.group_consumer, group);
+    std::vector<DescribedConfig> configs;
+    for (const Setting& setting : per_group_settings()) {
+        const std::string_view key = setting.name();
+        if (!wanted(options, key)) continue;
+        const NamedSetting named{{key}, &setting};
+        std::vector<Synonym> chain;
+        add_override(chain, own, key, named, ConfigSource::kGroup);
+        add_override(chain, inherited, key, named, ConfigSource::kAllBrokers);
+        const NamedSetting* const of_broker = find_broker_setting("group." + std::string(key));
+        if (of_broker != nullptr && text_of(*of_broker, broker) != setting.unkept)
+            chain.push_back(synonym(
+                of_broker->name.name, text_of(*of_broker, broker), ConfigSource::kStaticBroker
+            ));
+        chain.push_back(synonym(key, std::string(setting.unkept), ConfigSource::kDefault));
+        DescribedConfig& config = configs.emplace_back(shown(named, std::move(chain), options));
+        if (key == kGroupSessionSetting) config.value = std::to_string(capped.session_ms);
+        if (key == kGroupHeartbeatSetting) config.value = std::to_string(capped.heartbeat_ms);
     }
     return configs;
 }

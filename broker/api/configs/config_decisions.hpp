@@ -18,6 +18,7 @@ enum class ConfigSource : std::int8_t {
     kAllBrokers = 3,  // set at run time for all
     kStaticBroker = 4,
     kDefault = 5,
+    kGroup = 8,
 };
 
 using DescribedConfig = kafka::DescribeConfigsResponse::DescribeConfigsResourceResult;
@@ -42,6 +43,12 @@ struct ConfigLayers {
 );
 [[nodiscard]] std::vector<DescribedConfig> describe_broker_configs(
     const ConfigLayers& layers, const DescribeOptions& options
+);
+[[nodiscard]] std::vector<DescribedConfig> describe_group_configs(
+    const Image& image,
+    const BrokerConfig& broker,
+    std::string_view group,
+    const DescribeOptions& options
 );
 // Only what is set at run time for all brokers.
 [[nodiscard]] std::vector<DescribedConfig> describe_all_brokers(

@@ -1,9 +1,10 @@
-// DescribeConfigs: topics, and this broker and its loggers by its number.
+// DescribeConfigs: topics, groups, and this broker and its loggers by its number.
 
 #include "broker/api/configs/config_handlers.hpp"
 #include "broker/api/configs/loggers.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/metadata/file_defaults.hpp"
+#include "broker/metadata/group_configs.hpp"
 
 #include <algorithm>
 #include <set>
@@ -45,6 +46,10 @@ Described describe_setting(
         auto configs = describe_topic_configs(layers, topic->configs, options);
         tell_min_insync(configs, image, layers, *topic);
         return configs;
+    }
+    if (resource.resource_type == kGroupResource) {
+        SEALANE_CHECK(check_group_resource(name));
+        return describe_group_configs(image, layers.file, name, options);
     }
     if (resource.resource_type == kBrokerResource) {
         if (name.empty()) return describe_all_brokers(layers, options);

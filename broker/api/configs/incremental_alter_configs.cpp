@@ -23,6 +23,7 @@ Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
     Services& services, std::string client_id, IncrementalAlterConfigsRequest request
 ) {
     const auto named = mentions_of(request.resources);
+    const bool has_key_store = names_key_store(request);
     const bool stayed_here = alters_loggers(request);
     IncrementalAlterConfigsResponse response;
     for (const auto& resource : request.resources) {
@@ -36,6 +37,7 @@ Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
         alteration.decide = [edits](const ConfigOverrides& before) {
             return edited(before, edits);
         };
+        alteration.stayed_here = has_key_store;
         alteration.validate_only = request.validate_only;
         alteration.repeated = named.repeats({resource.resource_type, resource.resource_name});
         Status altered;
@@ -79,7 +81,7 @@ void add_incremental_alter_configs(ApiRegistry& registry, Services& services) {
         [](const RequestContext& context, BufferSlice body) {
             const auto request =
                 kafka::decode_prefix<IncrementalAlterConfigsRequest>(body, context.api_version);
-            return request && alters_loggers(*request);
+            return request && (alters_loggers(*request) || names_key_store(*request));
         }
     );
 }

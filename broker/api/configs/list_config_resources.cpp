@@ -1,8 +1,9 @@
-// ListConfigResources (KIP-1142): the topics and this broker; there are no client-metrics
-// resources, which is all that version 0 asks for.
+// ListConfigResources (KIP-1142): the topics, the groups with settings, and this broker; there are
+// no client-metrics resources, which is all that version 0 asks for.
 
 #include "broker/api/configs/config_handlers.hpp"
 #include "broker/api/configs/loggers.hpp"
+#include "broker/metadata/group_configs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,7 +18,7 @@ using runtime::Task;
 constexpr std::int16_t kByType = 1;
 // Topics, brokers, loggers of brokers, client metrics, groups.
 constexpr std::array<std::int8_t, 5> kTypes{
-    kTopicResource, kBrokerResource, kLoggerResource, 16, 32
+    kTopicResource, kBrokerResource, kLoggerResource, 16, kGroupResource
 };
 
 ListConfigResourcesResponse list(
@@ -39,6 +40,10 @@ ListConfigResourcesResponse list(
     if (wanted(kTopicResource)) {
         for (const auto& [name, topic] : services.metadata.image()->topics())
             response.config_resources.push_back({name, kTopicResource});
+    }
+    if (wanted(kGroupResource)) {
+        for (const std::string& name : configured_groups(*services.metadata.image()))
+            response.config_resources.push_back({name, kGroupResource});
     }
     for (const std::int8_t type : {kBrokerResource, kLoggerResource}) {
         if (!wanted(type)) continue;

@@ -1,6 +1,7 @@
 // Registers the group APIs and runs the coordinator with the broker.
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/metadata/group_configs.hpp"
 #include "common/base/assert.hpp"
 
 #include <algorithm>
@@ -20,7 +21,8 @@ Task<void> run_coordinator(GroupServicesPtr services) {
     co_await services->coordinator.stop();
 }
 
-groups::GroupConfig group_config(const BrokerConfig& config) {
+groups::GroupConfig group_config(const Services& services, const PairConfig* pair) {
+    const BrokerConfig& config = services.config;
     groups::GroupConfig made;
     made.min_session_timeout_ms = config.group_min_session_timeout_ms;
     made.max_session_timeout_ms = config.group_max_session_timeout_ms;
@@ -34,6 +36,13 @@ groups::GroupConfig group_config(const BrokerConfig& config) {
     const ConsumerGroupOptions& consumer = config.group_consumer;
     made.consumer.session_timeout_ms = consumer.session_timeout_ms;
     made.consumer.heartbeat_interval_ms = consumer.heartbeat_interval_ms;
+    made.consumer.group_timeouts = [&services, pair](std::string_view group) {
+        const std::string name =
+            pair == nullptr ? std::string(group) : config::PairKey{pair->name, group}.qualified();
+        const GroupTimeouts own =
+            timeouts_of_group(*services.metadata.image(), services.config.group_consumer, name);
+        return groups::MemberTimeouts{own.session_ms, own.heartbeat_ms};
+    };
     made.consumer.max_size = consumer.max_size;
     made.consumer.pattern_refresh_ms = consumer.regex_refresh_interval_ms;
     const std::string& policy = consumer.migration_policy;
@@ -83,7 +92,7 @@ GroupServices::GroupServices(Services& all, const PairConfig* of_pair)
                           : config::pair_groups_log(pair->name),
           pair
       ),
-      coordinator(all.world, group_config(all.config), topic) {}
+      coordinator(all.world, group_config(all, pair), topic) {}
 
 ErrorCode error_for_member(const Services& broker, ErrorCode error) {
     const bool may_have_moved = error == ErrorCode::kGroupIdNotFound && broker.last_takeover();

@@ -3,13 +3,12 @@
 #include "broker/api/configs/config_decisions.hpp"
 #include "broker/api/security/rules.hpp"
 #include "broker/config/pair_config.hpp"
+#include "broker/config/per_group_settings.hpp"
 #include "common/kafka/messages/configs.hpp"
 
 namespace sealane::broker {
 
 namespace {
-
-constexpr std::int8_t kGroupResource = 32;
 
 // Topics and groups by their own name; brokers, their loggers and client metrics by the cluster.
 bool may(const Asker& asker, AclOperation operation, std::int8_t type, const std::string& name) {

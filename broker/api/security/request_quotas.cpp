@@ -1,5 +1,6 @@
 #include "broker/api/security/request_quotas.hpp"
 
+#include "broker/api/own_clients.hpp"
 #include "common/kafka/codec/api_key.hpp"
 
 #include <algorithm>
@@ -88,6 +89,16 @@ RequestQuotas::FetchCharge RequestQuotas::charge_fetch(
     return charge;
 }
 
+Duration RequestQuotas::charge_mutations(const RequestContext& context, std::int64_t partitions) {
+    Duration rest{};
+    if (context.cluster_action || context.trusted || is_from_mirror(context)) return rest;
+    const auto amount = static_cast<double>(partitions);
+    for_each_table(context, [&](const quotas::QuotaTable& table, quotas::ClientQuotas& used) {
+        rest = std::max(rest, used.mutate(table, client_of(context), amount, world_.now()));
+    });
+    return rest;
+}
+
 Duration RequestQuotas::connection_rest(std::string_view ip) {
     const auto image = metadata_.image();
     const std::string_view host = hosts_.host_of(ip);
@@ -95,7 +106,7 @@ Duration RequestQuotas::connection_rest(std::string_view ip) {
 }
 
 void RequestQuotas::mute(std::uint64_t connection, Duration rest) {
-    if (rest <= Duration::zero()) return;
+    if (rest <= Duration::zero() || connection == 0) return;
     const Instant now = world_.now();
     // A handler may end after its connection: nobody forgets that one.
     if (muted_.size() >= kSweepMuted) {

@@ -34,11 +34,15 @@ class RequestQuotas final : public RequestMeter, public runtime::MetricSource {
     // Charges the bytes that a consumer is about to get. A consumer within its quota always gets
     // them and rests afterwards, so that a batch larger than the window is delivered too.
     [[nodiscard]] FetchCharge charge_fetch(const RequestContext& context, std::size_t bytes);
+    // Charges created or deleted partitions, or refunds a negative number. Returns the time until
+    // the client may make its next change. It also applies to forwarded requests.
+    Duration charge_mutations(const RequestContext& context, std::int64_t partitions);
     [[nodiscard]] Duration connection_rest(std::string_view ip);
 
     // Follows the addresses of hosts that quotas name, until `tasks` stop.
     void follow_hosts(runtime::TaskGroup& tasks) { hosts_.follow(tasks); }
 
+    void mute(std::uint64_t connection, Duration rest);
     [[nodiscard]] Instant muted_until(std::uint64_t connection) const;
     void forget(std::uint64_t connection) { muted_.erase(connection); }
     void collect(runtime::MetricSink& sink) const override;
@@ -53,7 +57,6 @@ class RequestQuotas final : public RequestMeter, public runtime::MetricSource {
     // Calls visit(QuotaTable, ClientQuotas) for each table that holds for the request.
     template <class Visit>
     void for_each_table(const RequestContext& context, Visit visit);
-    void mute(std::uint64_t connection, Duration rest);
 
     runtime::World& world_;
     const MetadataStore& metadata_;

@@ -1,6 +1,7 @@
 // Access control, credentials, quotas over the wire. Decisions are in broker/metadata
 // (security_decisions.hpp); changes run on the active controller, one decision each.
 
+#include "broker/api/own_clients.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/access_policy.hpp"
 #include "broker/api/security/fake_salt.hpp"
@@ -55,9 +56,9 @@ Response refusal_of_whole(const Error& error) {
 // Links and restores copy ACLs that exist elsewhere, and one that matches no client must
 // not stop them. `sealane` checks the hosts of the ACLs that it creates itself.
 AclOrigin origin_of_acls(const RequestContext& context) {
-    const std::string& client = context.client_id;
+    if (has_mirror_client_id(context)) return AclOrigin::kMirrored;
     const bool is_mirror = context.private_apis && !context.cluster_action;
-    const bool copies = is_mirror || client.starts_with("sealane");
+    const bool copies = is_mirror || has_own_client_id(context);
     return copies ? AclOrigin::kCopied : AclOrigin::kNew;
 }
 
@@ -77,8 +78,9 @@ Task<Reply<kafka::CreateAclsResponse>> create(
     if (done) done = co_await commit(target, decide, &response);
     if (done && !for_names.empty()) {
         world.log("access").warning(
-            "ACLs for names of hosts hold for nobody: they are compared with addresses",
-            {{"host", for_names.front()}, {"acls", for_names.size()}}
+            "ACLs were stored that match no client: a host must be an address or a subnet, and a "
+            "principal a User",
+            {{"example", for_names.front()}, {"acls", for_names.size()}}
         );
     }
     if (done) co_return response;

@@ -66,7 +66,8 @@ Result<ConsumerHeartbeatReply> ConsumerHeartbeat::leave(const ConsumerHeartbeatR
     away.pending_revocation.clear();
     records_.emplace_back(CurrentRecord{group_id_, member->id, std::move(away)});
     ConsumerGroup::Timers& timer = group_.timers[member->id];
-    timer.session = clock_.now + std::chrono::milliseconds(config_.session_timeout_ms);
+    timer.session =
+        clock_.now + std::chrono::milliseconds(config_.timeouts_of(group_id_).session_ms);
     timer.revocation = Instant::never();
     return reply;
 }
@@ -112,7 +113,8 @@ void ConsumerHeartbeat::set_timers(const Draft& draft, bool changed) {
         return;
     }
     timer.rejoin = Instant::never();
-    timer.session = clock_.now + std::chrono::milliseconds(config_.session_timeout_ms);
+    timer.session =
+        clock_.now + std::chrono::milliseconds(config_.timeouts_of(group_id_).session_ms);
     if (member.current.state != MemberState::kUnrevoked) {
         timer.revocation = Instant::never();
     } else if (changed || timer.revocation == Instant::never()) {
@@ -129,7 +131,7 @@ ConsumerHeartbeatReply ConsumerHeartbeat::reply_to(
     ConsumerHeartbeatReply reply;
     reply.member_id = draft.member.id;
     reply.member_epoch = current.epoch;
-    reply.heartbeat_interval_ms = config_.heartbeat_interval_ms;
+    reply.heartbeat_interval_ms = config_.timeouts_of(group_id_).heartbeat_ms;
     const auto same = [](const auto& a, const auto& b) { return a.first == b.first; };
     const bool changed =
         draft.before == nullptr ||

@@ -83,6 +83,17 @@ void RecordCheck::step() {
 void RecordCheck::begin_record() {
     const std::int64_t length = varint();
     if (length < 0) return give_up("its length is negative");
+    if (length > rules_.max_decompressed_record && plain_.is_compressed())
+        add_fault(
+            ErrorCode::kInvalidRecord,
+            concat(
+                "its ",
+                length,
+                " bytes exceed the topic's max.decompressed.message.bytes (",
+                rules_.max_decompressed_record,
+                ")"
+            )
+        );
     record_end_ = position() + static_cast<std::uint64_t>(length);
     (void)byte();  // attributes, none defined
     const std::int64_t time_delta = number(kMaxVarlongBytes);

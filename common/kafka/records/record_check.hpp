@@ -21,6 +21,7 @@ struct RecordRules {
     WallTime earliest{INT64_MIN};
     WallTime latest{INT64_MAX};
     std::size_t decompressed_limit = kDefaultDecompressedLimit;
+    std::int64_t max_decompressed_record = INT64_MAX;  // in bytes, for compressed batches only
 };
 
 // A record that is refused, and with it its batch (KIP-467).
@@ -46,6 +47,8 @@ class RecordCheck {
     [[nodiscard]] const std::vector<RecordFault>& faults() const { return faults_; }
     // The largest time of a record; -1: none has one (or all are of before 1970).
     [[nodiscard]] WallTime max_timestamp() const { return max_timestamp_; }
+    // The uncompressed size of the records of a batch that has passed.
+    [[nodiscard]] std::uint64_t plain_bytes() const { return position(); }
 
  private:
     // Where in a record the check stands: the field that comes next.

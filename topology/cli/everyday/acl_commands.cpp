@@ -1,6 +1,7 @@
 // sealane acl list, add, remove: who may do what.
 
 #include "common/client/access_rights.hpp"
+#include "common/identity/acl_principal.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
@@ -159,6 +160,8 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
 Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
     SEALANE_CO_CHECK(identity::check_acl_host(entries.front().host));
+    for (const auto& entry : entries)
+        SEALANE_CO_CHECK(identity::check_acl_principal(entry.principal));
     SEALANE_CO_CHECK(co_await client::add_acls(session.cluster, entries, session.deadline));
     note(
         count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) stored in " + session.name

@@ -286,6 +286,7 @@ std::vector<CommandSpec> group_changes() {
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, reset); }},
+        group_config_command(),
         {.words = "group delete-offsets",
          .arguments = "GROUP",
          .summary = "Delete a group's offsets in topics that it no longer reads",

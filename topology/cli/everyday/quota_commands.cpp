@@ -12,6 +12,8 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include <cmath>
+
 namespace sealane::topology {
 namespace {
 
@@ -33,7 +35,10 @@ Task<Result<ExitCode>> list_quotas(ClusterSession& session) {
         boost::json::object limits;
         for (const auto& [key, value] : quota.limits) {
             table.row(
-                {quota_holder(quota.entity), key, count_text(static_cast<std::int64_t>(value))}
+                {quota_holder(quota.entity),
+                 key,
+                 value == std::floor(value) ? count_text(static_cast<std::int64_t>(value))
+                                            : std::to_string(value)}
             );
             limits[key] = value;
         }
@@ -104,7 +109,8 @@ std::vector<CommandSpec> quota_commands() {
          .arguments = "[LIMIT=VALUE ...]",
          .summary = "Set the quota of a user, a client id or a host",
          .details =
-             "The limits are producer_byte_rate, consumer_byte_rate and request_percentage, and\n"
+             "The limits are producer_byte_rate, consumer_byte_rate, request_percentage and\n"
+             "controller_mutation_rate, and "
              "connection_creation_rate for --host.\n"
              "sealane quota set --user=reports consumer_byte_rate=10MB",
          .flags = with_access({"user", "client-id", "host", "unset", "pair"}),

@@ -44,6 +44,12 @@ runtime::Task<Error> with_nearest_setting(
     co_return error;
 }
 
+void note_if_without_effect(config::SettingOf resource, const std::string& name) {
+    const std::string reason(config::why_without_effect(resource, name));
+    if (!reason.empty())
+        note("warning: " + name + " has no effect on Sealane's brokers: " + reason);
+}
+
 runtime::Task<Result<ExitCode>> change_settings(
     ClusterSession& session,
     client::ConfigResource resource,
@@ -52,6 +58,7 @@ runtime::Task<Result<ExitCode>> change_settings(
     std::vector<client::ConfigChange> changes
 ) {
     client::Admin admin(session.cluster);
+    const config::SettingOf kind{std::to_underlying(resource.type)};
     const Status done =
         co_await admin.alter_configs(std::move(resource), changes, session.deadline);
     std::vector<std::string> names;
@@ -62,6 +69,7 @@ runtime::Task<Result<ExitCode>> change_settings(
                 what + " in " + session.name + ": " + change.key +
                 (change.value ? "=" + *change.value : " has its default again")
             );
+        if (done && change.value) note_if_without_effect(kind, change.key);
     }
     if (done) co_return ExitCode::kOk;
     co_return fail(

@@ -1,7 +1,8 @@
 #pragma once
-// Changing the settings of a topic or of brokers, with a suggestion for a mistyped name.
+// Changing the settings of a topic, a group or brokers, with a suggestion for a mistyped name.
 
 #include "common/client/admin.hpp"
+#include "common/config/ineffective_settings.hpp"
 #include "topology/cli/cluster_session.hpp"
 
 #include <span>
@@ -20,6 +21,9 @@ namespace sealane::topology {
     std::vector<std::string> typed,
     Error error
 );
+
+// Warns if Sealane stores the setting but does not act on it.
+void note_if_without_effect(config::SettingOf resource, const std::string& name);
 
 // Applies the changes and reports each one. `what` names the resource: "topic orders". `example`
 // is a resource that lists every setting.

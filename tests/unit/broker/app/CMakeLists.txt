@@ -10,6 +10,7 @@ sealane_test(broker_cluster_test
 
 sealane_test(broker_operations_test
     SOURCES kafka_cluster_test.cpp restarted_cluster_test.cpp throttles_test.cpp self_forming_cluster_test.cpp
+            applied_settings_test.cpp
     DEPS sealane_broker sealane_broker_config_file sealane_client sealane_simulation_world)
 
 sealane_test(broker_security_test

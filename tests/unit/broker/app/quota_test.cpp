@@ -76,6 +76,33 @@ TEST_F(BrokerTest, ConsumersAboveTheirQuotaGetTheirRecordsLater) {
     });
 }
 
+TEST_F(BrokerTest, MutationsAboveTheQuotaAreRefusedOrMuted) {
+    with_broker([this](Broker& broker) -> Task<void> {
+        constexpr ErrorCode kThrottled = ErrorCode::kThrottlingQuotaExceeded;
+        RawClient raw = co_await client(broker);
+        EXPECT_EQ(
+            co_await set(raw, limit("client-id", "test", "controller_mutation_rate", 0.001)),
+            ErrorCode::kNone
+        );
+        kafka::CreateTopicsRequest create;
+        create.topics = {{"too.many.replicas", 9, 5, {}, {}}};
+        EXPECT_EQ((co_await raw.call(create, 7)).throttle_time_ms, 0) << "a failure costs nothing";
+        create.topics = {{"a", 2, 1, {}, {}}, {"b", 1, 1, {}, {}}};
+        const auto created = co_await raw.call(create, 7);
+        EXPECT_EQ(created.topics.at(0).error_code, ErrorCode::kNone);
+        EXPECT_EQ(created.topics.at(1).error_code, kThrottled);
+        EXPECT_GT(created.throttle_time_ms, 1'000'000);
+        kafka::CreatePartitionsRequest grow;
+        grow.topics = {{"a", 3, std::nullopt}};
+        EXPECT_EQ((co_await raw.call(grow, 3)).results.at(0).error_code, kThrottled);
+        kafka::DeleteTopicsRequest remove;
+        remove.topic_names = {"a"};
+        EXPECT_EQ((co_await raw.call(remove, 5)).responses.at(0).error_code, kThrottled);
+        EXPECT_EQ((co_await raw.call(remove, 4)).responses.at(0).error_code, ErrorCode::kNone);
+        EXPECT_GT(broker.services().quotas.muted_until(1), world_.now());
+    });
+}
+
 TEST_F(BrokerTest, QuotasAreCheckedKeptAndShown) {
     with_broker([this](Broker& broker) -> Task<void> {
         RawClient raw = co_await client(broker);
@@ -86,7 +113,7 @@ TEST_F(BrokerTest, QuotasAreCheckedKeptAndShown) {
              {limit("user", "u", "producer_byte_rate", 0),
               limit("user", "u", "producer_byte_rate", 1.5),
               limit("user", "u", "connection_creation_rate", 5),
-              limit("user", "u", "controller_mutation_rate", 5),
+              limit("user", "u", "controller_mutation_rate", 0),
               limit("user", "", "producer_byte_rate", 5),
               limit("ip", "10.0.0.1", "producer_byte_rate", 5),
               limit("ip", "10.0.0", "connection_creation_rate", 5),

@@ -6,7 +6,9 @@
 #include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/configs.hpp"
+#include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
@@ -163,6 +165,55 @@ TEST(PairAdministration, BothSitesGiveThePrimarysAnswers) {
         EXPECT_THAT(names, ElementsAre("orders", "orders.new", "10001", "1"));
         const auto acls = co_await ask_both(pair, kafka::DescribeAclsRequest{});
         EXPECT_EQ(acls.error_code, ErrorCode::kSecurityDisabled);
+    });
+}
+
+TEST(PairAdministration, GroupSettingsBelongToThePairsGroup) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        const std::string key = "consumer.heartbeat.interval.ms";
+        const client::ConfigResource group{client::ConfigResource::Type::kGroup, "billing"};
+        co_await configure(*pair.clients, group, {{key, "9000"}});
+        kafka::DescribeConfigsRequest describe;
+        describe.resources = {{32, group.name, Texts{key}}};
+        const auto shown = must(co_await pair.ask("source", describe)).results.at(0);
+        EXPECT_EQ(shown.resource_name, group.name);
+        EXPECT_EQ(shown.configs.at(0).value, "9000");
+        const auto namesake =
+            must(co_await pair.bench.cluster("source").send_any(describe, pair.soon()));
+        EXPECT_EQ(namesake.results.at(0).configs.at(0).value, "5000");
+        const auto listed =
+            must(co_await pair.ask("source", kafka::ListConfigResourcesRequest{{32}}));
+        EXPECT_EQ(listed.config_resources.at(0).resource_name, group.name);
+        kafka::ConsumerGroupHeartbeatRequest join;
+        join.group_id = group.name;
+        join.member_id = "member";
+        join.rebalance_timeout_ms = 30'000;
+        join.subscribed_topic_names = Texts{"orders"};
+        join.topic_partitions.emplace();
+        EXPECT_EQ(must(co_await pair.ask("source", join)).heartbeat_interval_ms, 9000);
+    });
+}
+
+TEST(PairAdministration, MutationQuotaOfThePairAppliesAndRefills) {
+    ListeningPair pair;
+    pair.super_users = {"User:root"};
+    pair.bench.broker("source").crash();
+    pair.bench.broker("source").start();
+    pair.run([&pair](PairBench&) -> Task<void> {
+        co_await pair.replicate();
+        kafka::AlterClientQuotasRequest quota;
+        quota.entries = {{{{"user", std::nullopt}}, {{"controller_mutation_rate", 0.1, false}}}};
+        EXPECT_EQ(
+            must(co_await pair.ask("source", quota)).entries.at(0).error_code, ErrorCode::kNone
+        );
+        kafka::CreateTopicsRequest create;
+        create.topics = {{"orders.a", 2, 1, {}, {}}, {"orders.b", 1, 1, {}, {}}};
+        const auto first = must(co_await pair.ask("source", create));
+        EXPECT_EQ(first.topics.at(1).error_code, ErrorCode::kThrottlingQuotaExceeded);
+        co_await pair.bench.sleep(std::chrono::milliseconds(first.throttle_time_ms));
+        EXPECT_EQ(
+            must(co_await pair.ask("source", create)).topics.at(1).error_code, ErrorCode::kNone
+        );
     });
 }
 
