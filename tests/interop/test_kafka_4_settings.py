@@ -5,11 +5,11 @@ import subprocess
 
 import pytest
 from harness import kafka_jars
-from harness.setting_up import CLIENTS, maven
+from harness.setting_up import CLIENTS, JAVA4_SOURCES, maven
 
 # The broker keys that get only the general warning, because clients cannot notice them. If a new Kafka changes this
 # number, review its new keys: one that clients can notice needs a setting, or a row in broker/config/ignored_effects.cpp.
-MOST_INVISIBLE_KEYS = 999
+MOST_INVISIBLE_KEYS = 152
 # These describe listeners. server_properties_test.cpp and kafka_security show that they work.
 LISTENER_KEYS = re.compile(
     r"config\.providers|connections\.max\.reauth\.ms|listener\.security\.protocol\.map|security\.inter\.broker\.protocol"
@@ -83,6 +83,8 @@ def test_every_topic_and_group_setting_is_applied_or_reported(stage, defaults, a
 
 
 @pytest.mark.long
-def test_share_consumer_is_refused(address):
-    output = run_java("org.apache.kafka.tools.consumer.ConsoleShareConsumer", "--bootstrap-server", address, "--topic", "t")
+def test_share_and_streams_groups_are_refused(stage, address):
+    jars = maven("java4", *JAVA4_SOURCES) / "jars" / "*"
+    output = run(*kafka_jars.java("-cp", jars, CLIENTS / "java4" / "OtherGroups.java", address, stage.work / "state"))
     assert "does not support the share group protocol" in output
+    assert "does not support the STREAMS group protocol" in output

@@ -93,7 +93,7 @@ def of_a_producer(ask: Any, version: int) -> None:
     add(ask, f"{name}: a partition", me)
     ask(f"{name}: the group", "AddOffsetsToTxn", 4, **me, groupId="txn")
     commit_offsets(ask, f"{name}: an unknown topic", me, topic=NO_TOPIC)
-    commit_offsets(ask, f"{name}: an unknown member", me, memberId="m", generationId=3)
+    commit_offsets(ask, f"{name}: an unknown member", me, memberId="m", generationIdOrMemberEpoch=3)
     commit_offsets(ask, f"{name}: no group", me, groupId="")
     ask("a transaction", "EndTxn", version, **me, committed=True)
 
@@ -124,7 +124,7 @@ def offsets_of_a_rebalancing_group(ask: Any) -> None:
     me = producer(ask, "of-a-member")
     ask.quietly("AddOffsetsToTxn", 4, **me, groupId="rebalancing")
     for version in (3, 5):
-        commit_offsets(ask, "while the group rebalances", me, version, groupId="rebalancing", memberId=member, generationId=generation)
+        commit_offsets(ask, "while the group rebalances", me, version, groupId="rebalancing", memberId=member, generationIdOrMemberEpoch=generation)
     ask.quietly("EndTxn", 4, **me, committed=True)
 
 
