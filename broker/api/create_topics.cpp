@@ -124,7 +124,7 @@ TopicLimits limits_for(
     bool validate_only
 ) {
     const bool is_privileged = context.private_apis || context.cluster_action;
-    const bool is_exempt = is_from_mirror(context) || is_internal_topic(topic) ||
+    const bool is_exempt = is_trusted_mirror(context) || is_internal_topic(topic) ||
                            (is_privileged && config::is_reserved_topic(topic)) ||
                            (validate_only && has_own_client_id(context));
     return is_exempt ? TopicLimits{} : services.config.topic_limits;

@@ -1,6 +1,6 @@
 #pragma once
 // Recognizes Sealane's own programs among the clients. A client ID proves nothing, so only
-// is_from_mirror() may lift a limit.
+// is_trusted_mirror() may lift a limit.
 
 #include "broker/api/request_context.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -17,7 +17,7 @@ namespace sealane::broker {
            context.client_id == kafka::kPairLinkClientId;
 }
 
-[[nodiscard]] inline bool is_from_mirror(const RequestContext& context) {
+[[nodiscard]] inline bool is_trusted_mirror(const RequestContext& context) {
     return context.private_apis && has_mirror_client_id(context);
 }
 

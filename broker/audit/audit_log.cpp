@@ -157,7 +157,7 @@ EventReader AuditLog::reader_for(const RequestContext& context) const {
 bool AuditLog::is_mirror(const RequestContext& context) const {
     // Without TLS, the operator has the mirror's principal.
     const auto& mirrors = services_.config.mirror_principals;
-    return is_from_mirror(context) &&
+    return is_trusted_mirror(context) &&
            (mirrors.empty() || std::ranges::count(mirrors, context.principal) > 0);
 }
 

@@ -23,9 +23,11 @@ struct SecurityDecision {
 };
 
 struct AclCreation : SecurityDecision<kafka::CreateAclsResponse> {
-    std::vector<std::string> for_names;  // hosts of new entries that no client will match
+    std::vector<std::string>
+        for_names;  // hosts or principals of new entries that no client will match
 };
-// A new ACL is refused if no client can match its host.
+// A new ACL is refused if no client can match its host or principal. A copy is stored all the
+// same, except for a mirrored DENY with such a principal.
 enum class AclOrigin : std::uint8_t { kNew, kCopied, kMirrored };
 // `fresh_id` gives the ids of new entries. An entry that is there already is a success.
 [[nodiscard]] AclCreation create_acls(

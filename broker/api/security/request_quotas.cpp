@@ -91,7 +91,7 @@ RequestQuotas::FetchCharge RequestQuotas::charge_fetch(
 
 Duration RequestQuotas::charge_mutations(const RequestContext& context, std::int64_t partitions) {
     Duration rest{};
-    if (context.cluster_action || context.trusted || is_from_mirror(context)) return rest;
+    if (context.cluster_action || context.trusted || is_trusted_mirror(context)) return rest;
     const auto amount = static_cast<double>(partitions);
     for_each_table(context, [&](const quotas::QuotaTable& table, quotas::ClientQuotas& used) {
         rest = std::max(rest, used.mutate(table, client_of(context), amount, world_.now()));
