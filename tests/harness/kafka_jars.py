@@ -25,7 +25,7 @@ TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand"
 
 
 # Kafka 4 has them under other names.
-RENAMED = {CONSOLE_PRODUCE: "org.apache.kafka.tools.ConsoleProducer"}
+RENAMED = {name: "org.apache.kafka.tools." + name.rpartition(".")[2] for name in (ACLS, CONFIGS, CONSOLE_PRODUCE, DUMP)}
 folder = "kafka-tools"
 # Brokers, by version, and the folders with their jars.
 VERSIONS = {"2.7": "kafka2.7", "3.9": "kafka-tools", "4.4": "kafka-tools4"}
@@ -45,8 +45,8 @@ def set_up_broker(version):
     maven(VERSIONS[version])
 
 
-def class_of(name):
-    return RENAMED.get(name, name) if folder == "kafka-tools4" else name
+def class_of(name, of=None):
+    return RENAMED.get(name, name) if (of or folder) == "kafka-tools4" else name
 
 
 def class_path(of=None):
@@ -129,7 +129,7 @@ log.cleaner.dedupe.buffer.size=2097152
     def command(self, name, *arguments, memory="256m"):
         """Of this very version. Names are looked up in the file alone: the network is not asked."""
         names = "-Djdk.net.hosts.file=/etc/hosts"
-        return java(names, "-cp", class_path(self.jars), name, *arguments, memory=memory)
+        return java(names, "-cp", class_path(self.jars), class_of(name, self.jars), *arguments, memory=memory)
 
     def keeper(self, work, name, port):
         settings = work / f"{name}-zookeeper.properties"
