@@ -4,6 +4,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
+#include "common/client/group_kinds.hpp"
 
 #include <algorithm>
 
@@ -116,6 +117,12 @@ void plan_literal_acls(const RestorePoint& point, RestorePlan& plan) {
 std::string cause_of_open_end(const SavedPartition& saved) {
     if (!saved.is_offline) return "a restore of the topic was unfinished";
     return saved.offline_cause.empty() ? "the partition had no leader" : saved.offline_cause;
+}
+
+// A group of an unknown type may read any topic. Mere settings belong to a full restore.
+bool belongs_to_restore(const SavedGroup& group, const RestoreChoice& choice) {
+    if (!group.offsets.empty() || client::classify_group(group.type).kind == client::GroupKind::kUnknown) return true;
+    return !group.settings.empty() && choice.topics.empty() && choice.rename == "{topic}";
 }
 
 // In Apache Kafka, only a consumer group marks the topics of an unfinished restore.
@@ -330,13 +337,13 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
             return one.metadata.starts_with(name);
         };
         if (is_restore_group(name) && std::ranges::any_of(saved.offsets, is_claim)) continue;
-        SavedGroup group{name, {}};
+        SavedGroup group{name, {}, saved.type, saved.settings};
         for (const SavedOffset& offset : saved.offsets)
             if (const auto renamed = names.find(offset.topic); renamed != names.end())
                 group.offsets.push_back(
                     {renamed->second, offset.partition, offset.offset, offset.metadata}
                 );
-        if (choice.with_groups && !group.offsets.empty()) plan.groups.push_back(std::move(group));
+        if (choice.with_groups && belongs_to_restore(group, choice)) plan.groups.push_back(std::move(group));
     }
     if (!choice.with_acls) return plan;
     if (choice.topics.empty() && choice.rename == "{topic}") {
@@ -351,20 +358,22 @@ std::vector<SavedGroup> groups_for_target(
     const std::vector<SavedGroup>& saved, const std::set<std::string>& existing
 ) {
     std::map<std::string, std::map<TopicPartition, SavedOffset>> merged;
-    // The offsets of a pair's group replace those that its applications left on other listeners.
+    std::map<std::string, SavedGroup> described;
+// The offsets of a pair's group replace those that its applications left on other listeners.
     for (const bool of_pairs : {false, true}) {
         for (const SavedGroup& group : saved) {
             const auto key = config::PairKey::parse(group.name);
             if (key.has_value() != of_pairs) continue;
             const std::string name(key && !existing.contains(group.name) ? key->key : group.name);
-            for (const SavedOffset& offset : group.offsets)
+            described.try_emplace(name, SavedGroup{name, {}, group.type, group.settings});
+for (const SavedOffset& offset : group.offsets)
                 merged[name][{offset.topic, offset.partition}] = offset;
         }
     }
     std::vector<SavedGroup> groups;
-    for (const auto& [name, offsets] : merged) {
-        groups.push_back({name, {}});
-        for (const auto& [id, offset] : offsets) groups.back().offsets.push_back(offset);
+    for (const auto& [name, group] : described) {
+groups.push_back(group);
+for (const auto& [id, offset] : merged[name]) groups.back().offsets.push_back(offset);
     }
     return groups;
 }

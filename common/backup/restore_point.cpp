@@ -54,7 +54,7 @@ void RestorePoint::keep_groups_of(const RestorePoint& earlier) {
                now->second.id != then->second.id;
     };
     for (const auto& [name, group] : earlier.groups) {
-        if (groups.contains(name)) continue;
+        if (groups.contains(name) && !groups.at(name).offsets.empty()) continue;
         SavedGroup kept = group;
         std::erase_if(kept.offsets, is_gone);
         if (!kept.offsets.empty()) groups[name] = std::move(kept);

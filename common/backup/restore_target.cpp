@@ -299,7 +299,7 @@ Task<Result<RestoreTarget>> check_restore_target(
             target, found, std::move(existing), std::min(deadline, target.world().now() + 10s)
         );
     for (const SavedGroup& group : found.groups) {
-        if (!active.contains(group.name)) continue;
+        if (!active.contains(group.name) || group.offsets.empty()) continue;
         found.active_groups.push_back(group.name);
         for (const SavedOffset& offset : group.offsets)
             if (const auto old = found.replaced.find(offset.topic);

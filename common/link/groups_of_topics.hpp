@@ -1,7 +1,7 @@
 #pragma once
-// The consumer groups that read certain topics.
+// The consumer groups and share groups that read certain topics.
 
-#include "common/client/groups_committed.hpp"
+#include "common/client/group_kinds.hpp"
 
 #include <map>
 #include <set>
@@ -11,6 +11,7 @@ namespace sealane::client {
 
 struct GroupOfTopics {
     bool has_members = false;
+GroupKind kind = GroupKind::kConsumer;
     GroupOffsets offsets;
 };
 using GroupsOfTopics = std::map<std::string, GroupOfTopics>;

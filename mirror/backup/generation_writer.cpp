@@ -238,8 +238,8 @@ Task<Status> GenerationWriter::propose() {
         log.transactions.watch(log.cursor.next, Offset(INT64_MAX));
     SEALANE_CO_TRY(SourceRound round, co_await context_.source.round(survey_));
     SEALANE_CO_CHECK(check_clock(round.time));
-    // A round has a group without offsets only if the source has refused them.
-    const auto is_refused = [](const auto& entry) { return entry.second.offsets.empty(); };
+    // A round has an empty group only if the source has refused its offsets.
+    const auto is_refused = [](const auto& entry) { return entry.second.is_empty(); };
     if (const auto refused = std::ranges::find_if(round.groups, is_refused);
         refused != round.groups.end())
         round.stale_groups_cause = "the mirror lacks DESCRIBE on group " + refused->first +
@@ -338,7 +338,7 @@ Task<Status> GenerationWriter::fill_from_previous_point(backup::RestorePoint& po
     const auto lacks_settings = [](const auto& entry) { return entry.second.has_stale_settings; };
     std::set<std::string> refused;
     for (const auto& [name, group] : point.groups)
-        if (group.offsets.empty()) refused.insert(name);
+        if (group.is_empty()) refused.insert(name);
     for (const std::string& name : refused) point.groups.erase(name);
     if (!lacks_groups && refused.empty() && std::ranges::none_of(point.topics, lacks_settings))
         co_return Status{};

@@ -8,6 +8,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "mirror/config/backup_config.hpp"
 #include "mirror/link/name_filter.hpp"
+#include "mirror/backup/group_survey.hpp"
 
 #include <map>
 #include <set>
@@ -129,6 +130,7 @@ class BackupSource {
     client::ClusterClient& cluster_;
     NameFilter topics_;
     NameFilter groups_;
+GroupSettingsSurvey group_settings_{cluster_};
     bool with_acls_;
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;

@@ -13,6 +13,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/judge/reported_texts.hpp"
+#include "common/backup/restore_group.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -165,7 +166,7 @@ std::string restore_plan_text(
                           " so far)\n"
                       );
     for (const backup::SavedGroup& group : target.groups)
-        text += "set the offsets of group " + printable(group.name) + "\n";
+        text += backup::group_restore_step(group) + printable(group.name) + "\n";
     for (const std::string& group : target.groups_losing_offsets)
         text += "warning: group " + printable(group) +
                 " loses its offsets in a replaced topic, and will start at its auto.offset.reset\n";

@@ -10,7 +10,7 @@ class MirrorGrants {
     void add_source(const Selection& topics, const Selection& groups) {
         add_own();
         add(kTopic, {kRead, kDescribeConfigs}, topics);
-        add(kGroup, {}, groups);
+        add(kGroup, {kDescribeConfigs}, groups);
         add(kTransactionalId, {}, named({"*"}));
     }
     void add_backup(const BackupLink& link) {
@@ -23,7 +23,7 @@ class MirrorGrants {
         for (const config::RenameRule& rule : link.renames) topics.include.push_back({rule.to, {}});
         if (!link.renames.empty() || link.naming().merges()) topics.exclude.clear();
         add(kTopic, {kRead, kWrite, kDelete, kAlter, kDescribeConfigs, kAlterConfigs}, topics);
-        add(kGroup, {kRead, kDelete}, at_target(link.groups, link.group_prefix + "{topic}"));
+        add(kGroup, {kRead, kDelete, kDescribeConfigs, kAlterConfigs}, at_target(link.groups, link.group_prefix + "{topic}"));
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
     }

@@ -1,7 +1,7 @@
 #include "topology/drill/group_places.hpp"
 
 #include "common/client/admin.hpp"
-#include "common/client/groups_committed.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "topology/links/link_topics.hpp"
@@ -52,7 +52,10 @@ Task<Result<GroupsSeen>> compare_groups(
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
     std::vector<std::string> groups;
     for (const auto& group : listed) groups.push_back(group.group_id);
-    const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
+    // check_group_kinds() covers these.
+client::GroupTypes types = client::types_of_groups(listed);
+std::erase_if(groups, [&types](const std::string& group) { return types[group].kind == client::GroupKind::kShare || types[group].kind == client::GroupKind::kUnknown; });
+const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
     // A pair replicates the log of its groups like a topic, so the link's lag covers them.
     const auto is_of_pair = [](const std::string& id) {
         return config::PairKey::parse(id).has_value();

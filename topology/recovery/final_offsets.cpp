@@ -38,12 +38,11 @@ class FinalOffsets {
     }
 
     Task<Status> commit(
-        std::string group, client::GroupOffsets at_source, std::vector<std::string>& warnings
+        std::string group, client::GroupKind kind, client::GroupOffsets at_source, std::vector<std::string>& warnings
     ) {
-        SEALANE_CO_TRY(
-            const auto there,
-            co_await client::fetch_committed(target_, group, std::nullopt, deadline_)
-        );
+        const client::GroupTypes types{{group, {kind}}};
+auto at_target = co_await client::fetch_group_offsets(target_, {group}, types, client::UnsetStart::kOmit, deadline_);
+SEALANE_CO_TRY(const auto there, std::move(at_target.at(group)));
         client::GroupOffsets commits;
         Status exact{};
         for (const auto& [partition, committed] : at_source) {
@@ -74,7 +73,7 @@ class FinalOffsets {
         }
         if (!commits.empty())
             SEALANE_CO_CHECK(
-                co_await client::commit_offsets(target_, group, std::move(commits), {}, deadline_)
+                co_await client::set_group_offsets(target_, group, kind, std::move(commits), deadline_)
             );
         co_return exact;
     }
@@ -164,8 +163,10 @@ Task<Status> commit_all_groups(
     FinalOffsets offsets(*source, *target, state, deadline + kLongestOffsetSearch);
     const auto commit = [&](std::size_t i) -> Task<Status> {
         const client::GroupOfTopics& group = groups.at(names[i]);
-        const Status done = co_await offsets.commit(names[i], group.offsets, warnings);
-        if (!done || group.has_members)
+        const Status done = co_await offsets.commit(names[i], group.kind, group.offsets, warnings);
+        if (!done && done.error().code() == ErrorCode::kUnsupportedVersion)
+warnings.push_back("group " + names[i] + " cannot continue at " + link.to.value + ": " + done.error().to_string());
+else if (!done || group.has_members)
             warnings.push_back(
                 "group " + names[i] + " may reread records at " + link.to.value + ": " +
                 (done ? "it still has members at " + link.from.value : done.error().to_string())

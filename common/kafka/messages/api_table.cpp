@@ -10,6 +10,7 @@
 #include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 
 #include <algorithm>
 #include <array>
@@ -25,6 +26,12 @@ constexpr ApiInfo api_of_request() {
     name.remove_suffix(std::string_view("Request").size());
     return {Api::kKey, name, Api::kMinVersion, Api::kMaxVersion, Api::kFlexibleSince};
 }
+
+// Only Apache Kafka serves these.
+constexpr std::array kClientOnlyApis{
+    api_of_request<DescribeShareGroupOffsetsRequest>(),
+    api_of_request<AlterShareGroupOffsetsRequest>(),
+};
 
 constexpr std::array kPrivateApis{
     api_of_request<MirrorPositionsRequest>(),
@@ -63,7 +70,10 @@ std::span<const ApiInfo> all_apis() {
 }
 
 std::optional<ApiInfo> find_api(std::int16_t key) {
-    if (key < kFirstPrivateApiKey) return find_kafka_api(key);
+    for (const ApiInfo& api : kClientOnlyApis) {
+if (api.key == ApiKey{key}) return api;
+}
+if (key < kFirstPrivateApiKey) return find_kafka_api(key);
     for (const ApiInfo& api : kPrivateApis) {
         if (api.key == ApiKey{key}) return api;
     }

@@ -10,7 +10,7 @@
 
 namespace sealane::kafka {
 
-// Returns the APIs in ascending order of their keys.
+// Returns the APIs in ascending order of their keys, except those that only our clients use.
 [[nodiscard]] std::span<const ApiInfo> all_apis();
 
 // Returns nothing for an unknown key.

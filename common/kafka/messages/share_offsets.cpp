@@ -1,0 +1,12 @@
+#include "common/kafka/messages/share_offsets.hpp"
+
+#include "common/kafka/codec/instantiate.hpp"
+
+namespace sealane::kafka {
+
+template struct MessageCodec<DescribeShareGroupOffsetsRequest>;
+template struct MessageCodec<DescribeShareGroupOffsetsResponse>;
+template struct MessageCodec<AlterShareGroupOffsetsRequest>;
+template struct MessageCodec<AlterShareGroupOffsetsResponse>;
+
+}  // namespace sealane::kafka
