@@ -193,16 +193,18 @@ struct SavedOffset {
 struct SavedGroup {
     std::string name;
     std::vector<SavedOffset> offsets;  // start offsets for a share group
-std::string type = {};  // the name of a client::GroupType
-std::vector<SavedSetting> settings = {};
-[[nodiscard]] bool is_empty() const { return offsets.empty() && type.empty() && settings.empty(); }
+    std::string type = {};             // the name of a client::GroupType
+    std::vector<SavedSetting> settings = {};
+    [[nodiscard]] bool is_empty() const {
+        return offsets.empty() && type.empty() && settings.empty();
+    }
     static void fields(auto& io, auto& m) {
         io.field("Name", m.name, kafka::Since{0});
         io.field("Offsets", m.offsets, kafka::Since{0});
-io.field("Type", m.type, kafka::Since{0}, kafka::Tagged{95});
-io.field("Settings", m.settings, kafka::Since{0}, kafka::Tagged{96});
-}
-friend bool operator==(const SavedGroup&, const SavedGroup&) = default;
+        io.field("Type", m.type, kafka::Since{0}, kafka::Tagged{95});
+        io.field("Settings", m.settings, kafka::Since{0}, kafka::Tagged{96});
+    }
+    friend bool operator==(const SavedGroup&, const SavedGroup&) = default;
 };
 
 // The numbers are those of the Kafka protocol.

@@ -2,6 +2,7 @@
 
 #include "common/backup/log_loader.hpp"
 #include "common/backup/log_producer.hpp"
+#include "common/backup/restore_group.hpp"
 #include "common/backup/restore_mark.hpp"
 #include "common/base/text.hpp"
 #include "common/client/access_rights.hpp"
@@ -9,7 +10,6 @@
 #include "common/client/admin_request.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/runtime/at_once.hpp"
-#include "common/backup/restore_group.hpp"
 
 #include <algorithm>
 
@@ -418,9 +418,9 @@ class Restoration {
         const auto partitions = plan_.partitions();
         Status all;
         const auto commit = [&](SavedGroup group) -> Task<void> {
-const auto is_taken = co_await prepare_restored_group(target_, group, refused_, soon());
-if (!is_taken) all = fail(is_taken.error());
-if (!is_taken.value_or(false)) co_return;
+            const auto is_taken = co_await prepare_restored_group(target_, group, refused_, soon());
+            if (!is_taken) all = fail(is_taken.error());
+            if (!is_taken.value_or(false)) co_return;
             std::map<TopicPartition, client::CommittedOffset> offsets;
             std::string listed;
             for (const SavedOffset& saved : group.offsets) {
@@ -450,7 +450,8 @@ if (!is_taken.value_or(false)) co_return;
                 co_return;
             }
             const client::GroupKind kind = client::classify_group(group.type).kind;
-const Status done = co_await client::set_group_offsets(target_, group.name, kind, offsets, soon());
+            const Status done =
+                co_await client::set_group_offsets(target_, group.name, kind, offsets, soon());
             if (done) co_return;
             const ErrorCode code = done.error().code();
             if (code == ErrorCode::kUnknownMemberId || code == ErrorCode::kIllegalGeneration ||
@@ -464,8 +465,8 @@ const Status done = co_await client::set_group_offsets(target_, group.name, kind
                     "`sealane group reset`"
                 ));
             else if (kind == client::GroupKind::kShare && is_wire_code(code) && !is_retriable(code))
-refused_.push_back(concat(done.error().to_string(), "; the point has", listed));
-else
+                refused_.push_back(concat(done.error().to_string(), "; the point has", listed));
+            else
                 all = done;
         };
         co_await runtime::for_each_at_once<SavedGroup>(target_.world(), std::move(groups), commit);

@@ -1,10 +1,10 @@
 #include "common/backup/restore_plan.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
-#include "common/client/group_kinds.hpp"
 
 #include <algorithm>
 
@@ -121,7 +121,9 @@ std::string cause_of_open_end(const SavedPartition& saved) {
 
 // A group of an unknown type may read any topic. Mere settings belong to a full restore.
 bool belongs_to_restore(const SavedGroup& group, const RestoreChoice& choice) {
-    if (!group.offsets.empty() || client::classify_group(group.type).kind == client::GroupKind::kUnknown) return true;
+    if (!group.offsets.empty() ||
+        client::classify_group(group.type).kind == client::GroupKind::kUnknown)
+        return true;
     return !group.settings.empty() && choice.topics.empty() && choice.rename == "{topic}";
 }
 
@@ -343,7 +345,8 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
                 group.offsets.push_back(
                     {renamed->second, offset.partition, offset.offset, offset.metadata}
                 );
-        if (choice.with_groups && belongs_to_restore(group, choice)) plan.groups.push_back(std::move(group));
+        if (choice.with_groups && belongs_to_restore(group, choice))
+            plan.groups.push_back(std::move(group));
     }
     if (!choice.with_acls) return plan;
     if (choice.topics.empty() && choice.rename == "{topic}") {
@@ -359,21 +362,23 @@ std::vector<SavedGroup> groups_for_target(
 ) {
     std::map<std::string, std::map<TopicPartition, SavedOffset>> merged;
     std::map<std::string, SavedGroup> described;
-// The offsets of a pair's group replace those that its applications left on other listeners.
+    // The offsets of a pair's group replace those that its applications left on other listeners.
     for (const bool of_pairs : {false, true}) {
         for (const SavedGroup& group : saved) {
             const auto key = config::PairKey::parse(group.name);
             if (key.has_value() != of_pairs) continue;
             const std::string name(key && !existing.contains(group.name) ? key->key : group.name);
-            described.try_emplace(name, SavedGroup{name, {}, group.type, group.settings});
-for (const SavedOffset& offset : group.offsets)
+            auto& settings = described.try_emplace(name, SavedGroup{name, {}, group.type})
+                                 .first->second.settings;
+            settings.insert(settings.end(), group.settings.begin(), group.settings.end());
+            for (const SavedOffset& offset : group.offsets)
                 merged[name][{offset.topic, offset.partition}] = offset;
         }
     }
     std::vector<SavedGroup> groups;
     for (const auto& [name, group] : described) {
-groups.push_back(group);
-for (const auto& [id, offset] : merged[name]) groups.back().offsets.push_back(offset);
+        groups.push_back(group);
+        for (const auto& [id, offset] : merged[name]) groups.back().offsets.push_back(offset);
     }
     return groups;
 }

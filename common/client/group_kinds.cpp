@@ -14,10 +14,13 @@ namespace {
 using runtime::Task;
 
 constexpr kafka::ApiKey kStreamsGroupHeartbeatApi{88};
-// A start offset has no room for a link's mark. With this metadata, links treat it like a commit that has an application's metadata.
+// A start offset has no room for a link's mark. With this metadata, links treat it like a commit
+// that has an application's metadata.
 constexpr const char* kStartOffsetMetadata = "start offset";
 
-Task<Result<GroupOffsets>> fetch_start_offsets(ClusterClient& cluster, std::string group, UnsetStart unset, Instant deadline) {
+Task<Result<GroupOffsets>> fetch_start_offsets(
+    ClusterClient& cluster, std::string group, UnsetStart unset, Instant deadline
+) {
     kafka::DescribeShareGroupOffsetsRequest request;
     request.groups.push_back({group, std::nullopt});
     const auto judge = [](const kafka::DescribeShareGroupOffsetsResponse& response) {
@@ -25,7 +28,12 @@ Task<Result<GroupOffsets>> fetch_start_offsets(ClusterClient& cluster, std::stri
         const auto& found = response.groups.front();
         return found.error_code != ErrorCode::kNone ? found.error_code : error_in(found.topics);
     };
-    SEALANE_CO_TRY(const auto response, co_await send_to_coordinator(cluster, {.group = group, .deadline = deadline}, std::move(request), judge));
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await send_to_coordinator(
+            cluster, {.group = group, .deadline = deadline}, std::move(request), judge
+        )
+    );
     const ErrorCode code = judge(response);
     if (code == ErrorCode::kGroupIdNotFound) co_return GroupOffsets{};
     if (code != ErrorCode::kNone) co_return fail(code, "start offsets of share group " + group);
@@ -33,11 +41,15 @@ Task<Result<GroupOffsets>> fetch_start_offsets(ClusterClient& cluster, std::stri
     for (const auto& topic : response.groups.front().topics)
         for (const auto& one : topic.partitions)
             if (one.start_offset >= Offset(0) || unset == UnsetStart::kZero)
-                offsets[{topic.topic_name, one.partition_index}] = {std::max(one.start_offset, Offset(0)), kNoLeaderEpoch, kStartOffsetMetadata};
+                offsets[{topic.topic_name, one.partition_index}] = {
+                    std::max(one.start_offset, Offset(0)), kNoLeaderEpoch, kStartOffsetMetadata
+                };
     co_return offsets;
 }
 
-Task<Status> alter_start_offsets(ClusterClient& cluster, std::string group, GroupOffsets offsets, Instant deadline) {
+Task<Status> alter_start_offsets(
+    ClusterClient& cluster, std::string group, GroupOffsets offsets, Instant deadline
+) {
     if (offsets.empty()) co_return Status{};
     kafka::AlterShareGroupOffsetsRequest request{group, {}};
     for (const auto& [partition, start] : offsets) {
@@ -46,11 +58,19 @@ Task<Status> alter_start_offsets(ClusterClient& cluster, std::string group, Grou
         request.topics.back().partitions.push_back({partition.partition, start.offset});
     }
     const auto judge = [](const kafka::AlterShareGroupOffsetsResponse& response) {
-        return response.error_code != ErrorCode::kNone ? response.error_code : error_in(response.responses);
+        return response.error_code != ErrorCode::kNone ? response.error_code
+                                                       : error_in(response.responses);
     };
-    SEALANE_CO_TRY(const auto response, co_await send_to_coordinator(cluster, {.group = group, .deadline = deadline}, std::move(request), judge));
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await send_to_coordinator(
+            cluster, {.group = group, .deadline = deadline}, std::move(request), judge
+        )
+    );
     if (judge(response) == ErrorCode::kNone) co_return Status{};
-    co_return fail(refusal_of(judge(response), response.error_message, "start offsets of share group " + group));
+    co_return fail(
+        refusal_of(judge(response), response.error_message, "start offsets of share group " + group)
+    );
 }
 
 }  // namespace
@@ -61,29 +81,74 @@ GroupType classify_group(std::string type, std::string_view protocol) {
     if (type.empty() && (protocol == "share" || protocol == "streams")) type = protocol;
     if (type == "share") return {GroupKind::kShare, type};
     if (type == "streams") return {GroupKind::kStreams, type};
-    if (!type.empty() && type != "classic" && type != "consumer") return {GroupKind::kUnknown, type};
-    return {protocol.empty() || protocol == "consumer" ? GroupKind::kConsumer : GroupKind::kCoordination};
+    if (!type.empty() && type != "classic" && type != "consumer")
+        return {GroupKind::kUnknown, type};
+    return {
+        protocol.empty() || protocol == "consumer" ? GroupKind::kConsumer : GroupKind::kCoordination
+    };
 }
 
 GroupTypes types_of_groups(const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed) {
     GroupTypes types;
     for (const auto& group : listed)
-        if (GroupType type = classify_group(group.group_type, group.protocol_type); type.kind != GroupKind::kConsumer)
+        if (GroupType type = classify_group(group.group_type, group.protocol_type);
+            type.kind != GroupKind::kConsumer)
             types.emplace(group.group_id, std::move(type));
     return types;
 }
 
-std::optional<GroupObstacle> obstacle_for_group(const std::string& group, const GroupType& type, const std::string& target, const ApiRanges& served) {
+std::optional<GroupObstacle> obstacle_for_group(
+    const std::string& group,
+    const GroupType& type,
+    const std::string& target,
+    const ApiRanges& served
+) {
     if (type.kind == GroupKind::kUnknown)
-        return GroupObstacle{true, concat("group ", group, " cannot continue at ", target, ", because Sealane does not know its type '", type.name, "'")};
-    if (type.kind == GroupKind::kShare && !served.choose(kafka::AlterShareGroupOffsetsRequest::kSchema))
-        return GroupObstacle{true, concat("share group ", group, " cannot continue at ", target, ", which does not serve share groups")};
+        return GroupObstacle{
+            true,
+            concat(
+                "group ",
+                group,
+                " cannot continue at ",
+                target,
+                ", because Sealane does not know its type '",
+                type.name,
+                "'"
+            )
+        };
+    if (type.kind == GroupKind::kShare &&
+        !served.choose(kafka::AlterShareGroupOffsetsRequest::kSchema))
+        return GroupObstacle{
+            true,
+            concat(
+                "share group ",
+                group,
+                " cannot continue at ",
+                target,
+                ", which does not serve share groups"
+            )
+        };
     if (type.kind == GroupKind::kStreams && !served.advertised(kStreamsGroupHeartbeatApi))
-        return GroupObstacle{false, concat("Streams group ", group, " needs group.protocol=classic at ", target, ", which does not serve Streams groups")};
+        return GroupObstacle{
+            false,
+            concat(
+                "Streams group ",
+                group,
+                " needs group.protocol=classic at ",
+                target,
+                ", which does not serve Streams groups"
+            )
+        };
     return std::nullopt;
 }
 
-Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(ClusterClient& cluster, std::vector<std::string> groups, GroupTypes types, UnsetStart unset, Instant deadline) {
+Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(
+    ClusterClient& cluster,
+    std::vector<std::string> groups,
+    GroupTypes types,
+    UnsetStart unset,
+    Instant deadline
+) {
     std::map<std::string, Result<GroupOffsets>> found;
     std::vector<std::string> committing;
     std::vector<std::string> sharing;
@@ -100,12 +165,20 @@ Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(ClusterCli
         auto offsets = co_await fetch_start_offsets(cluster, group, unset, deadline);
         found.emplace(std::move(group), std::move(offsets));
     };
-    if (!sharing.empty()) co_await runtime::for_each_at_once<std::string>(cluster.world(), std::move(sharing), fetch);
+    if (!sharing.empty())
+        co_await runtime::for_each_at_once<std::string>(cluster.world(), std::move(sharing), fetch);
     co_return found;
 }
 
-Task<Status> set_group_offsets(ClusterClient& cluster, std::string group, GroupKind kind, GroupOffsets offsets, Instant deadline) {
-    if (kind == GroupKind::kShare) return alter_start_offsets(cluster, std::move(group), std::move(offsets), deadline);
+Task<Status> set_group_offsets(
+    ClusterClient& cluster,
+    std::string group,
+    GroupKind kind,
+    GroupOffsets offsets,
+    Instant deadline
+) {
+    if (kind == GroupKind::kShare)
+        return alter_start_offsets(cluster, std::move(group), std::move(offsets), deadline);
     return commit_offsets(cluster, std::move(group), std::move(offsets), {}, deadline);
 }
 

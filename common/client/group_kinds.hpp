@@ -1,5 +1,6 @@
 #pragma once
-// The kinds of groups, which clusters can take them, and their offsets. Links, rehearsals and backups all classify groups here.
+// The kinds of groups, which clusters can take them, and their offsets. Links, rehearsals and
+// backups all classify groups here.
 
 #include "common/client/api_ranges.hpp"
 #include "common/client/groups_committed.hpp"
@@ -10,8 +11,8 @@ namespace sealane::client {
 enum class GroupKind : std::uint8_t {
     kConsumer,
     kCoordination,  // a classic group with a protocol of its own, such as Kafka Connect's
-    kStreams,  // KIP-1071; its offsets are ordinary commits
-    kShare,  // KIP-932; it has start offsets instead of commits
+    kStreams,       // KIP-1071; its offsets are ordinary commits
+    kShare,         // KIP-932; it has start offsets instead of commits
     kUnknown,
 };
 
@@ -23,22 +24,43 @@ using GroupTypes = std::map<std::string, GroupType>;  // by group; an absent one
 
 // The arguments are those of ListGroups, or a GroupType's name.
 [[nodiscard]] GroupType classify_group(std::string type, std::string_view protocol = "");
-[[nodiscard]] GroupTypes types_of_groups(const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed);
+[[nodiscard]] GroupTypes types_of_groups(
+    const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed
+);
 
 // What keeps the clients of a group from simply continuing at another cluster.
 struct GroupObstacle {
     bool loses_position = false;  // otherwise its offsets can be copied
-    std::string text;  // a sentence that names the group
+    std::string text;             // a sentence that names the group
 };
-[[nodiscard]] std::optional<GroupObstacle> obstacle_for_group(const std::string& group, const GroupType& type, const std::string& target, const ApiRanges& served);
+[[nodiscard]] std::optional<GroupObstacle> obstacle_for_group(
+    const std::string& group,
+    const GroupType& type,
+    const std::string& target,
+    const ApiRanges& served
+);
 
-// Kafka stores a share partition's start offset with the first acknowledgement. Until then any record may be waiting, so a cluster that is copied from reports offset 0.
+// Kafka stores a share partition's start offset with the first acknowledgement. Until then any
+// record may be waiting, so a cluster that is copied from reports offset 0.
 enum class UnsetStart : std::uint8_t { kOmit, kZero };
 
-// As fetch_all_committed(), with the start offsets of share groups. A group of an unknown kind has no offsets.
-[[nodiscard]] runtime::Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(ClusterClient& cluster, std::vector<std::string> groups, GroupTypes types, UnsetStart unset, Instant deadline);
+// As fetch_all_committed(), with the start offsets of share groups. A group of an unknown kind has
+// no offsets.
+[[nodiscard]] runtime::Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(
+    ClusterClient& cluster,
+    std::vector<std::string> groups,
+    GroupTypes types,
+    UnsetStart unset,
+    Instant deadline
+);
 
 // Creates an absent group. The cluster refuses a group that has members.
-[[nodiscard]] runtime::Task<Status> set_group_offsets(ClusterClient& cluster, std::string group, GroupKind kind, GroupOffsets offsets, Instant deadline);
+[[nodiscard]] runtime::Task<Status> set_group_offsets(
+    ClusterClient& cluster,
+    std::string group,
+    GroupKind kind,
+    GroupOffsets offsets,
+    Instant deadline
+);
 
 }  // namespace sealane::client

@@ -15,7 +15,9 @@ constexpr Duration kRepeatDeniedAfter = 60s;
 
 }  // namespace
 
-Task<Result<std::set<std::string>>> GroupSettingsReader::candidates(std::set<std::string> known, Instant deadline) {
+Task<Result<std::set<std::string>>> GroupSettingsReader::candidates(
+    std::set<std::string> known, Instant deadline
+) {
     Admin admin(cluster_);
     SEALANE_CO_TRY(const ApiRanges served, co_await admin.api_versions(std::nullopt, deadline));
     const auto has_version_1 = [&served](kafka::ApiKey key) {
@@ -41,7 +43,9 @@ Task<Result<std::set<std::string>>> GroupSettingsReader::candidates(std::set<std
     co_return known;
 }
 
-Task<Result<SettingsByGroup>> GroupSettingsReader::read(std::set<std::string> known, Selects selects, Instant deadline) {
+Task<Result<SettingsByGroup>> GroupSettingsReader::read(
+    std::set<std::string> known, Selects selects, Instant deadline
+) {
     const Error denied(ErrorCode::kGroupAuthorizationFailed, "grant DescribeConfigs on the groups");
     if (cluster_.world().now() < next_description_) co_return fail(denied);
     SEALANE_CO_TRY(auto names, co_await candidates(std::move(known), deadline));
@@ -51,31 +55,47 @@ Task<Result<SettingsByGroup>> GroupSettingsReader::read(std::set<std::string> kn
         kafka::DescribeConfigsRequest request;
         for (; name != names.end() && request.resources.size() < kGroupConfigsAtOnce; ++name)
             request.resources.push_back({kGroupConfigResource, *name, std::nullopt});
-        SEALANE_CO_TRY(const auto response, co_await cluster_.send_any(std::move(request), deadline));
+        SEALANE_CO_TRY(
+            const auto response, co_await cluster_.send_any(std::move(request), deadline)
+        );
         for (const auto& one : response.results) {
-            if (one.error_code == denied.code() || one.error_code == ErrorCode::kClusterAuthorizationFailed) {
+            if (one.error_code == denied.code() ||
+                one.error_code == ErrorCode::kClusterAuthorizationFailed) {
                 next_description_ = cluster_.world().now() + kRepeatDeniedAfter;
                 co_return fail(denied);
             }
             // A broker that does not know the resource type calls the request invalid.
             if (one.error_code != ErrorCode::kNone && one.error_code != ErrorCode::kInvalidRequest)
-                co_return fail(refusal_of(one.error_code, one.error_message, "group " + one.resource_name));
+                co_return fail(
+                    refusal_of(one.error_code, one.error_message, "group " + one.resource_name)
+                );
             for (const auto& config : one.configs)
-                if (config.config_source == kSetOnGroup && config.value) all[one.resource_name][config.name] = *config.value;
+                if (config.config_source == kSetOnGroup && config.value)
+                    all[one.resource_name][config.name] = *config.value;
         }
     }
     co_return all;
 }
 
-Task<Status> change_group_settings(ClusterClient& cluster, std::string group, GroupSettings current, GroupSettings wanted, Instant deadline) {
+Task<Status> change_group_settings(
+    ClusterClient& cluster,
+    std::string group,
+    GroupSettings current,
+    GroupSettings wanted,
+    Instant deadline
+) {
     std::vector<ConfigChange> changes;
     for (const auto& [key, value] : wanted)
-        if (!current.contains(key) || current.at(key) != value) changes.push_back({key, ConfigChange::Operation::kSet, value});
+        if (!current.contains(key) || current.at(key) != value)
+            changes.push_back({key, ConfigChange::Operation::kSet, value});
     for (const auto& [key, value] : current)
-        if (!wanted.contains(key)) changes.push_back({key, ConfigChange::Operation::kDelete, std::nullopt});
+        if (!wanted.contains(key))
+            changes.push_back({key, ConfigChange::Operation::kDelete, std::nullopt});
     if (changes.empty()) co_return Status{};
     Admin admin(cluster);
-    co_return co_await admin.alter_configs({ConfigResource::Type::kGroup, std::move(group)}, std::move(changes), deadline);
+    co_return co_await admin.alter_configs(
+        {ConfigResource::Type::kGroup, std::move(group)}, std::move(changes), deadline
+    );
 }
 
 }  // namespace sealane::client

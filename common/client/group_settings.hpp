@@ -23,11 +23,16 @@ class GroupSettingsReader {
 
     explicit GroupSettingsReader(ClusterClient& cluster) : cluster_(cluster) {}
 
-    // Returns the selected groups that have settings. If the cluster does not list them to this principal, only `known` are checked. A cluster without group settings has none.
-    [[nodiscard]] runtime::Task<Result<SettingsByGroup>> read(std::set<std::string> known, Selects selects, Instant deadline);
+    // Returns the selected groups that have settings. If the cluster does not list them to this
+    // principal, only `known` are checked. A cluster without group settings has none.
+    [[nodiscard]] runtime::Task<Result<SettingsByGroup>> read(
+        std::set<std::string> known, Selects selects, Instant deadline
+    );
 
  private:
-    [[nodiscard]] runtime::Task<Result<std::set<std::string>>> candidates(std::set<std::string> known, Instant deadline);
+    [[nodiscard]] runtime::Task<Result<std::set<std::string>>> candidates(
+        std::set<std::string> known, Instant deadline
+    );
 
     ClusterClient& cluster_;
     // Brokers log each denied request, so it is not repeated before these times.
@@ -36,6 +41,12 @@ class GroupSettingsReader {
 };
 
 // Changes the group's settings from `current` to `wanted`.
-[[nodiscard]] runtime::Task<Status> change_group_settings(ClusterClient& cluster, std::string group, GroupSettings current, GroupSettings wanted, Instant deadline);
+[[nodiscard]] runtime::Task<Status> change_group_settings(
+    ClusterClient& cluster,
+    std::string group,
+    GroupSettings current,
+    GroupSettings wanted,
+    Instant deadline
+);
 
 }  // namespace sealane::client

@@ -42,15 +42,18 @@ Task<Result<GroupsOfTopics>> groups_of_topics(
     names.reserve(listed.size());
     for (const auto& group : listed) names.push_back(group.group_id);
     GroupTypes types = types_of_groups(listed);
-auto committed = co_await fetch_group_offsets(cluster, std::move(names), types, UnsetStart::kZero, deadline);
+    auto committed =
+        co_await fetch_group_offsets(cluster, std::move(names), types, UnsetStart::kZero, deadline);
     GroupsOfTopics groups;
     std::vector<std::string> without_offsets;
     for (const auto& group : listed) {
         auto& offsets = committed.at(group.group_id);
         const GroupKind kind = types[group.group_id].kind;
-// A cluster still lists its share groups after they were switched off.
-if (kind == GroupKind::kShare && !offsets && offsets.error().code() == ErrorCode::kUnsupportedVersion) continue;
-if (!offsets) co_return fail(offsets.error().in("group " + group.group_id));
+        // A cluster still lists its share groups after they were switched off.
+        if (kind == GroupKind::kShare && !offsets &&
+            offsets.error().code() == ErrorCode::kUnsupportedVersion)
+            continue;
+        if (!offsets) co_return fail(offsets.error().in("group " + group.group_id));
         std::erase_if(*offsets, [&topics](const auto& one) {
             return !topics.contains(one.first.topic);
         });

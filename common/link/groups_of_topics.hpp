@@ -11,7 +11,7 @@ namespace sealane::client {
 
 struct GroupOfTopics {
     bool has_members = false;
-GroupKind kind = GroupKind::kConsumer;
+    GroupKind kind = GroupKind::kConsumer;
     GroupOffsets offsets;
 };
 using GroupsOfTopics = std::map<std::string, GroupOfTopics>;

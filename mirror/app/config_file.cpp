@@ -21,7 +21,8 @@ namespace sealane::mirror {
 constexpr auto config_names(LinkKind) {
     return std::array{
         config::EnumName{LinkKind::kReplica, "replica"},
-        config::EnumName{LinkKind::kAggregate, "aggregate"}
+        config::EnumName{LinkKind::kAggregate, "aggregate"},
+        config::EnumName{LinkKind::kGroups, "groups"}
     };
 }
 constexpr auto config_names(HalfRole) {

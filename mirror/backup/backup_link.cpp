@@ -140,6 +140,7 @@ class BackupLink::Impl {
                 ? to_ms(world_.now() - started_)
                 : std::max<std::int64_t>(0, world_.wall().ms - context_.current_as_of.ms);
         status.warnings = harmful_rules_;
+        context_.source.group_settings().add_warning(status.warnings);
         if (!writers_.empty()) describe(*writers_.front(), status);
         if (writers_.size() > 1 && world_.wall().ms - writers_.back()->end().began.ms > to_ms(24h))
             status.warnings.push_back(

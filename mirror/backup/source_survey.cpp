@@ -425,16 +425,17 @@ Task<Status> BackupSource::read_groups_at(
     if (listed.error_code != ErrorCode::kNone) co_return fail(listed.error_code, "list groups");
     std::vector<std::string> names;
     client::GroupTypes others;
-for (const auto& group : listed.groups) {
-const auto type = client::classify_group(group.group_type, group.protocol_type);
+    for (const auto& group : listed.groups) {
+        const auto type = client::classify_group(group.group_type, group.protocol_type);
         // Patterns name a pair's groups as its applications do.
         const auto of_pair = config::PairKey::parse(group.group_id);
         const bool is_wanted = is_restore_group(group.group_id)
                                    ? !survey.marks_restores
                                    : groups_.takes(of_pair ? of_pair->key : group.group_id);
         if (!is_wanted) continue;
-if (type.kind == client::GroupKind::kConsumer || type.kind == client::GroupKind::kStreams) names.push_back(group.group_id);
-if (!type.name.empty()) others.emplace(group.group_id, type);
+        if (type.kind == client::GroupKind::kConsumer || type.kind == client::GroupKind::kStreams)
+            names.push_back(group.group_id);
+        if (!type.name.empty()) others.emplace(group.group_id, type);
     }
     // Sealane applies a transaction's offsets before the commit completes. The offsets of an open
     // transaction then do no harm.
@@ -445,9 +446,11 @@ if (!type.name.empty()) others.emplace(group.group_id, type);
     groups.merge(fetched.groups);
     unstable = std::move(fetched.unstable);
     SEALANE_CO_TRY(fetched, co_await fetch_groups(broker, survey, unstable, false));
-groups.merge(fetched.groups);
-const auto is_saved = [&survey](const std::string& topic) { return survey.topics.contains(topic) && !survey.roles.replicas.contains(topic); };
-co_return co_await add_typed_groups(cluster_, std::move(others), is_saved, groups, soon());
+    groups.merge(fetched.groups);
+    const auto is_saved = [&survey](const std::string& topic) {
+        return survey.topics.contains(topic) && !survey.roles.replicas.contains(topic);
+    };
+    co_return co_await add_typed_groups(cluster_, std::move(others), is_saved, groups, soon());
 }
 
 // Waiting for check_unchanged() pays only if the transactions are likely to stay open, as that of a
@@ -522,7 +525,7 @@ Task<Result<SourceRound>> BackupSource::round(const SourceSurvey& survey) {
     if (groups_.takes_nothing()) round.stale_groups_cause.clear();
     round.time = cluster_.world().wall();
     SEALANE_CO_CHECK(co_await check_unchanged(survey, unstable, round.groups));
-co_await group_settings_.add_to(round.groups, groups_, soon());
+    co_await group_settings_.add_to(round.groups, groups_, soon());
     co_return round;
 }
 

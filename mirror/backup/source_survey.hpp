@@ -6,9 +6,9 @@
 #include "common/client/log_extents.hpp"
 #include "common/client/transaction_list.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "mirror/backup/group_survey.hpp"
 #include "mirror/config/backup_config.hpp"
 #include "mirror/link/name_filter.hpp"
-#include "mirror/backup/group_survey.hpp"
 
 #include <map>
 #include <set>
@@ -70,6 +70,7 @@ class BackupSource {
     [[nodiscard]] runtime::Task<Result<SourceSurvey>> survey();
     // The topics that an earlier survey had, and that the mirror may no longer describe.
     [[nodiscard]] const std::set<std::string>& hidden_topics() const { return hidden_; }
+    [[nodiscard]] const GroupSettingsSurvey& group_settings() const { return group_settings_; }
     // For each selected partition that is not offline, and those of replicas only `with_replicas`.
     // `epochs` names the leader epochs whose ends are wanted.
     [[nodiscard]] runtime::Task<LogExtents> extents(
@@ -130,7 +131,7 @@ class BackupSource {
     client::ClusterClient& cluster_;
     NameFilter topics_;
     NameFilter groups_;
-GroupSettingsSurvey group_settings_{cluster_};
+    GroupSettingsSurvey group_settings_{cluster_};
     bool with_acls_;
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;

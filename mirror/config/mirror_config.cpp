@@ -127,6 +127,9 @@ Status validate_topic_keys(const HalfConfig& half) {
             "topic.config, replication.factor, alter.shared.topics and rename apply at the target; "
             "move them to the producer half"
         );
+    if (half.kind == LinkKind::kGroups && (half.groups_include.empty() || half.other_socket ||
+                                           !half.target_pair.empty() || half.acls))
+        return bad(half, "a groups link needs groups.include, and takes neither a pair nor acls");
     if (half.kind == LinkKind::kReplica && !half.renames.empty())
         return bad(half, "a replica keeps the topic's name; remove rename");
     if (half.kind == LinkKind::kReplica && half.topic_policy.alter_shared)

@@ -129,6 +129,7 @@ json::object whole(const LinkStatus& link) {
             {"target_group", group.target_group},
             {"offsets_written", group.offsets},
             {"reread_at_most", group.reread},
+            {"obstacle", group.obstacle},
             {"trouble", group.trouble}
         });
     out["topics"] = std::move(topics);

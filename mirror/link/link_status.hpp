@@ -67,6 +67,9 @@ struct GroupStatus {
     bool is_held_back = false;  // it has members at the target, which own its offsets
     // At the target, it would get at most so many of the records that it has read at the source.
     std::int64_t reread = 0;
+    // As in client::GroupObstacle; empty if the target serves this kind of group.
+    std::string obstacle = {};
+    bool loses_position = false;
 };
 
 // Access control entries that follow the source's.

@@ -2,6 +2,8 @@
 
 #include "common/kafka/records/versioned_record.hpp"
 
+#include <utility>
+
 namespace sealane::kafka {
 
 template struct MessageCodec<mirror::JournalHeader>;
@@ -39,6 +41,7 @@ std::optional<Offset> JournalEntry::decide(
     const std::optional<TargetCommit>& there,
     const GroupSync::Place& place
 ) {
+    if (place.by_roots) return decide_for_sibling(link, committed, there, place);
     const bool own = there && has_written(link, *there);
     is_checked = !there || there->offset <= place.offset || !may_skip(link, *there);
     const auto write = [&] {
@@ -66,6 +69,37 @@ std::optional<Offset> JournalEntry::decide(
         there->offset > place.offset && may_rewind && (was_ahead || (is_outdated && rewinds));
     if (!place.only_first && (advances || goes_back)) return write();
     if (place.arrived || !is_outdated) settle();
+    return std::nullopt;
+}
+
+std::optional<Offset> JournalEntry::decide_for_sibling(
+    std::string_view link,
+    const GroupSync::Committed& committed,
+    const std::optional<TargetCommit>& there,
+    const GroupSync::Place& place
+) {
+    const bool own = there && has_written(link, *there);
+    const auto write = [&](Offset offset) {
+        written = offset;
+        written_before = own ? there->offset : kNoOffset;
+        return offset;
+    };
+    const Offset before = std::exchange(source, committed.offset);
+    if (!there) {
+        // An echo fills a rebuilt cluster, but does not restore a deleted or expired group.
+        if (committed.is_echo && is_checked && !committed.has_members) return std::nullopt;
+        return write(*place.by_roots);
+    }
+    is_checked = true;
+    if (committed.is_echo || there->offset != outdated) settle();
+    if (!committed.is_echo && source != before) {
+        rewinds = rewinds || source < before;
+        outdated = there->offset;
+    }
+    if (rewinds && *place.by_roots < there->offset) return write(*place.by_roots);
+    rewinds = false;
+    if (there->offset < place.offset && (own || there->offset == outdated))
+        return write(place.offset);
     return std::nullopt;
 }
 

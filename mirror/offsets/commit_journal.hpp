@@ -74,6 +74,7 @@ struct JournalEntry {
     Offset outdated = kNoOffset;
     bool rewinds = false;  // even by a lower offset
     // The target's commit is known not to pass unread records. Version 0.3.0 drops this field.
+    // In a groups link, it says that the target has had a commit.
     bool is_checked = false;
     static void fields(auto& io, auto& m) {
         io.field("Source", m.source, kafka::Since{0});
@@ -90,6 +91,13 @@ struct JournalEntry {
     [[nodiscard]] static JournalEntry unchanged(const GroupSync::Committed& committed);
     // The offset that `link` has to commit, or nothing. Store the entry before committing.
     [[nodiscard]] std::optional<Offset> decide(
+        std::string_view link,
+        const GroupSync::Committed& committed,
+        const std::optional<TargetCommit>& there,
+        const GroupSync::Place& place
+    );
+    // The same for a groups link, where both clusters hold one group's place in the same records.
+    [[nodiscard]] std::optional<Offset> decide_for_sibling(
         std::string_view link,
         const GroupSync::Committed& committed,
         const std::optional<TargetCommit>& there,

@@ -12,6 +12,7 @@
 // Offsets are never beyond the target's data: until that has come, a group stands at its end.
 
 #include "common/base/ids.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 
 #include <map>
 #include <optional>
@@ -56,7 +57,9 @@ class GroupSync {
         Offset offset;  // at the source
         std::string metadata;
         std::optional<Upstream> upstream = std::nullopt;
-        bool is_echo = false;  // the link in the opposite direction has made this commit
+        bool is_echo = false;      // the link in the opposite direction has made this commit
+        bool has_members = false;  // known only for an echo
+        std::optional<std::vector<kafka::RootPosition>> roots = std::nullopt;
         friend bool operator==(const Committed&, const Committed&) = default;
     };
     // All offsets of the group. The source has deleted any others, as it does with their topic.
@@ -77,6 +80,9 @@ class GroupSync {
         bool only_first = false;
         // The log ends there; what is committed beyond it is of a log that is gone.
         Offset log_end{INT64_MAX};
+        // Only a groups link sets this: the place if the target's own commit does not count as
+        // read.
+        std::optional<Offset> by_roots = std::nullopt;
     };
     // The offset to write, nothing when there is nothing to do.
     [[nodiscard]] std::optional<Offset> decide(

@@ -2,7 +2,8 @@
 // ReverseOffsets: what the source side of an aggregate link learns from the aggregate links that
 // lead from its target into its own cluster (active/active). It recognizes their commits, which
 // must not travel back, and translates offsets in their copies into the target's own offsets. It
-// asks its own cluster only.
+// asks its own cluster only. For a groups link, all groups links into the cluster are reverse
+// links.
 
 #include "common/client/groups_committed.hpp"
 #include "common/link/link_positions.hpp"

@@ -22,7 +22,7 @@ using runtime::Task;
 namespace {
 constexpr Duration kReportEvery = 1s;
 constexpr Duration kLookAtWriter = 500ms;
-constexpr int kConfigsEvery = 5;  // rounds of topics
+constexpr int kConfigsEvery = 5;  // rounds of topics, or of groups
 // The end of a partition that is read was told so long ago at most: a quiet leader answers each
 // second.
 constexpr Duration kEndsHold = 2s;
@@ -336,8 +336,9 @@ void SourceSession::send_ends(BrokerId group, std::vector<Ends> report) {
 }
 
 Task<void> SourceSession::group_loop() {
-    while (!tasks_.stopping()) {
+    for (int round = 0; !tasks_.stopping();) {
         const Status told = co_await tell_groups();
+        if (told && round++ % kConfigsEvery == 0) co_await report_group_settings();
         if (!told) permissions_.note(SourcePermissions::Part::kGroups, told);
         if (!told && !tasks_.stopping())
             log_.warning(
@@ -387,19 +388,40 @@ Task<Status> SourceSession::tell_groups() {
     if (confirms_changes_)
         for (const auto& [name, told] : told_groups_)
             if (!told.offsets.empty() && !known.contains(name)) names.push_back(name);
+    group_types_ = client::types_of_groups(listed);
     // Those without an answer have a coordinator that moves; the next round has them.
-    auto committed = co_await client::fetch_all_committed(
-        context_.cluster, std::move(names), context_.world.now() + kPatience
+    auto committed = co_await client::fetch_group_offsets(
+        context_.cluster,
+        std::move(names),
+        group_types_,
+        client::UnsetStart::kZero,
+        context_.world.now() + kPatience
     );
     for (const auto& [listed_name, name] : of_pairs) {
         merge_pair_group(committed, listed_name, name);
         context_.cluster.forget_coordinator(listed_name);  // no later round knows this name
     }
-    if (reverse_) SEALANE_CO_CHECK(co_await reverse_->refresh(committed));
+    co_return co_await report_offsets(committed, with_members);
+}
+
+Task<Status> SourceSession::report_offsets(
+    const ReverseOffsets::AllCommitted& committed, const std::set<std::string>& with_members
+) {
+    Status all_read;
+    if (reverse_) {
+        SEALANE_CO_CHECK(co_await reverse_->refresh(committed));
+        const bool is_sibling = context_.half.kind == LinkKind::kGroups;
+        const auto needs_roots = [&](const TopicPartition& partition, Offset offset) {
+            return topics_.takes(partition.topic) && asked_topics_.takes(partition.topic) &&
+                   (is_sibling || !reverse_->upstream_of(partition, offset).empty());
+        };
+        // Active/active also works with clusters that store no roots.
+        const Status translated = co_await root_positions_.refresh(committed, needs_roots);
+        if (is_sibling) all_read = translated;
+    }
     SEALANE_CO_CHECK(check_source_id());
     if (!committed.empty()) SEALANE_CO_CHECK(co_await changes_.check_not_restored());
     Groups changed;
-    Status all_read;
     for (const auto& [name, offsets] : committed) {
         if (offsets) take_group(name, *offsets, with_members.contains(name), changed);
         if (!offsets) all_read = fail(offsets.error().in("group " + name));
@@ -413,6 +435,27 @@ Task<Status> SourceSession::tell_groups() {
     std::erase_if(told_groups_, [&](const auto& told) { return !committed.contains(told.first); });
     if (!changed.groups.empty()) stream_->send(changed);
     co_return Status{};
+}
+
+Task<void> SourceSession::report_group_settings() {
+    const auto selects = [this](const std::string& listed_name) {
+        const auto key = config::PairKey::parse(listed_name);
+        const std::string_view name = key ? key->key : listed_name;
+        return groups_.takes(name) && asked_groups_.takes(name);
+    };
+    const auto names = std::views::keys(told_groups_);
+    const auto read = co_await group_settings_.read(
+        {names.begin(), names.end()}, selects, context_.world.now() + kPatience
+    );
+    if (!check_source_id()) co_return;
+    Groups report{{}, {true, {}, read ? "" : read.error().to_string()}};
+    for (const auto& [group, settings] : read.value_or(client::SettingsByGroup{}))
+        for (const auto& [key, value] : settings)
+            report.settings.all.push_back({group, key, value});
+    if (report.settings == reported_group_settings_ || !co_await changes_.check_not_restored())
+        co_return;
+    reported_group_settings_ = report.settings;
+    stream_->send(report);
 }
 
 Task<Status> SourceSession::report_changed_topics() {
@@ -447,14 +490,21 @@ void SourceSession::take_group(
 ) {
     Groups::Group now;
     now.name = name;
+    const auto type = group_types_.find(name);
+    if (type != group_types_.end()) now.type = type->second.name;
+    const bool is_share =
+        type != group_types_.end() && type->second.kind == client::GroupKind::kShare;
+    std::vector<Groups::Offsets>& offsets = is_share ? now.start_offsets : now.offsets;
     const bool both_ways = reverse_ && reverse_->replicates(name);
     for (const auto& [partition, commit] : committed) {
         const bool is_echo = reverse_ && reverse_->is_echo(name, partition, commit);
         const bool leaves = topics_.takes(partition.topic) && asked_topics_.takes(partition.topic);
-        if (leaves)
-            now.offsets.push_back(
+        if (leaves) {
+            offsets.push_back(
                 {partition.topic, partition.partition, commit.offset, commit.metadata, is_echo}
             );
+            root_positions_.add_to(offsets.back());
+        }
         if (!reverse_ || (!leaves && !both_ways)) continue;
         for (Groups::Upstream& upstream : reverse_->upstream_of(partition, commit.offset)) {
             upstream.is_echo = is_echo;
@@ -476,6 +526,7 @@ Task<void> SourceSession::say_farewell(Farewell farewell) {
         if (co_await tell_topics(true)) flushed_epoch_ = farewell.epoch;
         const LeavingNames names{topics_, asked_topics_, groups_, asked_groups_};
         if (tells_rights_) co_await rights_.tell(names, *stream_);
+        if (!groups_.takes_nothing()) co_await report_group_settings();
     }
     if (!groups_.takes_nothing()) (void)co_await tell_groups();
     if (pair_)

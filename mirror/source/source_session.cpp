@@ -90,6 +90,11 @@ void SourceSession::start_leader_tasks() {
     if (pair_) tasks_.spawn([this] { return pair_loop(); });
     if (sends_views_) tasks_.spawn([this] { return send_pair_views(context_, *stream_, tasks_); });
     if (only_looks_) return;
+    if (context_.half.kind == LinkKind::kGroups) {
+        tasks_.spawn([this] { return topic_loop(); });
+        tasks_.spawn([this] { return group_loop(); });
+        return;
+    }
     const bool serves_standby = target_state_.reign > 0 && !target_state_.writes;
     if (!serves_standby) {
         for (RecordFeed& feed : feeds_) feed.start();
@@ -234,6 +239,7 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
     const bool has_pair = !hello.pair_links.empty() || !hello.target.empty();
     if (context_.half.kind == LinkKind::kAggregate && !has_pair && !hello.target_cluster_id.empty())
         reverse_.emplace(context_, hello.target_cluster_id);
+    if (context_.half.kind == LinkKind::kGroups) reverse_.emplace(context_, kSiblingSourceId);
     if (context_.half.kind != LinkKind::kReplica) co_return;
     target_cluster_id_ = hello.target_cluster_id;
     scope_.patterns = {{context_.half.topics_include, context_.half.topics_exclude}};
@@ -307,7 +313,8 @@ Status SourceSession::take(const Frame& frame) {
         SEALANE_TRY(RecordFeed* const feed, feed_of(credit->route.channel));
         SEALANE_CHECK(feed->on_credit(*credit));
     } else if (const auto* what = std::get_if<Assign>(&frame)) {
-        if (!topics_.takes(what->topic) || !asked_topics_.takes(what->topic))
+        if (!topics_.takes(what->topic) || !asked_topics_.takes(what->topic) ||
+            context_.half.kind == LinkKind::kGroups)
             return fail(ErrorCode::kMalformed, "assignment of a topic that may not leave");
         SEALANE_TRY(RecordFeed* const feed, feed_of(what->route.channel));
         feed->assign(*what);

@@ -2,7 +2,8 @@
 // SourceSession: one target side's control connection, and the feeds of its channels. It reports
 // the source's topics, log ends and group offsets. A worker's session only serves records.
 
-#include "common/client/groups_committed.hpp"
+#include "common/client/group_kinds.hpp"
+#include "common/client/group_settings.hpp"
 #include "common/client/log_extents.hpp"
 #include "common/runtime/turn_lock.hpp"
 #include "mirror/link/cluster_watch.hpp"
@@ -10,6 +11,7 @@
 #include "mirror/source/local_settings.hpp"
 #include "mirror/source/record_feed.hpp"
 #include "mirror/source/reverse_offsets.hpp"
+#include "mirror/source/root_positions.hpp"
 #include "mirror/source/source_changes.hpp"
 #include "mirror/source/source_fence.hpp"
 #include "mirror/source/source_hold.hpp"
@@ -90,6 +92,10 @@ class SourceSession {
     );
     [[nodiscard]] runtime::Task<void> group_loop();
     [[nodiscard]] runtime::Task<Status> tell_groups();
+    [[nodiscard]] runtime::Task<Status> report_offsets(
+        const ReverseOffsets::AllCommitted& committed, const std::set<std::string>& with_members
+    );
+    [[nodiscard]] runtime::Task<void> report_group_settings();
     // These two are SourceChanges::Reports.
     [[nodiscard]] runtime::Task<Status> report_changed_topics();
     [[nodiscard]] runtime::Task<Status> report_changed_groups(std::vector<std::string> names);
@@ -159,6 +165,10 @@ class SourceSession {
     std::set<Uuid> listed_;       // in the last round
     std::set<BrokerId> telling_;  // ends are asked of them
     std::map<std::string, Groups::Group> told_groups_;
+    client::GroupTypes group_types_;  // as last listed
+    RootPositions root_positions_{context_.cluster};
+    client::GroupSettingsReader group_settings_{context_.cluster};
+    Groups::Settings reported_group_settings_;
     std::vector<std::string> fetched_groups_;  // in the last round
 };
 

@@ -64,9 +64,18 @@ GroupKeeper::GroupKeeper(LinkBoard& board)
 void GroupKeeper::forget_source() {
     sync_ = GroupSync(board_.context.half.link);
     journal_.forget();
+    settings_.forget_source();
+    types_.clear();
+    // A group that was deleted meanwhile is never reported again, so nothing else would end its
+    // error. The names stay until the first report, because replicated ACLs depend on them.
+    for (auto& [group, status] : status_)
+        status = {status.group, status.target_group, status.offsets, ""};
+    awaits_report_ = true;
 }
 
 void GroupKeeper::on_groups(const Groups& groups) {
+    if (std::exchange(awaits_report_, false)) at_source_.clear();
+    settings_.on_report(groups.settings);
     for (const Groups::Group& group : groups.groups) {
         // An older source may report them. The standby would refuse them until each round times
         // out.
@@ -76,7 +85,15 @@ void GroupKeeper::on_groups(const Groups& groups) {
         GroupStatus& status = status_[group.name];
         status.group = group.name;
         status.target_group = target_group(group.name);
-        if (group.offsets.empty() && group.upstream.empty()) {
+        if (group.type.empty()) {
+            types_.erase(group.name);
+            status.obstacle.clear();
+            status.loses_position = false;
+        } else if (types_.insert_or_assign(group.name, client::classify_group(group.type)).second) {
+            has_new_type_ = true;
+        }
+        if (group.offsets.empty() && group.start_offsets.empty() && group.upstream.empty() &&
+            kind_of(group.name) != client::GroupKind::kUnknown) {
             at_source_.erase(status.target_group);
             forget_error(status);
             status.reread = 0;
@@ -85,7 +102,8 @@ void GroupKeeper::on_groups(const Groups& groups) {
         }
         std::vector<GroupSync::Committed> commits = commits_of(group);
         // Otherwise the two links would restore an abandoned or deleted group forever.
-        if (!group.has_members) std::erase_if(commits, [](const auto& one) { return one.is_echo; });
+        if (!group.has_members && !is_sibling())
+            std::erase_if(commits, [](const auto& one) { return one.is_echo; });
         sync_.on_source(group.name, commits);
     }
 }
@@ -99,19 +117,23 @@ std::vector<GroupSync::Committed> GroupKeeper::commits_of(const Groups::Group& g
     }
     std::vector<GroupSync::Committed> commits;
     std::set<TopicPartition> replicated;
-    for (const Groups::Offsets& one : group.offsets) {
+    const bool is_share = kind_of(group.name) == client::GroupKind::kShare;
+    for (const Groups::Offsets& one : is_share ? group.start_offsets : group.offsets) {
         GroupSync::Committed& commit = commits.emplace_back();
         commit.which = {group.name, {one.topic, one.partition}};
         commit.offset = one.offset;
         commit.metadata = one.metadata;
         commit.is_echo = one.is_echo;
+        commit.has_members = group.has_members;
+        if (one.has_roots) commit.roots = one.roots;
         const auto both = upstream.find({half.target_topic_of(one.topic), one.partition});
         if (both == upstream.end()) continue;
         replicated.insert(both->first);
         commit.upstream = upstream_in(*both->second);
         commit.is_echo = one.is_echo && both->second->is_echo;
     }
-    if (!group.both_ways || !half.group_prefix.empty() || !is_aggregate()) return commits;
+    if (!group.both_ways || !half.group_prefix.empty() || half.kind != LinkKind::kAggregate)
+        return commits;
     for (const auto& [partition, one] : upstream) {
         if (replicated.contains(partition)) continue;
         const GroupPartition which{group.name, partition, true};
@@ -128,6 +150,10 @@ std::optional<TopicPartition> GroupKeeper::target_of(const GroupSync::Committed&
     if (one.upstream && one.upstream->offset < Offset(0)) return std::nullopt;
     const TopicPartition& source = one.which.source;
     if (one.which.is_upstream) return source;
+    if (is_sibling()) {
+        if (!sibling_topics_.takes(source.topic)) return std::nullopt;
+        return TopicPartition{board_.context.half.target_topic_of(source.topic), source.partition};
+    }
     const auto carried = board_.copies.find({source.topic, source.partition});
     if (carried == board_.copies.end() || one.offset < carried->second.others_end)
         return std::nullopt;
@@ -149,12 +175,55 @@ Task<void> GroupKeeper::follow() {
         return true;
     });
     if (!board_.running() || filter_.takes_nothing()) co_return;
-    const auto turn = co_await round_lock_.take();
     const bool all = round_++ % kAllEvery == 0;
-    if (is_aggregate()) co_await journal_.open();
-    if (is_failback_link(board_.context.half) && !board_.copies.empty())
-        co_await add_groups_of_pair();
-    co_await follow_groups(sync_.groups(all ? GroupSync::Which::kAll : GroupSync::Which::kMoved));
+    {
+        const auto turn = co_await round_lock_.take();
+        if (is_aggregate()) co_await journal_.open();
+        if (is_failback_link(board_.context.half) && !board_.copies.empty())
+            co_await add_groups_of_pair();
+        co_await find_obstacles();
+        co_await follow_groups(sync_.groups(all ? GroupSync::Which::kAll : GroupSync::Which::kMoved)
+        );
+    }
+    // Commits that wait for a synchronous standby do not wait for this.
+    if (std::exchange(has_new_type_, false) || all || settings_.has_new_report())
+        co_await follow_settings();
+}
+
+client::GroupKind GroupKeeper::kind_of(const std::string& group) const {
+    const auto found = types_.find(group);
+    return found == types_.end() ? client::GroupKind::kConsumer : found->second.kind;
+}
+
+bool GroupKeeper::reads_copies(const std::string& group) const {
+    if (kind_of(group) == client::GroupKind::kUnknown) return !board_.copies.empty();
+    return std::ranges::any_of(sync_.committed(group), [this](const auto& one) {
+        return target_of(one).has_value();
+    });
+}
+
+Task<void> GroupKeeper::find_obstacles() {
+    if (types_.empty()) co_return;
+    client::Admin admin(board_.context.cluster);
+    const auto served = co_await admin.api_versions(std::nullopt, board_.world().now() + kPatience);
+    if (!served) co_return;
+    for (const auto& [group, type] : types_) {
+        const auto status = status_.find(group);
+        if (status == status_.end()) continue;
+        auto obstacle =
+            client::obstacle_for_group(group, type, board_.context.half.cluster, *served);
+        if (!reads_copies(group)) obstacle.reset();
+        status->second.obstacle = obstacle ? obstacle->text : "";
+        status->second.loses_position = obstacle && obstacle->loses_position;
+    }
+}
+
+Task<void> GroupKeeper::follow_settings() {
+    GroupSettingsKeeper::Readers readers;
+    for (const auto& [group, status] : status_)
+        if (!status.loses_position && !config::PairKey::parse(group) && reads_copies(group))
+            readers.emplace(group, kind_of(group));
+    return settings_.follow(std::move(readers));
 }
 
 // A pair's coordinator reads the cluster's offsets only for a group that it does not have yet.
@@ -272,9 +341,10 @@ void GroupKeeper::note_error(const std::string& group, const Error& error) {
 Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
     sync_.set_source_decides(board_.target_was_primary() || board_.confirms);
     compared_.clear();
+    unplaced_.clear();
     round_status_ = {};
     co_await read_target(std::move(groups));
-    co_await find_places();
+    co_await (is_sibling() ? find_sibling_places() : find_places());
     if (!board_.running()) co_return;
     std::vector<std::string> read;
     for (auto& [group, offsets] : compared_) {
@@ -289,6 +359,7 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
         kGroupsAtOnce
     );
     for (const std::string& group : read) count_reread(group);
+    for (const auto& [group, error] : unplaced_) note_error(group, error);
     journal_.expire(at_source_);
     co_await journal_.flush();
 }
@@ -300,7 +371,7 @@ Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
         for (GroupSync::Committed& one : sync_.committed(group))
             if (auto target = target_of(one))
                 offsets.push_back({std::move(one), *std::move(target)});
-        if (offsets.empty()) {
+        if (offsets.empty() || status_[group].loses_position) {
             forget_error(status_[group]);
             status_[group].reread = 0;
             continue;
@@ -309,9 +380,17 @@ Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
         compared_.emplace(std::move(group), std::move(offsets));
     }
     std::vector<std::string> asked;
-    for (const auto& [target, group] : by_target) asked.push_back(target);
-    const auto committed = co_await client::fetch_all_committed(
-        board_.context.cluster, std::move(asked), board_.world().now() + kPatience
+    client::GroupTypes types;
+    for (const auto& [target, group] : by_target) {
+        asked.push_back(target);
+        if (types_.contains(group)) types.emplace(target, types_.at(group));
+    }
+    const auto committed = co_await client::fetch_group_offsets(
+        board_.context.cluster,
+        std::move(asked),
+        std::move(types),
+        client::UnsetStart::kOmit,
+        board_.world().now() + kPatience
     );
     for (const auto& [target, offsets] : committed) {
         const std::string& group = by_target.at(target);
@@ -358,6 +437,7 @@ void GroupKeeper::count_reread(const std::string& group) {
         if (!one.place || one.source.is_echo) continue;
         const Offset before = one.there ? one.there->offset : Offset(0);
         const Offset now = status.trouble.empty() ? one.commit.value_or(before) : before;
+        if (one.reread_from.contains(now)) sum += one.reread_from.at(now);
         const std::int64_t most = now < before ? INT64_MAX : one.read_after_there;
         sum += std::max<std::int64_t>(0, std::min(one.read_end - now, most));
     }
@@ -372,13 +452,15 @@ Task<void> GroupKeeper::write(std::string group) {
         if (one.commit &&
             (!commits.contains(one.target) || *one.commit < commits.at(one.target).offset))
             commits[one.target] = {*one.commit, kNoLeaderEpoch, sync_.metadata_for(one.source)};
-    if (commits.empty()) forget_error(status_[group]);
-    if (commits.empty() || !board_.running()) co_return;
-    const Status done = co_await client::commit_offsets(
+    if (commits.empty() && !unplaced_.contains(group)) forget_error(status_[group]);
+    // The kind of a group that was deleted during the round is no longer known.
+    if (commits.empty() || !board_.running() || !at_source_.contains(target_group(group)))
+        co_return;
+    const Status done = co_await client::set_group_offsets(
         board_.context.cluster,
         target_group(group),
+        kind_of(group),
         std::move(commits),
-        {},
         board_.world().now() + kPatience
     );
     GroupStatus& status = status_[group];
@@ -387,7 +469,7 @@ Task<void> GroupKeeper::write(std::string group) {
         note_error(group, done.error());
         co_return;
     }
-    forget_error(status);
+    if (!unplaced_.contains(group)) forget_error(status);
     for (const Compared& one : offsets) {
         if (!one.commit) continue;
         ++status.offsets;
@@ -400,6 +482,18 @@ std::vector<GroupStatus> GroupKeeper::status() const {
     std::vector<GroupStatus> all;
     for (const auto& [name, status] : status_) all.push_back(status);
     return all;
+}
+
+void GroupKeeper::add_warnings(std::vector<std::string>& warnings) const {
+    settings_.add_warnings(warnings);
+    for (const std::string& topic : compacted_)
+        if (merged_topics_.contains(topic))
+            warnings.push_back(
+                topic +
+                " is compacted and merges several sites, so a key that two sites write may end "
+                "with a different value in each region; give each site its own keys, or its own "
+                "topic with target_topic"
+            );
 }
 
 std::vector<std::string> GroupKeeper::names() const {

@@ -7,6 +7,7 @@
 #include "common/runtime/turn_lock.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/offsets/group_sync.hpp"
+#include "mirror/target/group_settings_keeper.hpp"
 #include "mirror/target/journal_keeper.hpp"
 #include "mirror/target/kafka/earlier_records.hpp"
 #include "mirror/target/link_board.hpp"
@@ -18,6 +19,8 @@ class GroupKeeper {
     explicit GroupKeeper(LinkBoard& board);
 
     void on_groups(const Groups& groups);
+    // A groups link replicates no topics. This returns the report without them.
+    [[nodiscard]] Topics on_sibling_topics(const Topics& report);
     // A new session reports all groups again.
     void forget_source();
     // One round: reads what the target has, translates, writes.
@@ -26,6 +29,7 @@ class GroupKeeper {
     // synchronous topics, or refuses them for good.
     [[nodiscard]] runtime::Task<Status> confirm(const Changes& frame);
     [[nodiscard]] std::vector<GroupStatus> status() const;
+    void add_warnings(std::vector<std::string>& warnings) const;
     [[nodiscard]] std::vector<std::string> names() const;  // at the source
 
  private:
@@ -41,6 +45,7 @@ class GroupKeeper {
         Offset read_end{0};
         // The same records are at most so many from `there` on, counted in the source's offsets.
         std::int64_t read_after_there = INT64_MAX;
+        std::map<Offset, std::int64_t> reread_from = {};  // a groups link counts with this instead
     };
     using Some = std::vector<Compared*>;
 
@@ -49,8 +54,13 @@ class GroupKeeper {
     [[nodiscard]] std::optional<TopicPartition> target_of(const GroupSync::Committed& one) const;
     [[nodiscard]] JournalKey journal_key(const Compared& one) const;
     [[nodiscard]] bool is_aggregate() const {
-        return board_.context.half.kind == LinkKind::kAggregate;
+        return board_.context.half.kind != LinkKind::kReplica;
     }
+    [[nodiscard]] bool is_sibling() const { return board_.context.half.kind == LinkKind::kGroups; }
+    [[nodiscard]] client::GroupKind kind_of(const std::string& group) const;
+    [[nodiscard]] bool reads_copies(const std::string& group) const;
+    [[nodiscard]] runtime::Task<void> find_obstacles();
+    [[nodiscard]] runtime::Task<void> follow_settings();
     [[nodiscard]] runtime::Task<void> add_groups_of_pair();
     [[nodiscard]] runtime::Task<void> follow_groups(std::vector<std::string> groups);
     [[nodiscard]] runtime::Task<Status> follow_deletions(const Changes& frame);
@@ -69,6 +79,11 @@ class GroupKeeper {
     // The records below `copied_end` count as read.
     [[nodiscard]] runtime::Task<void> translate_from(Some all, Offset copied_end);
     [[nodiscard]] runtime::Task<void> translate_foreign(Some all);
+    // In group_siblings.cpp: places by the roots of the records.
+    [[nodiscard]] runtime::Task<void> find_sibling_places();
+    // These two take the offsets of one partition.
+    [[nodiscard]] runtime::Task<void> place_in_sibling(Some all);
+    [[nodiscard]] runtime::Task<void> advance_by_roots(Some all);
     // Keeps the places in an aggregate of Apache Kafka before the records of other producers.
     [[nodiscard]] runtime::Task<void> hold_back_foreign(Some all);
     [[nodiscard]] Offset read_at_target(const Compared& one) const;
@@ -81,10 +96,20 @@ class GroupKeeper {
     NameFilter filter_;
     GroupSync sync_;
     JournalKeeper journal_;
+    GroupSettingsKeeper settings_{board_, filter_};
+    NameFilter sibling_topics_{
+        board_.context.half.topics_include, board_.context.half.topics_exclude
+    };
+    std::set<std::string> compacted_;      // those of them that the source compacts
+    std::set<std::string> merged_topics_;  // those with records of several sites
+    client::GroupTypes types_;
+    bool has_new_type_ = false;
+    bool awaits_report_ = false;  // the first one of a session
     EarlierRecords earlier_{board_.context.cluster};
     int round_ = 0;
     runtime::TurnLock round_lock_{board_.world().waits()};
-    Status round_status_;  // an error of this round that a retry may end
+    std::map<std::string, Error> unplaced_;  // in this round, by group
+    Status round_status_;                    // an error of this round that a retry may end
     std::map<std::string, std::vector<Compared>> compared_;  // in this round, by group
     std::set<std::string> at_source_;  // the groups that have offsets there, by target name
     std::map<std::string, GroupStatus> status_;

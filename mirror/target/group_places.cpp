@@ -170,6 +170,7 @@ Offset GroupKeeper::trusted_commit(const Compared& one) const {
 
 Task<void> GroupKeeper::translate(Some all) {
     co_await translate_from(all, Offset(0));
+    co_await advance_by_roots(all);
     const TopicPartition source = all.front()->source.which.source;
     const auto carried = board_.copies.find({source.topic, source.partition});
     if (carried == board_.copies.end() || carried->second.others_end == kNoOffset) co_return;

@@ -338,7 +338,8 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
                 " as one of two targets: upgrade the source's mirror and update its configuration"
         );
     if (targets_) targets_->on_welcome(*welcome);
-    board_.source_cluster_id = welcome->cluster_id;
+    board_.source_cluster_id =
+        half.kind == LinkKind::kGroups ? kSiblingSourceId : welcome->cluster_id;
     lost_topics_ = welcome->lost_topics;
     if (reign_ != welcome->pair.reign) {
         reign_ = welcome->pair.reign;
@@ -359,7 +360,8 @@ Task<Status> ProducerHalf::register_link() {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = board_.context.half.link;
     request.operation = kafka::kLinkUpsert;
-    request.kind = static_cast<std::int8_t>(board_.context.half.kind);
+    request.kind = board_.context.half.kind == LinkKind::kReplica ? kafka::kReplicaLink
+                                                                  : kafka::kAggregateLink;
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
     if (!is_far_link(board_.context.half)) request.topics = lost_topics_;
@@ -441,7 +443,8 @@ Task<Status> ProducerHalf::read_loop() {
 
 Status ProducerHalf::take(const Frame& frame) {
     if (const auto* topics = std::get_if<Topics>(&frame)) {
-        topics_.on_topics(*topics);
+        const bool is_sibling = board_.context.half.kind == LinkKind::kGroups;
+        topics_.on_topics(is_sibling ? groups_.on_sibling_topics(*topics) : *topics);
     } else if (const auto* groups = std::get_if<Groups>(&frame)) {
         groups_.on_groups(*groups);
     } else if (const auto* rights = std::get_if<Rights>(&frame)) {

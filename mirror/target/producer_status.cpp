@@ -247,8 +247,29 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
         if (!topic.unapplied.empty()) omissions.push_back(which + topic.unapplied);
         if (topic.failure.stalls(now, limit)) omissions.push_back(which + topic.trouble);
     }
+    groups_.add_warnings(status.warnings);
+    const LinkKind kind = board_.context.half.kind;
     for (const GroupStatus& group : status.groups) {
-        if (group.is_held_back || group.reread > 0)
+        // A standby must be able to take over every group.
+        if (group.loses_position)
+            (kind == LinkKind::kReplica ? omissions : status.warnings)
+                .push_back(
+                    group.obstacle +
+                    "; let it finish its backlog, and delete it or exclude it from the link's "
+                    "groups"
+                );
+        else if (!group.obstacle.empty())
+            status.warnings.push_back(group.obstacle);
+        if (kind == LinkKind::kGroups && !group.is_held_back && group.reread > 0)
+            status.warnings.push_back(concat(
+                "group ",
+                group.target_group,
+                " would reread at most ",
+                group.reread,
+                group.reread == 1 ? " record at " : " records at ",
+                target
+            ));
+        else if (group.is_held_back || group.reread > 0)
             status.warnings.push_back(held_back_text(group, target));
         if (!group.failure.stalls(now, limit)) continue;
         omissions.push_back(

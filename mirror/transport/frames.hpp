@@ -31,6 +31,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/kafka/messages/pair_changes.hpp"
 #include "common/kafka/messages/pair_sync_state.hpp"
 #include "common/kafka/records/link_note.hpp"
@@ -286,12 +287,16 @@ struct Groups {
         Offset offset{};
         std::string metadata;
         bool is_echo = false;  // an aggregate link from this link's target has made the commit
+        bool has_roots = false;
+        std::vector<kafka::RootPosition> roots = {};  // the commit, in the offsets of each root
         static void fields(auto& io, auto& m) {
             io.field("Topic", m.topic, kafka::Since{0});
             io.field("Partition", m.partition, kafka::Since{0});
             io.field("Offset", m.offset, kafka::Since{0});
             io.field("Metadata", m.metadata, kafka::Since{0});
             io.field("IsEcho", m.is_echo, kafka::Since{0}, kafka::Tagged{0});
+            io.field("HasRoots", m.has_roots, kafka::Since{0}, kafka::Tagged{95});
+            io.field("Roots", m.roots, kafka::Since{0}, kafka::Tagged{96});
         }
         friend bool operator==(const Offsets&, const Offsets&) = default;
     };
@@ -320,17 +325,48 @@ struct Groups {
         // These two are set only if an aggregate link leads from the target to the source.
         bool both_ways = false;  // that link replicates the group too, under its own name
         bool has_members = false;
+        std::string type = {};  // the name of a client::GroupType
+        // A share group has these instead of `offsets`, which an older target side would commit.
+        std::vector<Offsets> start_offsets = {};
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Offsets", m.offsets, kafka::Since{0});
             io.field("Upstream", m.upstream, kafka::Since{0}, kafka::Tagged{0});
             io.field("BothWays", m.both_ways, kafka::Since{0}, kafka::Tagged{1});
             io.field("HasMembers", m.has_members, kafka::Since{0}, kafka::Tagged{2});
+            io.field("Type", m.type, kafka::Since{0}, kafka::Tagged{95});
+            io.field("StartOffsets", m.start_offsets, kafka::Since{0}, kafka::Tagged{96});
         }
         friend bool operator==(const Group&, const Group&) = default;
     };
+    struct Setting {
+        std::string group;
+        std::string name;
+        std::string value;
+        static void fields(auto& io, auto& m) {
+            io.field("Group", m.group, kafka::Since{0});
+            io.field("Name", m.name, kafka::Since{0});
+            io.field("Value", m.value, kafka::Since{0});
+        }
+        friend bool operator==(const Setting&, const Setting&) = default;
+    };
+    struct Settings {
+        bool is_reported = false;
+        std::vector<Setting> all = {};
+        std::string error = {};  // if set, the last report still holds
+        static void fields(auto& io, auto& m) {
+            io.field("IsReported", m.is_reported, kafka::Since{0});
+            io.field("All", m.all, kafka::Since{0});
+            io.field("Error", m.error, kafka::Since{0});
+        }
+        friend bool operator==(const Settings&, const Settings&) = default;
+    };
     std::vector<Group> groups;  // all that changed, each with all its offsets (none: it is gone)
-    static void fields(auto& io, auto& m) { io.field("Groups", m.groups, kafka::Since{0}); }
+    Settings settings = {};
+    static void fields(auto& io, auto& m) {
+        io.field("Groups", m.groups, kafka::Since{0});
+        io.field("Settings", m.settings, kafka::Since{0}, kafka::Tagged{95});
+    }
     friend bool operator==(const Groups&, const Groups&) = default;
 };
 

@@ -4,6 +4,7 @@
 #include "common/backup/log_reader.hpp"
 #include "common/backup/pair_backup.hpp"
 #include "common/backup/restore.hpp"
+#include "common/backup/restore_group.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
@@ -13,7 +14,6 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/judge/reported_texts.hpp"
-#include "common/backup/restore_group.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>

@@ -15,6 +15,7 @@
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/drill_loss.hpp"
 #include "topology/drill/drill_verdict.hpp"
+#include "topology/drill/group_drill.hpp"
 #include "topology/drill/pair_readiness.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/readiness_reader.hpp"
@@ -378,9 +379,28 @@ Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     co_return ExitCode::kObjectiveMissed;
 }
 
+Task<ExitCode> drill_groups(const Invocation& asked, ClusterPool& pool, const Link& link) {
+    if (asked.enabled("switchover") || asked.enabled("failover") || asked.has("report"))
+        co_return refused(
+            {ErrorCode::kBadConfig,
+             "the drill of a groups link moves only a probe group, and prints its result; leave "
+             "out --switchover, --failover and --report"}
+        );
+    const auto checks = co_await drill_groups_link(pool, link);
+    if (asked.json()) {
+        print_json_text(checks_json(checks));
+    } else {
+        print(checks_text(checks));
+    }
+    co_return is_ready(checks) ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
 Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool) {
     const Invocation& asked = context.invocation;
     const Topology& topology = pool.topology();
+    if (const Link* const named = topology.find_link(asked.text("link"));
+        named != nullptr && named->kind == LinkKind::kGroups)
+        co_return co_await drill_groups(asked, pool, *named);
     const auto link = co_await drilled_link(pool, asked, false);
     if (!link) co_return refused(link.error());
     auto plan = plan_drill(context, topology, **link);
@@ -473,6 +493,9 @@ std::vector<CommandSpec> drill_commands() {
              "--sasl flags name their user. A pair with automatic failover is left to fail "
              "over by itself, so\nthe fault may also be a network partition, lost brokers "
              "or full disks.\n"
+             "\n"
+             "If --link names a groups link, the drill moves a probe group, and prints how much "
+             "each group would\nreread.\n"
              "\n"
              "Without --topology and these flags, the drill kills the demo's primary with "
              "SIGKILL, fails over to\n"

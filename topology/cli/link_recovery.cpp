@@ -8,6 +8,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
+#include "topology/drill/group_kinds_check.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -180,6 +181,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
         const std::string text = failover_plan_text(plan);
         note(std::string_view(text).substr(0, text.size() - 1));
         std::ranges::for_each(co_await far_takeover_notes(session.pool, plan.link), note);
+        std::ranges::for_each(co_await groups_left_behind(session.pool, plan.link), note);
         const auto plan_again = [&]() -> Task<Result<FailoverPlan>> {
             co_await session.pool.call({plan.link.from.value}, session.deadline());
             co_return co_await make_plan();
@@ -564,6 +566,11 @@ Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
 }
 
 Task<Result<ExitCode>> renew(const LinkSession& session) {
+    if (session.link.kind == LinkKind::kGroups)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "a groups link accepts a replaced cluster by itself, and needs no renewal"
+        );
     if (session.link.kind == LinkKind::kAggregate) co_return co_await renew_aggregate(session);
     if (session.context.invocation.arguments.size() < 2) {
         print_error(

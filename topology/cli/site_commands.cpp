@@ -7,6 +7,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/drill/group_kinds_check.hpp"
 #include "topology/recovery/same_decision.hpp"
 #include "topology/recovery/site_report.hpp"
 
@@ -47,6 +48,8 @@ Task<ExitCode> move_site(CommandContext context, ClusterPool& pool, SiteOrder or
         for (const SiteMove& move : plan->moves)
             if (move.is_new() && order.kind == SiteOrder::Kind::kSwitchover)
                 co_await warn_of_clients_left_behind(pool, *move.link);
+            else if (move.is_new())
+                std::ranges::for_each(co_await groups_left_behind(pool, *move.link), note);
         const std::string verb = order.kind == SiteOrder::Kind::kFailover ? "Fail" : "Switch";
         const auto end = co_await confirm_plan<SitePlan>(
             context,

@@ -325,6 +325,7 @@ Topology with_departed_links(Topology topology, const AppliedTopology& departed)
         link.or_from = second_source_of(topology, one);
         link.to.value = one.to;
         if (one.kind == name_of(LinkKind::kAggregate)) link.kind = LinkKind::kAggregate;
+        if (one.kind == name_of(LinkKind::kGroups)) link.kind = LinkKind::kGroups;
         for (const std::string& pattern : one.include) link.topics.include.push_back({pattern, {}});
         for (const std::string& pattern : one.exclude) link.topics.exclude.push_back({pattern, {}});
     }

@@ -22,8 +22,14 @@ class MirrorGrants {
         Selection topics = at_target(link.topics, link.target_topic);
         for (const config::RenameRule& rule : link.renames) topics.include.push_back({rule.to, {}});
         if (!link.renames.empty() || link.naming().merges()) topics.exclude.clear();
-        add(kTopic, {kRead, kWrite, kDelete, kAlter, kDescribeConfigs, kAlterConfigs}, topics);
-        add(kGroup, {kRead, kDelete, kDescribeConfigs, kAlterConfigs}, at_target(link.groups, link.group_prefix + "{topic}"));
+        if (link.kind == LinkKind::kGroups) {
+            add(kTopic, {kRead}, topics);
+        } else {
+            add(kTopic, {kRead, kWrite, kDelete, kAlter, kDescribeConfigs, kAlterConfigs}, topics);
+        }
+        add(kGroup,
+            {kRead, kDelete, kDescribeConfigs, kAlterConfigs},
+            at_target(link.groups, link.group_prefix + "{topic}"));
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
     }

@@ -16,14 +16,21 @@ using runtime::Task;
 
 class GroupKindsCheck {
  public:
-    GroupKindsCheck(client::ClusterClient& primary, client::ClusterClient& standby, const Link& link, Instant deadline)
+    GroupKindsCheck(
+        client::ClusterClient& primary,
+        client::ClusterClient& standby,
+        const Link& link,
+        Instant deadline
+    )
         : primary_(primary), standby_(standby), link_(link), deadline_(deadline) {}
 
     Task<std::vector<ReadinessCheck>> run() {
         if (const Status done = co_await check_kinds(); !done)
             add(kFailed, "the kinds of the groups are unknown: " + done.error().to_string(), "");
         if (const Status done = co_await check_settings(); !done)
-            add(share_groups_.empty() ? kWarning : kFailed, "the settings of the groups are unknown: " + done.error().to_string(), "");
+            add(share_groups_.empty() ? kWarning : kFailed,
+                "the settings of the groups are unknown: " + done.error().to_string(),
+                "");
         co_return std::move(checks_);
     }
 
@@ -42,18 +49,33 @@ class GroupKindsCheck {
         for (const auto& [name, type] : types)
             if (type.kind != client::GroupKind::kCoordination) names.push_back(name);
         if (names.empty()) co_return Status{};
-        SEALANE_CO_TRY(const auto served, co_await client::Admin(standby_).api_versions(std::nullopt, deadline_));
-        auto here = co_await client::fetch_group_offsets(primary_, names, types, client::UnsetStart::kZero, deadline_);
-        const auto there = co_await client::fetch_group_offsets(standby_, names, types, client::UnsetStart::kOmit, deadline_);
+        SEALANE_CO_TRY(
+            const auto served,
+            co_await client::Admin(standby_).api_versions(std::nullopt, deadline_)
+        );
+        auto here = co_await client::fetch_group_offsets(
+            primary_, names, types, client::UnsetStart::kZero, deadline_
+        );
+        const auto there = co_await client::fetch_group_offsets(
+            standby_, names, types, client::UnsetStart::kOmit, deadline_
+        );
         for (auto& [name, offsets] : here) {
             const client::GroupType& type = types.at(name);
             const bool is_selected = link_.groups.selects(name);
-            if (offsets) std::erase_if(*offsets, [this](const auto& one) { return !link_.topics.selects(one.first.topic); });
+            if (offsets)
+                std::erase_if(*offsets, [this](const auto& one) {
+                    return !link_.topics.selects(one.first.topic);
+                });
             const bool has_known_topics = offsets && type.kind != client::GroupKind::kUnknown;
             if (has_known_topics ? offsets->empty() : !is_selected) continue;
-            if (const auto obstacle = client::obstacle_for_group(name, type, link_.to.value, served)) {
+            if (const auto obstacle =
+                    client::obstacle_for_group(name, type, link_.to.value, served)) {
                 const bool fails = obstacle->loses_position && is_selected;
-                add(fails ? kFailed : kWarning, obstacle->text, fails ? "let it finish its backlog, and delete it or exclude it from the link's groups" : "");
+                add(fails ? kFailed : kWarning,
+                    obstacle->text,
+                    fails ? "let it finish its backlog, and delete it or exclude it from the "
+                            "link's groups"
+                          : "");
             } else if (type.kind == client::GroupKind::kShare) {
                 check_start_offsets(name, offsets, there.at(name));
             }
@@ -61,34 +83,62 @@ class GroupKindsCheck {
         co_return Status{};
     }
 
-    void check_start_offsets(const std::string& name, const Result<client::GroupOffsets>& here, const Result<client::GroupOffsets>& there) {
+    void check_start_offsets(
+        const std::string& name,
+        const Result<client::GroupOffsets>& here,
+        const Result<client::GroupOffsets>& there
+    ) {
         const std::string group = "share group " + name;
         if (!link_.groups.selects(name))
-            return add(kWarning, group + " would skip its backlog at " + link_.to.value, "add it to the link's groups");
-        if (!here || !there) return add(kFailed, group + ": " + (here ? there : here).error().to_string(), "");
+            return add(
+                kWarning,
+                group + " would skip its backlog at " + link_.to.value,
+                "add it to the link's groups"
+            );
+        if (!here || !there)
+            return add(kFailed, group + ": " + (here ? there : here).error().to_string(), "");
         for (const auto& [partition, start] : *here)
             if (!there->contains(partition))
-                return add(kFailed, group + " has no start offset in " + partition.to_string() + " at " + link_.to.value + ", and would skip its backlog", "check the link's status, and upgrade mirrors older than 0.4.0");
+                return add(
+                    kFailed,
+                    group + " has no start offset in " + partition.to_string() + " at " +
+                        link_.to.value + ", and would skip its backlog",
+                    "check the link's status, and upgrade mirrors older than 0.4.0"
+                );
         share_groups_.insert(name);
     }
 
     Task<Status> check_settings() {
         if (link_.groups.include.empty()) co_return Status{};
-        const auto selects = [this](const std::string& group) { return link_.groups.selects(group); };
-        SEALANE_CO_TRY(auto here, co_await client::GroupSettingsReader(primary_).read(known_, selects, deadline_));
-        for (const std::string& name : share_groups_) here[name][client::kShareIsolationKey] = client::kShareReadCommitted;
+        const auto selects = [this](const std::string& group) {
+            return link_.groups.selects(group);
+        };
+        SEALANE_CO_TRY(
+            auto here,
+            co_await client::GroupSettingsReader(primary_).read(known_, selects, deadline_)
+        );
+        for (const std::string& name : share_groups_)
+            here[name][client::kShareIsolationKey] = client::kShareReadCommitted;
         if (here.empty()) co_return Status{};
         for (const auto& [name, settings] : here) known_.insert(name);
-        SEALANE_CO_TRY(auto there, co_await client::GroupSettingsReader(standby_).read(known_, selects, deadline_));
+        SEALANE_CO_TRY(
+            auto there,
+            co_await client::GroupSettingsReader(standby_).read(known_, selects, deadline_)
+        );
         for (const auto& [name, settings] : here) {
             std::vector<std::string> missing;
             for (const auto& [key, value] : settings)
                 if (there[name][key] != value) missing.push_back(key + "=" + value);
             const bool is_share = share_groups_.contains(name);
             if (!missing.empty())
-                add(is_share ? kFailed : kWarning, "group " + name + " lacks " + names_text(missing) + " at " + link_.to.value, "check the warnings in the link's status");
+                add(is_share ? kFailed : kWarning,
+                    "group " + name + " lacks " + names_text(missing) + " at " + link_.to.value,
+                    "check the warnings in the link's status");
             else if (is_share)
-                add(kOk, "share group " + name + " has its start offsets and settings at " + link_.to.value, "");
+                add(kOk,
+                    "share group " + name + " has its start offsets and settings at " +
+                        link_.to.value,
+                    "");
         }
         co_return Status{};
     }
@@ -103,17 +153,29 @@ class GroupKindsCheck {
 };
 
 Task<std::vector<std::string>> group_obstacles_at_mirror(ClusterPool& pool, const Link& link) {
-    const auto entry = co_await ask_leading_mirror(pool.world(), addresses_in(pool.mirrors(), pool.topology().domain_of(link.to.value)), link.name.value, "", pool.world().now() + 2s);
+    const auto entry = co_await ask_leading_mirror(
+        pool.world(),
+        addresses_in(pool.mirrors(), pool.topology().domain_of(link.to.value)),
+        link.name.value,
+        "",
+        pool.world().now() + 2s
+    );
     std::vector<std::string> warnings;
     if (!entry) co_return warnings;
     for (const boost::json::object* group : objects_of(*entry, "groups"))
-        if (const std::string text = text_of(*group, "obstacle"); !text.empty()) warnings.push_back("warning: " + text);
+        if (const std::string text = text_of(*group, "obstacle"); !text.empty())
+            warnings.push_back("warning: " + text);
     co_return warnings;
 }
 
 }  // namespace
 
-Task<std::vector<ReadinessCheck>> check_group_kinds(client::ClusterClient& primary, client::ClusterClient& standby, const Link& link, Instant deadline) {
+Task<std::vector<ReadinessCheck>> check_group_kinds(
+    client::ClusterClient& primary,
+    client::ClusterClient& standby,
+    const Link& link,
+    Instant deadline
+) {
     co_return co_await GroupKindsCheck(primary, standby, link, deadline).run();
 }
 
@@ -123,9 +185,12 @@ Task<std::vector<std::string>> groups_left_behind(ClusterPool& pool, const Link&
     if (!link.from_kafka) co_return warnings;
     const auto source = pool.get(link.from.value);
     const auto target = pool.get(link.to.value);
-    if (!source || !target || pool.silent(link.from.value) != nullptr) co_return co_await group_obstacles_at_mirror(pool, link);
-    for (const ReadinessCheck& check : co_await check_group_kinds(**source, **target, link, pool.world().now() + 5s))
-        if (check.verdict != ReadinessCheck::Verdict::kOk) warnings.push_back("warning: " + check.what);
+    if (!source || !target || pool.silent(link.from.value) != nullptr)
+        co_return co_await group_obstacles_at_mirror(pool, link);
+    for (const ReadinessCheck& check :
+         co_await check_group_kinds(**source, **target, link, pool.world().now() + 5s))
+        if (check.verdict != ReadinessCheck::Verdict::kOk)
+            warnings.push_back("warning: " + check.what);
     co_return warnings;
 }
 

@@ -53,9 +53,12 @@ Task<Result<GroupsSeen>> compare_groups(
     std::vector<std::string> groups;
     for (const auto& group : listed) groups.push_back(group.group_id);
     // check_group_kinds() covers these.
-client::GroupTypes types = client::types_of_groups(listed);
-std::erase_if(groups, [&types](const std::string& group) { return types[group].kind == client::GroupKind::kShare || types[group].kind == client::GroupKind::kUnknown; });
-const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
+    client::GroupTypes types = client::types_of_groups(listed);
+    std::erase_if(groups, [&types](const std::string& group) {
+        return types[group].kind == client::GroupKind::kShare ||
+               types[group].kind == client::GroupKind::kUnknown;
+    });
+    const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
     // A pair replicates the log of its groups like a topic, so the link's lag covers them.
     const auto is_of_pair = [](const std::string& id) {
         return config::PairKey::parse(id).has_value();

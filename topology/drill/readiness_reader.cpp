@@ -14,6 +14,7 @@
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/client_readiness.hpp"
 #include "topology/drill/disk_reader.hpp"
+#include "topology/drill/group_kinds_check.hpp"
 #include "topology/drill/group_places.hpp"
 #include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/pair_readiness.hpp"
@@ -30,7 +31,6 @@
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
-#include "topology/drill/group_kinds_check.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -303,7 +303,8 @@ Task<void> check_groups(ClusterPool& pool, const Link& link, Checks& checks, Ins
         co_return;
     }
     checks.push_back(judge_groups(link.to.value, *seen));
-for (ReadinessCheck& check : co_await check_group_kinds(**primary, **standby, link, deadline)) checks.push_back(std::move(check));
+    for (ReadinessCheck& check : co_await check_group_kinds(**primary, **standby, link, deadline))
+        checks.push_back(std::move(check));
 }
 
 void check_way_back(const Topology& topology, const Link& link, Checks& checks) {

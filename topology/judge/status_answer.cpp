@@ -134,6 +134,13 @@ ProtectionAnswer protection_by_link(
     const std::string& primary,
     const std::string& standby
 ) {
+    if (link != nullptr && link->kind == LinkKind::kGroups)
+        return link->verdict == LinkHealth::kOk
+                   ? ProtectionAnswer{Protected::kYes, "groups can move to " + standby}
+                   : ProtectionAnswer{
+                         Protected::kAtRisk,
+                         "groups continue at " + standby + " from their last replicated offsets"
+                     };
     if (is_unreachable(findings, primary))
         return is_unreachable(findings, standby)
                    ? ProtectionAnswer{Protected::kUnknown, "neither cluster could be asked"}

@@ -12,6 +12,7 @@ namespace sealane::topology {
 std::string lag_text(const LinkStatus& link) {
     // After a failover the two logs grow independently, so their difference is no lag.
     if (link.has_opened() && link.authority_epoch > 0) return "-";
+    if (link.kind == LinkKind::kGroups) return "-";
     if (link.kind == LinkKind::kBackup && link.lag_ms)
         return duration_text(std::chrono::milliseconds(*link.lag_ms));
     if (link.lag_is_known) return count_text(link.lag());

@@ -109,6 +109,10 @@ Task<Status> read_lag(
     LinkStatus& status,
     Instant deadline
 ) {
+    if (link.kind == LinkKind::kGroups) {
+        status.lag_is_known = true;
+        co_return Status{};
+    }
     SEALANE_CO_TRY(auto topics, co_await carried_topics(source, link, deadline, status));
     std::erase_if(topics, [&status](const client::TopicInfo& topic) {
         return status.drilled.contains(topic.name);

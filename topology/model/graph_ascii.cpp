@@ -31,6 +31,7 @@ void draw_box(const DomainGroup& group, std::string& out) {
 }
 
 std::string arrow_of(const Link& link) {
+    if (link.kind == LinkKind::kGroups) return "...groups....>";
     return link.kind == LinkKind::kReplica ? "===replica===>" : "--aggregate-->";
 }
 

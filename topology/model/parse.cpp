@@ -16,6 +16,7 @@
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair_options.hpp"
 #include "topology/model/parse_contents.hpp"
+#include "topology/model/parse_groups_link.hpp"
 #include "topology/model/parse_security.hpp"
 #include "topology/model/text_codec.hpp"
 
@@ -35,6 +36,7 @@ constexpr auto config_names(LinkKind) {
         config::EnumName{LinkKind::kReplica, "replica"},
         config::EnumName{LinkKind::kAggregate, "aggregate"},
         config::EnumName{LinkKind::kBackup, "backup"},
+        config::EnumName{LinkKind::kGroups, "groups"},
     };
 }
 enum class OnIsolation : std::uint8_t { kWrite, kStop };
@@ -474,6 +476,7 @@ Link read_link(ObjectReader& r, const Topology& known) {
     const bool kind_known = r.required("kind", link.kind);
     read_required_selection(r, "topics", link.topics);
     read_selection(r, "groups", link.groups);
+    if (link.kind == LinkKind::kGroups) return finish_groups_link(r, std::move(link));
     const bool replica = kind_known && link.kind == LinkKind::kReplica;
     config::read_link_option_keys(
         r, {config::LinkEntry::Kind::kTopologyLink, link.from.value, replica}, link

@@ -150,6 +150,12 @@ const BackupLink* Topology::find_backup(std::string_view store) const {
 }
 
 std::vector<Link> Topology::flows() const {
+    std::vector<Link> flows = all_flows();
+    std::erase_if(flows, [](const Link& link) { return link.kind == LinkKind::kGroups; });
+    return flows;
+}
+
+std::vector<Link> Topology::all_flows() const {
     return flows_of_links(every_link_of(*this));
 }
 
@@ -259,6 +265,7 @@ std::string_view name_of(ClusterKind kind) {
 }
 std::string_view name_of(LinkKind kind) {
     if (kind == LinkKind::kBackup) return "backup";
+    if (kind == LinkKind::kGroups) return "groups";
     return kind == LinkKind::kReplica ? "replica" : "aggregate";
 }
 

@@ -182,7 +182,7 @@ struct Crossing {
 };
 
 // A link of kind kBackup is a BackupLink, never a Link.
-enum class LinkKind : std::uint8_t { kReplica, kAggregate, kBackup };
+enum class LinkKind : std::uint8_t { kReplica, kAggregate, kBackup, kGroups };
 using OnGap = config::OnGap;
 
 struct Objectives {
@@ -359,11 +359,13 @@ struct Topology {
     // The link that writes to a store; for the store of a pair, that of its first cluster.
     [[nodiscard]] const BackupLink* find_backup(std::string_view store) const;
     // Every link once for each of its sources and targets, as its `from` and `to`.
+    [[nodiscard]] std::vector<Link> all_flows() const;
+    // Those of them that replicate records, which groups links do not.
     [[nodiscard]] std::vector<Link> flows() const;
     // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
     // witness once for either end, with the witness as its `from`.
     [[nodiscard]] std::vector<Link> meetings() const;
-    // The same two, of only the links that have an end or their witness in `domain`.
+    // all_flows() and meetings() of only the links that have an end or their witness in `domain`.
     [[nodiscard]] std::vector<Link> flows_at(std::string_view domain) const;
     [[nodiscard]] std::vector<Link> meetings_at(std::string_view domain) const;
     // The domains at either end of any of meetings(), and those with a backup link.

@@ -38,11 +38,16 @@ class FinalOffsets {
     }
 
     Task<Status> commit(
-        std::string group, client::GroupKind kind, client::GroupOffsets at_source, std::vector<std::string>& warnings
+        std::string group,
+        client::GroupKind kind,
+        client::GroupOffsets at_source,
+        std::vector<std::string>& warnings
     ) {
         const client::GroupTypes types{{group, {kind}}};
-auto at_target = co_await client::fetch_group_offsets(target_, {group}, types, client::UnsetStart::kOmit, deadline_);
-SEALANE_CO_TRY(const auto there, std::move(at_target.at(group)));
+        auto at_target = co_await client::fetch_group_offsets(
+            target_, {group}, types, client::UnsetStart::kOmit, deadline_
+        );
+        SEALANE_CO_TRY(const auto there, std::move(at_target.at(group)));
         client::GroupOffsets commits;
         Status exact{};
         for (const auto& [partition, committed] : at_source) {
@@ -72,9 +77,9 @@ SEALANE_CO_TRY(const auto there, std::move(at_target.at(group)));
                 commits[partition] = {offset, kNoLeaderEpoch, committed.metadata};
         }
         if (!commits.empty())
-            SEALANE_CO_CHECK(
-                co_await client::set_group_offsets(target_, group, kind, std::move(commits), deadline_)
-            );
+            SEALANE_CO_CHECK(co_await client::set_group_offsets(
+                target_, group, kind, std::move(commits), deadline_
+            ));
         co_return exact;
     }
 
@@ -165,8 +170,11 @@ Task<Status> commit_all_groups(
         const client::GroupOfTopics& group = groups.at(names[i]);
         const Status done = co_await offsets.commit(names[i], group.kind, group.offsets, warnings);
         if (!done && done.error().code() == ErrorCode::kUnsupportedVersion)
-warnings.push_back("group " + names[i] + " cannot continue at " + link.to.value + ": " + done.error().to_string());
-else if (!done || group.has_members)
+            warnings.push_back(
+                "group " + names[i] + " cannot continue at " + link.to.value + ": " +
+                done.error().to_string()
+            );
+        else if (!done || group.has_members)
             warnings.push_back(
                 "group " + names[i] + " may reread records at " + link.to.value + ": " +
                 (done ? "it still has members at " + link.from.value : done.error().to_string())

@@ -50,7 +50,7 @@ std::string between(const Passage& passage) {
 void judge_permissions(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     auto permitted = allowed(topology, Carried::kRecords);
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.all_flows()) {
         const auto passage = passage_of(topology, link);
         if (!passage || link.topics.include.empty()) continue;
         const std::vector<NameSet>& crossings = permitted[*passage];
@@ -78,7 +78,7 @@ void judge_permissions(Judgement& judgement) {
 void judge_unused_crossings(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     std::map<Passage, std::vector<NameSet>> replicated;
-    for (const Link& link : topology.flows())
+    for (const Link& link : topology.all_flows())
         replicated[{topology.domain_of(link.from.value), topology.domain_of(link.to.value)}]
             .push_back(source_topics(link));
     for (const Crossing& crossing : topology.crossings) {
@@ -112,7 +112,7 @@ void judge_crossings_within(Judgement& judgement) {
 
 void judge_plain_between_domains(Judgement& judgement) {
     const Topology& topology = judgement.topology();
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.all_flows()) {
         if (!passage_of(topology, link)) continue;
         for (const Text* end : {&link.from, &link.to}) {
             const Cluster* cluster = topology.find_cluster(end->value);

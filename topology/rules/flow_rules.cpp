@@ -204,6 +204,7 @@ void each_pair_into_one_cluster(
     std::map<std::string, std::vector<std::size_t>> by_target;
     std::vector<std::size_t> last_met;  // for each of `links`: the last one that it was paired with
     for (const Link& link : judgement.topology().links) {
+        if (link.kind == LinkKind::kGroups) continue;
         // Whatever collides with a failback link collides with the pair's own link too.
         if (!concerns(link) || reversed_far_link(judgement.topology(), link) != nullptr) continue;
         const std::size_t found_before = judgement.finding_count();
@@ -328,7 +329,7 @@ void judge_possibly_merged_registries(Judgement& judgement) {
 }
 
 void judge_links_to_self(Judgement& judgement) {
-    for (const Link& link : judgement.topology().flows()) {
+    for (const Link& link : judgement.topology().all_flows()) {
         if (link.from.value != link.to.value || link.from.value.empty()) continue;
         judgement.find(
             link.to.mark,

@@ -35,6 +35,11 @@ void judge_possibly_merged_registries(Judgement& judgement);
 // path_rules.cpp
 void judge_double_paths(Judgement& judgement);
 
+// sibling_rules.cpp
+void judge_groups_link_ends(Judgement& judgement);
+void judge_sibling_sources(Judgement& judgement);
+void judge_merged_compaction(Judgement& judgement);
+
 // target_topic_rules.cpp
 void judge_renames(Judgement& judgement);
 void judge_link_replication_factors(Judgement& judgement);

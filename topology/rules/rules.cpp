@@ -571,6 +571,32 @@ constexpr std::array kRules{
         "Give both directions the same topics of the pair, and other topics a link of their own.",
         judge_far_topics
     },
+    Rule{
+        "T065",
+        kError,
+        "a groups link with Apache Kafka",
+        "A groups link needs the first origin of each record, which only Sealane stores.",
+        "Join two Sealane clusters, or put `groups` on an aggregate link.",
+        judge_groups_link_ends
+    },
+    Rule{
+        "T066",
+        kWarning,
+        "a groups link between different aggregates",
+        "A group that moves misses the records of a site that feeds only its old cluster, and is "
+        "held back by those of a site that feeds only its new one.",
+        "Link every site to both clusters.",
+        judge_sibling_sources
+    },
+    Rule{
+        "T067",
+        kWarning,
+        "a compacted topic that merges several sites",
+        "The order between sites differs in each aggregate, so a key that two sites write can end "
+        "with different values.",
+        "Give each site its own keys, or its own topic with `target_topic`.",
+        judge_merged_compaction
+    },
 };
 
 }  // namespace

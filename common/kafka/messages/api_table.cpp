@@ -73,9 +73,9 @@ std::span<const ApiInfo> all_apis() {
 
 std::optional<ApiInfo> find_api(std::int16_t key) {
     for (const ApiInfo& api : kClientOnlyApis) {
-if (api.key == ApiKey{key}) return api;
-}
-if (key < kFirstPrivateApiKey) return find_kafka_api(key);
+        if (api.key == ApiKey{key}) return api;
+    }
+    if (key < kFirstPrivateApiKey) return find_kafka_api(key);
     for (const ApiInfo& api : kPrivateApis) {
         if (api.key == ApiKey{key}) return api;
     }

@@ -127,6 +127,13 @@ Task<Status> ProducerHalf::register_foreign_target() {
                 " does not serve the mirror API to this principal, which a link with two targets "
                 "needs: name the principal in mirror.principals, or remove target.pair"
         );
+    refused_ = half.kind == LinkKind::kGroups;
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "target cluster " + half.cluster +
+                " does not serve the mirror API to this principal, which a groups link needs"
+        );
     refused_ = half.kind == LinkKind::kReplica;
     if (refused_)
         co_return fail(

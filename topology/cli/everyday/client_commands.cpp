@@ -5,8 +5,8 @@
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/client_readiness.hpp"
-#include "topology/drill/readiness.hpp"
 #include "topology/drill/group_kinds_check.hpp"
+#include "topology/drill/readiness.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -153,7 +153,7 @@ CommandSpec client_list_command() {
 Task<void> warn_of_clients_left_behind(ClusterPool& pool, const Link& link) {
     // Apache Kafka lists no clients, and the preview says that all have to be redirected.
     if (!link.from_kafka) warn_of_client_checks(co_await check_connected_clients(pool, link));
-for (const std::string& warning : co_await groups_left_behind(pool, link)) note(warning);
+    for (const std::string& warning : co_await groups_left_behind(pool, link)) note(warning);
 }
 
 }  // namespace sealane::topology

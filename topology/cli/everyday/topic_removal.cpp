@@ -71,7 +71,7 @@ Task<std::string> links_of_topic_text(ClusterSession& session, std::string topic
         // At a standby, the reverse link is idle.
         const Link* const reverse = reverse_link(*topology, link);
         const bool is_idle = reverse != nullptr && writers.contains(reverse->name.value);
-        if (reads_here && !is_idle && link.topics.selects(topic))
+        if (reads_here && !is_idle && link.kind != LinkKind::kGroups && link.topics.selects(topic))
             text += "\n  Link " + link.name.value + " replicates it to " +
                     target_topic_of(link, topic) + " in " + link.to.value +
                     (link.pair.empty()
