@@ -70,12 +70,12 @@ runtime::Task<void> SourcePermissions::read_acl_patterns(Part part) {
 runtime::Task<void> SourcePermissions::find_hidden(
     Part part, std::vector<std::string> listed, const NameFilter& own, const NameFilter& asked
 ) {
-    constexpr int kProbeEvery = 5;  // rounds of topics
+    constexpr int kFindHiddenEvery = 5;  // rounds of topics
     const HalfConfig& half = context_.half;
     State& state = parts_[part];
     // A pair's mirrors get their permissions from the cluster's access policy.
     if (context_.world.now() < state.next_probe || !half.pair.empty()) co_return;
-    state.next_probe = context_.world.now() + context_.config.topic_interval * kProbeEvery;
+    state.next_probe = context_.world.now() + context_.config.topic_interval * kFindHiddenEvery;
     co_await read_acl_patterns(part);
     std::map<std::string, std::string> patterns;
     const auto add = [&](const std::string& glob) {

@@ -116,6 +116,10 @@ offsets.topic.replication.factor={len(voters)}
 offsets.topic.num.partitions=3
 transaction.state.log.replication.factor={len(voters)}
 transaction.state.log.num.partitions=3
+share.coordinator.state.topic.replication.factor={len(voters)}
+share.coordinator.state.topic.min.isr=1
+share.coordinator.state.topic.num.partitions=1
+group.share.min.heartbeat.interval.ms=500
 log.cleaner.dedupe.buffer.size=2097152
 """)
 

@@ -1,5 +1,6 @@
 // mirror_grants: the permissions that follow from a cluster's links.
 
+#include "common/config/pair_logs.hpp"
 #include "topology/deploy/access_plan.hpp"
 
 namespace sealane::topology {
@@ -11,6 +12,7 @@ class MirrorGrants {
         add_own();
         add(kTopic, {kRead, kDescribeConfigs}, topics);
         add(kGroup, {kDescribeConfigs}, groups);
+        add(kGroup, {kDescribeConfigs}, of_pair(groups, "*"));
         add(kTransactionalId, {}, named({"*"}));
     }
     void add_backup(const BackupLink& link) {
@@ -30,6 +32,8 @@ class MirrorGrants {
         add(kGroup,
             {kRead, kDelete, kDescribeConfigs, kAlterConfigs},
             at_target(link.groups, link.group_prefix + "{topic}"));
+        if (!link.pair.empty())
+            add(kGroup, {kDescribeConfigs, kAlterConfigs}, of_pair(link.groups, link.pair));
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
     }
@@ -63,6 +67,11 @@ class MirrorGrants {
         for (auto* globs : {&names.include, &names.exclude})
             for (Text& glob : *globs) glob.value = naming.target_of(glob.value);
         return names;
+    }
+    static Selection of_pair(Selection groups, const std::string& pair) {
+        for (auto* globs : {&groups.include, &groups.exclude})
+            for (Text& glob : *globs) glob.value = config::PairKey{pair, glob.value}.qualified();
+        return groups;
     }
     // Every grant includes DESCRIBE.
     void add(

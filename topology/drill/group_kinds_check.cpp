@@ -161,10 +161,12 @@ Task<std::vector<std::string>> group_obstacles_at_mirror(ClusterPool& pool, cons
         pool.world().now() + 2s
     );
     std::vector<std::string> warnings;
-    if (!entry) co_return warnings;
-    for (const boost::json::object* group : objects_of(*entry, "groups"))
-        if (const std::string text = text_of(*group, "obstacle"); !text.empty())
-            warnings.push_back("warning: " + text);
+    const auto* const groups = entry ? entry->if_contains("groups") : nullptr;
+    if (groups == nullptr || !groups->is_array()) co_return warnings;
+    for (const boost::json::value& group : groups->get_array()) {
+        const std::string text = group.is_object() ? text_of(group.get_object(), "obstacle") : "";
+        if (!text.empty()) warnings.push_back("warning: " + text);
+    }
     co_return warnings;
 }
 

@@ -210,7 +210,7 @@ void draw_links(
     Labels labels;
     for (const Link* link : links) {
         const Box& from = drawing.cards.at(link->from.value);
-        const std::string kind(name_of(link->kind));
+        const std::string kind = link->kind == LinkKind::kReplica ? "replica" : "aggregate";
         for (const Link& flow : link->per_target()) {
             const auto to = drawing.cards.find(flow.to.value);
             if (to == drawing.cards.end()) continue;

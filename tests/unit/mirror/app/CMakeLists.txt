@@ -3,7 +3,7 @@ sealane_test(mirror_link_days_test
     SOURCES bad_days_test.cpp begin_test.cpp failover_days_test.cpp far_clusters_test.cpp far_halves_test.cpp
             foreign_days_test.cpp good_days_test.cpp hold_days_test.cpp rights_test.cpp standby_test.cpp transactions_test.cpp
             lease_days_test.cpp one_primary_test.cpp truth_test.cpp
-            group_moves_test.cpp wrong_addresses_test.cpp lost_records_test.cpp
+            group_kinds_test.cpp group_moves_test.cpp wrong_addresses_test.cpp lost_records_test.cpp
             ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)

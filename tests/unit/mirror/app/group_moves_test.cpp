@@ -127,6 +127,67 @@ TEST(ActiveActive, WithEqualNamesAGroupResumesAtItsFirstUnreadRecord) {
     });
 }
 
+// The aggregate links replicate the records, and two groups links the groups.
+void add_groups_links(LinkBench& bench) {
+    add_reverse_link(bench, Names::kEqual);
+    std::vector<HalfConfig>& halves = bench.mirror_config().halves;
+    for (std::size_t i = 0; i < 4; ++i) {
+        HalfConfig groups = halves[i];
+        halves[i].groups_include.clear();
+        groups.kind = LinkKind::kGroups;
+        groups.link += "-groups";
+        groups.socket.unix_path += "-groups";
+        halves.push_back(std::move(groups));
+    }
+    restart_mirror(bench);
+}
+
+TEST(GroupsLink, MovesAGroupBetweenTwoActiveClustersAndFollowsAReset) {
+    LinkBench bench(LinkKind::kAggregate);
+    add_groups_links(bench);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await write_both(b);
+        co_await commit(b, "source", kLog0, Offset(0));
+        EXPECT_EQ(co_await consume(b, "source", kLog0, 4), (Values{"s0", "s1", "s2", "t0"}));
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(co_await consume(b, "target", kLog0, 1), Values{"t1"});
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(co_await consume(b, "source", kLog0), Values{"t2"});
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(co_await consume(b, "target", kLog0), Values{});
+        b.crash_soon(b.mirror(), 0ms, 5s);
+        co_await commit(b, "target", kLog0, Offset(1));
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(co_await offset_at(b, "target", kLog0), Offset(1));
+        EXPECT_EQ(co_await offset_at(b, "source", kLog0), Offset(0));
+        EXPECT_TRUE(co_await client::Admin(b.cluster("target")).delete_group("g", b.soon()));
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(co_await offset_at(b, "target", kLog0), kNoOffset);
+    });
+}
+
+TEST(GroupErrors, EndIfTheGroupWasDeletedBetweenTwoSessions) {
+    LinkBench bench(LinkKind::kReplica);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "s", 3));
+        co_await commit(b, "source", kLog0, Offset(1));
+        co_await b.sleep(kSettled);
+        EXPECT_EQ(b.status().groups.size(), 1U);
+        b.network().cut("mirror", "source");
+        EXPECT_TRUE(co_await client::Admin(b.cluster("source")).delete_group("g", b.soon()));
+        // A replaced target ends the session.
+        b.crash_soon(b.broker("target"), 0ms, 60s);
+        co_await b.sleep(50s);
+        b.broker("target").disk().wipe();
+        co_await b.sleep(40s);
+        b.network().heal_all();
+        co_await b.sleep(60s);
+        EXPECT_TRUE(b.status().groups.empty());
+        EXPECT_EQ(b.status().verdict, Verdict::kOk) << b.status().cause;
+    });
+}
+
 TEST(ActiveActive, AGroupThatOnlyOneLinkReplicatesIsNotMovedInTheTargetsOwnTopic) {
     LinkBench bench(LinkKind::kAggregate);
     add_reverse_link(bench, Names::kPrefixed, false);

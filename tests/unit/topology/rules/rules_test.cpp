@@ -7,6 +7,7 @@
 #include "tests/unit/topology/rules/failover_cases.hpp"
 #include "tests/unit/topology/rules/reach_cases.hpp"
 #include "tests/unit/topology/rules/schema_cases.hpp"
+#include "tests/unit/topology/rules/sibling_cases.hpp"
 #include "topology/model/parse.hpp"
 
 #include <gtest/gtest.h>
@@ -563,6 +564,7 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(Quorums, BadTopology, testing::ValuesIn(quorum_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Schemas, BadTopology, testing::ValuesIn(schema_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(Siblings, BadTopology, testing::ValuesIn(sibling_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Reach, BadTopology, testing::ValuesIn(reach_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
@@ -655,6 +657,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           far_cases(),
           backup_cases(),
           reach_cases(),
+          sibling_cases(),
           place_cases(),
           schema_cases(),
           shaping_cases(),

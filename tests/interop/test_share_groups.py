@@ -1,0 +1,167 @@
+"""Share groups, groups of unknown types and group settings in links, rehearsals and backups."""
+import collections
+import contextlib
+import json
+
+import confluent_kafka as ck
+import pytest
+from confluent_kafka import admin
+from harness import kcat
+from harness.kafka_jars import set_up_broker
+from harness.waiting import wait_for
+from support.estate import Estate
+from support.kafka_sites import OTHER, SECONDS, KafkaSites
+from support.share_relay import ShareRelay
+
+LINK = {"from": "east", "to": "west", "kind": "replica", "topics": ["orders*", "drill.*"], "groups": ["*"]}
+JOBS, WORKERS, ISOLATION, SET_ON_GROUP = "shop.jobs", "shop.workers", {"share.isolation.level": "read_committed"}, 8
+
+
+def configure(address, group, key, value):
+    operation = admin.AlterConfigOpType.SET if value else admin.AlterConfigOpType.DELETE
+    resource = admin.ConfigResource("group", group, incremental_configs=[admin.ConfigEntry(key, value, incremental_operation=operation)])
+    client = admin.AdminClient({"bootstrap.servers": address})
+    client.incremental_alter_configs([resource])[resource].result()
+
+
+def wait_settings(address, group, wanted):
+    client, resource = admin.AdminClient({"bootstrap.servers": address}), admin.ConfigResource("group", group)
+
+    def settings():
+        return {key: one.value for key, one in client.describe_configs([resource])[resource].result().items() if one.source == SET_ON_GROUP}
+
+    wait_for(f"group {group} has {wanted}", lambda: settings() == wanted, 60, settings, pause=0.2)
+
+
+def stand_ins(workspace):
+    estate = Estate(workspace)
+    east, west = (workspace.add(ShareRelay(estate.broker(name).address())) for name in OTHER)
+    kcat.kcat_produce(east.broker, "orders", range(100), "-p", 0)
+    east.starts["workers"] = 40
+    return estate, east, west
+
+
+def wait_next_job(relay, group, job):
+    def next_job():
+        if group not in relay.starts:
+            return None
+        return kcat.kcat(relay.broker, "-C", "-t", "orders", "-p", 0, "-o", relay.starts[group], "-c", 1, "-e", "-q").strip()
+
+    wait_for(f"{group} continues at job {job}", lambda: next_job() == str(job), 60, lambda: relay.starts, pause=0.2)
+
+
+def test_a_link_replicates_start_offsets_and_settings(workspace):
+    estate, east, west = stand_ins(workspace)
+    east.starts["new"] = -1
+    configure(east.broker, "workers", "share.auto.offset.reset", "earliest")
+    configure(west.broker, "workers", "share.record.lock.duration.ms", "20000")
+    estate.deploy({"east": east.access, "west": west.access}, [LINK])
+    wait_next_job(west, "workers", 40)
+    wait_next_job(west, "new", 0)
+    wait_settings(west.broker, "workers", ISOLATION | {"share.auto.offset.reset": "earliest"})
+    east.starts["workers"] = 10
+    wait_next_job(west, "workers", 10)
+    estate.wait_verified(100)
+    assert "workers" not in estate.at(west.broker, "group", "list")
+
+
+def test_groups_that_the_target_cannot_take_are_named(workspace):
+    estate, east, west = stand_ins(workspace)
+    east.types["novel"] = "quantum"
+    clusters = {"east": east.access, "west": {"bootstrap": west.broker}}
+    estate.deploy(clusters, [LINK])
+    estate.wait_status("STALLED", "does not know its type 'quantum'")
+    estate.wait_status("share group workers cannot continue at west")
+    for command in ("drill", "run", "--rehearse"), ("link", "failover", "east->west", "--force"):
+        code, output = estate.sealane(*command)
+        assert code != 0
+        assert "share group workers cannot" in output
+        assert "group novel cannot" in output
+    estate.deploy(clusters, [LINK | {"groups": {"include": ["*"], "exclude": ["workers", "novel"]}}])
+    estate.wait_verified(100)
+
+
+def test_a_restore_sets_start_offsets_and_settings_or_names_the_group(workspace):
+    estate, east, west = stand_ins(workspace)
+    configure(east.broker, "workers", "share.auto.offset.reset", "earliest")
+    east.types["novel"] = "quantum"
+    workspace.write("topology.yaml", json.dumps({
+        "version": 1, "name": "test", "paths": {"data": str(workspace.directory)}, "domains": [{"name": "here"}],
+        "clusters": [{"name": name, "domain": "here", "kind": "kafka", "tls": "none"} | relay.access
+                     for name, relay in (("east", east), ("west", west))],
+        "stores": [{"name": "vault", "key": "vault.key"}], "mirrors": [{"domain": "here", "admin": estate.admin}],
+        "links": [{"from": "east", "to": "vault", "kind": "backup", "topics": ["orders"], "interval": "200ms"}]}))
+    for command in ("backup", "init", "vault"), ("topology", "render", f"--to={workspace.path('hosts')}"):
+        assert estate.sealane(*command)[0] == 0
+    mirror = workspace.mirror("mirror", workspace.path("hosts/mirror-here/mirror/here.yaml").read_text())
+    mirror.cwd = workspace.path("hosts/mirror-here")
+    mirror.start()
+    wait_for("a restore point", lambda: mirror.links()["east->vault"]["verdict"] == "OK", 60, mirror.links)
+    code, output = estate.sealane("backup", "restore", "vault", "--cluster=west", "--new-offsets", "--yes")
+    assert (code, "group novel cannot" in output, "workers cannot" in output) == (3, True, False), output
+    wait_next_job(west, "workers", 40)
+    wait_settings(west.broker, "workers", {"share.auto.offset.reset": "earliest"})
+    code, output = workspace.sealane("backup", "restore", str(workspace.path("backups/vault")), f"--key-file={workspace.path('vault.key')}",
+                                     "--yes", "-b", workspace.broker("sealane").start().address())
+    assert (code, "share group workers cannot" in output) == (3, True), output
+
+
+class Queue:
+    def __init__(self):
+        self.jobs, self.done = [], collections.Counter()
+
+    def add(self, site, count):
+        producer = ck.Producer(site.client() | {"batch.num.messages": 10})
+        for number in range(len(self.jobs), len(self.jobs) + count):
+            producer.produce(JOBS, str(number), partition=number % 2)
+            self.jobs.append(str(number))
+        assert producer.flush(SECONDS) == 0
+
+    def work(self, site, until):
+        """Accepts jobs until so many different ones are done, and releases the others that it has got."""
+        settings = {"group.id": WORKERS, "share.acknowledgement.mode": "explicit", "max.poll.records": 50}
+        with contextlib.closing(ck.ShareConsumer(site.client() | settings)) as worker:
+            def has_enough():
+                for job in worker.poll(0.5):
+                    accepts = len(self.done) < until
+                    self.done.update([job.value().decode()] if accepts else [])
+                    worker.acknowledge(job, ck.AcknowledgeType.ACCEPT if accepts else ck.AcknowledgeType.RELEASE)
+                worker.commit_sync()
+                return len(self.done) >= until
+
+            worker.subscribe([JOBS])
+            wait_for(f"{until} jobs are done at {site.name}", has_enough, SECONDS, lambda: len(self.done))
+        print(f"{site.name}: {len(self.done)} of {len(self.jobs)} jobs are done, {self.done.total() - len(self.done)} repeated", flush=True)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
+    set_up_broker("4.4")
+    estate, queue = KafkaSites(workspace, ("kafka", "kafka")), Queue()
+    east, west = estate.sites.values()
+    estate.at("east", "topic", "create", JOBS, "--partitions=2")
+    configure(east.plain, WORKERS, "share.heartbeat.interval.ms", "500")
+    configure(east.plain, WORKERS, "share.auto.offset.reset", "earliest")
+    queue.add(east, 1000)
+    queue.work(east, 400)
+    # From now on, a cluster without the group's start offsets skips the backlog.
+    configure(east.plain, WORKERS, "share.auto.offset.reset", None)
+    estate.mirror.start()
+    estate.wait_in_sync("east")
+    wait_settings(west.plain, WORKERS, ISOLATION | {"share.heartbeat.interval.ms": "500"})
+    assert f"share group {WORKERS} has its start offsets" in estate.finish("drill", "run", "--rehearse", "--link=east->west")
+
+    estate.finish("link", "switchover", "east->west")
+    queue.add(west, 200)
+    queue.work(west, 800)
+    assert queue.done.total() == 800, "a switchover repeats no job that was accepted in order"
+    estate.wait_in_sync("west")
+    # The rehearsal gives the link time to replicate the last acknowledgements.
+    estate.finish("drill", "run", "--rehearse", "--link=west->east")
+    west.kill()
+    estate.finish("link", "failover", "west->east")
+    queue.add(east, 100)
+    queue.work(east, 1300)
+    assert set(queue.done) == set(queue.jobs)
+    assert queue.done.total() < 1700, "the jobs that were done at west are not all repeated"

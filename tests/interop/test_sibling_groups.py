@@ -1,0 +1,116 @@
+"""A stock consumer moves between two regions that aggregate the same sites, also after one is lost and rebuilt."""
+import contextlib
+import json
+import shutil
+
+import confluent_kafka as ck
+from harness import kcat
+from harness.processes import Daemon, free_ports
+from harness.waiting import wait_for
+
+SITES, REGIONS, TRIPS = ("seoul", "osaka"), ("korea", "japan"), ck.TopicPartition("trips", 0)
+
+
+class Regions:
+    def __init__(self, space):
+        self.space, self.written, self.daemons = space, [], {}
+        addresses = iter(f"127.0.0.1:{port}" for port in free_ports(9))
+        self.at = {name: next(addresses) for name in SITES + REGIONS}
+        links = [{"from": site, "to": region, "kind": "aggregate"} for site in SITES for region in REGIONS]
+        links += [{"from": one, "to": other, "kind": "groups", "groups": ["billing", "drill.*"]} for one, other in (REGIONS, REGIONS[::-1])]
+        self.topology = space.write("topology.yaml", json.dumps({
+            "version": 1, "name": "regions", "paths": {"data": str(space.directory), "run": str(space.directory)},
+            "domains": [{"name": "here"}], "mirrors": [{"domain": "here", "admin": next(addresses)}],
+            "clusters": [{"name": name, "domain": "here", "brokers": [{"id": 1, "listeners": [
+                {"name": "tls", "address": next(addresses)}, {"name": "plain", "tls": "none", "address": plain}]}]}
+                for name, plain in self.at.items()],
+            "links": [link | {"topics": ["trips"]} for link in links]}))
+        for command in ("domain", "ca", "here"), ("domain", "issue", "here"), ("topology", "render", f"--to={space.path('hosts')}"):
+            self.must(*command)
+        for name in self.at:
+            self.start(name, f"{name}-1", "sealane-broker", "broker.yaml")
+        for site in SITES:
+            self.must("topic", "create", "trips", "--partitions=1", f"--cluster={site}", "--timeout=60s")
+        self.start("mirror", "mirror-here", "sealane-mirror", "mirror/here.yaml")
+
+    def start(self, name, host, program, config):
+        command = [self.space.binaries / program, f"--config={config}"]
+        self.daemons[name] = self.space.add(Daemon(name, command, self.space.directory, cwd=self.space.path(f"hosts/{host}")))
+        self.daemons[name].start()
+        if name in self.at:
+            self.daemons[name].wait_until(lambda: "1 brokers" in kcat.kcat(self.at[name], "-L", "-m", 1), 60)
+
+    def must(self, *words):
+        return self.space.must(*words, f"--topology={self.topology}")
+
+    def status(self):
+        return self.space.sealane("link", "status", f"--topology={self.topology}")[1]
+
+    def write(self, site, *regions):
+        """Writes ten records, and waits until these regions have them."""
+        values = [f"{site}{len(self.written) + number}" for number in range(10)]
+        kcat.kcat_produce(self.at[site], "trips", values)
+        self.written += values
+        for region in regions:
+            self.wait_arrived(region, values)
+        return values
+
+    def wait_arrived(self, region, values):
+        def has_all():
+            return set(values) <= set(kcat.kcat_read(self.at[region], "trips", "-X", "fetch.wait.max.ms=10")[1])
+
+        wait_for(f"{region} has the records", has_all, 60, self.status, pause=0.1)
+
+    def consumer(self, region):
+        settings = {"group.id": "billing", "enable.auto.commit": False, "auto.offset.reset": "earliest", "fetch.wait.max.ms": 10}
+        return contextlib.closing(ck.Consumer(settings | {"bootstrap.servers": self.at[region]}))
+
+    def read(self, region, count):
+        with self.consumer(region) as consumer:
+            consumer.assign([TRIPS])
+            values = [record.value().decode() for record in consumer.consume(count, 60)]
+            consumer.commit(asynchronous=False)
+        return values
+
+    def wait_resumes_at(self, region, value):
+        with self.consumer(region) as consumer:
+            def next_value():
+                offset = consumer.committed([TRIPS], 60)[0].offset
+                return offset >= 0 and kcat.kcat(self.at[region], "-C", "-t", "trips", "-o", offset, "-c", 1, "-e", "-q").strip()
+
+            wait_for(f"the group resumes at {value}", lambda: next_value() == value, 60, lambda: (next_value(), self.status()), pause=0.2)
+
+
+def test_a_group_moves_between_regions_without_skipping(workspace):
+    regions = Regions(workspace)
+    first = regions.write("seoul", *REGIONS)
+    regions.must("link", "pause", "seoul->japan")
+    seoul = regions.write("seoul", "korea")
+    osaka = regions.write("osaka", *REGIONS)
+    regions.must("link", "resume", "seoul->japan")
+    regions.wait_arrived("japan", seoul)
+
+    # Japan has the last two batches in the opposite order.
+    assert regions.read("korea", 14) == first + seoul[:4]
+    regions.wait_resumes_at("japan", osaka[0])
+    reread = "billing would reread at most 4 records at japan"
+    wait_for("the status has the count", lambda: reread in regions.status(), 60, regions.status, pause=0.2)
+    drill = regions.must("drill", "run", "--link=korea->japan")
+    print(regions.status(), drill, regions.must("link", "verify"))
+    assert reread in drill
+    assert "skips no record" in drill
+
+    assert regions.read("japan", 16) == osaka + seoul[:6]
+    regions.wait_resumes_at("korea", seoul[6])
+    assert regions.read("korea", 14) == seoul[6:] + osaka
+    last = regions.write("osaka", *REGIONS)
+    regions.wait_resumes_at("japan", last[0])
+
+    # The group has committed last at the region that is lost.
+    regions.daemons["korea"].kill()
+    shutil.rmtree(workspace.path("korea-1"))
+    regions.daemons["korea"].start()
+    regions.wait_arrived("korea", regions.written)
+    regions.wait_resumes_at("korea", last[0])
+    assert regions.read("japan", 3) == last[:3]
+    regions.wait_resumes_at("korea", last[3])
