@@ -4,6 +4,7 @@
 #include "common/client/admin.hpp"
 #include "common/link/root_queries.hpp"
 #include "tests/simulation/scenario/recovery_commands.hpp"
+#include "tests/simulation/scenario/region_groups.hpp"
 #include "tests/simulation/scenario/topology_servers.hpp"
 #include "topology/recovery/source_renewal.hpp"
 #include "topology/verify/link_verifier.hpp"
@@ -22,6 +23,7 @@ constexpr Duration kRegionsLimit = 120s;
 
 std::vector<std::unique_ptr<Check>> further_checks() {
     std::vector<std::unique_ptr<Check>> checks;
+    checks.push_back(no_group_skips());
     return checks;
 }
 
@@ -59,6 +61,7 @@ std::string regions_file(bool has_shortcut) {
         add_link(region, kGlobal);
     }
     if (has_shortcut) add_link(kSites[0], kGlobal);
+    add_groups_links(crossings, links);
     return "version: 1\nname: regions\ndomains:\n" + domains + "datacenters:\n" + domains +
            clusters + mirrors + crossings + links;
 }
