@@ -4,6 +4,7 @@
 #include "common/backup/log_reader.hpp"
 #include "common/backup/pair_backup.hpp"
 #include "common/backup/restore.hpp"
+#include "common/backup/restore_group.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
@@ -165,7 +166,7 @@ std::string restore_plan_text(
                           " so far)\n"
                       );
     for (const backup::SavedGroup& group : target.groups)
-        text += "set the offsets of group " + printable(group.name) + "\n";
+        text += backup::group_restore_step(group) + printable(group.name) + "\n";
     for (const std::string& group : target.groups_losing_offsets)
         text += "warning: group " + printable(group) +
                 " loses its offsets in a replaced topic, and will start at its auto.offset.reset\n";
