@@ -9,8 +9,8 @@ sealane_library(sealane_config
 target_link_libraries(sealane_config PRIVATE yaml-cpp)
 # What the mirror and the command line know about a link's topics. Brokers link neither library.
 sealane_core_library(sealane_link_settings
-    SOURCES link_option_table.cpp retention.cpp service_access.cpp topic_naming.cpp topic_policy.cpp
+    SOURCES link_option_table.cpp record_rules.cpp retention.cpp service_access.cpp topic_naming.cpp topic_policy.cpp
     DEPS sealane_config_values)
 sealane_library(sealane_link_keys
-    SOURCES link_keys.cpp link_option_keys.cpp backup_keys.cpp service_keys.cpp
+    SOURCES link_keys.cpp link_option_keys.cpp record_rule_keys.cpp backup_keys.cpp service_keys.cpp
     DEPS sealane_config sealane_link_settings)

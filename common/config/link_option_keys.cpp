@@ -31,6 +31,9 @@ struct LinkOptionReader {
     void operator()(LinkOption::Of<std::vector<RenameRule>> member) const {
         options.*member = read_renames(reader);
     }
+    void operator()(LinkOption::Of<RecordRules> member) const {
+        options.*member = read_record_rules(reader, separator());
+    }
     void operator()(LinkOption::Of<TopicPolicy> member) const {
         options.*member = read_topic_policy(reader, separator());
     }

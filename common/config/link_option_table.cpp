@@ -17,6 +17,7 @@ using Options = DeclaredLinkOptions;
 constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::acls, "acls", "acls", kLinks, kBoth},
     {&Options::schemas, "schemas", "schemas", kLinks, kBoth},
+    {&Options::records, "records", "records", kLinks, kSource},
     {&Options::pair, "", "pair", kDerived, kBoth, kUnlessDefault, not_empty()},
     {&Options::lease, "lease", "lease.ms", kLinksAndPairs, kBoth, kUnlessDefault,
      kLeaseLimits},
@@ -80,6 +81,9 @@ struct Renderer {
     }
     [[nodiscard]] static std::string lines(const SchemaTopics& topics) {
         return schemas_line(topics);
+    }
+    [[nodiscard]] static std::string lines(const RecordRules& rules) {
+        return record_rules_lines(rules, '.');
     }
     [[nodiscard]] static std::string lines(const TopicPolicy& policy) {
         return policy_lines(policy, '.');

@@ -35,6 +35,7 @@ struct LinkOption {
         Of<OnGap>,
         ByteRate,
         Of<SchemaTopics>,
+        Of<RecordRules>,
         Of<std::vector<RenameRule>>,
         Of<TopicPolicy>>;
     // Which entries of a topology have the key. A derived option follows from other keys.

@@ -3,6 +3,7 @@
 // option needs a member here and a row in link_option_table.cpp.
 
 #include "common/base/time.hpp"
+#include "common/config/record_rules.hpp"
 #include "common/config/service_access.hpp"
 #include "common/config/topic_naming.hpp"
 #include "common/config/topic_policy.hpp"
@@ -24,7 +25,8 @@ inline constexpr std::uint64_t kQueueBytesMin = 1ULL << 20U;
 struct LinkOptions {
     bool acls = false;  // the ACLs of replicated topics and groups follow, if both sides say so
     SchemaTopics schemas = {};
-    std::string pair = {};  // the pair that the link belongs to, and whose view it relays
+    RecordRules records = {};  // in a topology, those of the crossings come first
+    std::string pair = {};     // the pair that the link belongs to, and whose view it relays
     bool automatic_failover = false;
     // How long synchronous writes wait before the primary continues alone; none: it never does.
     std::optional<Duration> degrade_after = std::nullopt;

@@ -104,7 +104,7 @@ SchemaTopics read_schema_topics(
             service_key("subject_prefix", separator), topics.subject_prefix, not_empty()
         );
     });
-    if (is_set && topics.empty())
+    if (is_set && topics.empty() && topics.deleted_ids.empty())
         link.wrong("schemas", "no topics are named", "list them under values or keys");
     if (is_set && is_replica)
         link.wrong(

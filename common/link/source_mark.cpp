@@ -32,6 +32,15 @@ std::optional<kafka::SourceMark> source_mark_of_aggregated(
     return mark;
 }
 
+kafka::SourceMark source_mark_of_transformed(const kafka::RecordBatch& copy, Offset source_offset) {
+    if (copy->timestamp_type() != kafka::TimestampType::kCreateTime) return {};
+    const auto records = kafka::read_records(copy);
+    if (!records || records->empty() || records->back().offset == copy->base_offset()) return {};
+    kafka::SourceMark mark{source_offset + (records->back().offset - copy->base_offset()), -1};
+    mark.max_timestamp = records->back().timestamp.ms;
+    return mark;
+}
+
 bool is_comparable(const kafka::SourceMark& mark, const kafka::RecordBatch& found) {
     return found->base_offset() <= mark.offset && !is_changed_by_compaction(found.view());
 }

@@ -14,6 +14,12 @@ namespace sealane::client {
     const kafka::RecordBatchView& copy, Offset source_offset, bool is_translated
 );
 
+// A batch that record rules may have changed is marked by its last record's timestamp. The mark has
+// no offset if that could be mistaken for the time of a whole batch.
+[[nodiscard]] kafka::SourceMark source_mark_of_transformed(
+    const kafka::RecordBatch& copy, Offset source_offset
+);
+
 // `found` is what the source returns for the mark's offset. After compaction it proves nothing.
 [[nodiscard]] bool is_comparable(const kafka::SourceMark& mark, const kafka::RecordBatch& found);
 [[nodiscard]] bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found);

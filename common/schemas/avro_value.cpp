@@ -2,6 +2,7 @@
 #include "common/base/text.hpp"
 #include "common/base/varint.hpp"
 #include "common/schemas/avro.hpp"
+#include "common/schemas/avro_input.hpp"
 
 #include <array>
 #include <bit>
@@ -12,15 +13,15 @@
 namespace sealane::schemas {
 namespace {
 
-class AvroValueReader {
+class AvroValueReader : AvroInput {
  public:
     AvroValueReader(const AvroSchema& schema, std::string_view bytes, std::size_t limit)
-        : schema_(schema), rest_(bytes), limit_(limit) {}
+        : AvroInput(bytes), schema_(schema), limit_(limit) {}
 
     Result<std::string> read_all() {
         SEALANE_CHECK(read(schema_.root, 0));
-        if (!rest_.empty())
-            return fail(ErrorCode::kMalformed, concat(rest_.size(), " bytes follow the value"));
+        if (!rest().empty())
+            return fail(ErrorCode::kMalformed, concat(rest().size(), " bytes follow the value"));
         return std::move(json_);
     }
 
@@ -152,28 +153,6 @@ class AvroValueReader {
         return write_string(text);
     }
 
-    Result<std::string_view> take(std::int64_t size) {
-        if (size < 0 || size > std::ssize(rest_))
-            return fail(ErrorCode::kMalformed, "a length is negative, or exceeds the record");
-        std::string_view bytes = rest_.substr(0, static_cast<std::size_t>(size));
-        rest_.remove_prefix(bytes.size());
-        return bytes;
-    }
-
-    Result<std::int64_t> take_number(std::size_t most_bytes = kMaxVarlongBytes) {
-        const auto number = read_uvarint(std::as_bytes(std::span(rest_)), most_bytes);
-        if (!number) return fail(ErrorCode::kMalformed, "a number is truncated or too large");
-        rest_.remove_prefix(number->length);
-        return unzigzag(number->value);
-    }
-
-    Result<std::size_t> take_index(std::size_t count) {
-        SEALANE_TRY(const std::int64_t index, take_number());
-        if (index >= 0 && static_cast<std::size_t>(index) < count)
-            return static_cast<std::size_t>(index);
-        return fail(ErrorCode::kMalformed, "an enum or union has an index that its schema lacks");
-    }
-
     Status write_string(std::string_view text) {
         return text.size() > limit_ ? too_large() : write('"' + json_escaped(text) + '"');
     }
@@ -189,7 +168,6 @@ class AvroValueReader {
     }
 
     const AvroSchema& schema_;
-    std::string_view rest_;
     std::size_t limit_;
     std::string json_;
 };

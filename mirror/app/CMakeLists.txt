@@ -9,7 +9,7 @@ sealane_library(sealane_mirror_config_file
 # What --check_config looks into.
 sealane_library(sealane_mirror_named_files
     SOURCES named_files.cpp
-    DEPS sealane_backup sealane_mirror_config sealane_sasl sealane_runtime_asio)
+    DEPS sealane_backup sealane_masking sealane_mirror_config sealane_sasl sealane_runtime_asio)
 sealane_program(sealane-mirror
     SOURCES main.cpp
     DEPS sealane_mirror sealane_mirror_config_file sealane_mirror_named_files sealane_telemetry

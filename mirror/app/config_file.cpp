@@ -78,6 +78,7 @@ void read_cluster(ObjectReader& reader, MirrorConfig& out) {
     });
     if (has_sasl) cluster.sasl = std::move(sasl);
     cluster.schema_registry = config::read_registry_access(reader, '.');
+    reader.optional("hash.key.file", cluster.hash_key_file, config::not_empty());
     out.clusters.push_back(std::move(cluster));
 }
 

@@ -2,6 +2,7 @@
 
 #include "common/backup/envelope.hpp"
 #include "common/identity/secret_file.hpp"
+#include "common/masking/link_transforms.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
 #include "common/store/bucket_store.hpp"
 
@@ -15,6 +16,8 @@ Status check_cluster(const ClusterAccess& cluster) {
     if (cluster.schema_registry && !cluster.schema_registry->user.empty()) {
         SEALANE_CHECK(client::read_secret(cluster.schema_registry->secret_file));
     }
+    if (!cluster.hash_key_file.empty())
+        SEALANE_CHECK(masking::read_hash_key(cluster.hash_key_file));
     if (!cluster.sasl || cluster.sasl->secret_file.empty()) return {};
     SEALANE_CHECK(
         identity::read_small_file(cluster.sasl->secret_file, identity::FileSecrecy::kSecret)

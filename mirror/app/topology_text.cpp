@@ -190,14 +190,14 @@ Result<TopologyText> topology_text(const MirrorConfig& mirror, const std::string
     }
     std::string links;
     std::string crossings;
-    std::map<std::string, std::string> sources;
+    std::map<std::string, const HalfConfig*> sources;
     for (const HalfConfig& half : config.halves)
-        if (half.role == HalfRole::kConsumer) sources[half.link] = half.cluster;
+        if (half.role == HalfRole::kConsumer) sources[half.link] = &half;
     for (const HalfConfig& half : config.halves) {
         if (half.role != HalfRole::kProducer) continue;
-        const std::string& from = sources.at(half.link);
+        const std::string& from = sources.at(half.link)->cluster;
         SEALANE_TRY(const std::string link, link_text(half, from));
-        links += link;
+        links += link + config::record_rules_lines(sources.at(half.link)->records, '_');
         if (domain_of.at(from) == domain_of.at(half.cluster)) continue;
         crossings += "  - from: " + yaml_quote(domain_of.at(from)) +
                      "\n    to: " + yaml_quote(domain_of.at(half.cluster)) +

@@ -142,6 +142,20 @@ Status validate_topic_keys(const HalfConfig& half) {
     return {};
 }
 
+Status validate_record_rules(const HalfConfig& half, const MirrorConfig& config) {
+    if (half.records.empty()) return {};
+    if (half.role != HalfRole::kConsumer)
+        return bad(half, "record rules apply at the source; move records to the consumer half");
+    if (half.kind != LinkKind::kAggregate)
+        return bad(half, "only an aggregate link can apply record rules");
+    const auto cluster = std::ranges::find(config.clusters, half.cluster, &ClusterAccess::name);
+    if (config::needs_hash_key(half.records) && cluster->hash_key_file.empty())
+        return bad(half, "hashing needs hash.key.file at cluster " + half.cluster);
+    if (config::needs_registry(half.records) && !cluster->schema_registry)
+        return bad(half, "format: avro needs schema.registry at cluster " + half.cluster);
+    return {};
+}
+
 Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     if (half.link.empty()) return fail(ErrorCode::kBadConfig, "a half without a link's name");
     const bool known = std::ranges::any_of(config.clusters, [&half](const ClusterAccess& cluster) {
@@ -158,6 +172,7 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
         return bad(half, "only replica links join the clusters of a pair; remove pair");
     SEALANE_CHECK(validate_target_pair(half));
     SEALANE_CHECK(validate_topic_keys(half));
+    SEALANE_CHECK(validate_record_rules(half, config));
     if (!half.schemas.empty() && config.registry_of(half.cluster) == nullptr)
         return bad(half, "schemas needs schema.registry at cluster " + half.cluster);
     if (half.topics_include.empty())

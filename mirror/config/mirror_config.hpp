@@ -38,6 +38,7 @@ struct ClusterAccess {
     std::string server_name = {};
     config::TokenAccess tokens = {};
     std::optional<config::RegistryAccess> schema_registry = {};
+    std::string hash_key_file = {};  // for record rules
     friend bool operator==(const ClusterAccess&, const ClusterAccess&) = default;
 };
 

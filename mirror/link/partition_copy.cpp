@@ -13,10 +13,15 @@ constexpr Duration kNothingRefused = 5s;
 constexpr Duration kRestMayCome = 1s;  // of a transaction
 constexpr Duration kQuiet = 10s;       // before it is noted what was passed over
 
+// The records are intact, and the partition continues once a registry or a setting is corrected.
+bool waits_for_decoding(Cause cause) {
+    return cause == Cause::kSchema || cause == Cause::kUndecodable || cause == Cause::kRules;
+}
+
 // Whether somebody may mend it without telling the mirror.
 bool may_pass(Cause cause) {
     return cause == Cause::kRefused || cause == Cause::kTargetRefused ||
-           cause == Cause::kTooLarge || cause == Cause::kSchema;
+           cause == Cause::kTooLarge || waits_for_decoding(cause);
 }
 
 // What an answer of the target means for the partition.
@@ -103,6 +108,8 @@ void PartitionCopy::on_position(std::int64_t assignment, TargetPosition position
     state_ = State::kReading;
     assignment_ = assignment;
     position_ = position;
+    // A position that has moved back may lead to other records at the same offsets.
+    if (position.next.value_or(kNoOffset) < carried_end_) skips_undecodable_to_ = Offset(0);
     carried_end_ = position.next.value_or(kNoOffset);
     // Where it began once it begins again, as long as the target does not know.
     if (!position_.begin) position_.begin = began_;
@@ -120,6 +127,7 @@ void PartitionCopy::on_position(std::int64_t assignment, TargetPosition position
 void PartitionCopy::on_started(Instant now, const Started& started) {
     if (state_ != State::kReading) return;
     started_assignment_ = assignment_;
+    record_rules_ = started.rules;
     if (started.forked && position_.next) go_back(started);
     if (!splitter_) {
         read_from_ = started.offset;
@@ -150,6 +158,7 @@ void PartitionCopy::go_back(const Started& started) {
     queue_.push_back(std::move(run));
     read_from_ = started.offset;
     gap_end_.reset();  // it lies in what was left
+    skips_undecodable_to_ = Offset(0);
     lag_.restart(started.offset);
     splitter_.emplace(rules_, started.offset, started.offset);
 }
@@ -177,7 +186,9 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
         return;
     }
     lag_.on_source_at_least(now, data.high_watermark);
-    RunSplitter::Outcome outcome = splitter_->split(data.records, {data.decided, data.aborted});
+    RunSplitter::Outcome outcome = splitter_->split(
+        data.records, {data.decided, data.aborted, !record_rules_.digest.empty(), data.unannounced}
+    );
     if (outcome.earlier_are_whole && !queue_.empty()) queue_.back().torn = false;
     if (!outcome.runs.empty()) outcome.runs.back().mark = data.mark;
     arrived_ = now;
@@ -350,7 +361,7 @@ bool PartitionCopy::is_shareable() const {
     // The purge baselines of an aggregate are known only to the leading mirror's session.
     if (cause() || (rules_.kind == LinkKind::kAggregate && rules_.source_compacts)) return false;
     if (is_remote_) return true;
-    if (!lag_.is_dated()) return false;
+    if (!lag_.is_dated() || carried_end_ < skips_undecodable_to_) return false;
     const bool is_past_gap = !gap_end_ || carried_end_ > *gap_end_;
     return is_placed() && moved_ != Instant{} && carried_end_ != kNoOffset && is_past_gap;
 }
@@ -390,7 +401,7 @@ void PartitionCopy::forgive() {
 }
 
 void PartitionCopy::try_again(Instant now) {
-    if (state_ != State::kStopped || !cause_ || !may_pass(cause_->cause)) return;
+    if (state_ != State::kStopped || !cause_ || !may_pass(cause_->cause) || gap_to_ledger()) return;
     const std::optional<StopCause> why = cause_;
     forgive();
     doubt_ = why;
@@ -411,6 +422,8 @@ void PartitionCopy::resume_after_gap() {
     }
     if (cause_->cause == Cause::kPurged) {
         accepted_purges_ = cause_->resume;  // the records that are left in the range are still read
+    } else if (cause_->cause == Cause::kUndecodable) {
+        skips_undecodable_to_ = cause_->resume;  // the other records of the batch are still read
     } else {
         gap_end_ = cause_->resume;
     }
@@ -427,7 +440,7 @@ std::int64_t PartitionCopy::release() {
 }
 
 Verdict PartitionCopy::verdict(Instant now, const Limits& limits) const {
-    if (cause() && cause()->cause == Cause::kSchema) return Verdict::kStalled;
+    if (cause() && waits_for_decoding(cause()->cause)) return Verdict::kStalled;
     if (state_ == State::kStopped || doubt_) return Verdict::kBroken;
     if (state_ == State::kAsking && moved_ == Instant{}) return Verdict::kStarting;
     if (lag_.records() == 0) return Verdict::kOk;

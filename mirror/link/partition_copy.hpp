@@ -129,6 +129,8 @@ class PartitionCopy {
     // A copy that follows the source's log start stays stopped until its own has been moved.
     void resume_after_gap();
     [[nodiscard]] Offset accepted_purges() const { return accepted_purges_; }  // as in Assign
+    [[nodiscard]] Offset skips_undecodable_to() const { return skips_undecodable_to_; }
+    [[nodiscard]] const AppliedRules& record_rules() const { return record_rules_; }
     [[nodiscard]] const std::optional<StopCause>& cause() const { return cause_ ? cause_ : doubt_; }
     // Trouble that passes by itself, newest; for status pages.
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
@@ -193,6 +195,8 @@ class PartitionCopy {
     std::optional<Offset> gap_end_;      // ledgered: read from here although the position is before
     std::optional<StopCause> ledgered_;  // a gap that moving the log start closes
     Offset accepted_purges_{0};
+    Offset skips_undecodable_to_{0};
+    AppliedRules record_rules_;  // as in the last Started
     std::optional<RunSplitter> splitter_;
     std::deque<SourceRun> queue_;
     std::size_t queued_bytes_ = 0;

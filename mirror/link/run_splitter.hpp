@@ -54,8 +54,10 @@ class RunSplitter {
     // `records`: whole batches (an incomplete one at the end is corrupt). Aggregates carry
     // committed transactions as ordinary records: their batches are changed in place.
     struct Transactions {
-        bool decided = false;         // none is open, and the aborted ones are known
-        std::vector<Offset> aborted;  // their batches' base offsets, ascending
+        bool decided = false;                  // none is open, and the aborted ones are known
+        std::vector<Offset> aborted;           // their batches' base offsets, ascending
+        bool has_record_rules = false;         // they leave a withheld batch without records
+        std::vector<Offset> unannounced = {};  // as in Data
     };
     [[nodiscard]] Outcome split(BufferSlice records, Transactions transactions);
 

@@ -8,6 +8,7 @@
 #include "mirror/mirrormaker/java_patterns.hpp"
 #include "mirror/mirrormaker/known_keys.hpp"
 #include "mirror/mirrormaker/replication_policy.hpp"
+#include "mirror/mirrormaker/transforms.hpp"
 
 #include <algorithm>
 #include <array>
@@ -46,11 +47,12 @@ class FlowReader {
         half_.kind = LinkKind::kAggregate;
         half_.standby = true;  // one file may run on several hosts, as with MirrorMaker
         refuse_plugins(connector_);
-        refuse_converters();
         read_topics();
         read_topic_settings();
         read_groups();
         read_start();
+        read_transforms(connector_, store_, half_);
+        refuse_converters();
         half_.acls = store_.boolean(connector_, "sync.topic.acls.enabled", false);
         return std::move(half_);
     }
@@ -105,12 +107,6 @@ class FlowReader {
                     "remove this key"
                 );
         }
-        if (Setting* list = settings.use("transforms"); list != nullptr && !list->value.empty())
-            store_.refuse(
-                *list,
-                "the mirror replicates records unchanged and cannot run transforms",
-                "to rename topics, use `rename` in a YAML configuration"
-            );
         // A distribution of Kafka may have plugins that Apache Kafka lacks.
         for (const auto& [key, setting] : settings.entries()) {
             const bool names_class = key.ends_with(".class") && !setting->value.empty();
@@ -127,10 +123,21 @@ class FlowReader {
     }
 
     void refuse_converters() {
+        const bool adds_headers = std::ranges::any_of(half_.records, [](const auto& rule) {
+            return !rule.added_headers.empty();
+        });
         for (const char* key : {"key.converter", "value.converter", "header.converter"}) {
             Setting* converter = connector_.use(key);
             if (converter == nullptr) converter = flow_.worker.use(key);
-            if (converter != nullptr && simple_class_name(converter->value) != "ByteArrayConverter")
+            if (converter == nullptr) continue;
+            const std::string_view name = simple_class_name(converter->value);
+            // MirrorMaker can insert a header only with one of these converters.
+            if (adds_headers && std::string_view(key) == "header.converter" &&
+                (name == "StringConverter" || name == "SimpleHeaderConverter"))
+                converter->note =
+                    "the mirror keeps the bytes of a record's own headers, which this converter "
+                    "re-encodes";
+            else if (name != "ByteArrayConverter")
                 store_.refuse(
                     *converter,
                     "with this converter MirrorMaker re-encodes records, but the mirror copies "

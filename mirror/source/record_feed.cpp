@@ -25,8 +25,10 @@ RecordFeed::RecordFeed(HalfContext& context, FeedSession session, RecordFeed* yi
       changed_(context.world.waits()),
       sendable_(context.world.waits()) {
     if (!context.half.schemas.empty()) schemas_.emplace(context);
+    load_rules();
     tasks_.on_stop([this] {
         if (schemas_) schemas_->stop();
+        if (transforms_) transforms_->stop();
         changed_.notify_all();
         out_.close();
     });
@@ -35,6 +37,8 @@ RecordFeed::RecordFeed(HalfContext& context, FeedSession session, RecordFeed* yi
 void RecordFeed::start() {
     tasks_.spawn([this] { return begin_loop(); });
     tasks_.spawn([this] { return poll_loop(); });
+    if (config::needs_hash_key(context_.half.records))
+        tasks_.spawn([this] { return watch_hash_key(); });
 }
 
 Status RecordFeed::on_credit(const Credit& credit) {
@@ -62,6 +66,7 @@ void RecordFeed::assign(const Assign& what) {
     drop(partition);
     assigned_.emplace(partition, Assigned{what});
     by_assignment_.emplace(what.assignment, partition);
+    if (transforms_) attach_rules(assigned_.at(partition));
     changed_.notify_all();
 }
 

@@ -5,10 +5,13 @@
 #include "common/client/backoff.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/link/range_reader.hpp"
+#include "common/masking/link_transforms.hpp"
 #include "mirror/link/fair_queue.hpp"
 #include "mirror/link/leader_session.hpp"
 #include "mirror/link/rate_limiter.hpp"
 #include "mirror/link/send_window.hpp"
+#include "mirror/source/record_gate.hpp"
 #include "mirror/source/schema_sender.hpp"
 #include "mirror/source/source_hold.hpp"
 #include "mirror/source/source_pair.hpp"
@@ -83,7 +86,8 @@ class RecordFeed {
         std::optional<Instant> unknown_since;  // the topic
         std::string trouble;                   // as it was logged last
         std::set<schemas::SchemaId> sent_schemas;
-        LeaderSession leader;  // in which the mark was checked
+        std::optional<RecordGate> gate;  // if the topic has record rules
+        LeaderSession leader;            // in which the mark was checked
         std::optional<Instant> leader_lost_at;
     };
     // Starts reading when log start, end and topic id are known and right (source_assignments.cpp).
@@ -122,7 +126,9 @@ class RecordFeed {
         std::int64_t assignment = 0;
         Result<std::vector<Offset>> aborted;
         std::size_t sent_batches = 0;
-        bool is_recheck = false;  // it has no records, and starts the assignment again
+        bool is_recheck = false;               // it has no records, and starts the assignment again
+        std::size_t transformed_batches = 0;   // under record rules, only these may be sent
+        std::vector<Offset> unannounced = {};  // as in Data
     };
     [[nodiscard]] std::unique_ptr<client::Consumer> make_consumer() const;
     [[nodiscard]] runtime::Task<void> poll_loop();
@@ -153,6 +159,20 @@ class RecordFeed {
     [[nodiscard]] Assigned* current(const Fetched& fetched) {
         return current(fetched.data.partition, fetched.assignment);
     }
+    // Record rules (source_rules.cpp).
+    void load_rules();
+    [[nodiscard]] runtime::Task<void> watch_hash_key();
+    void attach_rules(Assigned& assigned);  // it may end the assignment
+    // Transforms the next batches, up to `end`, and returns as add_schemas() does.
+    [[nodiscard]] runtime::Task<std::size_t> apply_rules(Fetched& fetched, std::size_t end);
+    // Samples the last record of the range in the form in which it may leave.
+    [[nodiscard]] runtime::Task<Result<kafka::RecordSample>> sample_last(
+        TopicPartition partition, Offset start, Offset end
+    );
+    [[nodiscard]] runtime::Task<Result<kafka::RecordSample>> sample_transformed(
+        client::RangeReader& reader, const masking::RecordTransform& transform, Offset end
+    );
+
     void begin_anew(const TopicPartition& partition);
     void look_afresh(Assigned& assigned, const Error& error, Offset from);
     void stop_assignment(std::int64_t assignment, Stopped why);
@@ -171,7 +191,9 @@ class RecordFeed {
     std::map<TopicPartition, Assigned> assigned_;
     std::map<std::int64_t, TopicPartition> by_assignment_;
     SendWindow window_;
-    std::optional<SchemaSender> schemas_;  // if the link translates schema IDs
+    std::optional<SchemaSender> schemas_;                // if the link translates schema IDs
+    std::optional<masking::LinkTransforms> transforms_;  // if it has record rules
+    Instant next_rewriting_pause_;
     // What was fetched for slow target brokers. Their partitions are paused until it has been sent.
     std::map<BrokerId, std::deque<Fetched>> parked_;
     std::int64_t sent_bytes_ = 0;

@@ -244,6 +244,10 @@ void RecordFeed::begin_reading(
     started.forked = std::exchange(assigned.forked, false);
     started.last_epoch = what.last_epoch;
     if (!started.forked) started.last_record = mark.last_record;
+    if (assigned.gate) {
+        const masking::RecordTransform& rules = assigned.gate->transform();
+        started.rules = {rules.digest(), rules.key_digest(), rules.suits_compaction()};
+    }
     out_.send(started);
     session_.hold.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;

@@ -43,11 +43,7 @@ Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(
     // Compaction has changed the marked batch here or at the target, so the target side compares a
     // record instead.
     if (!context_.half.pair.empty() || !log || what.offset > log->end) co_return check;
-    const client::LogRange replicated{log->start, what.offset};
-    SEALANE_CO_TRY(
-        check.last_record,
-        co_await client::sample_last_record(context_.cluster, partition, replicated, kPatience)
-    );
+    SEALANE_CO_TRY(check.last_record, co_await sample_last(partition, log->start, what.offset));
     co_return check;
 }
 

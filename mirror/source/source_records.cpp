@@ -50,6 +50,13 @@ kafka::SourceMark last_committed_mark(
     return {};
 }
 
+kafka::SourceMark last_transformed_mark(std::span<const kafka::RecordBatch> batches) {
+    for (const kafka::RecordBatch& batch : std::views::reverse(batches))
+        if (!batch->is_control() && batch->record_count() > 0)
+            return client::source_mark_of_transformed(batch, batch->base_offset());
+    return {};
+}
+
 }  // namespace
 
 // A replica is the source's log, open transactions included; an aggregate has no place for those.
@@ -337,7 +344,10 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
         size += source.batches[end].size();
         if (end > next && size > most) break;
     }
+    if (current(fetched)->gate) end = co_await apply_rules(fetched, end);
+    if (end == next) co_return 0;
     Data data;
+    data.unannounced = fetched.unannounced;
     if (schemas_ && context_.half.schemas.framing_of(source.partition.topic).has_ids())
         end = co_await add_schemas(fetched, end, data);
     BufferChain records;
@@ -361,8 +371,12 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     data.aborted = *fetched.aborted;
     data.purged_to = source.purged_to;
     const kafka::RecordBatch& last = source.batches[next - 1];
-    data.mark = last_committed_mark(batches, data.aborted);
-    if (const auto mark = client::source_mark_of(last.view())) assigned->what.mark = *mark;
+    if (assigned->gate) {
+        data.mark = assigned->what.mark = last_transformed_mark(batches);
+    } else {
+        data.mark = last_committed_mark(batches, data.aborted);
+        if (const auto mark = client::source_mark_of(last.view())) assigned->what.mark = *mark;
+    }
     out_.send(std::move(data));
     assigned->what.offset = next == source.batches.size() ? source.next : last->last_offset() + 1;
     assigned->what.last_epoch = last->leader_epoch();

@@ -177,6 +177,8 @@ Task<Status> SourceSession::greet(const Hello& hello) {
         welcome.refusal = "this socket belongs to link " + context_.half.link;
     } else if (hello.kind != static_cast<std::int8_t>(context_.half.kind)) {
         welcome.refusal = "the consumer half has the other kind of link";
+    } else if (!context_.half.records.empty() && !hello.knows_record_rules) {
+        welcome.refusal = "the link has record rules; upgrade the target's mirror";
     }
     welcome.begins_anywhere = true;
     welcome.pings_quickly = pings_quickly_ = hello.wants_quick_pings;

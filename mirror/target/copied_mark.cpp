@@ -4,6 +4,7 @@
 #include "common/link/range_reader.hpp"
 #include "common/link/source_mark.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/rule_watch.hpp"
 
 namespace sealane::mirror {
 
@@ -20,6 +21,7 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
         co_return none;
     if (board.foreign != nullptr) co_return board.foreign->mark_of(carried->second);
     const kafka::MirrorOrigin origin = carried->second.origin;
+    const bool may_be_transformed = has_had_rules(board, carried->second);
     const TopicPartition target{carried->second.target_topic, key.second};
     const auto next = position_in(half.kind, origin, log).next;
     // For a topic without an ID, an earlier source side would misread an aggregate's mark.
@@ -53,6 +55,8 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
     const kafka::RecordBatchView batch = fetched->batches.front().view();
     if (!is_aggregate) co_return client::source_mark_of(batch).value_or(none);
     const Offset source = run.source + (batch.base_offset() - run.target);
+    if (may_be_transformed)
+        co_return client::source_mark_of_transformed(fetched->batches.front(), source);
     co_return client::source_mark_of_aggregated(
         batch, source, half.schemas.framing_of(key.first).has_ids()
     )

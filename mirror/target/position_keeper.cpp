@@ -421,6 +421,7 @@ void PositionKeeper::begin(
     // Behind a gap nothing is known about the epochs before it.
     if (copy.read_from() == copy.target_position().next) assign.last_epoch = copy.last_epoch();
     assign.mark = mark;
+    assign.skips_undecodable_to = copy.skips_undecodable_to();
     board_.stream->send(assign);
 }
 

@@ -129,7 +129,8 @@ bool RecordIntake::defer(const Frame& frame) {
     const bool needs_registry =
         data != nullptr && framing_of(assignment).has_ids() &&
         !translator_->is_ready(board_.by_id(assignment)->target_topic, data->schemas);
-    if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame))
+    if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame) &&
+        !rules_.is_due(frame))
         return false;
     enqueue(assignment, frame);
     return true;
@@ -154,6 +155,7 @@ Task<void> RecordIntake::deferred_loop() {
         if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
         last = assignment;
+        if (rules_.is_due(frames.front())) co_await rules_.run(std::get<Started>(frames.front()));
         if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
         if (session_.stopping()) co_return;
         if (const auto* const started = std::get_if<Started>(&frames.front()))
@@ -252,6 +254,7 @@ void RecordIntake::take_started(const Started& started) {
 void RecordIntake::take_data(const Data& data) {
     if (const auto* carried = tombstones_ ? board_.by_id(data.assignment) : nullptr)
         if (const auto stop = tombstones_->check(*carried, data)) take_stopped(*stop);
+    if (const auto stop = rules_.check(data)) take_stopped(*stop);
     PartitionCopy::Translate translate;
     if (const auto framing = framing_of(data.assignment); framing.has_ids()) {
         translate = [this, framing, topic = board_.by_id(data.assignment)->target_topic](

@@ -4,6 +4,7 @@
 
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/restore_check.hpp"
+#include "mirror/target/rule_watch.hpp"
 #include "mirror/target/schema_translator.hpp"
 #include "mirror/target/tombstone_watch.hpp"
 #include "mirror/transport/report_changes.hpp"
@@ -81,6 +82,7 @@ class RecordIntake {
     std::optional<Error> failure_;
     ReportDecoder reports_;
     RestoreCheck restores_{board_};
+    RuleWatch rules_{board_};
     std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them

@@ -39,6 +39,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.groups_exclude = half.groups_exclude;
     hello.wants_rights = half.acls;
     hello.knows_channels = true;
+    hello.knows_record_rules = true;
     hello.opens_data_connections = !board.context.near.contains(socket);
     hello.views_of = half.pair;
     hello.confirms_changes = !half.pair.empty();

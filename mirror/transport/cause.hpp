@@ -22,6 +22,8 @@ enum class Cause : std::int8_t {
     kPartitionGone = 12,  // the source has fewer partitions than before
     kPurged = 13,         // compaction at the source removed tombstones ahead of an aggregate
     kSchema = 20,         // a schema ID cannot be translated
+    kUndecodable = 24,    // record rules cannot decode a record
+    kRules = 25,          // record rules cannot be applied to the topic
 };
 [[nodiscard]] std::string_view name_of(Cause cause);
 

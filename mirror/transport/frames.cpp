@@ -83,6 +83,10 @@ std::string_view name_of(Cause cause) {
             return "PARTITION_GONE";
         case Cause::kPurged:
             return "COMPACTED_AHEAD";
+        case Cause::kUndecodable:
+            return "RECORD_UNDECODABLE";
+        case Cause::kRules:
+            return "RULES_NOT_APPLICABLE";
         case Cause::kSchema:
             return "SCHEMA_UNTRANSLATED";
     }

@@ -37,6 +37,7 @@
 #include "common/kafka/records/link_position.hpp"
 #include "common/kafka/records/record_sample.hpp"
 #include "common/schemas/schema.hpp"
+#include "mirror/transport/applied_rules.hpp"
 #include "mirror/transport/authority_words.hpp"
 #include "mirror/transport/cause.hpp"
 #include "mirror/transport/handshake_frames.hpp"
@@ -78,6 +79,7 @@ struct Assign {
     // The gap ledger covers purges below this offset. -1: never stop with Cause::kPurged.
     Offset accepted_purges = kNoOffset;
     Route route = {};
+    Offset skips_undecodable_to{0};  // the gap ledger covers such records below this offset
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("Topic", m.topic, kafka::Since{0});
@@ -89,6 +91,7 @@ struct Assign {
         io.field("Mark", m.mark, kafka::Since{0}, kafka::Tagged{1});
         io.field("AcceptedPurges", m.accepted_purges, kafka::Since{0}, kafka::Tagged{2});
         io.field("Route", m.route, kafka::Since{0}, kafka::Tagged{80});
+        io.field("SkipsUndecodableTo", m.skips_undecodable_to, kafka::Since{0}, kafka::Tagged{106});
     }
     friend bool operator==(const Assign&, const Assign&) = default;
 };
@@ -183,6 +186,7 @@ struct Started {
     std::int64_t sequence = 0;  // on data connections
     // The source's last record before `offset`, if the assignment's mark could not be checked.
     kafka::RecordSample last_record = {};
+    AppliedRules rules = {};
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("Offset", m.offset, kafka::Since{0});
@@ -192,6 +196,7 @@ struct Started {
         io.field("LastEpoch", m.last_epoch, kafka::Since{0}, kafka::Tagged{1});
         io.field("LastRecord", m.last_record, kafka::Since{0}, kafka::Tagged{2});
         io.field("Sequence", m.sequence, kafka::Since{0}, kafka::Tagged{80});
+        io.field("Rules", m.rules, kafka::Since{0}, kafka::Tagged{106});
     }
     friend bool operator==(const Started&, const Started&) = default;
 };
@@ -212,6 +217,9 @@ struct Data {
     Route route = {};             // as in Assign
     // The schemas that this assignment uses for the first time, each after its references.
     std::vector<schemas::Schema> schemas = {};
+    // Under record rules, announcements have no checksums. Each of these batches, by base offset,
+    // lacks the checksum that was announced for it, and so is not part of that run.
+    std::vector<Offset> unannounced = {};
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("LogStart", m.log_start, kafka::Since{0});
@@ -223,6 +231,7 @@ struct Data {
         io.field("PurgedTo", m.purged_to, kafka::Since{0}, kafka::Tagged{3});
         io.field("Sequence", m.sequence, kafka::Since{0}, kafka::Tagged{80});
         io.field("Route", m.route, kafka::Since{0}, kafka::Tagged{81});
+        io.field("Unannounced", m.unannounced, kafka::Since{0}, kafka::Tagged{106});
         io.field("Schemas", m.schemas, kafka::Since{0}, kafka::Tagged{565});
     }
     friend bool operator==(const Data&, const Data&) = default;

@@ -78,6 +78,7 @@ struct Hello {
     std::int8_t channel = kMainChannel;
     bool confirms_changes = false;
     std::string caller = {};  // as its roster names it
+    bool knows_record_rules = false;
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -105,6 +106,7 @@ struct Hello {
         );
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{82});
         io.field("Channel", m.channel, kafka::Since{0}, kafka::Tagged{83});
+        io.field("KnowsRecordRules", m.knows_record_rules, kafka::Since{0}, kafka::Tagged{106});
         io.field("ConfirmsChanges", m.confirms_changes, kafka::Since{0}, kafka::Tagged{530});
         io.field("Caller", m.caller, kafka::Since{0}, kafka::Tagged{780});
     }

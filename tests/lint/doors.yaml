@@ -40,6 +40,7 @@ folders:
   common/backup: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/runtime, common/store], external: [openssl]}
   common/login: {allow: [common/base, common/client, common/config, common/identity, common/runtime, common/store]}
   common/schemas: {allow: [common/base, common/client, common/config, common/kafka, common/runtime, common/store], external: [boost]}
+  common/masking: {allow: [common/base, common/config, common/identity, common/kafka, common/runtime, common/schemas], external: [openssl]}
   common/audit: {allow: [common/base], external: [boost]}
   broker/log: {allow: [common/base, common/kafka, common/runtime], external: [boost, isal]}
   broker/transactions: {allow: [common/base, common/kafka, common/runtime, broker/log, broker/coordinator], external: [boost]}
@@ -67,7 +68,7 @@ folders:
   mirror/link: {allow: [common/audit, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/offsets, mirror/transport], external: [boost, re2]}
   mirror/witness: {allow: [common/base, common/kafka, common/runtime, common/failover, common/link, mirror/link, mirror/transport], external: [boost]}
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.
-  mirror/source: {allow: [common/schemas, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
+  mirror/source: {allow: [common/masking, common/schemas, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
   mirror/target: {allow: [common/schemas, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
   # A backup link has one side: it reads a cluster and writes a store of the same domain.
   mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source, mirror/transport]}

@@ -139,7 +139,8 @@ std::string verification_summary(std::vector<LinkVerdict> verdicts) {
                      " offsets were compared by digest; --records reads them\n";
         std::erase_if(verdict.partitions, [](const PartitionVerdict& one) {
             return one.target_exists && one.differences.empty() &&
-                   one.different + one.never_replicated + one.only_at_source + one.not_compared ==
+                   one.different + one.never_replicated + one.only_at_source + one.not_compared +
+                           one.undecodable + one.under_earlier_rules ==
                        0;
         });
         if (verdict.partitions.empty()) notes += ledgered_gaps_text(verdict);

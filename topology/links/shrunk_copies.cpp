@@ -107,6 +107,8 @@ class ShrunkCopies {
     Task<Result<std::string>> find_trimmed() {
         SEALANE_CO_CHECK(co_await list_copies());
         std::erase_if(copies_, [this](const Copy& copy) {
+            // Only `link verify` can tell a filtered record from a deleted one.
+            if (config::filters_topic(link_.records, copy.status->source.topic)) return true;
             return copy.log.from <= (has_same_offsets() ? copy.status->source_start : Offset(0));
         });
         // The mirror judges the target's retention, so it excuses records here.

@@ -1,6 +1,6 @@
 #pragma once
 // The files with which the mirror and the command line reach a cluster and its schema registry,
-// besides the certificates of its domain.
+// besides the certificates of its domain, and the key with which they hash its records.
 
 #include "topology/model/topology.hpp"
 
@@ -23,6 +23,7 @@ void for_each_access_file(auto& cluster, auto visit) {
         take(cluster.own_tls->certificate, ".kafka-certificate", false);
         take(cluster.own_tls->key, ".kafka-key", true);
     }
+    take(cluster.hash_key_file, ".hash-key", true);
     if (cluster.schema_registry) {
         take(cluster.schema_registry->secret_file, ".registry-password", true);
         take(cluster.schema_registry->ca_file, ".registry-ca", false);

@@ -10,6 +10,7 @@
 #include "common/config/yaml.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "topology/model/backup_of_pair.hpp"
+#include "topology/model/crossing_records.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -156,6 +157,7 @@ Domain read_domain(ObjectReader& r, const Paths& paths) {
     domain.secrets = {paths.secrets + "/" + domain.name.value, r.mark()};
     r.optional("secrets", domain.secrets, config::not_empty());
     r.optional("ca", domain.ca, config::not_empty());
+    r.optional("hash_key", domain.hash_key, config::not_empty());
     read_people(r, domain);
     return domain;
 }
@@ -326,6 +328,8 @@ Crossing read_crossing(ObjectReader& r) {
     r.optional("acls", crossing.acls);
     r.optional("users", crossing.users);
     r.optional("schemas", crossing.schemas);
+    const NameSet scope = NameSet::of(crossing.topics);
+    crossing.records = config::read_record_rules(r, '_', {scope.include, scope.exclude});
     r.required("why", crossing.why, config::not_empty());
     return crossing;
 }
@@ -758,6 +762,7 @@ Topology parse_topology(std::string_view text, config::Problems& problems) {
     refuse_too_many(r, "links", topology.links.size() + topology.backups.size(), kTopologyLinksMax);
     topology.index_names();
     mark_kafka_links(topology);
+    attach_record_rules(topology);
     if (problems.empty()) place_on_kubernetes(topology, problems);
     if (problems.empty()) place_on_hosts(topology);
     return topology;

@@ -56,6 +56,7 @@ struct Domain {
     std::string acting_role = "operator";   // whose certificate `sealane` presents
     std::string chain_file = {};            // the CA with its issuers; empty: it is a root
     std::vector<std::string> revoked = {};  // principals that brokers refuse
+    std::string hash_key = {};              // as the file names it; use Cluster::hash_key_file
 };
 
 // The part of a Kubernetes cluster in which a datacenter's brokers and mirrors run.
@@ -163,7 +164,8 @@ struct Cluster {
     std::string mirror_principal;       // kKafka; empty: see fence_principal()
     std::optional<ClusterTls> own_tls;  // kKafka
     std::optional<config::RegistryAccess> schema_registry;
-    DeclaredAccess access = {};  // kSealane
+    std::string hash_key_file = {};  // its domain's, if a link from this cluster hashes
+    DeclaredAccess access = {};      // kSealane
     [[nodiscard]] bool has_authorizer() const;
     [[nodiscard]] bool has_tls_listener() const;
     [[nodiscard]] bool uses_domain_ca() const { return has_tls_listener() && !own_tls; }
@@ -179,6 +181,7 @@ struct Crossing {
     bool schemas = false;  // the schemas of its records may follow
     std::string why;
     Mark mark;
+    config::RecordRules records = {};
 };
 
 // A link of kind kBackup is a BackupLink, never a Link.

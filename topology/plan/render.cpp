@@ -296,6 +296,8 @@ Result<std::string> cluster_block(
         out += (name.empty() ? "" : ", " + name) + "}\n";
     }
     if (cluster.schema_registry) out += config::registry_line(*cluster.schema_registry);
+    if (!cluster.hash_key_file.empty())
+        out += "    hash.key.file: " + yaml_quote(cluster.hash_key_file) + "\n";
     if (!cluster.sasl) return out;
     const SaslAccess& sasl = *cluster.sasl;
     out += "    sasl: {mechanism: " + std::string(name_of(sasl.mechanism));

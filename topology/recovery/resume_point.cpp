@@ -17,7 +17,10 @@ class ResumeSearch {
         : sides_(std::move(sides)),
           history_(history),
           source_{history.origin.topic_name, history.origin.partition_index},
-          target_{history.target_topic, history.origin.partition_index} {}
+          target_{history.target_topic, history.origin.partition_index} {
+        sides_.rule_filter = history.rule_filter;
+        sides_.rules_from = history.rules_from;
+    }
 
     Task<Result<PartitionFinding>> run() {
         SEALANE_CO_CHECK(co_await read_extents());
@@ -80,6 +83,7 @@ class ResumeSearch {
             sides_.timeout,
             client::Isolation::kReadCommitted
         );
+        source.set_filter(sides_.rule_filter);
         const Status read = co_await source.fill();
         co_await source.stop();
         SEALANE_CO_CHECK(read);
@@ -166,6 +170,8 @@ class ResumeSearch {
         SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
         if (marked && client::is_comparable(position.mark, *marked))
             co_return client::contradicts(position.mark, *marked);
+        // A sample of the original would differ from a masked copy.
+        if (sides_.rule_filter || position.next <= sides_.rules_from) co_return false;
         const client::LogRange replicated{sides_.source_extent.start, position.next};
         SEALANE_CO_TRY(
             const auto last,
@@ -223,7 +229,10 @@ class ResumeSearch {
     Task<Status> mark_last_batch(kafka::LinkPosition& position) {
         SEALANE_CO_TRY(const auto batch, co_await source_batch(position.next - 1));
         if (!batch) co_return Status{};
-        position.mark = client::source_mark_of(batch->view()).value_or(kafka::SourceMark{});
+        // Under record rules, the target must not learn the checksum of an original batch.
+        position.mark = sides_.rule_filter
+                            ? kafka::SourceMark{}
+                            : client::source_mark_of(batch->view()).value_or(kafka::SourceMark{});
         if (batch->view().next_offset() == position.next)
             position.last_epoch = batch->view().leader_epoch();
         co_return Status{};

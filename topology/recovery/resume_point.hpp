@@ -17,6 +17,9 @@ struct PartitionCopies {
     std::optional<CopiedLog> own;
     // A backup has the records of an earlier origin under a new topic ID.
     std::vector<CopiedLog> earlier;
+    // These two are as in ComparedSides.
+    BatchFilter rule_filter = nullptr;
+    Offset rules_from{0};
 };
 
 struct ResumePoint {

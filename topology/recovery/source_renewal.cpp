@@ -12,6 +12,7 @@
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/verify/rule_comparison.hpp"
 
 #include <algorithm>
 
@@ -42,6 +43,7 @@ class RenewalPlanner {
         SEALANE_CO_CHECK(co_await compare_topics());
         SEALANE_CO_CHECK(co_await (plan_.state.kept ? read_kafka_copies() : read_sealane_copies()));
         SEALANE_CO_CHECK(co_await read_target_settings());
+        SEALANE_CO_CHECK(co_await add_record_rules());
         co_await add_mirror_findings();
         co_return co_await compare_partitions();
     }
@@ -149,6 +151,16 @@ class RenewalPlanner {
         history.exists = origin.partition_index.value < std::ssize(topic->second.partitions);
         history.has_schema_ids = link_.schemas.framing_of(topic->first).has_ids();
         return &history;
+    }
+
+    Task<Status> add_record_rules() {
+        SEALANE_CO_CHECK(co_await rules_.load(target_, deadline()));
+        for (auto& [partition, history] : histories_) {
+            SEALANE_CO_TRY(const auto rules, rules_.of(partition, history.target_topic));
+            history.rule_filter = rules.filter;
+            history.rules_from = rules.is_applied ? rules.from : Offset(INT64_MAX);
+        }
+        co_return Status{};
     }
 
     void add_copy(CopiedLog copy) {
@@ -287,6 +299,7 @@ class RenewalPlanner {
     SourceRenewal& plan_;
     const Link& link_;
     Duration timeout_;
+    RuleComparison rules_{pool_.world(), pool_.topology(), link_};
     std::vector<std::string> pair_ids_;  // of both clusters, if the source is a pair
     std::map<std::string, client::TopicInfo> topics_;
     std::map<TopicPartition, PartitionCopies> histories_;  // by source partition

@@ -88,6 +88,10 @@ void judge_unreachable_listeners(Judgement& judgement);
 void judge_listeners_without_address(Judgement& judgement);
 void judge_pod_names_of_pairs(Judgement& judgement);
 
+// masking_rules.cpp
+void judge_unusable_record_rules(Judgement& judgement);
+void judge_bypassed_record_rules(Judgement& judgement);
+
 // schema_rules.cpp
 void judge_schema_translations(Judgement& judgement);
 void judge_untranslated_schemas(Judgement& judgement);

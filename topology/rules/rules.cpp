@@ -571,6 +571,25 @@ constexpr std::array kRules{
         "Give both directions the same topics of the pair, and other topics a link of their own.",
         judge_far_topics
     },
+    Rule{
+        "T074",
+        kError,
+        "record rules that cannot be applied",
+        "A rule that matches no topic protects nothing. Hashing needs a key, and Avro needs the "
+        "source's schema registry.",
+        "Correct the rule, or add `hash_key` to the source's domain or `schema_registry` to its "
+        "cluster.",
+        judge_unusable_record_rules
+    },
+    Rule{
+        "T075",
+        kError,
+        "records could bypass record rules",
+        "A replica link, a pair, a second crossing or a salvage topic would let records cross "
+        "unchanged.",
+        "Use one crossing and only aggregate links for these topics.",
+        judge_bypassed_record_rules
+    },
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 sealane_client_library(sealane_topology_verify
     SOURCES compare_digests.cpp ledgered_gaps.cpp link_verifier.cpp schema_comparison.cpp verification_report.cpp
-    DEPS sealane_topology_links sealane_topology_comparison sealane_schemas)
+          rule_comparison.cpp
+    DEPS sealane_topology_links sealane_topology_comparison sealane_schemas sealane_masking)
 # Every record that `link verify` reads passes through these.
 sealane_client_library(sealane_topology_comparison OPTIMIZED
     SOURCES compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp deleted_records.cpp

@@ -55,6 +55,7 @@ class CommonSearch {
         if (from >= end_ || kept.start >= kept.end) co_return found_;
         constexpr auto kCommitted = client::Isolation::kReadCommitted;
         RecordCursor source(sides_.source, source_, from, end_, sides_.timeout, kCommitted);
+        source.set_filter(sides_.rule_filter);
         RecordCursor target(
             sides_.target, target_, kept.start, kept.end, sides_.timeout, kCommitted
         );
@@ -76,6 +77,13 @@ class CommonSearch {
                 (*part)->text().front() == '\0')
                 *part = (*part)->from(kSchemaPrefixBytes);
         return record;
+    }
+
+    // Earlier record rules are not known any more, but they have kept the timestamp.
+    [[nodiscard]] bool is_copy(const kafka::Record& original, const kafka::Record& copied) const {
+        if (original.offset < sides_.rules_from && original.timestamp == copied.timestamp)
+            return true;
+        return difference_of(comparable(original), comparable(copied)).empty();
     }
 
     // Cuts the ranges to what both logs have, and groups those that are worth reading together.
@@ -119,6 +127,7 @@ class CommonSearch {
                     sides_.timeout
                 );
                 source.include_markers();
+                source.set_filter(sides_.rule_filter);
                 RecordCursor target(
                     sides_.target,
                     target_,
@@ -155,7 +164,7 @@ class CommonSearch {
                 target.pop();
             } else if (original->offset < wanted) {
                 source.pop();
-            } else if (difference_of(comparable(*original), comparable(*copied)).empty()) {
+            } else if (is_copy(*original, *copied)) {
                 found_.last = CarriedRange{wanted, copied->offset, 1};
                 source.pop();
             } else {

@@ -1,5 +1,6 @@
 #include "topology/verify/compare_aggregate.hpp"
 
+#include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/link/origin_runs.hpp"
 #include "topology/verify/common_records.hpp"
 #include "topology/verify/deleted_records.hpp"
@@ -41,11 +42,12 @@ struct OriginRuns {
 };
 
 // The source offsets that the mirror knowingly left out: markers, compaction, or its ledger.
+// A filter explains nothing here, because the comparison applies it too.
 class ExplainedHoles {
  public:
     explicit ExplainedHoles(const OriginRuns& origin) {
         for (const Run& run : origin.runs)
-            if (run.hole_reason != kafka::kNoHole)
+            if (run.hole_reason != kafka::kNoHole && run.hole_reason != kafka::kHoleFiltered)
                 holes_.push_back({run.hole_base_offset, run.source_base_offset});
         std::ranges::sort(holes_, {}, &LogExtent::start);
     }
@@ -250,7 +252,9 @@ class SideBySide {
         }
         verdict_.differs(
             "target offset " + std::to_string(at.value) + " maps to source offset " +
-            std::to_string(wanted.value) + ", which does not exist or was mapped before"
+            std::to_string(wanted.value) +
+            (sides_.rule_filter ? ", which the record rules withhold, or which does not exist"
+                                : ", which does not exist or was mapped before")
         );
     }
     void missing_at_target(Offset at) {

@@ -210,6 +210,7 @@ Task<Status> count_deleted_contents(
         sides.timeout,
         client::Isolation::kReadCommitted
     );
+    source.set_filter(sides.rule_filter);
     Status status = co_await source.fill();
     while (status && source.front() != nullptr) {
         count_deleted(sides, {source.front()->offset, source.front()->offset + 1}, verdict);

@@ -33,9 +33,12 @@ struct ComparedSides {
     // The target may lack the source's records below this offset at the start of its log. It is
     // kNoOffset if the target has deleted nothing, and the link began at the source's start.
     Offset first_required = kNoOffset;
-    // Both are set if the link translates the schema IDs of the topic.
+    // They make records comparable whose schema IDs or fields the link changes.
     BatchFilter source_filter = nullptr;
     BatchFilter target_filter = nullptr;
+    // It applies the link's record rules to the source, which `source_filter` then does too.
+    BatchFilter rule_filter = nullptr;
+    Offset rules_from{0};  // the source's records before it were replicated under other rules
     // The offsets that both sides have. If there are none, it does not end above its start.
     [[nodiscard]] LogExtent common_extent() const {
         return {

@@ -16,6 +16,7 @@
 #include "topology/verify/compare_digests.hpp"
 #include "topology/verify/compare_replica.hpp"
 #include "topology/verify/deleted_records.hpp"
+#include "topology/verify/rule_comparison.hpp"
 #include "topology/verify/schema_comparison.hpp"
 
 #include <algorithm>
@@ -137,7 +138,8 @@ class LinkVerification {
         std::function<void(std::int64_t)> progress,
         Duration timeout,
         IdleTest is_idle,
-        SchemaComparison* schemas
+        SchemaComparison* schemas,
+        RuleComparison* rules
     )
         : source_(source),
           target_(target),
@@ -145,7 +147,8 @@ class LinkVerification {
           progress_(std::move(progress)),
           timeout_(timeout),
           test_idle_(std::move(is_idle)),
-          schemas_(schemas) {}
+          schemas_(schemas),
+          rules_(rules) {}
 
     Task<Result<LinkVerdict>> run(VerifyBy method) {
         // First: whatever is replicated meanwhile is behind it.
@@ -164,6 +167,8 @@ class LinkVerification {
             );
         if (link_.kind == LinkKind::kAggregate && !kept_)
             SEALANE_CO_CHECK(co_await read_positions(topics));
+        // After the positions, because the mirror notes its rules before it appends.
+        if (rules_ != nullptr) SEALANE_CO_CHECK(co_await rules_->load(target_, deadline()));
         std::vector<Job*> all;
         for (Job& job : jobs_) all.push_back(&job);
         SEALANE_CO_CHECK(co_await look_up_extents(std::move(all)));
@@ -415,13 +420,21 @@ class LinkVerification {
             );
         }
         if (is_replica) co_return co_await compare_replica(job.sides, known, job.verdict, progress);
+        const auto* position =
+            !kept_
+                ? nullptr
+                : kept_->position_of(
+                      source_.metadata().cluster_id(), job.verdict.source, job.verdict.target.topic
+                  );
+        ComparedSides sides = job.sides;
+        const bool has_begun =
+            (position != nullptr ? position->next : job.position) > sides.source_extent.start;
+        if (rules_ != nullptr)
+            SEALANE_CO_CHECK(rules_->prepare(sides, job.verdict, has_begun, kept_.has_value()));
         if (!kept_)
-            co_return co_await compare_aggregate(job.sides, job.position, job.verdict, progress);
-        const auto* position = kept_->position_of(
-            source_.metadata().cluster_id(), job.verdict.source, job.verdict.target.topic
-        );
+            co_return co_await compare_aggregate(sides, job.position, job.verdict, progress);
         const bool is_standby = link_.into_kafka && !co_await is_idle();
-        co_return co_await compare_contents(job.sides, position, is_standby, job.verdict, progress);
+        co_return co_await compare_contents(sides, position, is_standby, job.verdict, progress);
     }
 
     Task<Status> verify(Job& job) {
@@ -448,6 +461,7 @@ class LinkVerification {
     Duration timeout_;
     IdleTest test_idle_;
     SchemaComparison* schemas_;
+    RuleComparison* rules_;
     std::optional<bool> is_idle_ = false;  // empty while the test runs
     runtime::Event idle_known_{source_.world().waits()};
     std::optional<kafka::LinkPositions> kept_;
@@ -478,11 +492,12 @@ Task<Result<LinkVerdict>> verify_link(
     Instant deadline,
     VerifyBy method,
     IdleTest is_idle,
-    SchemaComparison* schemas
+    SchemaComparison* schemas,
+    RuleComparison* rules
 ) {
     const Duration timeout = deadline - source.world().now();
     LinkVerification verification(
-        source, target, link, std::move(progress), timeout, std::move(is_idle), schemas
+        source, target, link, std::move(progress), timeout, std::move(is_idle), schemas, rules
     );
     co_return co_await verification.run(method);
 }

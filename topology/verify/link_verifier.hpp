@@ -16,6 +16,7 @@
 
 namespace sealane::topology {
 
+class RuleComparison;
 class SchemaComparison;
 
 struct PartitionVerdict {
@@ -35,6 +36,9 @@ struct PartitionVerdict {
     std::int64_t superseded = 0;
     // Targets that keep no offset map: carried, but retention has taken what told where it lies.
     std::int64_t not_compared = 0;
+    std::int64_t filtered = 0;             // source records that the record rules withhold
+    std::int64_t undecodable = 0;          // source records that they cannot decode
+    std::int64_t under_earlier_rules = 0;  // offsets that were replicated before the rules changed
     std::vector<std::string> differences;  // the first kDifferencesKept, in words
     static constexpr std::size_t kDifferencesKept = 10;
     void differs(std::string what, std::int64_t records = 1);
@@ -71,7 +75,8 @@ using IdleTest = std::function<runtime::Task<bool>()>;
     Instant deadline,
     VerifyBy method = VerifyBy::kSize,
     IdleTest is_idle = nullptr,
-    SchemaComparison* schemas = nullptr  // needed for a link that translates schema IDs
+    SchemaComparison* schemas = nullptr,  // needed for a link that translates schema IDs
+    RuleComparison* rules = nullptr       // needed for a link that has or had record rules
 );
 
 }  // namespace sealane::topology

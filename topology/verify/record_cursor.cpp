@@ -29,6 +29,7 @@ runtime::Task<Status> RecordCursor::fill() {
         }
         batches_ = std::move(fetched.batches);
         for (std::size_t i = 0; filter_ && i < batches_.size(); ++i) {
+            if (std::ranges::binary_search(aborted_, batches_[i]->base_offset())) continue;
             SEALANE_CO_TRY(batches_[i], co_await filter_(batches_[i]));
         }
         next_batch_ = 0;

@@ -14,6 +14,7 @@
 #include "topology/links/written_side.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/verify/rule_comparison.hpp"
 #include "topology/verify/schema_comparison.hpp"
 
 #include <boost/json/array.hpp>
@@ -98,6 +99,22 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
         if (state->may_be_own_salvage(topic.name)) link.topics.exclude.push_back({topic.name, {}});
 }
 
+std::string record_rule_notes(const PartitionVerdict& one) {
+    const auto note = [&one](std::int64_t count, const char* what) {
+        return count == 0 ? "" : concat(one.target.to_string(), ": ", count_text(count), what);
+    };
+    return note(one.filtered, " records are filtered out by the record rules\n") +
+           note(
+               one.undecodable,
+               " records stay at the source, because the record rules cannot decode them\n"
+           ) +
+           note(
+               one.under_earlier_rules,
+               " offsets were not compared: they were replicated before the record rules changed, "
+               "and may hold what the rules hide now\n"
+           );
+}
+
 // The result is null if the ledger cannot be read.
 boost::json::value ledgered_gaps_json(const LinkVerdict& verdict) {
     if (!verdict.gaps) return nullptr;
@@ -165,6 +182,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         }
         exclude_local_retention(reverse_link(pool.topology(), *asked), read);
         SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
+        RuleComparison rules(world, pool.topology(), read);
         const Link* const link = &read;
         SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link->from.value));
         SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link->to.value));
@@ -178,7 +196,15 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         };
         const auto is_idle = [&] { return is_idle_link(pool, *asked, world.now() + timeout); };
         auto verdict = co_await verify_link(
-            *source, *target, *link, told, world.now() + timeout, method, is_idle, schemas.get()
+            *source,
+            *target,
+            *link,
+            told,
+            world.now() + timeout,
+            method,
+            is_idle,
+            schemas.get(),
+            &rules
         );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
         if (read.pair.empty())
@@ -255,6 +281,7 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                 notes += one.target.to_string() + ": " + count_text(one.only_at_source) +
                          " offsets were not compared: they precede the target's log, as its "
                          "retention or the link's start position allows\n";
+            notes += record_rule_notes(one);
             if (one.not_compared > 0)
                 notes += one.target.to_string() + ": " + count_text(one.not_compared) +
                          " records were checked only for trims and compaction: the link no longer "
@@ -289,6 +316,9 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
                 {"never_replicated", one.never_replicated},
                 {"target_exists", one.target_exists},
                 {"superseded", one.superseded},
+                {"filtered", one.filtered},
+                {"undecodable", one.undecodable},
+                {"under_earlier_rules", one.under_earlier_rules},
                 {"not_compared", one.not_compared},
                 {"differences", std::move(differences)}
             });

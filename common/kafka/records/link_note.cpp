@@ -12,6 +12,7 @@ template struct MessageCodec<LinkSettings>;
 template struct MessageCodec<LinkReport>;
 template struct MessageCodec<LinkUsedSchema>;
 template struct MessageCodec<LinkCatchUp>;
+template struct MessageCodec<LinkRules>;
 
 namespace {
 
@@ -46,6 +47,8 @@ Status LinkNotes::apply(const Record& record) {
     } else if (key.kind == LinkNoteKey::kCatchUp && record.value) {
         SEALANE_TRY(const auto catch_up, read_versioned<LinkCatchUp>(record.value));
         catch_ups[catch_up.topic] = catch_up;
+    } else if (key.kind == LinkNoteKey::kRules && record.value) {
+        SEALANE_TRY(rules[key.subject], read_versioned<LinkRules>(record.value));
     }
     return {};
 }
@@ -75,6 +78,14 @@ Result<Record> note_of(const LinkUsedSchema& schema, WallTime at) {
 
 Result<Record> note_of(const LinkCatchUp& catch_up, WallTime at) {
     return record_of({LinkNoteKey::kCatchUp, {}, catch_up.topic}, catch_up, at);
+}
+
+std::string rules_subject(const TopicPartition& source, const std::string& target_topic) {
+    return target_topic + "/" + source.topic + "/" + std::to_string(source.partition.value);
+}
+
+Result<Record> note_of(const std::string& subject, const LinkRules& rules, WallTime at) {
+    return record_of({LinkNoteKey::kRules, {}, subject}, rules, at);
 }
 
 Result<Record> note_of(const LinkRight& right, bool set, WallTime at) {

@@ -49,6 +49,7 @@ struct LinkNoteKey {
         kReport = 4,
         kUsedSchema = 5,
         kCatchUp = 6,
+        kRules = 16,
         // These three are in common/link/copy_notes.hpp.
         kUnaskedCompaction = 7,
         kKeyTranslation = 8,
@@ -179,6 +180,24 @@ struct LinkCatchUp {
     }
 };
 
+// The record rules under which a source partition is replicated. A partition that never had any
+// has no such note.
+struct LinkRules {
+    static constexpr MessageSchema kSchema{"LinkRules", MessageKind::kData, 0x5EC0, {0, 0}, 0};
+    std::string digest = {};      // empty if the rules were removed
+    std::string key_digest = {};  // empty if they leave keys unchanged
+    Offset from{0};               // the source's records before this offset had other rules
+    static void fields(auto& io, auto& m) {
+        io.field("Digest", m.digest, Since{0});
+        io.field("KeyDigest", m.key_digest, Since{0});
+        io.field("From", m.from, Since{0});
+    }
+    friend bool operator==(const LinkRules&, const LinkRules&) = default;
+};
+[[nodiscard]] std::string rules_subject(
+    const TopicPartition& source, const std::string& target_topic
+);
+
 // As the records tell it, in their order.
 struct LinkNotes {
     LinkOrder order;
@@ -188,6 +207,7 @@ struct LinkNotes {
     std::optional<LinkReport> report;
     std::map<std::string, std::map<std::int32_t, LinkUsedSchema>> schemas;  // by topic and ID
     std::map<std::string, LinkCatchUp> catch_ups;                           // by topic
+    std::map<std::string, LinkRules> rules;                                 // by rules_subject()
     // kMalformed: no record of ours.
     [[nodiscard]] Status apply(const Record& record);
 };
@@ -200,6 +220,9 @@ struct LinkNotes {
 [[nodiscard]] Result<Record> note_of(const LinkReport& report, WallTime at);
 [[nodiscard]] Result<Record> note_of(const LinkUsedSchema& schema, WallTime at);
 [[nodiscard]] Result<Record> note_of(const LinkCatchUp& catch_up, WallTime at);
+[[nodiscard]] Result<Record> note_of(
+    const std::string& subject, const LinkRules& rules, WallTime at
+);
 // Without `set` it is none of the link's any more.
 [[nodiscard]] Result<Record> note_of(const LinkRight& right, bool set, WallTime at);
 

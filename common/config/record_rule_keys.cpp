@@ -1,0 +1,183 @@
+// Reads record rules. A key without a value is refused, because it would let records through.
+
+#include "common/config/object_reader.hpp"
+#include "common/config/record_rules.hpp"
+#include "common/config/topic_naming.hpp"
+
+namespace sealane::config {
+
+constexpr auto config_names(ValueFormat) {
+    return std::array{EnumName{ValueFormat::kJson, "json"}, EnumName{ValueFormat::kAvro, "avro"}};
+}
+constexpr auto config_names(KeyAction) {
+    return std::array{
+        EnumName{KeyAction::kKeep, "keep"},
+        EnumName{KeyAction::kHash, "hash"},
+        EnumName{KeyAction::kDrop, "drop"}
+    };
+}
+constexpr auto config_names(RecordCondition::Part) {
+    return std::array{
+        EnumName{RecordCondition::Part::kKey, "key"},
+        EnumName{RecordCondition::Part::kValue, "value"}
+    };
+}
+
+namespace {
+
+constexpr std::size_t kFieldPathBytesMax = 255;
+
+// Reads a list of mappings, or a single one.
+void read_rule_entries(
+    ObjectReader& reader, std::string_view key, const std::function<void(ObjectReader&)>& body
+) {
+    const Node* const node = reader.peek(key);
+    if (node != nullptr && node->kind == Node::Kind::kMapping) {
+        reader.object(key, body);
+    } else if (reader.each(key, body) && node->items.empty() && node->kind != Node::Kind::kScalar) {
+        reader.wrong(key, "it is empty", "add an entry, or remove the key");
+    }
+}
+
+void check_field_path(ObjectReader& reader, std::string_view key, const std::string& path) {
+    if (("." + path + ".").contains("..") || path.find_first_of("*?[]") != std::string::npos ||
+        path.starts_with("$.") || path.size() > kFieldPathBytesMax)
+        reader.wrong(
+            key,
+            "'" + path + "' is not the path of a field",
+            "join names with dots, as in items.price; a path passes through arrays"
+        );
+}
+
+void read_rule_topics(ObjectReader& reader, RecordRule& rule) {
+    const Node* const node = reader.peek("topics");
+    if (node != nullptr) rule.excluded_topics.clear();
+    if (node != nullptr && node->kind == Node::Kind::kMapping) {
+        reader.object("topics", [&rule](ObjectReader& inner) {
+            inner.required("include", rule.topics, not_empty());
+            inner.optional("exclude", rule.excluded_topics);
+        });
+    } else {
+        reader.optional("topics", rule.topics, not_empty());
+    }
+    for (const std::string& glob : rule.topics) {
+        std::string example = glob;
+        std::ranges::replace_if(
+            example, [](char c) { return c == '*' || c == '?' || c == '_'; }, 'x'
+        );
+        if (!is_client_topic_name(example))
+            reader.wrong(
+                "topics", "'" + glob + "' matches no topic name", "write a glob with * and ?"
+            );
+    }
+}
+
+void read_rule_masks(ObjectReader& reader, RecordRule& rule) {
+    const bool has_keep = reader.optional("keep", rule.keep);
+    if (rule.keep == std::vector<std::string>{"*"}) rule.keep.reset();
+    if (reader.optional("hash", rule.hash, not_empty()) && !has_keep)
+        reader.wrong(
+            "hash",
+            "it needs keep, which lists the fields that may cross unchanged",
+            R"(add keep: [FIELDS], or keep: ["*"] for all others, including future ones)"
+        );
+    if (rule.keep)
+        for (const std::string& path : *rule.keep) check_field_path(reader, "keep", path);
+    for (const std::string& path : rule.hash) check_field_path(reader, "hash", path);
+    if (has_keep) rule.headers.clear();
+    reader.optional("headers", rule.headers);
+    reader.optional("key", rule.key);
+    if (has_keep && reader.peek("key") == nullptr)
+        reader.wrong(
+            "keep",
+            "the record's key may hold what this rule hides",
+            "add key: keep, key: hash or key: drop"
+        );
+}
+
+struct RecordRuleReader {
+    char separator;
+    bool tests_fields = false;
+
+    [[nodiscard]] std::string key(std::string words) const {
+        std::ranges::replace(words, ' ', separator);
+        return words;
+    }
+
+    RecordCondition read_condition(ObjectReader& reader) {
+        using enum RecordCondition::Test;
+        RecordCondition one;
+        reader.optional("header", one.name, not_empty());
+        reader.optional("part", one.part);
+        if (reader.optional("field", one.name, not_empty())) {
+            one.part = RecordCondition::Part::kField;
+            tests_fields = true;
+            check_field_path(reader, "field", one.name);
+        }
+        if (reader.optional("in", one.globs, not_empty())) one.test = kIn;
+        if (reader.optional(key("not in"), one.globs, not_empty())) one.test = kNotIn;
+        if (bool exists = true; reader.optional("exists", exists) && !exists) one.test = kAbsent;
+        const auto has_one_of = [&](std::initializer_list<const char*> names) {
+            return std::ranges::count_if(names, [&](const char* name) {
+                       return reader.peek(key(name)) != nullptr;
+                   }) == 1;
+        };
+        if (!has_one_of({"header", "field", "part"}) || !has_one_of({"in", "not in", "exists"}))
+            reader.problems().add(
+                reader.mark(),
+                reader.path(),
+                "a condition has one of header, field and part, and one of in, " + key("not in") +
+                    " and exists",
+                R"(write {header: region, in: [KR]} or {part: key, in: ["kr-*"]})"
+            );
+        return one;
+    }
+
+    std::vector<RecordCondition> read_where(ObjectReader& reader) {
+        std::vector<RecordCondition> all;
+        read_rule_entries(reader, "where", [&](ObjectReader& item) {
+            all.push_back(read_condition(item));
+        });
+        return all;
+    }
+
+    RecordRule read(ObjectReader& reader, RecordRule rule) {
+        read_rule_topics(reader, rule);
+        rule.where = read_where(reader);
+        reader.optional("format", rule.format);
+        read_rule_masks(reader, rule);
+        read_rule_entries(reader, key("add headers"), [&](ObjectReader& item) {
+            AddedHeader& header = rule.added_headers.emplace_back();
+            item.required("name", header.name, not_empty());
+            item.required("value", header.value);
+            header.where = read_where(item);
+        });
+        reader.optional(key("allow stale values"), rule.allows_stale_values);
+        if ((tests_fields || rule.keep || !rule.hash.empty()) && reader.peek("format") == nullptr)
+            reader.wrong(
+                "format",
+                "a rule that names fields needs the format of the values",
+                "add format: json or format: avro"
+            );
+        if (rule.where.empty() && !rule.masks() && rule.added_headers.empty())
+            reader.problems().add(
+                reader.mark(),
+                reader.path(),
+                "this rule changes nothing",
+                "add where, keep, key or headers"
+            );
+        return rule;
+    }
+};
+
+}  // namespace
+
+RecordRules read_record_rules(ObjectReader& reader, char separator, const RecordRule& scope) {
+    RecordRules rules;
+    read_rule_entries(reader, "records", [&](ObjectReader& item) {
+        rules.push_back(RecordRuleReader{separator}.read(item, scope));
+    });
+    return rules;
+}
+
+}  // namespace sealane::config

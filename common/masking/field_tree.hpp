@@ -1,0 +1,48 @@
+#pragma once
+// What happens to each field of a JSON or Avro value. A path passes through arrays and unions.
+
+#include "common/schemas/avro.hpp"
+
+#include <functional>
+
+namespace sealane::masking {
+
+inline constexpr std::size_t kValueDepthMax = 128;
+inline constexpr std::size_t kValueBytesMax = 16U << 20U;  // before and after the rewriting
+
+// If two paths apply to a field, the later action in this list wins.
+enum class FieldAction : std::uint8_t { kMask, kKeep, kHash, kRead };
+
+struct FieldTree {
+    FieldAction action = FieldAction::kMask;  // also of the fields that `children` lacks
+    std::string name = {};
+    std::vector<FieldTree> children = {};
+
+    void set(std::string_view path, FieldAction wanted);
+    // A field whose name has dots counts as the nested field of that path.
+    [[nodiscard]] const FieldTree& child(std::string_view field) const;
+    [[nodiscard]] bool is_all(FieldAction one) const { return action == one && children.empty(); }
+    [[nodiscard]] bool is_visited() const { return action >= FieldAction::kHash; }
+    [[nodiscard]] static const FieldTree& all(FieldAction action);
+};
+
+// It gets the text of each non-null field under kHash or kRead, and returns its replacement.
+using FieldVisitor = std::function<std::string(std::string_view)>;
+
+// Masked members are removed, because their names may be data too. Both fail with kMalformed.
+[[nodiscard]] Result<std::string> rewrite_json(
+    std::string_view value, const FieldTree& tree, const FieldVisitor& visit
+);
+// Masked fields become null, empty or zero, so that the writer's schema still fits.
+[[nodiscard]] Result<std::string> rewrite_avro(
+    const schemas::AvroSchema& schema,
+    std::string_view value,
+    const FieldTree& tree,
+    const FieldVisitor& visit
+);
+
+// The errors that both formats share.
+[[nodiscard]] Status check_value_limits(std::size_t depth, std::size_t bytes);
+[[nodiscard]] std::unexpected<Error> wrong_field_type(const FieldTree& field);
+
+}  // namespace sealane::masking

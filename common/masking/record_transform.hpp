@@ -1,0 +1,83 @@
+#pragma once
+// RecordTransform: the record rules of one topic, applied to its batches.
+
+#include "common/config/record_rules.hpp"
+#include "common/masking/field_tree.hpp"
+#include "common/schemas/schema_ids.hpp"
+
+namespace sealane::masking {
+
+// The records of an ID that maps to an error are undecodable.
+using AvroSchemas = std::map<schemas::SchemaId, Result<schemas::AvroSchema>>;
+
+struct UndecodableRecord {
+    Offset offset;
+    std::string why;
+};
+
+struct TransformedBatch {
+    std::vector<kafka::Record> records;  // those that may leave
+    std::vector<UndecodableRecord> undecodable;
+    bool is_unchanged = true;
+    // If it is set, the result is incomplete. Add that schema, and apply the rules again.
+    std::optional<schemas::SchemaId> missing_schema;
+};
+
+class RecordTransform {
+ public:
+    // `rules` come from config::rules_of_topic(). `avro` must outlive this object.
+    RecordTransform(
+        const config::RecordRules& rules, std::string hash_key, const AvroSchemas& avro
+    );
+
+    // Transforms the records of a data batch from offset `from` on. It fails if the batch is
+    // corrupt.
+    [[nodiscard]] Result<TransformedBatch> apply(const kafka::RecordBatch& batch, Offset from)
+        const;
+
+    // It changes with the rules and with the hash key that they use.
+    [[nodiscard]] const std::string& digest() const { return digest_; }
+    // The same for what happens to keys. It is empty unless they are hashed.
+    [[nodiscard]] const std::string& key_digest() const { return key_digest_; }
+    [[nodiscard]] bool suits_compaction() const;
+
+ private:
+    struct Step {
+        config::RecordRule rule;
+        FieldTree fields;
+        bool masks = false;
+    };
+    // Returns whether the record may leave. kNotFound: `avro_` lacks its schema.
+    [[nodiscard]] Result<bool> transform(kafka::Record& record) const;
+    [[nodiscard]] Status mask(const Step& step, kafka::Record& record) const;
+    [[nodiscard]] Result<bool> meets(
+        const std::vector<config::RecordCondition>& conditions,
+        config::ValueFormat format,
+        const kafka::Record& record
+    ) const;
+    [[nodiscard]] Result<std::string> rewrite(
+        config::ValueFormat format,
+        const kafka::Record& record,
+        const FieldTree& tree,
+        const FieldVisitor& visit
+    ) const;
+    [[nodiscard]] std::string hash(std::string_view text) const;
+
+    std::vector<Step> steps_;
+    std::string hash_key_;
+    const AvroSchemas& avro_;
+    std::string digest_;
+    std::string key_digest_;
+    bool only_filters_ = true;
+};
+
+// A batch like `original` that covers the offsets from `base` to `last`, and has only `records`.
+[[nodiscard]] Result<kafka::RecordBatch> rebuild_batch(
+    const kafka::RecordBatch& original,
+    Offset base,
+    Offset last,
+    std::span<const kafka::Record> records,
+    kafka::Codec codec
+);
+
+}  // namespace sealane::masking

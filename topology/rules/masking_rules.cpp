@@ -1,0 +1,168 @@
+// Whether record rules can be applied, and whether records could get around them.
+
+#include "topology/model/crossing_records.hpp"
+#include "topology/rules/file_paths.hpp"
+#include "topology/rules/rule_functions.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+std::string crossing_label(const Crossing& crossing) {
+    return "crossing " + crossing.from.value + "->" + crossing.to.value;
+}
+
+void judge_sources_of_rules(Judgement& judgement, const Link& link) {
+    const Topology& topology = judgement.topology();
+    const auto find = [&](const std::string& what, const std::string& fix) {
+        judgement.find(link.mark, "link " + link.name.value, what, fix);
+    };
+    std::set<std::string> keys;
+    for (const Text& name : link.sources()) {
+        const Cluster* const source = topology.find_cluster(name.value);
+        if (source == nullptr) continue;
+        if (config::needs_registry(link.records) && !source->schema_registry)
+            find(
+                "its record rules read Avro, but " + name.value + " has no schema_registry",
+                "add it to the cluster"
+            );
+        if (!config::needs_hash_key(link.records)) continue;
+        if (source->hash_key_file.empty())
+            return find(
+                "its record rules hash, but domain " + source->domain.value + " has no hash_key",
+                "run (umask 077; openssl rand -hex 32 >FILE), and add hash_key: FILE to the domain"
+            );
+        keys.insert(normal_path(source->hash_key_file));
+    }
+    if (keys.size() > 1)
+        find(
+            "its two sources would hash with different keys", "give both domains the same hash_key"
+        );
+}
+
+void judge_order_of_rules(Judgement& judgement, const Link& link) {
+    const auto find = [&](const std::string& what, const std::string& fix) {
+        judgement.find(link.mark, "link " + link.name.value, what, fix);
+    };
+    for (auto rule = link.records.begin(); rule != link.records.end(); ++rule) {
+        const auto shared_with = [&](const NameSet& other) {
+            return find_name({source_topics(link), topics_of_rule(*rule), other});
+        };
+        if (!shared_with(NameSet::just("*")))
+            find("a record rule matches none of its topics", "use the topics' names at the source");
+        if (rule->key == config::KeyAction::kHash && !link.schemas.keys.empty() &&
+            shared_with({link.schemas.keys, {}}))
+            find(
+                "a hashed key has no schema ID to translate",
+                "remove those topics from schemas.keys"
+            );
+        if (!rule->masks()) continue;
+        for (auto later = rule + 1; later != link.records.end(); ++later)
+            if (const auto topic = shared_with(topics_of_rule(*later));
+                topic && (later->masks() || !later->where.empty()))
+                find(
+                    "a record rule for topics such as '" + *topic +
+                        "' would see records that an earlier rule has masked",
+                    "merge the two rules, or give them different topics"
+                );
+    }
+}
+
+// A rejoin keeps the unreplicated records of a topic in salvage.TOPIC.
+void judge_salvage_of_rules(Judgement& judgement, const Crossing& crossing) {
+    const Topology& topology = judgement.topology();
+    NameSet salvage;
+    for (const config::RecordRule& rule : crossing.records)
+        for (const std::string& glob : rule.topics)
+            salvage.include.push_back("salvage." + glob + (glob.ends_with('*') ? "" : "*"));
+    for (const Link& link : topology.flows_at(crossing.from.value)) {
+        if (topology.domain_of(link.from.value) != crossing.from.value ||
+            topology.domain_of(link.to.value) != crossing.to.value)
+            continue;
+        const auto covers_all = [](const config::RecordRule& rule) {
+            return !find_name({NameSet::just("salvage.*")}, {topics_of_rule(rule)});
+        };
+        if (std::ranges::all_of(crossing.records, covers_all)) continue;
+        if (const auto topic = find_name({source_topics(link), salvage}))
+            judgement.find(
+                link.topics.mark,
+                "link " + link.name.value,
+                "it would replicate salvaged records in topics such as '" + *topic +
+                    "' without their record rules",
+                R"(exclude "salvage.*" from its topics)"
+            );
+    }
+}
+
+void judge_overlaps_of_rules(Judgement& judgement, const Crossing& crossing) {
+    for (const Crossing& other : judgement.topology().crossings) {
+        if (&other == &crossing || other.from.value != crossing.from.value ||
+            other.to.value != crossing.to.value)
+            continue;
+        for (const config::RecordRule& rule : crossing.records)
+            if (const auto topic = find_name({NameSet::of(other.topics), topics_of_rule(rule)}))
+                judgement.find(
+                    other.topics.mark,
+                    crossing_label(other),
+                    "it allows topics such as '" + *topic +
+                        "', for which another crossing has record rules",
+                    "exclude them here, or narrow that rule's topics"
+                );
+    }
+}
+
+}  // namespace
+
+void judge_unusable_record_rules(Judgement& judgement) {
+    for (const Crossing& crossing : judgement.topology().crossings)
+        for (const config::RecordRule& rule : crossing.records)
+            for (const std::string& glob : rule.topics)
+                if (!find_name({NameSet::of(crossing.topics), NameSet::just(glob)}))
+                    judgement.find(
+                        crossing.mark,
+                        crossing_label(crossing),
+                        "the record rule for '" + glob + "' matches none of its topics",
+                        "use the topics' names at the source"
+                    );
+    for (const Link& link : judgement.topology().links) {
+        if (link.records.empty()) continue;
+        judge_sources_of_rules(judgement, link);
+        judge_order_of_rules(judgement, link);
+    }
+}
+
+void judge_bypassed_record_rules(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Crossing& crossing : topology.crossings) {
+        if (crossing.records.empty()) continue;
+        judge_overlaps_of_rules(judgement, crossing);
+        judge_salvage_of_rules(judgement, crossing);
+    }
+    for (const Link& link : topology.links) {
+        if (link.records.empty()) continue;
+        const std::string where =
+            link.pair.empty() ? "link " + link.name.value : "pair " + link.pair;
+        if (link.kind == LinkKind::kReplica)
+            judgement.find(
+                link.topics.mark,
+                where,
+                "some of its topics have record rules, but a replica keeps every byte of a record",
+                "replicate those topics with an aggregate link"
+            );
+        std::vector<config::RecordRules> sets;
+        for (const Text& from : link.sources())
+            for (const Link& one : link.per_target())
+                if (topology.domain_of(from.value) != topology.domain_of(one.to.value))
+                    sets.push_back(crossing_rules_of(topology, link, from, one.to));
+        if (std::ranges::adjacent_find(sets, std::not_equal_to{}) != sets.end())
+            judgement.find(
+                link.mark,
+                where,
+                "after a failover it would use a crossing with other record rules",
+                "give all of its crossings the same records"
+            );
+    }
+}
+
+}  // namespace sealane::topology

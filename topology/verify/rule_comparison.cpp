@@ -1,0 +1,155 @@
+#include "topology/verify/rule_comparison.hpp"
+
+#include "common/base/text.hpp"
+#include "common/kafka/records/record_reader.hpp"
+#include "common/link/link_notebook.hpp"
+#include "common/link/restore_signs.hpp"
+
+#include <deque>
+#include <set>
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kWithheldPrintsMax = 200'000;
+
+masking::LinkTransforms::Settings transform_settings(const Topology& topology, const Link& link) {
+    const Cluster* const source = topology.find_cluster(link.from.value);
+    if (source == nullptr) return {link.records, {}, {}, {}};
+    return {link.records, source->hash_key_file, source->schema_registry, link.schemas.deleted_ids};
+}
+
+Task<Result<kafka::RecordBatch>> run_both_filters(
+    BatchFilter first, BatchFilter second, kafka::RecordBatch batch
+) {
+    SEALANE_CO_TRY(batch, co_await first(batch));
+    if (!second) co_return batch;
+    co_return co_await second(std::move(batch));
+}
+
+}  // namespace
+
+// Counts the withheld records. In a compacted topic, or at a target without an offset map, a record
+// that only the target has is no difference, so there they are recognized by their contents.
+struct RuleComparison::Tally {
+    using Print = std::pair<std::int64_t, std::int64_t>;
+    PartitionVerdict& verdict;
+    LogExtent extent;
+    bool keeps_prints = false;
+    std::set<Print> prints = {};
+    std::deque<Print> oldest_first = {};
+
+    static Print print_of(const kafka::Record& record) {
+        return {record.timestamp.ms, client::sample_record(record).checksum};
+    }
+
+    Status at_source(const kafka::RecordBatch& batch, const masking::TransformedBatch& kept) {
+        if (std::ssize(kept.records) == batch->record_count()) return {};
+        SEALANE_TRY(const auto records, kafka::read_records(batch));
+        for (const kafka::Record& record : records) {
+            if (record.offset < extent.start || record.offset >= extent.end ||
+                std::ranges::binary_search(kept.records, record.offset, {}, &kafka::Record::offset))
+                continue;
+            const bool is_undecodable = std::ranges::binary_search(
+                kept.undecodable, record.offset, {}, &masking::UndecodableRecord::offset
+            );
+            ++(is_undecodable ? verdict.undecodable : verdict.filtered);
+            if (keeps_prints) prints.insert(oldest_first.emplace_back(print_of(record)));
+            if (oldest_first.size() <= kWithheldPrintsMax) continue;
+            prints.erase(oldest_first.front());
+            oldest_first.pop_front();
+        }
+        return {};
+    }
+
+    Task<Result<kafka::RecordBatch>> at_target(kafka::RecordBatch batch) {
+        if (prints.empty() || batch->is_control()) co_return batch;
+        SEALANE_CO_TRY(const auto records, kafka::read_records(batch));
+        for (const kafka::Record& record : records)
+            if (prints.contains(print_of(record)))
+                verdict.differs(concat(
+                    "target offset ",
+                    record.offset.value,
+                    " has a record that the record rules withhold"
+                ));
+        co_return batch;
+    }
+};
+
+RuleComparison::RuleComparison(runtime::World& world, const Topology& topology, const Link& link)
+    : link_(link), transforms_(world, transform_settings(topology, link)) {}
+
+Task<Status> RuleComparison::load(client::ClusterClient& target, Instant deadline) {
+    if (link_.kind != LinkKind::kAggregate || link_.into_kafka) co_return Status{};
+    client::LinkNotebook notebook(target, link_.name.value);
+    Status read = co_await target.refresh({kafka::positions_topic_of(link_.name.value)}, deadline);
+    if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
+    noted_ = notebook.notes().rules;
+    // The notes may be closed to a client that can compare the topics of a link without rules.
+    co_return link_.records.empty() ? Status{} : read;
+}
+
+Task<Result<kafka::RecordBatch>> RuleComparison::transformed(
+    const masking::RecordTransform& transform,
+    Offset from,
+    kafka::RecordBatch batch,
+    std::shared_ptr<Tally> tally
+) {
+    if (batch->is_control() || batch->next_offset() <= from) co_return batch;
+    SEALANE_CO_TRY(const auto kept, co_await transforms_.apply(transform, batch, from));
+    if (tally) SEALANE_CO_CHECK(tally->at_source(batch, kept));
+    if (kept.is_unchanged) co_return batch;
+    co_return masking::rebuild_batch(
+        batch, batch->base_offset(), batch->last_offset(), kept.records, kafka::Codec::kNone
+    );
+}
+
+Result<RuleComparison::PartitionRules> RuleComparison::of(
+    const TopicPartition& source, const std::string& target_topic
+) {
+    SEALANE_TRY(const masking::RecordTransform* const transform, transforms_.of(source.topic));
+    const auto found = noted_.find(kafka::rules_subject(source, target_topic));
+    const kafka::LinkRules noted = found == noted_.end() ? kafka::LinkRules{} : found->second;
+    if (transform == nullptr) return PartitionRules{nullptr, noted.from, noted.digest.empty()};
+    const auto filter = [this, transform, from = noted.from](kafka::RecordBatch batch) {
+        return transformed(*transform, from, std::move(batch), nullptr);
+    };
+    return PartitionRules{filter, noted.from, noted.digest == transform->digest()};
+}
+
+Status RuleComparison::prepare(
+    ComparedSides& sides, PartitionVerdict& verdict, bool has_begun, bool by_contents
+) {
+    SEALANE_TRY(const PartitionRules rules, of(verdict.source, verdict.target.topic));
+    if (!rules.is_applied && has_begun)
+        verdict.differs(
+            "the mirror uses other record rules or another hash key than the topology; run sealane "
+            "topology apply, and see sealane link status"
+        );
+    LogExtent& extent = sides.source_extent;
+    const Offset from =
+        std::max(extent.start, std::min(has_begun ? rules.from : Offset(0), extent.end));
+    verdict.under_earlier_rules = from - std::exchange(extent.start, from);
+    sides.rules_from = rules.from;
+    sides.rule_filter = rules.filter;
+    if (!rules.filter) return {};
+    SEALANE_TRY(
+        const masking::RecordTransform* const transform, transforms_.of(verdict.source.topic)
+    );
+    const auto tally =
+        std::make_shared<Tally>(Tally{verdict, extent, by_contents || sides.compacted});
+    const BatchFilter at_source = [this, transform, from, tally](kafka::RecordBatch batch) {
+        return transformed(*transform, from, std::move(batch), tally);
+    };
+    const BatchFilter at_target = [tally](kafka::RecordBatch batch) {
+        return tally->at_target(std::move(batch));
+    };
+    sides.source_filter = std::bind_front(run_both_filters, at_source, sides.source_filter);
+    sides.target_filter = std::bind_front(run_both_filters, at_target, sides.target_filter);
+    return {};
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,47 @@
+#pragma once
+// RuleComparison: applies a link's record rules to the source's records, so that they can be
+// compared with the target's. It needs the hash key of the source's domain.
+
+#include "common/kafka/records/link_note.hpp"
+#include "common/masking/link_transforms.hpp"
+#include "topology/verify/compare_replica.hpp"
+
+namespace sealane::topology {
+
+class RuleComparison {
+ public:
+    RuleComparison(runtime::World& world, const Topology& topology, const Link& link);
+
+    // Reads which rules the mirror applies. Call it first.
+    [[nodiscard]] runtime::Task<Status> load(client::ClusterClient& target, Instant deadline);
+
+    struct PartitionRules {
+        BatchFilter filter = nullptr;  // null if the topic has no rules
+        Offset from{0};                // as ComparedSides::rules_from
+        bool is_applied = true;        // the mirror has last used the topology's rules
+    };
+    // This object must outlive the filters of both functions.
+    [[nodiscard]] Result<PartitionRules> of(
+        const TopicPartition& source, const std::string& target_topic
+    );
+    // Prepares one comparison, after its extents were looked up. The filters count in `verdict`.
+    // `has_begun`: the link has a position in the partition. `by_contents`: the target has no map.
+    [[nodiscard]] Status prepare(
+        ComparedSides& sides, PartitionVerdict& verdict, bool has_begun, bool by_contents
+    );
+
+ private:
+    struct Tally;
+    [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> transformed(
+        const masking::RecordTransform& transform,
+        Offset from,
+        kafka::RecordBatch batch,
+        std::shared_ptr<Tally> tally
+    );
+
+    const Link& link_;
+    masking::LinkTransforms transforms_;
+    std::map<std::string, kafka::LinkRules> noted_;
+};
+
+}  // namespace sealane::topology
