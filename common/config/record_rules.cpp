@@ -1,5 +1,6 @@
 #include "common/config/record_rules.hpp"
 
+#include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "common/config/yaml.hpp"
@@ -124,6 +125,11 @@ std::string record_rules_lines(const RecordRules& rules, char separator) {
     std::string out = rules.empty() ? "" : "    records:\n";
     for (const RecordRule& rule : rules) out += rule_lines(rule, separator);
     return out;
+}
+
+std::int64_t rules_checksum(const RecordRules& rules) {
+    if (rules.empty()) return -1;
+    return crc32c(as_bytes(record_rules_lines(rules, '.')));
 }
 
 }  // namespace sealane::config

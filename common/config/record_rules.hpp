@@ -67,6 +67,9 @@ using RecordRules = std::vector<RecordRule>;
 // set.
 [[nodiscard]] std::string record_rules_lines(const RecordRules& rules, char separator);
 
+// The two sides of a link compare it. It is -1 if there are no rules.
+[[nodiscard]] std::int64_t rules_checksum(const RecordRules& rules);
+
 class ObjectReader;
 // A rule without `topics` gets the patterns of `scope`.
 [[nodiscard]] RecordRules read_record_rules(

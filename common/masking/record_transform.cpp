@@ -96,14 +96,17 @@ Result<std::string> RecordTransform::rewrite(
     const auto id = schemas::schema_id_of(record, false);
     const std::string prefix(record.value->text().substr(0, id ? 1 + sizeof(*id) : 0));
     const std::string_view payload = record.value->text().substr(prefix.size());
-    const auto with_prefix = [&prefix](std::string text) { return prefix + std::move(text); };
+    const auto with_prefix = [&prefix](Result<std::string> text) {
+        if (text) text->insert(0, prefix);
+        return text;
+    };
     if (format == config::ValueFormat::kJson)
-        return rewrite_json(payload, tree, visit).transform(with_prefix);
+        return with_prefix(rewrite_json(payload, tree, visit));
     if (!id) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
     const auto schema = avro_.find(*id);
     if (schema == avro_.end()) return fail(ErrorCode::kNotFound);
     if (!schema->second) return fail(ErrorCode::kMalformed, schema->second.error().detail());
-    return rewrite_avro(*schema->second, payload, tree, visit).transform(with_prefix);
+    return with_prefix(rewrite_avro(*schema->second, payload, tree, visit));
 }
 
 Result<bool> RecordTransform::meets(

@@ -126,7 +126,7 @@ Result<std::string> link_text(const HalfConfig& half, const std::string& source)
     out += "    topics: " + selection(half.topics_include, half.topics_exclude) + "\n";
     if (!half.groups_include.empty())
         out += "    groups: " + selection(half.groups_include, half.groups_exclude) + "\n";
-    out += target_topics_text(half);
+    out += target_topics_text(half) + config::record_rules_lines(half.records, '_');
     out += "    begin: " + begin + "\n";
     if (half.acls) out += "    acls: true\n";
     return out;
@@ -190,14 +190,14 @@ Result<TopologyText> topology_text(const MirrorConfig& mirror, const std::string
     }
     std::string links;
     std::string crossings;
-    std::map<std::string, const HalfConfig*> sources;
+    std::map<std::string, std::string> sources;
     for (const HalfConfig& half : config.halves)
-        if (half.role == HalfRole::kConsumer) sources[half.link] = &half;
+        if (half.role == HalfRole::kConsumer) sources[half.link] = half.cluster;
     for (const HalfConfig& half : config.halves) {
         if (half.role != HalfRole::kProducer) continue;
-        const std::string& from = sources.at(half.link)->cluster;
+        const std::string& from = sources.at(half.link);
         SEALANE_TRY(const std::string link, link_text(half, from));
-        links += link + config::record_rules_lines(sources.at(half.link)->records, '_');
+        links += link;
         if (domain_of.at(from) == domain_of.at(half.cluster)) continue;
         crossings += "  - from: " + yaml_quote(domain_of.at(from)) +
                      "\n    to: " + yaml_quote(domain_of.at(half.cluster)) +

@@ -144,10 +144,9 @@ Status validate_topic_keys(const HalfConfig& half) {
 
 Status validate_record_rules(const HalfConfig& half, const MirrorConfig& config) {
     if (half.records.empty()) return {};
-    if (half.role != HalfRole::kConsumer)
-        return bad(half, "record rules apply at the source; move records to the consumer half");
     if (half.kind != LinkKind::kAggregate)
         return bad(half, "only an aggregate link can apply record rules");
+    if (half.role != HalfRole::kConsumer) return {};
     const auto cluster = std::ranges::find(config.clusters, half.cluster, &ClusterAccess::name);
     if (config::needs_hash_key(half.records) && cluster->hash_key_file.empty())
         return bad(half, "hashing needs hash.key.file at cluster " + half.cluster);

@@ -1,5 +1,6 @@
 #include "mirror/link/run_splitter.hpp"
 
+#include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
@@ -84,6 +85,8 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
         if (batch.next_offset() <= read_position_) continue;
         outcome.stop = check_position(**next);
         if (outcome.stop) return outcome;
+        if (std::ranges::binary_search(transactions.unannounced, batch.base_offset()))
+            announced_ = {};
         const std::vector<std::string> chain = take_chain(batch);
         const auto carried = is_carried(batch, chain, transactions);
         if (!carried) {
@@ -198,6 +201,13 @@ Result<bool> RunSplitter::is_carried(
         return false;
     }
     if (std::ranges::find(chain, rules_.target_cluster_id) != chain.end()) return false;
+    if (transactions.has_record_rules && batch.record_count() == 0) {
+        const bool is_aborted =
+            std::ranges::binary_search(transactions.aborted, batch.base_offset());
+        if (!is_aborted && expected_ && hole_reason_ != kafka::kHoleInLedger)
+            hole_reason_ = kafka::kHoleFiltered;
+        return false;
+    }
     if (!batch.is_transactional()) return true;
     if (!transactions.decided)
         return fail(

@@ -6,8 +6,8 @@
 
 namespace sealane::mirror::mirrormaker {
 
-// The link's producer half, without its cluster and socket, and with the source's record rules.
-// Whatever the mirror would do differently from MirrorMaker is refused in `store`.
+// The link's producer half, without its cluster and socket. Whatever the mirror would do
+// differently from MirrorMaker is refused in `store`.
 [[nodiscard]] HalfConfig link_of_flow(const Flow& flow, SettingStore& store);
 
 }  // namespace sealane::mirror::mirrormaker

@@ -75,7 +75,6 @@ void add_flow(MirrorConfig& config, const Flow& flow, SettingStore& store) {
     source.role = HalfRole::kConsumer;
     source.cluster = add_cluster_access(config, access);
     source.renames.clear();
-    target.records.clear();
     source.topic_policy = {};
     target.cluster = add_cluster_access(config, access_to_target(flow, store));
     config.halves.push_back(std::move(source));

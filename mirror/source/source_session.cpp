@@ -181,6 +181,7 @@ Task<Status> SourceSession::greet(const Hello& hello) {
         welcome.refusal = "the link has record rules; upgrade the target's mirror";
     }
     welcome.begins_anywhere = true;
+    welcome.record_rules = config::rules_checksum(context_.half.records);
     welcome.pings_quickly = pings_quickly_ = hello.wants_quick_pings;
     welcome.tells_rights = context_.half.acls;
     tells_rights_ = context_.half.acls && hello.wants_rights;

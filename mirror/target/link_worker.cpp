@@ -142,7 +142,7 @@ Task<Status> LinkWorker::greet(RecordIntake& intake) {
     board_.stream->set_idle_timeout(kQuickSilence);
     board_.source_cluster_id = welcome->cluster_id;
     board_.confirms = welcome->wants_confirmations;
-    intake.on_welcome(hello, *welcome);
+    SEALANE_CO_CHECK(intake.on_welcome(hello, *welcome));
     co_return Status{};
 }
 

@@ -347,10 +347,11 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
             topics_.forget_lost(topic.source_topic);
     }
     scope_ = welcome->scope;
-    intake_->on_welcome(hello, *welcome);
+    Status accepted = intake_->on_welcome(hello, *welcome);
+    refused_ = !accepted;
     board_.confirms = welcome->wants_confirmations;
     authority_at_source_ = welcome->authority_epoch;
-    co_return Status{};
+    co_return accepted;
 }
 
 Task<Status> ProducerHalf::register_link() {

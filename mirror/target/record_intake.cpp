@@ -16,14 +16,22 @@ constexpr Duration kRedialAfter = 5s;
 
 }  // namespace
 
-void RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
+Status RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
+    const config::RecordRules& rules = board_.context.half.records;
+    if (!rules.empty() && welcome.record_rules != config::rules_checksum(rules))
+        return fail(
+            ErrorCode::kBadConfig,
+            "the source's mirror does not apply the link's record rules, so nothing is replicated; "
+            "upgrade it, and give both mirrors the same `records`"
+        );
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;
     board_.source_lacks_hold = welcome.lacks_hold;
-    if (!board_.has_channels || !hello.opens_data_connections) return;
+    if (!board_.has_channels || !hello.opens_data_connections) return {};
     data_hello_ = hello;
     data_hello_->known_topics.clear();
     data_hello_->session = welcome.session;
+    return {};
 }
 
 Task<Status> RecordIntake::watch_tombstones() {

@@ -34,7 +34,8 @@ class RecordIntake {
           turn_(turn),
           on_recreated_(std::move(on_recreated)) {}
 
-    void on_welcome(const Hello& hello, const Welcome& welcome);
+    // It fails if the source side lacks the record rules that this side expects.
+    [[nodiscard]] Status on_welcome(const Hello& hello, const Welcome& welcome);
     // The leading mirror calls this before start().
     [[nodiscard]] runtime::Task<Status> watch_tombstones();
     void start();

@@ -159,6 +159,7 @@ struct Welcome {
     kafka::TopicPatterns synchronous = {};
     bool lacks_hold = false;  // the source neither holds tombstones nor reports their removal
     bool stays_open = false;  // a witness takes another question on this connection
+    std::int64_t record_rules = -1;  // their rules_checksum(); -1: the link has none
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -182,6 +183,7 @@ struct Welcome {
         io.field("WantsConfirmations", m.wants_confirmations, kafka::Since{0}, kafka::Tagged{70});
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{80});
         io.field("Synchronous", m.synchronous, kafka::Since{0}, kafka::Tagged{81});
+        io.field("RecordRules", m.record_rules, kafka::Since{0}, kafka::Tagged{106});
         io.field("LacksHold", m.lacks_hold, kafka::Since{0}, kafka::Tagged{567});
         io.field("StaysOpen", m.stays_open, kafka::Since{0}, kafka::Tagged{568});
     }

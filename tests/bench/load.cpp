@@ -40,7 +40,24 @@ BufferSlice payload(std::size_t size, std::uint64_t number) {
     return BufferSlice::copy_of(text);
 }
 
+namespace {
+
+Result<kafka::RecordBatch> make_half_marked_batch(const Load& load, WallTime now) {
+    kafka::RecordBatchBuilder builder({.codec = load.codec});
+    for (std::uint64_t number = 0;
+         number % 2 == 1 || builder.empty() || builder.size() < load.batch_bytes;
+         ++number) {
+        kafka::Record record{kNoOffset, now, std::nullopt, payload(load.record_bytes, number), {}};
+        if (number % 2 == 0) record.headers.push_back({load.header, BufferSlice::copy_of("1")});
+        if (!builder.add(record)) break;
+    }
+    return std::move(builder).build();
+}
+
+}  // namespace
+
 Result<kafka::RecordBatch> make_batch(const Load& load, WallTime now) {
+    if (!load.header.empty()) return make_half_marked_batch(load, now);
     kafka::BatchOptions options;
     options.codec = load.codec;
     options.size_limit = load.batch_bytes;

@@ -21,6 +21,7 @@ struct Load {
     std::string flush = "synced";  // of created topics; empty: not said, for brokers without it
     std::int16_t acks = -1;
     std::size_t record_bytes = 1024;     // of one value
+    std::string header;                  // if it is set, every second record of make_batch() has it
     std::size_t batch_bytes = 64 << 10;  // before compression
     std::size_t request_batches = 1;     // batches of one request, each for another partition
     std::size_t clients = 1;             // of prebuilt batches, each with its own connections

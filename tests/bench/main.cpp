@@ -32,6 +32,7 @@ DEFINE_int32(replicas, -1, "create: of each partition; -1: the broker's default"
 DEFINE_string(flush, "synced", "create: synced or os; empty: not said");
 DEFINE_int32(acks, -1, "-1 (all), 1");
 DEFINE_uint64(record_bytes, 1024, "bytes of a value");
+DEFINE_string(header, "", "produce-batches: a header that every second record has");
 DEFINE_uint64(batch_bytes, 65536, "bytes of a batch before compression");
 DEFINE_uint64(request_batches, 1, "produce-batches: partitions of one request, at most");
 DEFINE_uint64(in_flight, 8, "produce-batches: requests to each leader not yet answered");
@@ -74,6 +75,7 @@ Result<bench::Load> load_from_flags() {
     load.flush = FLAGS_flush;
     load.acks = static_cast<std::int16_t>(FLAGS_acks);
     load.record_bytes = FLAGS_record_bytes;
+    load.header = FLAGS_header;
     load.batch_bytes = FLAGS_batch_bytes;
     load.request_batches = FLAGS_request_batches;
     load.clients = FLAGS_clients;

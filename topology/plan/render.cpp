@@ -666,6 +666,17 @@ Result<std::string> render_mirror(
             out += "  address: " + yaml_quote(process->address->to_string()) + "\n";
         out += tls_block(*owner, links_identity(*owner), "  ", options);
     }
+    // A new line here makes `apply` restart the mirror. On a reload, an earlier version would
+    // refuse
+    // the file, and continue without the rules.
+    const auto applies_rules = [&](const Link& link) {
+        const auto is_here = [&](const Text& one) {
+            return topology.domain_of(one.value) == domain;
+        };
+        return !link.records.empty() && std::ranges::any_of(link.sources(), is_here);
+    };
+    if (std::ranges::any_of(topology.links, applies_rules))
+        out += "# The record rules in this file need version 0.4.0 or later.\n";
     out += "clusters:\n";
     for (const Cluster* cluster : halves.clusters) {
         SEALANE_TRY(const std::string block, cluster_block(*owner, *cluster, options));

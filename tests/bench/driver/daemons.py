@@ -91,6 +91,7 @@ class Half:
     bootstrap: str
     domain: Domain = None  # with it TLS is used
     linger_ms: int = None  # of a consumer half; none: its default
+    filtered_header: str = ""  # a consumer half withholds the records that have it
 
 
 class Mirror(Measured):
@@ -102,7 +103,9 @@ class Mirror(Measured):
             security = f", tls: {half.domain.client_yaml()}" if half.domain else ""
             clusters[half.cluster] = f"  - {{name: {half.cluster}, bootstrap: [{half.bootstrap}]{security}}}\n"
             linger = "" if half.linger_ms is None else f"linger.ms: {half.linger_ms}, "
-            parts += (f"  - {{link: {half.link}, {linger}role: {half.role}, cluster: {half.cluster}, "
+            filters = half.filtered_header and half.role == "consumer"
+            rules = f"records: [{{where: {{header: {half.filtered_header}, exists: false}}}}], " if filters else ""
+            parts += (f"  - {{link: {half.link}, {linger}{rules}role: {half.role}, cluster: {half.cluster}, "
                       f"socket: \"unix:{half.socket}\", kind: {kind}, topics: {{include: [\"bench*\"]}}}}\n")
         super().__init__(binary, "mirror", directory,
                          f"domain: bench\ndata.dir: {directory}/data\ntopic.interval.ms: 500\n"

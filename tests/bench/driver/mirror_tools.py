@@ -20,6 +20,8 @@ ONE_REPLICA = dict.fromkeys(
 # Larger than the defaults, as guides to the throughput of MirrorMaker 2 say.
 CONSUMER = {"max.poll.records": 5000, "receive.buffer.bytes": 1 << 20, "max.partition.fetch.bytes": 4 << 20}
 PRODUCER = {"batch.size": 128 << 10, "linger.ms": 5, "buffer.memory": 64 << 20}
+FILTER = {"transforms": "t", "transforms.t.type": "org.apache.kafka.connect.transforms.Filter", "transforms.t.predicate": "p",
+          "predicates": "p", "predicates.p.type": "org.apache.kafka.connect.transforms.predicates.HasHeaderKey"}
 # For a long way: the kernel chooses the window, and a fetch holds what fits on the way.
 DISTANT_CONSUMER = CONSUMER | {"receive.buffer.bytes": -1, "fetch.max.bytes": 100 << 20,
                                "max.partition.fetch.bytes": 50 << 20}
@@ -37,6 +39,7 @@ class Work:
     producer: dict = dataclasses.field(default_factory=lambda: PRODUCER)
     linger_ms: int = None  # of sealane-mirror
     tasks: int = PARTITIONS  # of MirrorMaker 2
+    filtered_header: str = ""  # every second record has it, and is not replicated
 
 
 class Tool:
@@ -72,7 +75,7 @@ def _sealane_mirror(bench, work, directory):
         for halves, role, cluster, peer in ((consumers, "consumer", f"source{number}", source),
                                             (producers, "producer", "target", work.target)):
             halves.append(Half(f"bench{number}", role, cluster, f"{directory}/{number}.sock", peer.bootstrap(work.tls),
-                               peer.domain if work.tls else None, work.linger_ms))
+                               peer.domain if work.tls else None, work.linger_ms, work.filtered_header))
     groups = [consumers, producers] if work.tls else [consumers + producers]
     return [Mirror(f"{bench.programs}/sealane-mirror", f"{directory}/{number}", "aggregate", halves)
             for number, halves in enumerate(groups)]
@@ -91,6 +94,8 @@ def _mirror_maker(_bench, work, directory):
     for name in names:
         settings |= {f"{name}->target.enabled": "true", f"{name}->target.topics": TOPIC}
         settings |= {f"{name}.consumer.{key}": value for key, value in work.consumer.items()}
+        if work.filtered_header:
+            settings |= {f"{name}->target.{key}": value for key, value in (FILTER | {"predicates.p.name": work.filtered_header}).items()}
     settings |= {f"target.producer.{key}": value for key, value in work.producer.items()}
     if work.lz4:
         settings["target.producer.compression.type"] = "lz4"

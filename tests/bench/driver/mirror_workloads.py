@@ -47,10 +47,11 @@ def _create(peer, partitions):
     peers.create_topic(peer, TOPIC, partitions, 1)
 
 
-def _fill(bench, source, partitions, mb, record_bytes, lz4):
+def _fill(bench, source, partitions, mb, record_bytes, work):
     """How many records it took."""
     flags = [*source.flags(), f"--partitions={partitions}", "--acks=1", f"--record_bytes={record_bytes}",
-             f"--total_mb={mb}", f"--codec={'lz4' if lz4 else 'none'}"]
+             f"--total_mb={mb}", f"--codec={'lz4' if work.lz4 else 'none'}"]
+    flags += [f"--header={work.filtered_header}"] if work.filtered_header else []
     return int(bench.run("native", flags, "produce-batches")["records"])
 
 
@@ -93,12 +94,14 @@ class Link:
     def __init__(self, bench, name, work, partitions=PARTITIONS, at_source=contextlib.nullcontext):
         self.bench, self.work, self.partitions, self.at_source = bench, work, partitions, at_source
         self.written = 0
+        # The speed counts the source's records. In a Sealane aggregate, a filtered record still takes an offset.
+        self.records_per_offset = 2 if work.filtered_header and name != peers.SealanePeer.name else 1
         for cluster in (*work.sources, work.target):
             _create(cluster, partitions)
         self.tool = bench.of_workload.enter_context(Tool(bench, name, work))
 
     def arrived(self):
-        return records_in(self.work.target, TOPIC, self.partitions)
+        return records_in(self.work.target, TOPIC, self.partitions) * self.records_per_offset
 
     def drain(self, mb, record_bytes=1024, keep_records=False):
         """Pauses the tool, fills the backlog up to `mb`, and returns the speed and the cost of replicating it."""
@@ -107,7 +110,7 @@ class Link:
         missing_mb = mb - int(self.written - before) * record_bytes // 1_000_000
         with self.at_source():
             for source in sources:
-                self.written += _fill(self.bench, source, self.partitions, max(1, missing_mb // len(sources)), record_bytes, self.work.lz4)
+                self.written += _fill(self.bench, source, self.partitions, max(1, missing_mb // len(sources)), record_bytes, self.work)
         with _prepared(mb + OWN_MB * len(sources)):
             self.tool.send(signal.SIGCONT)
             found = self._time_second_half(before, record_bytes)
@@ -230,6 +233,8 @@ def workloads(chosen):
     made = [
         (QUICK, "drain, 1 KiB", _drain(mb), LOCAL),
         (FULL, "drain, 100 B", _drain(mb, record_bytes=100), LOCAL),
+        (FULL, "header filter, 1 KiB", _drain(mb, filtered_header="private"), COMPRESSED),
+        (FULL, "header filter, 100 B", _drain(mb, record_bytes=100, filtered_header="private"), COMPRESSED),
         (FULL, "drain, 1 KiB, lz4", _drain(mb, lz4=True), COMPRESSED),
         (FULL, "drain, 1 KiB, TLS", _drain(mb, tls=True), OVER_TLS),
         (FULL, "drain, 1 KiB, lz4, TLS", _drain(mb, lz4=True, tls=True), COMPRESSED),

@@ -194,7 +194,7 @@ TEST(MirrorMakerFile, RefusesWithItsLineWhatItWouldDoDifferently) {
         {"east->west.topics=a++", "possessive"},
         {"east->west.topics=(?U)a+", "group (?U"},
         {R"(east->west.topics=(a)\\1)", R"(Java's \1)"},
-        {"east->west.transforms=x", "cannot run transforms"},
+        {"east->west.transforms=x", "lacks transforms.x.type"},
         {"topic.filter.class=x.Filter", "cannot run the Java class"},
         {"east->west.vendor.filter.class=x.Filter", "cannot run the Java class"},
         {"west.key.converter=x.JsonConverter", "ByteArrayConverter"},

@@ -5,6 +5,7 @@
 
 #include "tests/unit/topology/rules/backup_cases.hpp"
 #include "tests/unit/topology/rules/failover_cases.hpp"
+#include "tests/unit/topology/rules/masking_cases.hpp"
 #include "tests/unit/topology/rules/reach_cases.hpp"
 #include "tests/unit/topology/rules/schema_cases.hpp"
 #include "topology/model/parse.hpp"
@@ -563,6 +564,7 @@ INSTANTIATE_TEST_SUITE_P(
 INSTANTIATE_TEST_SUITE_P(Quorums, BadTopology, testing::ValuesIn(quorum_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Schemas, BadTopology, testing::ValuesIn(schema_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(Masks, BadTopology, testing::ValuesIn(masking_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Reach, BadTopology, testing::ValuesIn(reach_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
@@ -657,6 +659,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           reach_cases(),
           place_cases(),
           schema_cases(),
+          masking_cases(),
           shaping_cases(),
           quorum_cases()}) {
         for (const Case& bad : cases) {

@@ -1,0 +1,58 @@
+// The readers of JSON and Avro that record rules use. For Avro, the first line is the schema.
+
+#include "common/base/assert.hpp"
+#include "common/masking/field_tree.hpp"
+
+#include <boost/json/parse.hpp>
+
+namespace {
+
+using namespace sealane;
+using masking::FieldAction;
+using masking::FieldTree;
+
+std::string constant_hash(std::string_view) {
+    return "hash";
+}
+
+// A masked value is valid, and masking it again changes nothing.
+void check_masks(std::string_view value, const auto& rewrite) {
+    FieldTree tree;
+    tree.set("a", FieldAction::kKeep);
+    tree.set("b.c", FieldAction::kKeep);
+    tree.set("a.h", FieldAction::kHash);
+    const auto once = rewrite(value, tree);
+    if (!once) return;
+    SEALANE_ASSERT(once->size() <= masking::kValueBytesMax);
+    const auto twice = rewrite(*once, tree);
+    // A shorter Avro value may have fewer empty values.
+    SEALANE_ASSERT(twice ? *twice == *once : twice.error().detail().contains("empty values"));
+}
+
+void compare_with_boost(std::string_view text) {
+    boost::system::error_code broken;
+    const auto expected = boost::json::parse(text, broken);
+    const auto copy =
+        masking::rewrite_json(text, FieldTree::all(FieldAction::kKeep), constant_hash);
+    if (broken || !copy) return;
+    // Boost's rounding of numbers depends on the bytes that follow them.
+    const auto found = boost::json::parse(*copy, broken);
+    SEALANE_ASSERT(text.find_first_of("0123456789") != std::string_view::npos || found == expected);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    compare_with_boost(text);
+    check_masks(text, [](std::string_view value, const FieldTree& tree) {
+        return masking::rewrite_json(value, tree, constant_hash);
+    });
+    const std::size_t end = text.find('\n');
+    const auto schema = schemas::parse_avro_schema({std::string(text.substr(0, end))});
+    if (!schema || end == std::string_view::npos) return 0;
+    check_masks(text.substr(end + 1), [&schema](std::string_view value, const FieldTree& tree) {
+        return masking::rewrite_avro(*schema, value, tree, constant_hash);
+    });
+    return 0;
+}

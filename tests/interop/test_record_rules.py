@@ -1,0 +1,256 @@
+"""Filters and masks at a crossing, from the topology file to `link verify`."""
+import contextlib
+import hmac
+import json
+import re
+import select
+import shutil
+import socket
+import socketserver
+import threading
+
+import pytest
+from confluent_kafka import Consumer, Producer, TopicPartition
+from harness.certificates import Authority
+from harness.clouds import WebServer
+from harness.waiting import wait_for
+from support.estate import Estate
+
+SECRET, HASH_KEY = "planted-secret", "0123456789abcdef" * 4
+RULE = {"where": {"header": "region", "in": ["KR"]}, "format": "json", "keep": ["id"], "hash": ["email"], "key": "hash",
+        "headers": ["region"]}
+
+
+def hashed(text):
+    return hmac.new(HASH_KEY.encode(), text.encode(), "sha256").hexdigest()
+
+
+class Tap(socketserver.ThreadingUnixStreamServer):
+    """Relays the target side's connections, and records what the source side sends on each."""
+
+    daemon_threads = True
+
+    def __init__(self, path):
+        super().__init__(str(path), None)
+        self.source, self.streams = None, []
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def finish_request(self, request, _address):
+        self.streams.append(stream := bytearray())
+        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as source:
+            source.connect(self.source)
+            while data := (ready := select.select([request, source], [], [])[0][0]).recv(1 << 16):
+                if ready is source:
+                    stream += data
+                (request if ready is source else source).sendall(data)
+
+
+class Crossing(Estate):
+    """A site and a hub, each with its own domain and mirror."""
+
+    def __init__(self, space, target):
+        super().__init__(space)
+        self.site, self.hub = self.start_broker("site", "sealane"), self.start_broker("hub", target)
+        self.tap, self.mirrors, self.site_keys = Tap(space.path("tap")), [], {}
+        self.secret("hash.key", HASH_KEY + "\n")
+
+    def start_broker(self, name, kind):
+        ca = Authority(self.space.directory, name).issue("broker").issue("mirror").issue("operator")
+        tls = f"{{domain: {name}, ca: {ca.ca}, certificate: {ca.crt('broker')}, key: {ca.key('broker')}}}"
+        listeners = f"  - {{name: plain, address: '127.0.0.1:0'}}\n  - {{name: tls, address: '127.0.0.1:0', tls: {tls}}}\n"
+        if kind == "kafka":
+            return self.broker(name, listeners=listeners)
+        broker = self.space.broker(name, listeners=listeners)
+        principals = f"'User:CN=mirror,O={name}', 'User:CN=operator,O={name}'"
+        broker.config.write_text(broker.config.read_text().replace("'User:ANONYMOUS'", principals))
+        return broker.start()
+
+    def declare(self, rule, **link):
+        here, ends = str(self.space.directory), {"from": "site", "to": "hub", "topics": ["orders"]}
+        self.space.write("topology.yaml", json.dumps({
+            "version": 1, "name": "crossing", "paths": {"data": here, "run": here},
+            "domains": [{"name": "site", "secrets": "pki-site", "hash_key": "hash.key"}, {"name": "hub", "secrets": "pki-hub"}],
+            "mirrors": [{"domain": "site", "admin": "127.0.0.1:0"}, {"domain": "hub", "admin": self.admin}],
+            "clusters": [{"name": name, "kind": "kafka", "domain": name, "bootstrap": broker.address("tls")} | keys
+                         for name, broker, keys in (("site", self.site, self.site_keys), ("hub", self.hub, {}))],
+            "crossings": [ends | {"why": "reports"} | ({"records": [rule]} if rule else {})],
+            "links": [ends | {"kind": "aggregate"} | link]}))
+
+    def stop_mirrors(self):
+        while self.mirrors:
+            self.mirrors.pop().stop()
+
+    def apply(self, rule, **link):
+        self.declare(rule, **link)
+        self.stop_mirrors()
+        code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")
+        assert code == 0, out
+        for domain in ("site", "hub"):
+            host = self.space.path(f"hosts/mirror-{domain}")
+            config = (host / f"mirror/{domain}.yaml").read_text() + "topic.interval.ms: 300\n"
+            if domain == "hub":
+                self.tap.source = re.search(r'unix:([^"]+)', config)[1]
+                config = config.replace(self.tap.source, self.tap.server_address)
+            self.mirrors.append(mirror := self.space.mirror(f"{domain}-mirror", config))
+            mirror.wrapper = ["env", "-C", host]
+            mirror.start()
+
+    def produce(self, *records, commits=None, codec="none"):
+        """Sends one batch. A record is a region, and either an ID or the bytes of a value."""
+        producer = Producer({"bootstrap.servers": self.site.address(), "linger.ms": 1000, "compression.type": codec}
+                            | ({} if commits is None else {"transactional.id": "orders"}))
+        if commits is not None:
+            producer.init_transactions(30)
+            producer.begin_transaction()
+        producer.list_topics("orders", 30)
+        for region, one in records:
+            value = one if isinstance(one, bytes) else json.dumps({"id": one, "email": SECRET, SECRET: [SECRET]})
+            producer.produce("orders", value, SECRET, partition=0, headers={"region": region, "token": SECRET})
+        assert producer.flush(30) == 0
+        if commits is not None:
+            (producer.commit_transaction if commits else producer.abort_transaction)(30)
+
+    def arrived(self, offset=0):
+        with contextlib.closing(self.consumer(self.hub)) as consumer:
+            consumer.assign([TopicPartition("orders", 0, offset)])
+            records = []
+            while not (message := consumer.poll(30)).error():
+                records.append(message)
+            return records
+
+    def ids(self, offset=0):
+        return [json.loads(one.value())["id"] for one in self.arrived(offset)]
+
+    @staticmethod
+    def consumer(broker):
+        return Consumer({"bootstrap.servers": broker.address(), "group.id": "billing", "enable.partition.eof": True,
+                         "enable.auto.commit": False, "fetch.wait.max.ms": 10, "check.crcs": True})
+
+    def verdict(self, *keys):
+        partition = json.loads(self.sealane("link", "verify", "--output=json")[1])["links"][0]["partitions"][0]
+        return [partition[key] for key in keys]
+
+
+@pytest.fixture(params=["sealane", pytest.param("kafka", marks=pytest.mark.long)])
+def crossing(workspace, request):
+    made = Crossing(workspace, request.param)
+    with made.tap:
+        yield made
+        made.tap.shutdown()
+
+
+def test_a_planted_secret_stays_in_its_domain(crossing, workspace):
+    crossing.produce(("EU", SECRET), ("KR", 1), ("EU", SECRET), ("KR", 2), ("EU", SECRET))
+    crossing.produce(("EU", SECRET))
+    crossing.produce(("KR", SECRET), commits=False)
+    crossing.produce(("KR", 3), ("EU", SECRET), commits=True)
+    crossing.apply(RULE)
+    crossing.wait_verified(3)
+    crossing.produce(("KR", 4), ("KR", SECRET.encode()), ("KR", 5), codec="zstd")
+    assert SECRET not in crossing.wait_status("STALLED", "cannot decode the value at offset 12")
+    with contextlib.closing(crossing.consumer(crossing.site)) as group:
+        group.commit(offsets=[TopicPartition("orders", 0, 2)], asynchronous=False)
+    crossing.apply(RULE, on_gap="ledger", groups=["billing"])
+    crossing.wait_verified(5)
+    assert crossing.verdict("filtered", "undecodable", "behind") == [5, 1, 0]
+    assert [(one.key().decode(), json.loads(one.value()), one.headers()) for one in crossing.arrived()] == [
+        (hashed(SECRET), {"id": number, "email": hashed(SECRET)}, [("region", b"KR")]) for number in range(1, 6)]
+    with contextlib.closing(crossing.consumer(crossing.hub)) as group:
+        offset = wait_for("the group has an offset", lambda: max(0, group.committed([TopicPartition("orders", 0)], 30)[0].offset))
+    assert crossing.ids(offset) == [2, 3, 4, 5]
+    wait_for("the ledger is stored", lambda: "offsets 12 to 12 (RECORD_UNDECODABLE" in crossing.sealane("link", "verify")[1])
+
+    crossing.stop_mirrors()
+    for broker in (crossing.site, crossing.hub):
+        broker.stop()
+    places = {str(path.relative_to(workspace.directory)): path.read_bytes() for path in workspace.directory.rglob("*") if path.is_file()}
+    places["frames"] = b"".join(crossing.tap.streams)
+
+    def places_with(text):
+        return {name for name, content in places.items() if text.encode() in content}
+
+    assert {name.split("/")[0] for name in places_with(SECRET)} == {"site-data"}
+    assert {name.split("/")[0] for name in places_with(hashed(SECRET))} == {"hub-data", "frames"}
+    assert places_with(HASH_KEY) == {"hash.key", "hosts/mirror-site/pki/site/site.hash-key"}
+
+
+def test_rules_are_added_and_removed_later(crossing):
+    crossing.produce(("KR", 1), ("EU", 2))
+    crossing.apply(None)
+    crossing.wait_verified(2)
+    without_rules = crossing.mirrors[0].config.read_text()
+    crossing.declare(RULE)
+    code, out = crossing.sealane("link", "verify")
+    assert code == 65 and "the mirror uses other record rules" in out and "the record rules withhold" in out, out
+    crossing.apply(RULE)
+    crossing.mirrors[0].stop()
+    crossing.produce(("KR", 3))
+    crossing.mirrors[0].config.write_text(without_rules)
+    crossing.mirrors[0].start()
+    crossing.wait_status("does not apply the link's record rules")
+    crossing.apply(RULE)
+    crossing.wait_verified(1)
+    assert crossing.verdict("under_earlier_rules") == [2]
+    crossing.apply(None)
+    crossing.produce(("EU", 4), ("EU", 5))
+    crossing.wait_verified(2)
+    assert crossing.ids() == [1, 2, 3, 4, 5]
+
+
+@pytest.mark.long
+def test_a_compacted_topic_gets_no_stale_values(crossing):
+    crossing.at(crossing.site.address(), "topic", "create", "orders", "--partitions=1", "--config=cleanup.policy=compact")
+    crossing.produce(("KR", 1))
+    crossing.apply(RULE)
+    crossing.wait_status("STALLED", "Filter by key only")
+    by_key = RULE | {"where": {"part": "key", "in": ["planted-*"]}}
+    crossing.apply(by_key)
+    crossing.wait_verified(1)
+    crossing.secret("hosts/mirror-site/pki/site/site.hash-key", HASH_KEY[::-1])
+    crossing.wait_status("STALLED", "the hashing of keys has changed")
+    crossing.apply(by_key)
+    crossing.wait_verified(1)
+
+
+@pytest.mark.long
+def test_a_restored_source_is_renewed_without_repeats(crossing, workspace):
+    crossing.produce(("KR", 1), ("EU", 0), ("KR", 2))
+    crossing.site.stop()
+    shutil.copytree(workspace.path("site-data"), workspace.path("snapshot"))
+    crossing.site.start()
+    crossing.produce(("KR", 3))
+    crossing.apply(RULE)
+    crossing.wait_verified(3)
+    crossing.stop_mirrors()
+    crossing.site.stop()
+    shutil.rmtree(workspace.path("site-data"))
+    workspace.path("snapshot").rename(workspace.path("site-data"))
+    crossing.site.start()
+    crossing.produce(("KR", 4))
+    crossing.produce(("KR", 5))
+    crossing.apply(RULE)
+    crossing.wait_status("BROKEN", "SOURCE_TRUNCATED")
+    code, out = crossing.sealane("link", "renew", "site->hub", "--yes")
+    assert code == 0, out
+    wait_for("the new records arrive", lambda: 5 in crossing.ids())
+    assert crossing.ids() == [1, 2, 3, 4, 5]
+
+
+class OneSchema(WebServer):
+    is_up = False
+
+    def respond(self, _request):
+        fields = [{"name": "id", "type": "int"}, {"name": "email", "type": "string"}, {"name": "card", "type": ["null", "string"]}]
+        return (200, {"schema": json.dumps({"type": "record", "name": "Order", "fields": fields})}) if self.is_up else (503, "")
+
+
+def test_avro_waits_for_its_registry_even_with_a_ledger(crossing, workspace):
+    registry = workspace.add(OneSchema())
+    crossing.site_keys = {"schema_registry": {"url": registry.endpoint}}
+    start, text = b"\0\0\0\0\1\2", bytes([2 * len(SECRET)]) + SECRET.encode()
+    crossing.produce(("KR", start + text + b"\2" + text))
+    crossing.apply(RULE | {"format": "avro"}, on_gap="ledger")
+    crossing.wait_status("STALLED", "need schema 1", "503")
+    registry.is_up = True
+    crossing.wait_verified(1)
+    assert [one.value() for one in crossing.arrived()] == [start + b"\x80\1" + hashed(SECRET).encode() + b"\0"]
