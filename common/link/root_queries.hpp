@@ -1,0 +1,25 @@
+#pragma once
+// Asks a partition about the roots, or first origins, of its records.
+
+#include "common/client/cluster_client.hpp"
+#include "common/kafka/messages/mirror_roots.hpp"
+
+namespace sealane::client {
+
+// Sends the request to the partition's leader. The response's error becomes the call's. Apache
+// Kafka and brokers before 0.4.0 fail with kUnsupportedVersion.
+[[nodiscard]] runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
+    ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
+);
+
+// What the partition has of each root. The list is empty if the cluster keeps no roots.
+[[nodiscard]] runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(
+    ClusterClient& cluster, TopicPartition partition, Instant deadline
+);
+
+// Whether the source has offered records of other roots than itself.
+[[nodiscard]] bool has_relayed(
+    const std::vector<kafka::RootState>& roots, const kafka::MirrorOrigin& source
+);
+
+}  // namespace sealane::client
