@@ -6,6 +6,7 @@
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/records/mirror_run.hpp"
 #include "common/link/copy_notes.hpp"
 #include "common/link/link_advice.hpp"
 #include "common/link/many_partitions.hpp"
@@ -52,10 +53,28 @@ std::int64_t size_limit(client::TopicSettings settings) {
     return config::parse_int(settings["retention.bytes"].value).value_or(-1);
 }
 
+// A filter leaves unused offsets in the batches of a Sealane aggregate, also in those of other
+// links. Unlike a compacted batch, such a batch still has the checksum that its run has announced.
+class AnnouncedBatches {
+ public:
+    // Takes each batch of a log in order. Those before the first announcement cannot be judged.
+    bool may_be_intact(const kafka::RecordBatchView& batch) {
+        if (const auto run = kafka::run_announced_by(batch); run && *run)
+            crcs_.emplace((*run)->batch_crcs.begin(), (*run)->batch_crcs.end());
+        return !crcs_ || crcs_->contains(static_cast<std::int32_t>(batch.crc()));
+    }
+
+ private:
+    std::optional<std::set<std::int32_t>> crcs_;
+};
+
 // Returns the logs in which it finds offsets without a record. `unread` keeps what it did not
 // reach.
 Task<Result<std::set<TopicPartition>>> sample_holes(
-    client::ClusterClient& cluster, LogRanges& unread, Instant deadline
+    client::ClusterClient& cluster,
+    LogRanges& unread,
+    Instant deadline,
+    bool has_announcements = false
 ) {
     std::erase_if(unread, [](const auto& log) { return log.second.from >= log.second.to; });
     client::ConsumerOptions options;
@@ -69,6 +88,7 @@ Task<Result<std::set<TopicPartition>>> sample_holes(
         consumer.assign(partition, client::StartAt::at(range.from));
     const Instant limit = std::min(deadline, cluster.world().now() + kHoleSampleTime);
     Result<std::set<TopicPartition>> found;
+    std::map<TopicPartition, AnnouncedBatches> announced;
     std::size_t bytes = 0;
     while (found && !unread.empty() && bytes < kHoleSampleBytes && cluster.world().now() < limit) {
         const auto polled = co_await consumer.poll_batches(limit);
@@ -76,8 +96,11 @@ Task<Result<std::set<TopicPartition>>> sample_holes(
         const client::FetchedPartition& fetched = **polled;
         client::LogRange& range = unread.at(fetched.partition);
         for (const kafka::RecordBatch& batch : fetched.batches) {
+            const bool is_intact =
+                has_announcements && announced[fetched.partition].may_be_intact(batch.view());
             // The range may begin inside a batch whose earlier records were trimmed.
-            if (batch->record_count() < batch->next_offset() - range.from)
+            if (is_intact ? batch->base_offset() > range.from
+                          : batch->record_count() < batch->next_offset() - range.from)
                 found->insert(fetched.partition);
             range.from = batch->next_offset();
             bytes += batch.size();
@@ -166,7 +189,9 @@ class ShrunkCopies {
         );
         LogRanges unread;
         for (const Copy& copy : copies_) unread.emplace(copy.target, copy.log);
-        SEALANE_CO_TRY(const auto holes, co_await sample_holes(target_, unread, deadline_));
+        SEALANE_CO_TRY(
+            const auto holes, co_await sample_holes(target_, unread, deadline_, has_announcements())
+        );
         // A topic that was once meant to be compacted has holes at the source too.
         LogRanges originals;
         for (const Copy& copy : copies_)
@@ -212,6 +237,7 @@ class ShrunkCopies {
     [[nodiscard]] bool has_same_offsets() const {
         return !status_.kept && link_.kind == LinkKind::kReplica;
     }
+    [[nodiscard]] bool has_announcements() const { return !status_.kept && !has_same_offsets(); }
     [[nodiscard]] Duration time_left() const { return deadline_ - source_.world().now(); }
     [[nodiscard]] kafka::MirrorOrigin origin_of(const LinkPartitionStatus& one) const {
         return {source_id_, one.topic_id, one.source.topic, one.source.partition};
@@ -402,7 +428,10 @@ class ShrunkCopies {
                 if (copy.log.to <= copy.log.from) co_return Status{};
                 SEALANE_CO_TRY(ranges.emplace_back(), co_await run_from(copy, start));
             }
-            copy.log.from = std::max(copy.log.from, *failover::translated(ranges, start));
+            Offset from = *failover::translated(ranges, start);
+            if (has_announcements() && ranges.front().count > 0 && from == ranges.front().target)
+                from = from - 1;
+            copy.log.from = std::max(copy.log.from, from);
             co_return Status{};
         };
         SEALANE_CO_TRY(auto there, co_await read_retention(target_, target_topics(), deadline_));

@@ -25,6 +25,7 @@ void attach_record_rules(Topology& topology) {
         return !one.records.empty();
     });
     for (Link& link : topology.links) {
+        if (link.kind != LinkKind::kAggregate && link.kind != LinkKind::kReplica) continue;
         // Validation refuses a link whose crossings disagree.
         config::RecordRules rules;
         for (const Text& from : link.sources())

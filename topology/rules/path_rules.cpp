@@ -2,6 +2,7 @@
 // keep the same first origin.
 
 #include "topology/model/name_sets.hpp"
+#include "topology/rules/path_records.hpp"
 #include "topology/rules/rule_functions.hpp"
 #include "topology/rules/shared_paths.hpp"
 
@@ -154,6 +155,7 @@ class DoublePathSearch {
             if (before == other_before && read_same_log(first, second, before)) continue;
             const std::string obstacle = obstacle_to_merging(one, other);
             if (obstacle.empty()) {
+                if (report_if_rules_differ(one, other)) return true;
                 note_shared(one, other);
                 note_shared(other, one);
                 return false;
@@ -201,6 +203,23 @@ class DoublePathSearch {
         if (first.from.value == second.from.value) return "";
         return "links " + first.name.value + " and " + second.name.value +
                " name different sources";
+    }
+
+    bool report_if_rules_differ(const TopicRoute& one, const TopicRoute& other) {
+        std::vector<NameSet> both = one.topics;
+        both.insert(both.end(), other.topics.begin(), other.topics.end());
+        const auto topic =
+            topic_with_unequal_rules(judgement_.topology(), one.links, other.links, both);
+        const Link& later = *std::max(one.links.back(), other.links.back());
+        if (topic && reported_.insert(later.name.value).second)
+            judgement_.find(
+                later.topics.mark,
+                "link " + later.name.value,
+                "topics such as '" + *topic + "' have other record rules over " + one.text() +
+                    " than over " + other.text(),
+                "give both paths the same records and the same hash_key"
+            );
+        return topic.has_value();
     }
 
     void note_shared(const TopicRoute& route, const TopicRoute& other) {

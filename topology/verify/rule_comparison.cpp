@@ -41,13 +41,24 @@ struct RuleComparison::Tally {
     bool keeps_prints = false;
     std::set<Print> prints = {};
     std::deque<Print> oldest_first = {};
+    std::vector<LogExtent> passes = {};  // a comparison may read parts of the source twice
+
+    bool is_first_visit(const kafka::RecordBatch& batch) {
+        const Offset base = batch->base_offset();
+        const bool is_first = std::ranges::none_of(passes, [base](const LogExtent& pass) {
+            return pass.start <= base && base < pass.end;
+        });
+        if (passes.empty() || base < passes.back().end) passes.push_back({base, base});
+        passes.back().end = batch->next_offset();
+        return is_first;
+    }
 
     static Print print_of(const kafka::Record& record) {
         return {record.timestamp.ms, client::sample_record(record).checksum};
     }
 
     Status at_source(const kafka::RecordBatch& batch, const masking::TransformedBatch& kept) {
-        if (std::ssize(kept.records) == batch->record_count()) return {};
+        if (!is_first_visit(batch) || std::ssize(kept.records) == batch->record_count()) return {};
         SEALANE_TRY(const auto records, kafka::read_records(batch));
         for (const kafka::Record& record : records) {
             if (record.offset < extent.start || record.offset >= extent.end ||

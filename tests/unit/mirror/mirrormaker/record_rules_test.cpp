@@ -11,8 +11,6 @@
 namespace sealane::mirror {
 namespace {
 
-using std::string_literals::operator""s;
-
 // RFC 4231, test case 2.
 constexpr const char* kRfcText = "what do ya want for nothing?";
 constexpr const char* kRfcHash = "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
@@ -55,6 +53,7 @@ class RecordRulesTest : public testing::Test {
 };
 
 TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
+    using std::string_literals::operator""s;
     for (const char* rules :
          {"",
           "[]",
@@ -81,6 +80,7 @@ TEST_F(RecordRulesTest, AMissingOrContradictoryHeaderDoesNotPass) {
 }
 
 TEST_F(RecordRulesTest, JsonKeepsOnlyWhatIsListed) {
+    using std::string_literals::operator""s;
     use("format: json, keep: [id, items.n, user], hash: [user.mail], key: keep");
     EXPECT_EQ(
         outcome(
@@ -102,6 +102,7 @@ TEST_F(RecordRulesTest, JsonKeepsOnlyWhatIsListed) {
 }
 
 TEST_F(RecordRulesTest, AvroKeepsItsSchema) {
+    using std::string_literals::operator""s;
     avro.emplace(1, schemas::parse_avro_schema({R"({"type": "record", "name": "R", "fields": [
         {"name": "id", "type": "long"}, {"name": "mail", "type": "string"},
         {"name": "note", "type": ["string", "null"]}, {"name": "f", "type": "float"},

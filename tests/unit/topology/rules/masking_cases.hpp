@@ -17,8 +17,25 @@ links:
 crossings:
   - {topics: ["*s"], from: a, to: b, why: w, records: [{topics: [orders], key: hash}]}
 )";
+    const std::string paths = R"(version: 1
+name: t
+domains: [{name: d}]
+clusters:
+  - {name: a, domain: d, brokers: [{id: 1}]}
+  - {name: b, domain: d, brokers: [{id: 1}]}
+  - {name: c, domain: d, brokers: [{id: 1}]}
+links:
+  - {topics: ["o*"], from: a, to: b, kind: aggregate}
+  - {topics: ["o*"], from: b, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
+  - {topics: ["o*"], from: a, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
+)";
     return {
         {"UsableRules", good, ""},
+        {"EqualRulesOnTwoPaths", paths, ""},
+        {"UnequalRulesOnTwoPaths",
+         with(paths, R"("ox*")", R"("ox*", oy)"),
+         "t.yaml:11:14: error[T057]: link a->c: topics such as 'oy' have other record rules over a "
+         "-> c than over a -> b -> c; give both paths the same records and the same hash_key\n"},
         {"NoHashKey",
          with(good, ", hash_key: a.key", ""),
          "t.yaml:8:5: error[T074]: link a->b: its record rules hash, but domain a has no hash_key; "
