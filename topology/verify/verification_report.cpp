@@ -99,6 +99,25 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
         if (state->may_be_own_salvage(topic.name)) link.topics.exclude.push_back({topic.name, {}});
 }
 
+runtime::Task<Result<Link>> link_as_compared(
+    ClusterPool& pool, const Link& asked, Duration timeout
+) {
+    runtime::World& world = pool.world();
+    Link read = co_await written_side(pool, asked, world.now() + timeout);
+    read.topic_policy = policy_at_target(pool.topology(), read);
+    if (reverse_link(pool.topology(), asked) != nullptr)
+        co_await exclude_own_salvage(pool, read, world.now() + timeout);
+    if (read.has_kafka()) {
+        SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, read, world.now() + timeout));
+        co_await add_reversed_topics(pool, read, state, world.now() + timeout);
+        for (const std::string& moved : state.drilled) read.topics.exclude.push_back({moved, {}});
+        // Kafka's offsets differ, so its records are compared by their contents.
+        if (read.into_kafka) read.kind = LinkKind::kAggregate;
+    }
+    exclude_local_retention(reverse_link(pool.topology(), asked), read);
+    co_return read;
+}
+
 std::string record_rule_notes(const PartitionVerdict& one) {
     const auto note = [&one](std::int64_t count, const char* what) {
         return count == 0 ? "" : concat(one.target.to_string(), ": ", count_text(count), what);
@@ -166,21 +185,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     runtime::World& world = pool.world();
     const Duration timeout = deadline - world.now();
     for (const Link* asked : links) {
-        Link read = co_await written_side(pool, *asked, world.now() + timeout);
-        read.topic_policy = policy_at_target(pool.topology(), read);
-        if (reverse_link(pool.topology(), *asked) != nullptr)
-            co_await exclude_own_salvage(pool, read, world.now() + timeout);
-        if (read.has_kafka()) {
-            SEALANE_CO_TRY(
-                LinkStatus state, co_await link_state(pool, read, world.now() + timeout)
-            );
-            co_await add_reversed_topics(pool, read, state, world.now() + timeout);
-            for (const std::string& moved : state.drilled)
-                read.topics.exclude.push_back({moved, {}});
-            // Kafka's offsets differ, so its records are compared by their contents.
-            if (read.into_kafka) read.kind = LinkKind::kAggregate;
-        }
-        exclude_local_retention(reverse_link(pool.topology(), *asked), read);
+        SEALANE_CO_TRY(const Link read, co_await link_as_compared(pool, *asked, timeout));
         SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
         RuleComparison rules(world, pool.topology(), read);
         const Link* const link = &read;
