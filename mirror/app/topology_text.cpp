@@ -126,7 +126,7 @@ Result<std::string> link_text(const HalfConfig& half, const std::string& source)
     out += "    topics: " + selection(half.topics_include, half.topics_exclude) + "\n";
     if (!half.groups_include.empty())
         out += "    groups: " + selection(half.groups_include, half.groups_exclude) + "\n";
-    out += target_topics_text(half);
+    out += target_topics_text(half) + config::record_rules_lines(half.records, '_');
     out += "    begin: " + begin + "\n";
     if (half.acls) out += "    acls: true\n";
     return out;

@@ -259,6 +259,10 @@ void RecordFeed::begin_reading(
     started.last_epoch = what.last_epoch;
     if (!started.forked) started.last_record = mark.last_record;
     if (!started.forked) started.run = mark.run;
+    if (assigned.gate) {
+        const masking::RecordTransform& rules = assigned.gate->transform();
+        started.rules = {rules.digest(), rules.key_digest(), rules.suits_compaction()};
+    }
     out_.send(started);
     session_.hold.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;

@@ -182,8 +182,11 @@ Task<Status> SourceSession::greet(const Hello& hello) {
         welcome.refusal = "this socket belongs to link " + context_.half.link;
     } else if (hello.kind != static_cast<std::int8_t>(context_.half.kind)) {
         welcome.refusal = "the consumer half has the other kind of link";
+    } else if (!context_.half.records.empty() && !hello.knows_record_rules) {
+        welcome.refusal = "the link has record rules; upgrade the target's mirror";
     }
     welcome.begins_anywhere = true;
+    welcome.record_rules = config::rules_checksum(context_.half.records);
     welcome.pings_quickly = pings_quickly_ = hello.wants_quick_pings;
     welcome.tells_rights = context_.half.acls;
     tells_rights_ = context_.half.acls && hello.wants_rights;

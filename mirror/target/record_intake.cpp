@@ -16,14 +16,22 @@ constexpr Duration kRedialAfter = 5s;
 
 }  // namespace
 
-void RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
+Status RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
+    const config::RecordRules& rules = board_.context.half.records;
+    if (!rules.empty() && welcome.record_rules != config::rules_checksum(rules))
+        return fail(
+            ErrorCode::kBadConfig,
+            "the source's mirror does not apply the link's record rules, so nothing is replicated; "
+            "upgrade it, and give both mirrors the same `records`"
+        );
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;
     board_.source_lacks_hold = welcome.lacks_hold;
-    if (!board_.has_channels || !hello.opens_data_connections) return;
+    if (!board_.has_channels || !hello.opens_data_connections) return {};
     data_hello_ = hello;
     data_hello_->known_topics.clear();
     data_hello_->session = welcome.session;
+    return {};
 }
 
 Task<Status> RecordIntake::watch_tombstones() {
@@ -129,7 +137,8 @@ bool RecordIntake::defer(const Frame& frame) {
     const bool needs_registry =
         data != nullptr && framing_of(assignment).has_ids() &&
         !translator_->is_ready(board_.by_id(assignment)->target_topic, data->schemas);
-    if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame))
+    if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame) &&
+        !rules_.is_due(frame))
         return false;
     enqueue(assignment, frame);
     return true;
@@ -154,6 +163,7 @@ Task<void> RecordIntake::deferred_loop() {
         if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
         last = assignment;
+        if (rules_.is_due(frames.front())) co_await rules_.run(std::get<Started>(frames.front()));
         if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
         if (session_.stopping()) co_return;
         if (const auto* const started = std::get_if<Started>(&frames.front()))
@@ -252,6 +262,7 @@ void RecordIntake::take_started(const Started& started) {
 void RecordIntake::take_data(const Data& data) {
     if (const auto* carried = tombstones_ ? board_.by_id(data.assignment) : nullptr)
         if (const auto stop = tombstones_->check(*carried, data)) take_stopped(*stop);
+    if (const auto stop = rules_.check(data)) take_stopped(*stop);
     PartitionCopy::Translate translate;
     if (const auto framing = framing_of(data.assignment); framing.has_ids()) {
         translate = [this, framing, topic = board_.by_id(data.assignment)->target_topic](

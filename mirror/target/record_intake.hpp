@@ -4,6 +4,7 @@
 
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/restore_check.hpp"
+#include "mirror/target/rule_watch.hpp"
 #include "mirror/target/schema_translator.hpp"
 #include "mirror/target/tombstone_watch.hpp"
 #include "mirror/transport/report_changes.hpp"
@@ -33,7 +34,8 @@ class RecordIntake {
           turn_(turn),
           on_recreated_(std::move(on_recreated)) {}
 
-    void on_welcome(const Hello& hello, const Welcome& welcome);
+    // It fails if the source side lacks the record rules that this side expects.
+    [[nodiscard]] Status on_welcome(const Hello& hello, const Welcome& welcome);
     // The leading mirror calls this before start().
     [[nodiscard]] runtime::Task<Status> watch_tombstones();
     void start();
@@ -81,6 +83,7 @@ class RecordIntake {
     std::optional<Error> failure_;
     ReportDecoder reports_;
     RestoreCheck restores_{board_};
+    RuleWatch rules_{board_};
     std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them

@@ -14,6 +14,7 @@
 #include "topology/links/written_side.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/verify/rule_comparison.hpp"
 #include "topology/verify/schema_comparison.hpp"
 
 #include <boost/json/array.hpp>
@@ -116,6 +117,41 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
         if (state->may_be_own_salvage(topic.name)) link.topics.exclude.push_back({topic.name, {}});
 }
 
+runtime::Task<Result<Link>> link_as_compared(
+    ClusterPool& pool, const Link& asked, Duration timeout
+) {
+    runtime::World& world = pool.world();
+    Link read = co_await written_side(pool, asked, world.now() + timeout);
+    read.topic_policy = policy_at_target(pool.topology(), read);
+    if (reverse_link(pool.topology(), asked) != nullptr)
+        co_await exclude_own_salvage(pool, read, world.now() + timeout);
+    if (read.has_kafka()) {
+        SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, read, world.now() + timeout));
+        co_await add_reversed_topics(pool, read, state, world.now() + timeout);
+        for (const std::string& moved : state.drilled) read.topics.exclude.push_back({moved, {}});
+        // Kafka's offsets differ, so its records are compared by their contents.
+        if (read.into_kafka) read.kind = LinkKind::kAggregate;
+    }
+    exclude_local_retention(reverse_link(pool.topology(), asked), read);
+    co_return read;
+}
+
+std::string record_rule_notes(const PartitionVerdict& one) {
+    const auto note = [&one](std::int64_t count, const char* what) {
+        return count == 0 ? "" : concat(one.target.to_string(), ": ", count_text(count), what);
+    };
+    return note(one.filtered, " records are filtered out by the record rules\n") +
+           note(
+               one.undecodable,
+               " records stay at the source, because the record rules cannot decode them\n"
+           ) +
+           note(
+               one.under_earlier_rules,
+               " offsets were not compared: they were replicated before the record rules changed, "
+               "and may hold what the rules hide now\n"
+           );
+}
+
 // The result is null if the ledger cannot be read.
 boost::json::value ledgered_gaps_json(const LinkVerdict& verdict) {
     if (!verdict.gaps) return nullptr;
@@ -177,22 +213,9 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
                         "drill run", {}, {{"link", asked->name.value}, {"rehearse"}}
                     }.text()
             );
-        Link read = co_await written_side(pool, *asked, world.now() + timeout);
-        read.topic_policy = policy_at_target(pool.topology(), read);
-        if (reverse_link(pool.topology(), *asked) != nullptr)
-            co_await exclude_own_salvage(pool, read, world.now() + timeout);
-        if (read.has_kafka()) {
-            SEALANE_CO_TRY(
-                LinkStatus state, co_await link_state(pool, read, world.now() + timeout)
-            );
-            co_await add_reversed_topics(pool, read, state, world.now() + timeout);
-            for (const std::string& moved : state.drilled)
-                read.topics.exclude.push_back({moved, {}});
-            // Kafka's offsets differ, so its records are compared by their contents.
-            if (read.into_kafka) read.kind = LinkKind::kAggregate;
-        }
-        exclude_local_retention(reverse_link(pool.topology(), *asked), read);
+        SEALANE_CO_TRY(const Link read, co_await link_as_compared(pool, *asked, timeout));
         SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
+        RuleComparison rules(world, pool.topology(), read);
         const Link* const link = &read;
         SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link->from.value));
         SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link->to.value));
@@ -214,6 +237,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
             method,
             is_idle,
             schemas.get(),
+            &rules,
             times
         );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
@@ -280,6 +304,7 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                 notes += one.target.to_string() + ": " + count_text(one.only_at_source) +
                          " offsets were not compared: they precede the target's log, as its "
                          "retention or the link's start position allows\n";
+            notes += record_rule_notes(one);
             if (one.not_compared > 0)
                 notes += one.target.to_string() + ": " + count_text(one.not_compared) +
                          " records were checked only for trims and compaction: the link no longer "
@@ -314,6 +339,9 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
                 {"never_replicated", one.never_replicated},
                 {"target_exists", one.target_exists},
                 {"superseded", one.superseded},
+                {"filtered", one.filtered},
+                {"undecodable", one.undecodable},
+                {"under_earlier_rules", one.under_earlier_rules},
                 {"not_compared", one.not_compared},
                 {"differences", std::move(differences)}
             });
