@@ -24,6 +24,8 @@ constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::degrade_after, "", "degrade.after.ms", kDerived, kSource, kUnlessDefault,
      kDegradeAfterLimits},
     {&Options::standby, "standby", "standby", kLinksAndPairs, kBoth},
+    {&Options::dial, "dial", "dial", kLinks, kBoth},
+    {&Options::partitions, "partitions", "partitions", kLinks, kTarget},
     {&Options::linger, "linger", "linger.ms", kLinksAndPairs, kSource, kUnlessDefault,
      millis(0, 1000)},
     {LinkOption::ByteRate{&Options::bandwidth}, "bandwidth", "bandwidth", kLinksAndPairs, kSource},
@@ -62,8 +64,10 @@ struct Renderer {
         return line(std::to_string(number));
     }
     [[nodiscard]] std::string lines(bool is_on) const { return line(Codec<bool>::text(is_on, {})); }
-    [[nodiscard]] std::string lines(OnGap choice) const {
-        return line(Codec<OnGap>::text(choice, {}));
+    template <class Choice>
+        requires std::is_enum_v<Choice>
+    [[nodiscard]] std::string lines(Choice choice) const {
+        return line(Codec<Choice>::text(choice, {}));
     }
     [[nodiscard]] std::string lines(const std::string& text) const {
         return text.empty() ? "" : line(yaml_quote(text));

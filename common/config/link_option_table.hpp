@@ -13,6 +13,14 @@ namespace sealane::config {
 constexpr auto config_names(OnGap) {
     return std::array{EnumName{OnGap::kStop, "stop"}, EnumName{OnGap::kLedger, "ledger"}};
 }
+constexpr auto config_names(Dial) {
+    return std::array{EnumName{Dial::kTarget, "target"}, EnumName{Dial::kSource, "source"}};
+}
+constexpr auto config_names(PartitionPlacement) {
+    return std::array{
+        EnumName{PartitionPlacement::kSame, "same"}, EnumName{PartitionPlacement::kSpread, "spread"}
+    };
+}
 
 inline constexpr Limits kDegradeAfterLimits = millis(1000, 3'600'000);
 inline constexpr Limits kLeaseLimits = millis(5'000, 600'000);
@@ -33,6 +41,8 @@ struct LinkOption {
         Of<std::string>,
         Of<std::optional<Duration>>,
         Of<OnGap>,
+        Of<Dial>,
+        Of<PartitionPlacement>,
         ByteRate,
         Of<SchemaTopics>,
         Of<std::vector<RenameRule>>,

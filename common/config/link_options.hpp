@@ -17,6 +17,10 @@ namespace sealane::config {
 // What to do about records that are expired, truncated or corrupt: stop the partition with its
 // cause, or list them in the gap ledger and continue after them.
 enum class OnGap : std::uint8_t { kStop, kLedger };
+// Which side's mirror opens the connections between two hosts.
+enum class Dial : std::uint8_t { kTarget, kSource };
+// Whether a source partition keeps its number at the target, or is shifted by a number of the link.
+enum class PartitionPlacement : std::uint8_t { kSame, kSpread };
 
 // A smaller queue would hold less than one batch.
 inline constexpr std::uint64_t kQueueBytesMin = 1ULL << 20U;
@@ -29,6 +33,8 @@ struct LinkOptions {
     // How long synchronous writes wait before the primary continues alone; none: it never does.
     std::optional<Duration> degrade_after = std::nullopt;
     bool standby = false;  // several mirrors run the link, and one of them is active
+    Dial dial = Dial::kTarget;
+    PartitionPlacement partitions = PartitionPlacement::kSame;
     // Record bytes per second; 0: no limit. If both sides set one, the lower applies. It can change
     // while the link runs.
     std::int64_t bandwidth = 0;

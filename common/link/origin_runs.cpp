@@ -30,7 +30,7 @@ Task<Result<std::vector<kafka::CarriedRange>>> read_copied_ranges(
         co_return ranges;
     }
     const kafka::MirrorRunsRequest request{
-        copy.position.target_topic, copy.origin.partition_index, copy.origin, from
+        copy.position.target_topic, copy.target_partition, copy.origin, from
     };
     SEALANE_CO_TRY(const auto response, co_await request_runs(target, request, deadline));
     for (const auto& run : response.runs)

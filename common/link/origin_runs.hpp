@@ -18,9 +18,10 @@ struct CopiedLog {
     kafka::LinkPosition position;
     // Apache Kafka has only the position's ranges. A Sealane aggregate is asked for its runs.
     bool has_ranges = false;
+    PartitionId target_partition = origin.partition_index;  // another with `partitions: spread`
 
     [[nodiscard]] TopicPartition target() const {
-        return {position.target_topic, origin.partition_index};
+        return {position.target_topic, target_partition};
     }
 };
 

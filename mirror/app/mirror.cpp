@@ -117,6 +117,13 @@ Result<LinkDoor::Taker> taker_at(LinkWitness& witness, const LinkDoor::Call& cal
     return [&witness](auto stream) { witness.take(std::move(stream)); };
 }
 
+Result<LinkDoor::Taker> taker_at(ProducerHalf& half, const LinkDoor::Call& call) {
+    if (call.is_retired) return fail(ErrorCode::kInvalidRequest, kRetiredSiteRefusal);
+    return [&half, mirror = *call.offered_by](auto stream) {
+        half.offers().add(mirror, std::move(stream));
+    };
+}
+
 template <class Side>
 struct RunningHalf {
     HalfConfig config;
@@ -142,6 +149,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         if (config().links && config().links->address) {
             const auto current = [this]() -> const MirrorConfig& { return config(); };
             door_.emplace(world_, current, [this](const LinkDoor::Call& call) {
+                if (call.offered_by) return half_for(producers_, call);
                 return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
             });
             SEALANE_CO_CHECK(co_await door_->start());
@@ -219,6 +227,7 @@ class Mirror::Impl final : public runtime::MetricSource {
 
     void collect(runtime::MetricSink& sink) const override {
         for (const LinkStatus& link : status().links) collect_link(link, sink);
+        for (const auto& half : producers_) half.side->progress().collect(sink);
         identity::CertificateWatch(world_, tls_identities_of(config())).collect(sink);
         asio_runtime::collect_tls_problem(tls_.problem(), sink);
         std::size_t unreachable = 0;
@@ -235,9 +244,14 @@ class Mirror::Impl final : public runtime::MetricSource {
     [[nodiscard]] const GapLedger& ledger() const { return ledger_; }
     [[nodiscard]] bool serving() const { return serving_; }
     [[nodiscard]] Status clusters_answer() const {
+        // A hub that is not ready would lose the connections of all its other sites.
+        std::set<std::string_view> dialed;
+        for (const auto& half : producers_)
+            if (!half.config.dials()) dialed.insert(half.config.link);
         for (const LinkStatus& link : status().links) {
             const bool lost =
-                link.verdict == Verdict::kSourceLost || link.verdict == Verdict::kTargetLost;
+                (link.verdict == Verdict::kSourceLost && !dialed.contains(link.link)) ||
+                link.verdict == Verdict::kTargetLost;
             if (lost) return fail(ErrorCode::kNetworkException, link.link + ": " + link.cause);
         }
         return {};
@@ -254,13 +268,17 @@ class Mirror::Impl final : public runtime::MetricSource {
 
     // The heartbeats report the same for a pair.
     void add_tls_warning(LinkStatus& link) const {
+        // The check visits the CA file of every peer, so all links share its result.
+        if (world_.now() >= next_tls_check_) {
+            tls_problem_ = tls_.problem();
+            next_tls_check_ = world_.now() + 5ms * std::ssize(config().peer_ca_files);
+        }
+        if (tls_problem_.empty()) return;
         const auto half = std::ranges::find(config().halves, link.link, &HalfConfig::link);
         if (half != config().halves.end() && !half->pair.empty()) return;
-        const std::string problem = tls_.problem();
-        if (problem.empty()) return;
         link.warnings.insert(
             link.warnings.begin(),
-            "TLS at the mirror of domain " + config().domain + ": the certificate " + problem
+            "TLS at the mirror of domain " + config().domain + ": the certificate " + tls_problem_
         );
         link.warning_codes[link.warnings.front()].code = kafka::report_code::kTlsFiles;
     }
@@ -347,10 +365,11 @@ class Mirror::Impl final : public runtime::MetricSource {
     ) {
         for (const auto& [half, side] : halves) {
             const bool other_cluster = !call.source.empty() && call.source != half.cluster;
-            if (half.peer.empty() || half.link != call.link || other_cluster) continue;
+            if (half.peer.empty() || half.dials() || half.link != call.link || other_cluster)
+                continue;
             // A caller that names no target is the first one, before its own file has changed.
             if (!half.target_pair.empty() &&
-                half.target_cluster != (call.target.empty() ? half.target_pair[0] : call.target))
+                half.own_target() != (call.target.empty() ? half.target_pair[0] : call.target))
                 continue;
             const bool is_other =
                 call.for_witness && !half.other_peer.empty() && half.other_peer == call.principal;
@@ -360,6 +379,10 @@ class Mirror::Impl final : public runtime::MetricSource {
                 "link " + call.link + " is for " + half.peer + ", not for " + call.principal
             );
         }
+        if (call.offered_by)
+            return fail(
+                ErrorCode::kNotFound, "no link " + call.link + " with dial: source ends here"
+            );
         return fail(
             ErrorCode::kNotFound,
             "no link " + call.link + (call.for_witness ? " has its witness here" : " begins here")
@@ -394,8 +417,9 @@ class Mirror::Impl final : public runtime::MetricSource {
     Task<Status> begin(const HalfConfig& half) {
         const HalfContext context{world_, config(), half, *clusters_.at(half.cluster), near_};
         if (half.role == HalfRole::kConsumer) {
+            const auto current = [this]() -> const MirrorConfig& { return config(); };
             consumers_.push_back(
-                {half, std::make_unique<ConsumerHalf>(SourceContext{context, targets_})}
+                {half, std::make_unique<ConsumerHalf>(SourceContext{context, targets_, current})}
             );
             co_return co_await consumers_.back().side->start();
         }
@@ -444,6 +468,8 @@ class Mirror::Impl final : public runtime::MetricSource {
     GapLedger ledger_;
     TlsCheck::Clusters clusters_;
     TlsCheck tls_{world_, clusters_};
+    mutable std::string tls_problem_;
+    mutable Instant next_tls_check_;
     std::int64_t heartbeat_id_ = 0;
     std::map<std::string, HeartbeatSender> heartbeats_;  // by cluster
     NearHalves near_;

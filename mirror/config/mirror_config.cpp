@@ -85,7 +85,12 @@ Status validate_second_mirrors(const HalfConfig& half) {
 
 // Between hosts both halves have to know each other by their certificates.
 Status validate_meeting(const HalfConfig& half, const MirrorConfig& config) {
-    const bool waits_at_door = half.role == HalfRole::kConsumer && !half.peer.empty();
+    if (half.dial == config::Dial::kSource && half.peer.empty())
+        return bad(half, "dial: source is for mirrors on two hosts; name the peer, or remove dial");
+    if (half.dial == config::Dial::kSource &&
+        (half.kind != LinkKind::kAggregate || half.other_socket))
+        return bad(half, "dial: source is for an aggregate link from one cluster; remove dial");
+    const bool waits_at_door = !half.dials() && !half.peer.empty();
     if (waits_at_door) {
         if (half.socket != runtime::Endpoint{})
             return bad(half, "with a peer it is reached at links.address; remove socket");
@@ -126,6 +131,12 @@ Status validate_topic_keys(const HalfConfig& half) {
             half,
             "topic.config, replication.factor, alter.shared.topics and rename apply at the target; "
             "move them to the producer half"
+        );
+    if (half.partitions == config::PartitionPlacement::kSpread &&
+        (half.kind != LinkKind::kAggregate || half.role != HalfRole::kProducer ||
+         !half.groups_include.empty()))
+        return bad(
+            half, "partitions: spread is for the producer half of an aggregate link without groups"
         );
     if (half.kind == LinkKind::kReplica && !half.renames.empty())
         return bad(half, "a replica keeps the topic's name; remove rename");

@@ -142,6 +142,11 @@ struct HalfConfig : config::LinkOptions {
     // If set, this half's cluster is Kafka and is fenced with ACLs, which spare this principal.
     std::string fence_principal = {};
 
+    // Whether this half opens the connections to the other one. With `dial: source`, the two halves
+    // swap what the comment on `socket` says about the network.
+    [[nodiscard]] bool dials() const {
+        return role == (dial == config::Dial::kSource ? HalfRole::kConsumer : HalfRole::kProducer);
+    }
     // Kafka assigns its own offsets, so a replica there is written like an aggregate.
     [[nodiscard]] LinkKind copy_kind() const { return into_kafka ? LinkKind::kAggregate : kind; }
     // An aggregate has no place for open transactions, so it is read up to the first of them.

@@ -1,5 +1,5 @@
 sealane_core_library(sealane_mirror_link_core
-    SOURCES append_pace.cpp handover_rule.cpp lag_gauge.cpp link_direction.cpp link_rights.cpp link_verdict.cpp name_filter.cpp
+    SOURCES append_pace.cpp handover_rule.cpp lag_gauge.cpp progress_tracker.cpp link_direction.cpp link_rights.cpp link_verdict.cpp name_filter.cpp
             partition_copy.cpp rate_limiter.cpp run_splitter.cpp target_role.cpp topic_settings.cpp explicit_settings.cpp link_shares.cpp
             retention_guard.cpp
     DEPS sealane_mirror_frames sealane_link_settings sealane_identity_core PkgConfig::RE2)

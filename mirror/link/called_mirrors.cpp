@@ -13,7 +13,7 @@ std::vector<CalledMirror> called_mirrors(const HalfConfig& half) {
         for (std::size_t turn = 0; turn <= half.second_mirrors.size(); ++turn)
             all.push_back({half.mirror_at(first, turn), principal, half.link});
     };
-    if (half.role == HalfRole::kProducer) add_site(half.socket, half.peer);
+    if (half.dials()) add_site(half.socket, half.peer);
     if (half.witness_socket) add_site(*half.witness_socket, half.witness_peer);
     return all;
 }

@@ -8,12 +8,15 @@
 
 namespace sealane::mirror {
 
+class OfferedStreams;
+
 struct HalfContext {
     runtime::World& world;
     const MirrorConfig& config;
     HalfConfig half;
     client::ClusterClient& cluster;
     NearHalves& near;
+    OfferedStreams* offers = nullptr;  // set for a target side that its source dials
 };
 
 }  // namespace sealane::mirror

@@ -60,10 +60,14 @@ LinkGraph::LinkGraph(const MirrorConfig& config) {
             );
         }
     }
-    for (Edge& edge : edges_)
-        for (std::size_t i = 0; i < edges_.size(); ++i)
+    std::map<std::string_view, const Edge*> first_into;  // by cluster
+    for (Edge& edge : edges_) {
+        const auto [first, is_first] = first_into.emplace(edge.target->cluster, &edge);
+        if (!is_first) edge.next = first->second->next;
+        for (std::size_t i = 0; is_first && i < edges_.size(); ++i)
             if (is_same_cluster(config, edge.target->cluster, edges_[i].source->cluster))
                 edge.next.push_back(i);
+    }
 }
 
 std::optional<LinkLoop> LinkGraph::walk(std::vector<Step>& path, Step step, int& budget) const {

@@ -1,6 +1,6 @@
 sealane_client_library(sealane_mirror_source
     SOURCES record_feed.cpp source_records.cpp source_session.cpp source_sync.cpp
     SELDOM consumer_half.cpp local_settings.cpp reverse_offsets.cpp schema_sender.cpp source_permissions.cpp
-           source_assignments.cpp source_fence.cpp source_hold.cpp source_lease.cpp
+           source_assignments.cpp source_fence.cpp source_hold.cpp source_lease.cpp source_watermarks.cpp
            source_changes.cpp source_marks.cpp source_pair.cpp source_reports.cpp source_rejoin.cpp source_rights.cpp source_views.cpp
     DEPS sealane_mirror_link sealane_mirror_witness sealane_schemas)

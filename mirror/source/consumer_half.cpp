@@ -1,9 +1,11 @@
 #include "mirror/source/consumer_half.hpp"
 
+#include "common/client/backoff.hpp"
 #include "mirror/link/far_link.hpp"
 #include "mirror/source/source_session.hpp"
 #include "mirror/source/source_views.hpp"
 #include "mirror/transport/accept_streams.hpp"
+#include "mirror/transport/offers.hpp"
 
 namespace sealane::mirror {
 
@@ -26,7 +28,8 @@ SourceContext with_client(SourceContext context, client::ClusterClient* own) {
     if (own == nullptr) return context;
     return {
         {context.world, context.config, std::move(context.half), *own, context.near},
-        context.targets
+        context.targets,
+        std::move(context.current_config)
     };
 }
 
@@ -59,9 +62,41 @@ Task<Status> ConsumerHalf::start() {
         for (FrameStream* stream : streams_) stream->close();
     });
     tasks_.spawn([this] { return source_.loop(tasks_); });
+    if (const HalfConfig& half = context_.half; half.dials()) {
+        const Uuid mirror = context_.world.random_uuid();
+        for (std::size_t turn = 0; turn <= half.second_mirrors.size(); ++turn)
+            tasks_.spawn([this, address = half.mirror_at(half.socket, turn), mirror] {
+                return offer_loop(address, mirror);
+            });
+    }
     lease_->start();
     sync_->start();
     co_return Status{};
+}
+
+Task<void> ConsumerHalf::offer_loop(runtime::Endpoint address, Uuid mirror) {
+    const HalfConfig& half = context_.half;
+    const auto call = std::make_shared<OfferCall>(context_.world, context_.config);
+    tasks_.on_stop([call] { call->stop(); });
+    client::Backoff backoff(100ms, 5s);
+    std::string logged;
+    while (!tasks_.stopping()) {
+        Offer offer{half.link, half.own_target(), context_.current_config().roster.self, mirror};
+        auto stream = co_await call->offer(address, half.peer, std::move(offer));
+        if (stream) {
+            backoff.reset();
+            logged.clear();
+            begin(*std::move(stream));
+        } else if (!tasks_.stopping()) {
+            trouble_ = stream.error().to_string();
+            if (std::exchange(logged, trouble_) != trouble_)
+                log_.info(
+                    "not connected to the target side, retrying",
+                    {{"link", half.link}, {"why", trouble_}}
+                );
+            co_await tasks_.sleep(backoff.next(context_.world.rng()));
+        }
+    }
 }
 
 Task<Status> ConsumerHalf::listen() {
@@ -179,7 +214,7 @@ Task<void> ConsumerHalf::serve_session(FrameStream& stream, const Hello& hello) 
 ConsumerHalfStatus ConsumerHalf::status() const {
     ConsumerHalfStatus status;
     status.link = context_.half.link;
-    const bool far = !context_.half.peer.empty();
+    const bool far = !context_.half.peer.empty() && !context_.half.dials();
     status.socket = (far ? *context_.config.links->address : context_.half.socket).to_string();
     status.listening = far || listener_ != nullptr;
     status.connected = session_ && session_->greeted();

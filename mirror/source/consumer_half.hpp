@@ -27,6 +27,8 @@ class SourceSync;
 // What the source sides of one process share is out of the reach of its target sides.
 struct SourceContext : HalfContext {
     TargetReports& targets;
+    // `config` stays as the half began with it, although other links come and go.
+    std::function<const MirrorConfig&()> current_config;
 };
 
 struct ConsumerHalfStatus {
@@ -71,6 +73,7 @@ class ConsumerHalf {
  private:
     [[nodiscard]] runtime::Task<void> serve_retired(Meeting meeting);
     [[nodiscard]] runtime::Task<Status> listen();
+    [[nodiscard]] runtime::Task<void> offer_loop(runtime::Endpoint address, Uuid mirror);
     void begin(Meeting meeting);
     [[nodiscard]] runtime::Task<void> serve(Meeting meeting);
     [[nodiscard]] runtime::Task<void> serve_session(FrameStream& stream, const Hello& hello);

@@ -74,6 +74,8 @@ Task<Status> SourceSession::run(Hello hello) {
             tasks_.spawn([this] { return ends_loop(); });
         } else {
             start_leader_tasks();
+            if (hello.wants_watermarks && (target_state_.reign == 0 || target_state_.writes))
+                tasks_.spawn([this, &hello] { return watermark_loop(hello); });
         }
         status = co_await read_loop();
     }

@@ -73,6 +73,8 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> pair_loop();
     [[nodiscard]] runtime::Task<void> topic_loop();
     [[nodiscard]] runtime::Task<void> ends_loop();
+    [[nodiscard]] runtime::Task<void> watermark_loop(Hello hello);
+    [[nodiscard]] runtime::Task<Result<Watermark>> read_watermark();
     // Ends the session if what was just read may be from another cluster than the session's source.
     [[nodiscard]] Status check_source_id();
     [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);

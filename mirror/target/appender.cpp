@@ -97,7 +97,7 @@ Instant Appender::fill_windows() {
         const PartitionCopy& copy = carried.copy;
         if (!copy.is_placed() || copy.parts_in_flight() >= kPartsInFlight) continue;
         if (copy.parts_in_flight() == 0) {
-            const auto leader = target.leader({carried.target_topic, key.second});
+            const auto leader = target.leader(carried.target());
             carried.appends_at = leader ? leader->broker : kNoBroker;
         }
         const Route route{carried.route.channel, carried.appends_at};
@@ -130,7 +130,7 @@ Appender::Batch Appender::collect(Window& window, std::vector<LinkBoard::Copies:
     for (const auto& copy : ready) {
         auto& [key, carried] = *copy;
         kafka::MirrorAppendRequest::Partition part;
-        part.partition_index = key.second;
+        part.partition_index = carried.spread_to.value_or(key.second);
         part.origin = carried.origin;
         std::vector<SourceRun> runs = carried.copy.take(window.part_bytes());
         batch.ends.push_back({runs.back().last_epoch, runs.back().end});
@@ -226,7 +226,7 @@ void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendRes
         for (const Key& key : sent.parts) {
             const auto carried = board_.copies.find(key);
             if (carried == board_.copies.end()) continue;
-            board_.context.cluster.leader_changed({carried->second.target_topic, key.second});
+            board_.context.cluster.leader_changed(carried->second.target());
         }
         const bool has_code = answer.error().code() != ErrorCode::kNone;
         fail_parts(

@@ -20,7 +20,7 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
         co_return none;
     if (board.foreign != nullptr) co_return board.foreign->mark_of(carried->second);
     const kafka::MirrorOrigin origin = carried->second.origin;
-    const TopicPartition target{carried->second.target_topic, key.second};
+    const TopicPartition target = carried->second.target();
     const auto next = position_in(half.kind, origin, log).next;
     // For a topic without an ID, an earlier source side would misread an aggregate's mark.
     const bool is_aggregate = half.kind == LinkKind::kAggregate;

@@ -51,6 +51,7 @@ struct CarriedTopic {
     // What an aggregate link has passed on. It differs from `configs` while a change is withheld.
     std::vector<Topics::Config> passed = {};
     std::optional<client::RetentionNote> retention = std::nullopt;  // of an aggregate
+    std::vector<PartitionId> placement = {};  // of its partitions; empty: they keep their numbers
 };
 
 struct CarriedPartition {
@@ -70,6 +71,12 @@ struct CarriedPartition {
     // Earlier origins with their positions, until RestoreCheck has seen the assignment's first
     // record.
     std::map<kafka::MirrorOrigin, Offset> unchecked_origins = {};
+    std::optional<PartitionId> spread_to =
+        std::nullopt;  // if the target partition has another number
+
+    [[nodiscard]] TopicPartition target() const {
+        return {target_topic, spread_to.value_or(origin.partition_index)};
+    }
 
     // Takes what both logs were just seen to start at, because a target that returns from a
     // snapshot has forgotten its trims. Returns whether the target has followed the source.

@@ -50,6 +50,7 @@ Task<Status> OtherSources::read() {
         SEALANE_CO_TRY(
             const auto response, co_await cluster.send_any(kafka::MirrorLinksRequest{}, deadline)
         );
+        SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
         for (const auto& link : response.links)
             if (link.kind == kafka::kAggregateLink)
                 pins[kafka::positions_topic_of(link.name)] = link.topics;

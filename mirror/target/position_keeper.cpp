@@ -22,6 +22,7 @@ constexpr Duration kPause = 500ms;        // before those without an answer are 
 constexpr Duration kSynchronousPause = 50ms;
 constexpr Duration kRecheckPairEvery = 2s;
 constexpr Duration kRecheckEvery = 5s;
+constexpr Duration kRecheckPerOrigin = 250ms;
 constexpr Duration kRecheckTimeout = 3s;
 
 Route route_of(const LinkBoard& board, const CarriedPartition& carried) {
@@ -31,7 +32,7 @@ Route route_of(const LinkBoard& board, const CarriedPartition& carried) {
         (config::is_pair_log(topic) || config::patterns_select(board.synchronous, topic)))
         route.channel = kSynchronousChannel;
     const client::MetadataCache& target = board.context.cluster.metadata();
-    const auto leader = target.leader({carried.target_topic, carried.origin.partition_index});
+    const auto leader = target.leader(carried.target());
     // A transaction at Apache Kafka waits for all brokers anyway.
     if (leader && board.foreign == nullptr && target.broker_ids().size() > 1)
         route.broker = leader->broker;
@@ -122,8 +123,7 @@ Task<void> PositionKeeper::recheck_loop() {
 
 Task<void> PositionKeeper::recheck(std::map<LinkBoard::Key, Offset> confirmed) {
     std::set<TopicPartition> asked;
-    for (const auto& [key, end] : confirmed)
-        asked.insert({board_.copies.at(key).target_topic, key.second});
+    for (const auto& [key, end] : confirmed) asked.insert(board_.copies.at(key).target());
     const TargetPositions found = co_await ask_target_positions(
         board_, std::move(asked), board_.world().now() + kRecheckTimeout
     );
@@ -131,7 +131,7 @@ Task<void> PositionKeeper::recheck(std::map<LinkBoard::Key, Offset> confirmed) {
         const auto carried = board_.copies.find(key);
         if (carried == board_.copies.end() || acknowledged_end(board_, carried->second) != end)
             continue;
-        const auto log = found.partitions.find({carried->second.target_topic, key.second});
+        const auto log = found.partitions.find(carried->second.target());
         if (log == found.partitions.end() || log->second.error_code != ErrorCode::kNone) continue;
         const Offset next =
             position_in(board_.context.half.kind, carried->second.origin, log->second)
@@ -147,6 +147,12 @@ Task<void> PositionKeeper::recheck(std::map<LinkBoard::Key, Offset> confirmed) {
         board_.stir(carried->second);
         board_.tell();
     }
+    // Every link of a hub gets the positions of all the others too.
+    Duration interval{0};
+    for (const auto& [id, log] : found.partitions)
+        interval = std::max(interval, kRecheckPerOrigin * std::ssize(log.origins));
+    if (board_.context.half.kind == LinkKind::kAggregate && interval > kRecheckEvery)
+        co_await tasks_.sleep(interval - kRecheckEvery);
 }
 
 Task<void> PositionKeeper::write_gaps() {
@@ -192,7 +198,7 @@ Task<void> PositionKeeper::ask_positions() {
         if (asked.size() == kMostAsked) break;
         if (!carried.copy.wants_position(now)) continue;
         carried.copy.position_asked();
-        const TopicPartition target{carried.target_topic, key.second};
+        const TopicPartition target = carried.target();
         asked.emplace(key, target);
         wanted.insert(target);
     }

@@ -77,6 +77,7 @@ ProducerHalf::ProducerHalf(HalfContext context, GapLedger& ledger)
       rights_(board_),
       sources_(board_.context.half) {
     if (!board_.context.half.target_pair.empty()) targets_.emplace(board_);
+    if (!board_.context.half.dials()) board_.context.offers = &offers_;
 }
 
 void ProducerHalf::start(const AddWarnings& add_warnings) {
@@ -93,7 +94,7 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
     if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
     tasks_.spawn([this] { return gaps_.loop(tasks_); });
     // A link from or to a pair changes its clusters at a failover, which only the leader follows.
-    if (half.standby_is_quick && !sources_.is_pair() && !targets_) {
+    if (half.standby_is_quick && !sources_.is_pair() && !targets_ && half.dials()) {
         const auto source_turn = [this]() -> std::optional<std::size_t> {
             const bool is_unlimited =
                 bandwidth_ && bandwidth_->limit == 0 && board_.context.half.bandwidth == 0;
@@ -105,6 +106,12 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
     if (half.kind == LinkKind::kAggregate)
         tasks_.spawn([this] {
             return keep_restating_positions(board_, tasks_, [this] { return !stands_by(); });
+        });
+    if (half.kind == LinkKind::kAggregate)
+        tasks_.spawn([this] {
+            return progress_.loop(tasks_, [this] {
+                return !stands_by() && (!targets_ || targets_->role() != TargetRole::kStandby);
+            });
         });
     if (is_far_link(half))
         for (const runtime::Endpoint& socket : {half.socket, *half.other_socket})
@@ -290,6 +297,8 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     const HalfConfig& half = board_.context.half;
     Hello hello = hello_of(board_, sources_.socket());
     if (targets_) hello.target_state = targets_->state();
+    hello.wants_watermarks = progress_.is_supported();
+    progress_.begin_session();
     stream.send(hello);
     SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + 2 * kPatience));
     const auto* welcome = std::get_if<Welcome>(&frame);
@@ -450,6 +459,8 @@ Status ProducerHalf::take(const Frame& frame) {
         rejoin_.take(*response);
     } else if (const auto* changes = std::get_if<Changes>(&frame)) {
         changes_.take(*changes);
+    } else if (const auto* watermark = std::get_if<Watermark>(&frame)) {
+        progress_.take(*watermark);
     } else if (const auto* view = std::get_if<View>(&frame)) {
         return views_.take(*view);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {

@@ -17,6 +17,7 @@
 #include "mirror/target/link_seat.hpp"
 #include "mirror/target/link_worker.hpp"
 #include "mirror/target/position_keeper.hpp"
+#include "mirror/target/progress_keeper.hpp"
 #include "mirror/target/record_intake.hpp"
 #include "mirror/target/rights_keeper.hpp"
 #include "mirror/target/share_keeper.hpp"
@@ -25,6 +26,7 @@
 #include "mirror/target/topic_keeper.hpp"
 #include "mirror/target/unattended_rejoin.hpp"
 #include "mirror/target/view_relay.hpp"
+#include "mirror/transport/offers.hpp"
 
 namespace sealane::mirror {
 
@@ -40,6 +42,8 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> stop();
     // Another mirror of the link may carry from now on.
     [[nodiscard]] runtime::Task<void> leave();
+    [[nodiscard]] OfferedStreams& offers() { return offers_; }
+    [[nodiscard]] const ProgressKeeper& progress() const { return progress_; }
     void set_bandwidth(std::int64_t limit);
     [[nodiscard]] LinkStatus status() const;
 
@@ -134,6 +138,8 @@ class ProducerHalf {
     FailoverWatch failover_{board_.context};
     Confirmer confirmer_{board_};
     GapExchange gaps_{board_, ledger_};
+    ProgressKeeper progress_{board_, ledger_};
+    OfferedStreams offers_{board_.world(), tasks_};
     UnattendedRejoin rejoin_{board_, failover_};
     ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};
     SourceChoice sources_;

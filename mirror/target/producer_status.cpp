@@ -162,7 +162,8 @@ LinkStatus ProducerHalf::status() const {
     status.target = half.own_target();
     status.is_second_target = half.is_for_second_target();
     status.kind = mirror::name_of(half.kind);
-    status.socket = half.socket.to_string();
+    status.socket =
+        (half.dials() ? half.socket : *board_.context.config.links->address).to_string();
     status.connected = !apart_since_;
     status.source_cluster_id = board_.source_cluster_id;
     status.target_cluster_id = board_.target_cluster_id;

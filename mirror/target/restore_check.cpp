@@ -133,6 +133,7 @@ client::CopiedLog RestoreCheck::copied_log(
     client::CopiedLog copy{origin, {}, board_.foreign != nullptr};
     copy.position.target_topic = carried.target_topic;
     copy.position.next = next;
+    copy.target_partition = carried.target().partition;
     if (board_.foreign != nullptr) {
         if (const auto* const stored = board_.foreign->position_in(carried.target_topic, origin))
             copy.position = *stored;

@@ -71,6 +71,7 @@ bool ShareKeeper::may_share() const {
 }
 
 bool ShareKeeper::is_shareable(const CarriedPartition& carried) const {
+    if (carried.spread_to) return false;  // a worker knows only the source's partition numbers
     // Only the leading mirror has a TombstoneWatch.
     if (board_.source_lacks_hold && carried.copy.compacts()) return false;
     const auto topic = board_.topics.find(carried.origin.topic_name);

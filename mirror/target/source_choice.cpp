@@ -1,5 +1,7 @@
 #include "mirror/target/source_choice.hpp"
 
+#include "mirror/transport/offers.hpp"
+
 #include <utility>
 
 namespace sealane::mirror {
@@ -56,6 +58,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
 Task<Result<Meeting>> meet_at(
     HalfContext& context, runtime::Endpoint socket, Instant deadline, std::size_t turn
 ) {
+    if (context.offers != nullptr) co_return co_await context.offers->take(turn, deadline);
     const auto near = context.near.find(socket);
     if (near != context.near.end()) co_return near->second();
     const HalfConfig& half = context.half;

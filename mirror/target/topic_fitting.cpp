@@ -7,6 +7,7 @@
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/key_translation.hpp"
+#include "mirror/target/partition_spread.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -47,7 +48,8 @@ Task<bool> has_only_other_origins(
     LinkBoard& board, const Topics::Topic& topic, std::string target
 ) {
     std::set<TopicPartition> asked;
-    for (std::int32_t i = 0; i < topic.partition_count; ++i) asked.insert({target, PartitionId(i)});
+    for (std::int32_t i = 0; i < topic.partition_count; ++i)
+        asked.insert({target, placed_partition(board, topic.name, i)});
     const TargetPositions positions =
         co_await ask_target_positions(board, std::move(asked), board.world().now() + kPatience);
     bool has_origins = false;
@@ -63,9 +65,14 @@ Task<bool> has_only_other_origins(
 }
 
 std::string placement_mismatch(
-    const Topics::Topic& source, const client::TopicInfo& target, std::int16_t replication_factor
+    const Topics::Topic& source, const client::TopicInfo& target, const HalfConfig& half
 ) {
-    if (std::ssize(target.partitions) > source.partition_count)
+    const std::int16_t replication_factor = half.topic_policy.replication_factor;
+    const bool spreads = half.partitions == config::PartitionPlacement::kSpread;
+    if (spreads && compacts(source.configs))
+        return "it is compacted, so new partitions are not spread: a key must stay in one "
+               "partition; give it a link without partitions: spread";
+    if (!spreads && std::ssize(target.partitions) > source.partition_count)
         return target.name + " has " + std::to_string(target.partitions.size()) +
                " partitions at the target and " + std::to_string(source.partition_count) +
                " at the source: records keep their partition, so a producer at the target writes a "
@@ -190,6 +197,7 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
         }
     }
     SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, std::move(copy)));
+    SEALANE_CO_CHECK(co_await place_partitions(board_, topic, target));
     SEALANE_CO_TRY(std::string trouble, co_await fit_settings(topic, now));
     // The backlog would expire on arrival, and never be copied again. A copy that has begun
     // continues, because new records are safer at both clusters.
@@ -217,7 +225,7 @@ Task<bool> TopicKeeper::has_begun(const Topics::Topic& topic) {
     }
     std::map<TopicPartition, client::StartAt> asked;
     for (std::int32_t i = 0; i < topic.partition_count; ++i)
-        asked[{target, PartitionId(i)}] = client::StartAt::latest();
+        asked[{target, placed_partition(board_, topic.name, i)}] = client::StartAt::latest();
     const auto ends = co_await client::list_offsets(
         board_.context.cluster, std::move(asked), false, board_.world().now() + kPatience
     );
@@ -229,8 +237,11 @@ Task<bool> TopicKeeper::has_begun(const Topics::Topic& topic) {
 Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
     const Topics::Topic& topic, client::TopicInfo existing
 ) {
-    const std::int16_t replicas = board_.context.half.topic_policy.replication_factor;
-    warn(topic.name, &CarriedTopic::mismatch, placement_mismatch(topic, existing, replicas));
+    warn(
+        topic.name,
+        &CarriedTopic::mismatch,
+        placement_mismatch(topic, existing, board_.context.half)
+    );
     const auto count = static_cast<std::int32_t>(existing.partitions.size());
     if (count < topic.partition_count) {
         SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
@@ -386,6 +397,7 @@ Task<std::set<std::string>> TopicKeeper::shared_targets() {
     std::set<std::string> shared;
     if (board_.foreign != nullptr || board_.context.half.kind == LinkKind::kReplica)
         co_return shared;
+    if (board_.world().now() < shared_until_) co_return shared_;
     const auto answer = co_await board_.context.cluster.send_any(
         kafka::MirrorLinksRequest{}, board_.world().now() + kPatience
     );
@@ -395,6 +407,12 @@ Task<std::set<std::string>> TopicKeeper::shared_targets() {
         if (link.name == board_.context.half.link) continue;
         for (const auto& topic : link.topics) shared.insert(topic.target_topic);
     }
+    shared_.clear();
+    for (const auto& [name, topic] : board_.topics)
+        if (shared.contains(topic.target)) shared_.insert(topic.target);
+    // The response grows with the number of links, so each of them asks less often.
+    shared_until_ =
+        board_.world().now() + board_.context.config.topic_interval * std::ssize(answer->links);
     co_return shared;
 }
 

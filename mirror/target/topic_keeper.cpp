@@ -6,6 +6,7 @@
 #include "common/config/name_scope.hpp"
 #include "mirror/link/changed_names.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/partition_spread.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -106,17 +107,33 @@ Task<void> TopicKeeper::follow() {
     board_.tell();
 }
 
+// A hub has a topic for each link, so listing all topics for each link would be quadratic.
+Task<Status> TopicKeeper::list_targets(const Topics& told, bool is_routine) {
+    client::ClusterClient& target = board_.context.cluster;
+    const Instant deadline = board_.world().now() + kPatience;
+    if (!is_routine || board_.foreign != nullptr || board_.context.half.kind == LinkKind::kReplica)
+        return target.refresh_all(deadline);
+    std::set<std::string> names{kafka::positions_topic_of(board_.context.half.link)};
+    for (const Topics::Topic& topic : told.topics) names.insert(target_of(topic.name));
+    for (const auto& [name, topic] : board_.topics) names.insert(topic.target);
+    for (const kafka::MirrorLinkTopic& pin : board_.registered.topics)
+        names.insert(pin.target_topic);
+    return target.refresh(std::move(names), deadline);
+}
+
 Task<void> TopicKeeper::follow_once(bool report_is_new) {
     const bool awaits_fix = std::ranges::any_of(board_.topics, [](const auto& entry) {
         return !entry.second.unapplied.empty();
     });
     const bool compare = fresh_ || unfinished_ || awaits_fix || looks_++ % kCompareEvery == 0;
+    const bool is_routine = !fresh_ && !unfinished_ && !board_.target_changed;
+    if (!is_routine) shared_until_ = {};
     fresh_ = false;
     unfinished_ = false;
     board_.target_changed = false;
     next_look_ = board_.world().now() + board_.context.config.topic_interval * kLookEvery;
     Topics told = *told_;
-    Status listed = co_await board_.context.cluster.refresh_all(board_.world().now() + kPatience);
+    Status listed = co_await list_targets(told, is_routine);
     if (listed) listed = co_await find_moved_topics();
     if (!listed) unfinished_ = true;
     if (!listed) co_return;
@@ -319,6 +336,9 @@ void TopicKeeper::add_copies(const Topics::Topic& topic) {
                 PartitionCopy(rules, board_.context.half.on_gap), origin, carried.target
             }
         );
+        if (const PartitionId placed = placed_partition(board_, topic.name, i);
+            placed != key.second)
+            board_.copies.at(key).spread_to = placed;
         if (board_.context.half.into_kafka) board_.copies.at(key).copy.note_passed_soon();
     }
     if (topic.partition_count < carried.partition_count)

@@ -52,6 +52,7 @@ class TopicKeeper {
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
  private:
+    [[nodiscard]] runtime::Task<Status> list_targets(const Topics& told, bool is_routine);
     [[nodiscard]] runtime::Task<void> follow_once(bool report_is_new);
     [[nodiscard]] bool has_applied(const Topics::Topic& topic) const;
     [[nodiscard]] bool has_applied_deletion(const std::string& topic, bool is_certain);
@@ -256,6 +257,8 @@ class TopicKeeper {
     std::string trouble_;
     bool notes_read_ = false;             // what was passed on before this mirror ran
     std::optional<Instant> awaits_ends_;  // since then
+    std::set<std::string> shared_;        // the last result of shared_targets(), for routine rounds
+    Instant shared_until_;
 };
 
 }  // namespace sealane::mirror

@@ -8,6 +8,8 @@
 namespace sealane::kafka {
 template struct MessageCodec<mirror::Hello>;
 template struct MessageCodec<mirror::Welcome>;
+template struct MessageCodec<mirror::Offer>;
+template struct MessageCodec<mirror::Watermark>;
 template struct MessageCodec<mirror::Credit>;
 template struct MessageCodec<mirror::Assign>;
 template struct MessageCodec<mirror::Unassign>;

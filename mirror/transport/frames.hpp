@@ -22,6 +22,7 @@
 //
 // RejoinRequest and RejoinResponse serve an old primary that rejoins by itself.
 // Changes and ChangesApplied serve a synchronous pair, when asked for in Hello.
+// Offer precedes Hello if the source side dials. Watermark is sent when asked for in Hello.
 // Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
 //
 // Flow control is per channel. Data frames cost their record bytes, and the sum sent never exceeds
@@ -41,6 +42,7 @@
 #include "mirror/transport/cause.hpp"
 #include "mirror/transport/handshake_frames.hpp"
 #include "mirror/transport/rejoin_step.hpp"
+#include "mirror/transport/watermark_frame.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -618,6 +620,8 @@ using Frame = std::variant<
     RejoinResponse,
     View,
     Confirmed,
+    Offer,
+    Watermark,
     EndsChanges>;
 
 // Length, type and body. kOutOfBounds: larger than kMaxFrameBytes.

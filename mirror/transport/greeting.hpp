@@ -10,6 +10,10 @@ namespace sealane::mirror {
 [[nodiscard]] runtime::Task<Result<BufferSlice>> read_greeting(
     runtime::Stream& stream, Instant deadline
 );
+// Returns a stream from which the greeting is read again.
+[[nodiscard]] std::unique_ptr<runtime::Stream> unread_greeting(
+    BufferSlice greeting, std::unique_ptr<runtime::Stream> rest
+);
 [[nodiscard]] runtime::Task<Status> write_greeting(
     runtime::Stream& stream, Frame frame, Instant deadline
 );

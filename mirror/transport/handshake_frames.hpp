@@ -1,5 +1,5 @@
 #pragma once
-// The two frames with which the halves of a link open a connection, and the terms that they agree
+// The frames with which the halves of a link open a connection, and the terms that they agree
 // on. frames.hpp describes the protocol.
 
 #include "common/base/ids.hpp"
@@ -77,6 +77,7 @@ struct Hello {
     Uuid session = {};
     std::int8_t channel = kMainChannel;
     bool confirms_changes = false;
+    bool wants_watermarks = false;
     std::string caller = {};  // as its roster names it
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
@@ -105,10 +106,28 @@ struct Hello {
         );
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{82});
         io.field("Channel", m.channel, kafka::Since{0}, kafka::Tagged{83});
+        io.field("WantsWatermarks", m.wants_watermarks, kafka::Since{0}, kafka::Tagged{100});
         io.field("ConfirmsChanges", m.confirms_changes, kafka::Since{0}, kafka::Tagged{530});
         io.field("Caller", m.caller, kafka::Since{0}, kafka::Tagged{780});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
+};
+
+// With `dial: source`, the source side opens each connection with this frame. The target side pings
+// until it needs the connection, and then sends Hello. It refuses with a Welcome.
+struct Offer {
+    static constexpr auto kSchema = frame_schema("Offer", 93);
+    std::string link;
+    std::string target;  // as in Hello
+    std::string caller;  // as in Hello
+    Uuid mirror;         // tells the source's mirrors apart, because a session must stay with one
+    static void fields(auto& io, auto& m) {
+        io.field("Link", m.link, kafka::Since{0});
+        io.field("Target", m.target, kafka::Since{0});
+        io.field("Caller", m.caller, kafka::Since{0});
+        io.field("Mirror", m.mirror, kafka::Since{0});
+    }
+    friend bool operator==(const Offer&, const Offer&) = default;
 };
 
 // How the source cluster answers the consumer half. Halves that do not tell leave it as it is here.

@@ -21,29 +21,30 @@ namespace {
 constexpr Duration kDoorReportEvery = 10s;
 constexpr std::int64_t kRefusalsLogged = 20;  // in that time
 
-// What was read already, then the rest.
-class HeardStream final : public runtime::Stream {
- public:
-    HeardStream(BufferSlice heard, std::unique_ptr<runtime::Stream> rest)
-        : heard_(std::move(heard)), rest_(std::move(rest)) {}
-    [[nodiscard]] Task<Result<std::size_t>> read_some(MutableByteView into, Instant deadline)
-        override {
-        if (heard_.empty()) co_return co_await rest_->read_some(into, deadline);
-        const std::size_t count = std::min(into.size(), heard_.size());
-        std::ranges::copy(heard_.view().first(count), into.begin());
-        heard_ = heard_.from(count);
-        co_return count;
-    }
-    [[nodiscard]] Task<Status> write(BufferChain bytes, Instant deadline) override {
-        return rest_->write(std::move(bytes), deadline);
-    }
-    void close() override { rest_->close(); }
-    [[nodiscard]] const runtime::Peer& peer() const override { return rest_->peer(); }
-
- private:
-    BufferSlice heard_;
-    std::unique_ptr<runtime::Stream> rest_;
-};
+Result<LinkDoor::Call> call_of(
+    const Frame& first, const std::string& principal, const config::MirrorRoster& roster
+) {
+    if (const auto* offer = std::get_if<Offer>(&first))
+        return LinkDoor::Call{
+            offer->link,
+            "",
+            principal,
+            false,
+            offer->target,
+            roster.retired.contains(offer->caller),
+            offer->mirror
+        };
+    const auto* hello = std::get_if<Hello>(&first);
+    if (hello == nullptr) return fail(ErrorCode::kMalformed, "the first frame is no Hello");
+    return LinkDoor::Call{
+        hello->link,
+        hello->source,
+        principal,
+        hello->of_witness.lease_ms != 0,
+        hello->target,
+        roster.retired.contains(hello->caller)
+    };
+}
 
 }  // namespace
 
@@ -139,19 +140,12 @@ Task<Status> LinkDoor::hand_over(Caller& caller) {
             client::port_probe_frame(links_that_admit(stream)), deadline
         );
     SEALANE_CO_TRY(const Frame frame, decode_frame(heard.from(kFrameLengthBytes)));
-    const auto* hello = std::get_if<Hello>(&frame);
-    if (hello == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Hello");
-    const auto half = taker_for(
-        {hello->link,
-         hello->source,
-         stream.peer().principal,
-         hello->of_witness.lease_ms != 0,
-         hello->target,
-         config_().roster.retired.contains(hello->caller)},
-        stream
-    );
+    SEALANE_CO_TRY(const Call call, call_of(frame, stream.peer().principal, config_().roster));
+    const auto half = taker_for(call, stream);
     if (half) {
-        (*half)(std::make_unique<HeardStream>(std::move(heard), std::move(caller.stream)));
+        if (!call.offered_by)
+            caller.stream = unread_greeting(std::move(heard), std::move(caller.stream));
+        (*half)(std::move(caller.stream));
         co_return Status{};
     }
     Welcome refusal;
@@ -169,13 +163,15 @@ Result<LinkDoor::Taker> LinkDoor::taker_for(const Call& call, const runtime::Str
 std::set<std::string> LinkDoor::links_that_admit(const runtime::Stream& stream) const {
     std::set<std::string> links;
     for (const HalfConfig& half : config_().halves) {
-        if (half.role == HalfRole::kProducer) continue;
+        if (!half.peers().contains(stream.peer().principal)) continue;
         const Call call{
             half.link,
             half.cluster,
             stream.peer().principal,
             half.role == HalfRole::kWitness,
-            half.target_cluster
+            half.own_target(),
+            false,
+            half.role == HalfRole::kProducer ? std::optional(Uuid{}) : std::nullopt
         };
         if (taker_for(call, stream)) links.insert(half.link);
     }

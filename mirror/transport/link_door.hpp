@@ -1,5 +1,5 @@
 #pragma once
-// LinkDoor: the one port at which mirrors of other domains reach the consumer halves and witnesses
+// LinkDoor: the one port at which mirrors of other domains reach the link halves and witnesses
 // of this one. Who connects shows a certificate and names a link; a half hears of it only when that
 // is its peer, signed by the peer's own CA, so nobody else can disturb a link that runs. A full
 // port closes a waiting connection to make room for a new one.
@@ -25,6 +25,7 @@ class LinkDoor {
         bool for_witness = false;
         std::string target = {};  // the cluster that calls; empty: the link has one target
         bool is_retired = false;  // the caller belongs to a site that was replaced or removed
+        std::optional<Uuid> offered_by = std::nullopt;  // Offer::mirror, if a source side calls
     };
     using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.

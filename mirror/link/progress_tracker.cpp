@@ -1,0 +1,132 @@
+#include "mirror/link/progress_tracker.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+namespace {
+
+constexpr std::size_t kMostPendingWatermarks = 16;
+
+// The offsets come from another domain, so their sum must not overflow.
+std::int64_t sum_of_offsets(const std::vector<Offset>& offsets) {
+    std::int64_t sum = 0;
+    for (const Offset one : offsets) sum += std::clamp<std::int64_t>(one.value, 0, INT64_MAX - sum);
+    return sum;
+}
+
+bool has_reached(const TopicAtTarget& target, const Watermark::Topic& mark) {
+    return target.source_id == mark.id && target.positions.size() >= mark.ends.size() &&
+           std::equal(
+               mark.ends.begin(), mark.ends.end(), target.positions.begin(), std::less_equal{}
+           );
+}
+
+}  // namespace
+
+void ProgressTracker::forget_watermarks() {
+    at_source_.clear();
+    pending_.clear();
+}
+
+void ProgressTracker::add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now) {
+    const std::int64_t at_ms = std::min(mark.at_ms, now.ms);
+    kafka::RouteProgress own{{}, now.ms, mark.may_lack_topics ? kafka::kNeverComplete : at_ms};
+    std::map<std::string, Pending> added;
+    for (const Watermark::Topic& topic : mark.topics) {
+        own.topics.push_back({topic.name, "", topic.name, {}, at_ms, sum_of_offsets(topic.ends)});
+        added.emplace(topic.name, Pending{topic});
+    }
+    at_source_ = std::move(mark.upstream);
+    at_source_.insert(at_source_.begin(), std::move(own));
+    for (kafka::RouteProgress& route : at_source_) {
+        route.hops.push_back(hop);
+        for (kafka::TopicProgress& topic : route.topics) {
+            topic.source_topic = topic.target_topic;
+            const std::int64_t passed =
+                topic.hops.empty() ? topic.written : topic.hops.back().passed;
+            if (const auto found = added.find(topic.source_topic); found != added.end())
+                found->second.claims[{route.links(), topic.site_topic}] = {topic.until_ms, passed};
+        }
+    }
+    std::erase_if(pending_, [&added](const auto& one) { return !added.contains(one.first); });
+    for (auto& [name, one] : added) {
+        if (one.topic.ends.empty()) continue;
+        std::deque<Pending>& queue = pending_[name];
+        // The oldest ones stay, so that a link that always lags still advances.
+        if (queue.size() == kMostPendingWatermarks) queue.pop_back();
+        queue.push_back(std::move(one));
+    }
+}
+
+ProgressTracker::Arrival ProgressTracker::take_reached(
+    const std::string& topic, TopicAtTarget target
+) {
+    Arrival arrival{std::move(target)};
+    std::deque<Pending>& queue = pending_[topic];
+    const auto newest = std::find_if(queue.rbegin(), queue.rend(), [&arrival](const Pending& one) {
+        return has_reached(arrival.target, one.topic);
+    });
+    if (newest == queue.rend()) return arrival;
+    arrival.reached = std::move(*newest);
+    queue.erase(queue.begin(), newest.base());
+    return arrival;
+}
+
+void ProgressTracker::advance(
+    const Key& key,
+    const Arrival& arrival,
+    const kafka::TopicProgress* before,
+    kafka::TopicProgress& topic
+) {
+    const TopicAtTarget& target = arrival.target;
+    Claim claim{kafka::kNeverComplete, 0};
+    if (before != nullptr && before->target_topic_id == target.id && !before->hops.empty())
+        claim = {before->until_ms, before->hops.back().passed};
+    if (arrival.reached && arrival.reached->claims.contains(key))
+        claim = arrival.reached->claims.at(key);
+    // At the first link, the positions are the site's own offsets.
+    if (topic.hops.empty()) claim.passed = std::max(claim.passed, sum_of_offsets(target.positions));
+    if (topic.written == 0 && before != nullptr && !arrival.reached)
+        topic.written = before->written;
+    topic.target_topic = target.name;
+    topic.target_topic_id = target.id;
+    topic.until_ms = claim.until_ms;
+    topic.hops.push_back({claim.passed, target.lost});
+}
+
+void ProgressTracker::update(const std::function<TopicAtTarget(const std::string&)>& look_up) {
+    if (at_source_.empty()) return;
+    std::map<std::string, Arrival> arrivals;
+    const auto arrival_of = [&](const std::string& topic) -> const Arrival& {
+        if (!arrivals.contains(topic)) arrivals.emplace(topic, take_reached(topic, look_up(topic)));
+        return arrivals.at(topic);
+    };
+    std::map<std::vector<std::string>, std::map<std::string, const kafka::TopicProgress*>> earlier;
+    for (const kafka::RouteProgress& route : progress_.routes)
+        for (const kafka::TopicProgress& topic : route.topics)
+            earlier[route.links()][topic.site_topic] = &topic;
+    std::vector<kafka::RouteProgress> routes = at_source_;
+    for (kafka::RouteProgress& route : routes) {
+        const std::vector<std::string> links = route.links();
+        auto& before = earlier[links];
+        for (kafka::TopicProgress& topic : route.topics) {
+            advance(
+                {links, topic.site_topic},
+                arrival_of(topic.source_topic),
+                before[topic.site_topic],
+                topic
+            );
+            before.erase(topic.site_topic);
+        }
+        // A topic that has disappeared may be hidden, or its records may still be on their way.
+        for (const auto& [name, topic] : before) {
+            const Arrival& arrival = arrival_of(topic->source_topic);
+            if (arrival.target.is_pinned &&
+                (!arrival.reached || arrival.reached->claims.contains({links, name})))
+                route.topics.push_back(*topic);
+        }
+    }
+    progress_.routes = std::move(routes);
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,64 @@
+#pragma once
+// ProgressTracker: derives a link's progress from the source's watermarks and the target's
+// positions. A site is complete until a watermark's time once the target has reached its ends.
+
+#include "mirror/transport/watermark_frame.hpp"
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+
+namespace sealane::mirror {
+
+// What the target has of one source topic.
+struct TopicAtTarget {
+    std::string name;
+    Uuid id = {};
+    Uuid source_id = {};
+    bool is_pinned = false;
+    std::vector<Offset> positions = {};  // by source partition; kNoOffset: not known now
+    std::int64_t lost = 0;
+};
+
+class ProgressTracker {
+ public:
+    // Continues from what a mirror has stored.
+    void restore(kafka::LinkProgress stored) { progress_ = std::move(stored); }
+    // The offsets of an earlier session may be those of another log.
+    void forget_watermarks();
+    // `hop` is this link. The target's clock bounds that of the source.
+    void add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now);
+    void update(const std::function<TopicAtTarget(const std::string&)>& look_up);
+    [[nodiscard]] const kafka::LinkProgress& progress() const { return progress_; }
+
+ private:
+    using Key =
+        std::pair<std::vector<std::string>, std::string>;  // the links, and the site's topic
+    struct Claim {
+        std::int64_t until_ms;
+        std::int64_t passed;
+    };
+    // What holds once the target has reached the ends of one topic.
+    struct Pending {
+        Watermark::Topic topic;
+        std::map<Key, Claim> claims = {};
+    };
+    struct Arrival {
+        TopicAtTarget target;
+        std::optional<Pending> reached = std::nullopt;
+    };
+    [[nodiscard]] Arrival take_reached(const std::string& topic, TopicAtTarget target);
+    static void advance(
+        const Key& key,
+        const Arrival& arrival,
+        const kafka::TopicProgress* before,
+        kafka::TopicProgress& topic
+    );
+
+    kafka::LinkProgress progress_;
+    std::vector<kafka::RouteProgress> at_source_;         // as of the newest watermark
+    std::map<std::string, std::deque<Pending>> pending_;  // by source topic, the oldest first
+};
+
+}  // namespace sealane::mirror

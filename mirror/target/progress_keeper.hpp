@@ -1,0 +1,42 @@
+#pragma once
+// ProgressKeeper: stores at the target how far each site is complete, and exports it as a metric.
+
+#include "common/runtime/metrics.hpp"
+#include "common/runtime/task_group.hpp"
+#include "mirror/ledger/gap_ledger.hpp"
+#include "mirror/link/name_filter.hpp"
+#include "mirror/link/progress_tracker.hpp"
+#include "mirror/target/link_board.hpp"
+
+namespace sealane::mirror {
+
+class ProgressKeeper {
+ public:
+    ProgressKeeper(LinkBoard& board, const GapLedger& ledger);
+
+    [[nodiscard]] bool is_supported() const {
+        return board_.context.half.kind == LinkKind::kAggregate && board_.foreign == nullptr;
+    }
+    void begin_session() { tracker_.forget_watermarks(); }
+    void take(Watermark mark);
+    // `is_active` is false while another mirror, or the other cluster of a pair, has the link.
+    [[nodiscard]] runtime::Task<void> loop(
+        runtime::TaskGroup& tasks, std::function<bool()> is_active
+    );
+    void collect(runtime::MetricSink& sink) const;
+
+ private:
+    [[nodiscard]] runtime::Task<Status> restore();
+    [[nodiscard]] TopicAtTarget look_up(const std::string& source_topic);
+
+    LinkBoard& board_;
+    const GapLedger& ledger_;
+    NameFilter filter_;
+    ProgressTracker tracker_;
+    std::function<bool()> is_active_;
+    std::string restored_from_;  // the ID of the target whose stored progress the tracker has
+    bool has_new_watermark_ = false;
+    runtime::Event woken_;
+};
+
+}  // namespace sealane::mirror
