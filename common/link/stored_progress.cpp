@@ -1,6 +1,7 @@
 #include "common/link/stored_progress.hpp"
 
 #include "common/client/consumer.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/kafka/records/link_position.hpp"
 #include "common/kafka/records/versioned_record.hpp"
 #include "common/link/link_topic.hpp"
