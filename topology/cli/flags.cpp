@@ -172,6 +172,12 @@ DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for mo
 DEFINE_string(file, "", "FILE: read one record per line from this file instead of standard input");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
 DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
+DEFINE_string(
+    wait_until, "", "now|TIME: wait until every site has delivered its records up to then"
+);
+DEFINE_bool(
+    origin, false, "print the site, partition and offset to which each record was produced"
+);
 DEFINE_bool(watch, false, "print again every second until interrupted");
 DEFINE_bool(exit_code, false, "exit 10 when something is not OK");
 DEFINE_string(format, "ascii", "svg|mermaid|ascii: format of the diagram");
@@ -201,7 +207,7 @@ DEFINE_string(mirror, "", "CLUSTER=HOST: run that cluster's mirror on this host;
 DEFINE_bool(plaintext_kafka, false, "the Apache Kafka clusters have no TLS");
 DEFINE_string(since, "", "TIME: leave out what precedes TIME, or a duration ago, as in 24h");
 DEFINE_string(
-    skip, "", "NAME: this cluster or host is off, so change its pair without it; repeatable"
+    skip, "", "NAME: continue without this cluster or host, which may be off; repeatable"
 );
 DEFINE_string(
     forget, "", "HOST: stop looking for this retired host, which is gone for good; repeatable"
@@ -306,6 +312,8 @@ constexpr std::array kNames = {
     "offset",
     "until",
     "isolation",
+    "wait_until",
+    "origin",
     "overwrite",
     "count",
     "exit",

@@ -14,6 +14,7 @@
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/status_overview.hpp"
+#include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/verify/verification_report.hpp"
 
@@ -122,6 +123,28 @@ Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, const Pair* only,
     co_return links_to_verify(pool.topology(), std::move(links), idle);
 }
 
+// Removes the links of remote sites that do not respond, and returns their names.
+Task<boost::json::array> skip_remote_links(
+    ClusterPool& pool, std::vector<const Link*>& links, Instant deadline
+) {
+    std::set<std::string> sites;
+    for (const Cluster& cluster : pool.topology().clusters)
+        if (is_remote_site(pool.topology(), cluster.name.value)) sites.insert(cluster.name.value);
+    co_await pool.call(sites, deadline);
+    const auto is_away = [&](const Text& end) {
+        return sites.contains(end.value) && pool.silent(end.value) != nullptr &&
+               pool.refusal(end.value) == nullptr;
+    };
+    boost::json::array skipped;
+    std::erase_if(links, [&](const Link* link) {
+        if (!is_away(link->from) && !is_away(link->to)) return false;
+        print(link->name.value + ": not verified, because its site is offline or behind NAT\n");
+        skipped.emplace_back(link->name.value);
+        return true;
+    });
+    co_return skipped;
+}
+
 // One row for each link, and then only the partitions that need a look.
 std::string verification_summary(std::vector<LinkVerdict> verdicts) {
     Table table({"LINK", "PARTITIONS", "EQUAL", "DIFFERENT", "BEHIND"});
@@ -165,8 +188,11 @@ Task<ExitCode> verify(CommandContext context) {
     }
     Progress progress(context.invocation.enabled("quiet"));
     ClusterPool pool = open_pool(context, *topology);
-    if (context.invocation.arguments.empty())
+    boost::json::array skipped;
+    if (context.invocation.arguments.empty()) {
         links = co_await links_in_use(pool, nullptr, *deadline);
+        skipped = co_await skip_remote_links(pool, links, *deadline);
+    }
     for (const Pair* pair : pairs) {
         const auto in_use = co_await links_in_use(pool, pair, *deadline);
         links.insert(links.end(), in_use.begin(), in_use.end());
@@ -177,7 +203,9 @@ Task<ExitCode> verify(CommandContext context) {
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());
     if (context.invocation.json()) {
-        print_json(link_verdicts_json(*verdicts));
+        boost::json::value document = link_verdicts_json(*verdicts);
+        if (!skipped.empty()) document.as_object()["skipped_links"] = skipped;
+        print_json(document);
     } else {
         print(
             on_terminal() && !context.invocation.enabled("verbose")
@@ -188,7 +216,7 @@ Task<ExitCode> verify(CommandContext context) {
     for (const LinkVerdict& verdict : *verdicts) {
         if (verdict.different() != 0) co_return ExitCode::kBadData;
     }
-    co_return ExitCode::kOk;
+    co_return links.empty() && !skipped.empty() ? ExitCode::kUnreachable : ExitCode::kOk;
 }
 
 Task<ExitCode> change(CommandContext context, std::int8_t operation) {

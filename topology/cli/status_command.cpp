@@ -20,6 +20,7 @@
 #include "topology/links/pair_status.hpp"
 #include "topology/links/status_overview.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/remote_sites.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -96,6 +97,13 @@ class StatusReport {
         text_ += table.text() + notes;
     }
 
+    void add_remote_sites(const std::vector<std::string>& names) {
+        remote_sites_ = boost::json::array(names.begin(), names.end());
+        if (!names.empty())
+            text_ += count_text(std::ssize(names)) +
+                     " site(s) behind NAT or offline were not asked; see their links\n";
+    }
+
     void add_pairs(const std::vector<PairStatus>& pairs) {
         const auto or_null = [](const std::string& name) {
             return name.empty() ? boost::json::value() : boost::json::value(name);
@@ -160,6 +168,7 @@ class StatusReport {
                 {"clusters", clusters_},
                 {"pairs", pairs_},
                 {"removed_pairs", removed_pairs_},
+                {"remote_sites", remote_sites_},
                 {"links", links_}
             });
         } else {
@@ -188,6 +197,7 @@ class StatusReport {
 
     bool for_person_;
     bool is_brief_;
+    boost::json::array remote_sites_;
     std::string text_;
     boost::json::array clusters_;
     boost::json::array pairs_;
@@ -266,6 +276,14 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
     co_await pool.stop();
     co_await questions.join();
     const std::set<std::string> linked = clusters_with_links(*topology);
+    std::vector<std::string> remote;
+    for (const auto& [name, state] : clusters)
+        if (!state && pool.silent(name) != nullptr && pool.refusal(name) == nullptr &&
+            is_remote_site(*topology, name))
+            remote.push_back(name);
+    std::erase_if(clusters, [&remote](const auto& one) {
+        return std::ranges::count(remote, one.name) > 0;
+    });
     for (const auto& [name, state] : clusters)
         add_cluster_answer(
             name,
@@ -279,6 +297,7 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
     StatusReport report(context.invocation);
     report.add_answers(answers);
     report.add_clusters(clusters);
+    report.add_remote_sites(remote);
     report.add_pairs(pairs);
     report.add_removed_pairs(changes);
     report.add_links(*topology, links);

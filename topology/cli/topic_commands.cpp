@@ -7,6 +7,7 @@
 #include "topology/cli/completion.hpp"
 #include "topology/cli/everyday/setting_changes.hpp"
 #include "topology/cli/name_value.hpp"
+#include "topology/cli/origins_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_forms.hpp"
 #include "topology/cli/topic_records.hpp"
@@ -264,6 +265,7 @@ CommandSpec consume_command() {
              "exit",
              "key-separator",
              "template",
+             "origin",
              "decode",
              "registry",
              "registry-user",
@@ -330,6 +332,7 @@ std::vector<CommandSpec> topic_commands() {
          .arguments_max = 1,
          .body = on_cluster(produce_records)},
         consume_command(),
+        origins_command(),
     };
 }
 

@@ -3,7 +3,7 @@ set(page index.html
     style/base.css style/map.css style/parts.css style/timeline.css
     script/start.js script/live.js script/elements.js script/words.js script/chart.js
     script/map.js script/overview.js script/link.js script/cluster.js script/topic.js script/groups.js script/clients.js
-    script/drills.js script/confirm.js script/problems.js script/pairs.js script/records.js script/events.js
+    script/drills.js script/confirm.js script/problems.js script/pairs.js script/records.js script/events.js script/origins.js
     manual.html style/manual.css script/manual.js)
 set(PAGE_FILES)
 foreach(file IN LISTS page)

@@ -3,6 +3,7 @@
 #include "topology/judge/far_answers.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/model/far_standby.hpp"
+#include "topology/model/remote_sites.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -71,7 +72,8 @@ class AnswerCollector {
         }
         for (const Cluster& cluster : topology.clusters) {
             const std::string& name = cluster.name.value;
-            if (const auto* seen = find(facts_.clusters, name))
+            if (const auto* seen = find(facts_.clusters, name);
+                seen != nullptr && (seen->answers || !is_remote_site(topology, name)))
                 add_cluster_answer(
                     name, seen->service(), facts_.linked_clusters.contains(name), answers_
                 );

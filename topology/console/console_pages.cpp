@@ -118,6 +118,7 @@ void ConsolePages::serve_on(telemetry::AdminServer& server) {
     server.handle_late("/v1/group", asks(answer_group));
     server.handle_late("/v1/clients", asks(answer_clients));
     server.handle_late("/v1/topic", asks(answer_topic));
+    server.handle_late("/v1/topic/origins", asks(answer_topic_origins));
     server.handle_late("/v1/records", late([this](HttpRequest request) {
                            return records_.answer(std::move(request));
                        }));

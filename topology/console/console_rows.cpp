@@ -160,6 +160,8 @@ json::object link_row(
     row["reads"] = status->from;
     row["writes"] = status->to;
     row["verdict"] = name_of(status->verdict);
+    if (status->has(FindingKind::kSiteOffline) && are_healthy({*status}))
+        row["verdict"] = "OFFLINE";
     row["cause"] = cause_without_remedy(*status);
     if (status->verdict == LinkHealth::kStalled && !silent_mirror.empty())
         row["silent_mirror"] = silent_mirror;

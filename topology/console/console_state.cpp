@@ -8,6 +8,7 @@
 #include "topology/links/backup_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/remote_sites.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -251,8 +252,13 @@ Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
         co_await look_at(name, seen);
         if (tasks_.stopping()) break;
         const SeenCluster& kept = facts_.clusters[name] = std::move(seen);
-        put("clusters",
-            cluster_row(cluster, &kept, facts_.linked_clusters.contains(name), commands_));
+        // The links of a remote site show how it stands.
+        const bool is_remote = !kept.answers && is_remote_site(topology_, name);
+        auto row = cluster_row(
+            cluster, is_remote ? nullptr : &kept, facts_.linked_clusters.contains(name), commands_
+        );
+        if (is_remote) row["verdict"] = "REMOTE";
+        put("clusters", std::move(row));
         co_await rest(begun);
         while (!tasks_.stopping() && context_.world.now() < next_scan(begun)) {
             const Instant asked = context_.world.now();

@@ -9,6 +9,7 @@
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
 #include "topology/console/record_search.hpp"
+#include "topology/links/record_origins.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -327,6 +328,23 @@ Task<void> add_decoded_parts(
     }
 }
 
+// A cluster without origin maps still shows its records.
+Task<void> add_record_origins(
+    client::ClusterClient& cluster, std::string topic, json::array& rows
+) {
+    RecordOrigins origins(cluster);
+    const Instant deadline = cluster.world().now() + 2s;
+    for (json::value& row : rows) {
+        const TopicPartition partition{
+            topic, PartitionId(row.at("partition").to_number<std::int32_t>())
+        };
+        const Offset offset(row.at("offset").to_number<std::int64_t>());
+        const auto found = co_await origins.find(partition, offset, deadline);
+        if (!found) co_return;
+        if (*found) row.as_object()["origin"] = (*found)->json();
+    }
+}
+
 }  // namespace
 
 Task<Result<json::object>> RecordAnswers::answer(telemetry::HttpRequest request) {
@@ -346,6 +364,10 @@ Task<Result<json::object>> RecordAnswers::answer(telemetry::HttpRequest request)
         --searches_;
     }
     if (!rows) co_return rows;
+    if (!spans.empty())
+        co_await add_record_origins(
+            *cluster, spans.begin()->first.topic, rows->at("records").as_array()
+        );
     const Cluster* const declared = state_.topology().find_cluster(request.parameter("cluster"));
     if (declared != nullptr && declared->schema_registry)
         co_await add_decoded_parts(

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/links/topic_origins.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -127,6 +128,23 @@ Task<Result<json::object>> answer_topic(ConsoleState& state, telemetry::HttpRequ
     add_partition_rows(topic, begins, ends, disks, answer);
     co_await add_topic_settings(*cluster, name, answer);
     co_return answer;
+}
+
+Task<Result<json::object>> answer_topic_origins(
+    ConsoleState& state, telemetry::HttpRequest request
+) {
+    const Instant deadline = state.pool().world().now() + kTopicStepTimeout;
+    SEALANE_CO_TRY(
+        const TopicOrigins origins,
+        co_await read_topic_origins(
+            state.pool(),
+            request.parameter("cluster"),
+            request.parameter("name"),
+            OriginDetail::kAll,
+            deadline
+        )
+    );
+    co_return topic_origins_json(origins);
 }
 
 }  // namespace sealane::topology

@@ -11,4 +11,9 @@ namespace sealane::topology {
     ConsoleState& state, telemetry::HttpRequest request
 );
 
+// GET /v1/topic/origins?cluster=&name=
+[[nodiscard]] runtime::Task<Result<boost::json::object>> answer_topic_origins(
+    ConsoleState& state, telemetry::HttpRequest request
+);
+
 }  // namespace sealane::topology

@@ -402,4 +402,8 @@ Task<Status> complete_access(
     co_return fail(Error::stopped());
 }
 
+std::set<std::string> access_subjects(const std::string& cluster) {
+    return {policy_subject(cluster), entries_subject(cluster)};
+}
+
 }  // namespace sealane::topology

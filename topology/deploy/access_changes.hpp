@@ -18,6 +18,9 @@ struct PlannedAccess {
     std::set<std::string> silent;          // clusters
 };
 
+// The keys under which a cluster's changes may be pending.
+[[nodiscard]] std::set<std::string> access_subjects(const std::string& cluster);
+
 // Sets `planned.access`, and refuses restarts that need a pending change. The steps must be
 // planned.
 [[nodiscard]] runtime::Task<void> plan_access(runtime::World& world, DeploymentPlan& planned);

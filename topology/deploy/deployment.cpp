@@ -7,6 +7,7 @@
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/retired_sites.hpp"
+#include "topology/deploy/skipped_sites.hpp"
 #include "topology/deploy/step_safety.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/current_primary.hpp"
@@ -410,11 +411,7 @@ bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
 }
 
 bool any_pending(const DeploymentPlan& planned) {
-    return !planned.work.pending.empty() || !planned.access.pending.empty() ||
-           !planned.resets.pending.empty() ||
-           std::ranges::any_of(planned.contents, [](const auto& one) {
-               return one.trouble.has_value();
-           });
+    return !pending_lines(planned).empty();
 }
 
 bool any_work(const DeploymentPlan& planned) {

@@ -5,6 +5,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/skipped_sites.hpp"
 
 #include <algorithm>
 
@@ -141,21 +142,9 @@ PlanLines step_lines(const DeploymentPlan& planned) {
     return lines;
 }
 
-PlanLines pending_lines(const DeploymentPlan& planned) {
-    PlanLines lines;
-    for (const PendingChange& one : planned.work.pending)
-        lines.push_back(one.what + ": " + one.why);
-    for (const auto& [what, why] : planned.access.pending)
-        lines.push_back(what + ": " + why.detail());
-    for (const ContentReset& one : planned.resets.pending)
-        lines.push_back(
-            "the reset of " + one.content.what + ": " +
-            (one.cluster.empty() ? "its link has no primary now" : one.cluster + " does not answer")
-        );
-    for (const PlannedContents& one : planned.contents)
-        if (one.trouble)
-            lines.push_back("the topics and quotas of " + one.cluster + ": it does not answer");
-    return lines;
+PlanLines skipped_lines(const DeploymentPlan& planned) {
+    const std::set<std::string> sites = skipped_sites(planned);
+    return {sites.begin(), sites.end()};
 }
 
 PlanLines unretired_lines(const DeploymentPlan& planned) {
@@ -188,6 +177,11 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
     pairs.refusals.clear();
     return refusals_text(planned) +
            (lists_steps ? plan_section("Steps", step_lines(planned)) : "") + pending_text(planned) +
+           plan_section(
+               "Skipped, because they are offline or behind NAT (rerun later, or use `sealane "
+               "topology render`)",
+               skipped_lines(planned)
+           ) +
            plan_section("Retired, but not reachable", unretired_lines(planned)) +
            plan_section("Access", planned.access.changes) + contents_text(planned.contents) +
            plan_text(planned.hosts.processes, detail) + pair_changes_text(pairs);
@@ -242,6 +236,7 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
         {"effects", array_of(effect_lines(planned))},
         {"steps", array_of(step_lines(planned))},
         {"pending", array_of(pending_lines(planned))},
+        {"skipped_sites", array_of(skipped_lines(planned))},
         {"processes", plan_json(planned.hosts.processes)},
         {"access", array_of(planned.access.changes)},
         {"contents", contents_json(planned.contents)},

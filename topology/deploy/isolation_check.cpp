@@ -147,6 +147,21 @@ Task<std::vector<IsolationAttempt>> try_at_target(
                 context.world, target, credential, std::min(deadline, now + kIsolationAttemptTime)
             );
         }
+        if (outcome.result == IsolationResult::kUnreachable && target.is_behind_nat &&
+            target.kind == TrialTarget::Kind::kTlsListener &&
+            std::ranges::all_of(attempts, [](const auto& one) {
+                return one.result == IsolationResult::kNotTried;
+            }))
+            co_return std::vector<IsolationAttempt>{
+                {"",
+                 "all",
+                 target.domain,
+                 target.name,
+                 target.address.to_string(),
+                 IsolationResult::kBehindNat,
+                 "no connection from here reaches it; to try its listener, run the check at the "
+                 "site"}
+            };
         if (outcome.result == IsolationResult::kUnreachable) unreachable = outcome;
         attempts.push_back(
             {credential.domain,

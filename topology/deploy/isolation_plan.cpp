@@ -7,6 +7,7 @@
 #include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/remote_sites.hpp"
 #include "topology/plan/render.hpp"
 
 #include <algorithm>
@@ -171,16 +172,16 @@ TrialTarget link_port_target(
     target.address = {address.host, address.port, ""};
     target.server_name = address.host;
     target.ca_file = client_identity(domain).ca;
-    const std::vector<Link> meetings = topology.meetings_at(target.domain);
+    std::map<std::string_view, std::set<std::string>> links;  // by the calling domain
+    for (const Link& flow : topology.meetings_at(target.domain))
+        if (topology.crosses_hosts(flow) &&
+            topology.domain_of(flow.callee().value) == target.domain)
+            links[topology.domain_of(flow.caller().value)].insert(flow.name.value);
     for (TrialCredential credential : credentials) {
         if (credential.domain == target.domain) continue;
-        for (const Link& flow : meetings) {
-            const bool is_its_own = credential.name == links_identity(domain).common_name &&
-                                    topology.crosses_hosts(flow) &&
-                                    topology.domain_of(flow.from.value) == target.domain &&
-                                    topology.domain_of(flow.to.value) == credential.domain;
-            if (is_its_own) credential.own_links.insert(flow.name.value);
-        }
+        if (links.contains(credential.domain) &&
+            credential.name == links_identity(domain).common_name)
+            credential.own_links = links.at(credential.domain);
         target.credentials.push_back(std::move(credential));
     }
     return target;
@@ -208,6 +209,7 @@ std::vector<TrialTarget> plan_isolation_check(
             }
             if (target.credentials.empty() && has_strangers)
                 target.credentials.push_back({"", "none"});
+            target.is_behind_nat = is_behind_nat(topology, cluster.name.value);
             if (cluster.sasl) add_untried_passwords(topology, only_domain, target);
             targets.push_back(std::move(target));
         }
@@ -218,6 +220,8 @@ std::vector<TrialTarget> plan_isolation_check(
             if (const auto address = mirror->reach())
                 targets.push_back(link_port_target(topology, domain, *address, credentials));
     }
+    // Their timeouts must not use up the time of the others.
+    std::ranges::stable_sort(targets, {}, &TrialTarget::is_behind_nat);
     return targets;
 }
 

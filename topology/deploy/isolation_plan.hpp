@@ -33,6 +33,7 @@ struct TrialTarget {
     std::string ca_file = {};
     std::string obstacle = {};
     std::vector<TrialCredential> credentials = {};
+    bool is_behind_nat = false;
 };
 
 // Tries the credentials of `only_domain`, or of all domains if that is empty.

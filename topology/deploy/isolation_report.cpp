@@ -18,10 +18,11 @@ struct IsolationResultNames {
     std::string_view json_key;
     std::string_view words;
 };
-constexpr std::array<IsolationResultNames, 6> kIsolationResults{{
+constexpr std::array<IsolationResultNames, 7> kIsolationResults{{
     {IsolationResult::kRefused, "REFUSED", "refused", "refused"},
     {IsolationResult::kAllowed, "ALLOWED", "allowed", "allowed to their own links"},
     {IsolationResult::kAccepted, "ACCEPTED", "accepted", "accepted"},
+    {IsolationResult::kBehindNat, "BEHIND_NAT", "behind_nat", "behind NAT and not tried"},
     {IsolationResult::kUnreachable, "UNREACHABLE", "unreachable", "unreachable"},
     {IsolationResult::kUnknown, "UNKNOWN", "unknown", "unknown"},
     {IsolationResult::kNotTried, "NOT_TRIED", "not_tried", "not tried"},
@@ -69,8 +70,9 @@ IsolationVerdict isolation_verdict(const std::vector<IsolationAttempt>& attempts
     if (attempts_with(attempts, IsolationResult::kAccepted) > 0)
         return IsolationVerdict::kNotIsolated;
     const std::int64_t refused = attempts_with(attempts, IsolationResult::kRefused);
-    const bool complete =
-        refused + attempts_with(attempts, IsolationResult::kAllowed) == std::ssize(attempts);
+    const bool complete = refused + attempts_with(attempts, IsolationResult::kAllowed) +
+                              attempts_with(attempts, IsolationResult::kBehindNat) ==
+                          std::ssize(attempts);
     return complete && refused > 0 ? IsolationVerdict::kIsolated : IsolationVerdict::kIncomplete;
 }
 

@@ -11,9 +11,10 @@
 namespace sealane::topology {
 
 enum class IsolationResult : std::uint8_t {
-    kRefused,   // the right server said no
-    kAllowed,   // a link port admits a peer to its own links, and to no others
-    kAccepted,  // a hole in the boundary
+    kRefused,    // the right server said no
+    kAllowed,    // a link port admits a peer to its own links, and to no others
+    kAccepted,   // a hole in the boundary
+    kBehindNat,  // unreachable, as the topology says
     kUnreachable,
     kUnknown,  // something answered, but neither accepted nor refused the credential
     kNotTried,

@@ -26,6 +26,8 @@ class MirrorGrants {
         add(kGroup, {kRead, kDelete}, at_target(link.groups, link.group_prefix + "{topic}"));
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
+        // It adds the partition for its progress to its own topic.
+        if (link.kind == LinkKind::kAggregate) add(kTopic, {kAlter}, named({"__sealane_link.*"}));
     }
     // What a mirror needs in every role.
     void add_own() {

@@ -318,6 +318,8 @@ const std::vector<CatalogueRow> kRows{
     {kFarFenceLeft, "far-fence-left", {}, kProblem, Writes::kYes, 4,
      "The far standby has fenced only the pair's standby.",
      "Check the mirrors of {} and of the far standby, and finish the failback"},
+    {kSiteOffline, "site-offline", LinkHealth::kUnreachable, kInfo, Writes::kYes, 8,
+     "An intermittent site is offline."},
 };
 // clang-format on
 

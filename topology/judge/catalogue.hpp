@@ -110,6 +110,8 @@ enum class FindingKind : std::uint8_t {
     // Findings of a pair with a far standby.
     kFarPrimary,
     kFarFenceLeft,
+    // It is no fault, so every other finding outranks it.
+    kSiteOffline,
 };
 
 // A pair with a problem is not ready, and one with a risk is not protected.

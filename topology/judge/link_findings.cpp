@@ -255,7 +255,8 @@ void judge_link_lease(LinkStatus& status) {
 
 void judge_rpo(const Link& link, LinkStatus& status) {
     const auto& rpo = link.objectives.rpo;
-    if (!status.runs() || !rpo || !status.lag_ms || status.lag() == 0) return;
+    if (!status.runs() || !rpo || !status.lag_ms || status.last_lag.value_or(status.lag()) == 0)
+        return;
     const Duration lag = std::chrono::milliseconds(*status.lag_ms);
     if (lag <= *rpo) return;
     status.drop([](const StatusFinding& one) { return one.kind == FindingKind::kLagging; });

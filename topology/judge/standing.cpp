@@ -75,6 +75,8 @@ void note_unheard_abandonment(LinkStatus& status) {
 
 bool are_healthy(const std::vector<LinkStatus>& links) {
     return std::ranges::all_of(links, [&links](const LinkStatus& one) {
+        if (one.has(FindingKind::kSiteOffline))
+            return std::ranges::none_of(one.findings, &StatusFinding::is_fault);
         return one.verdict == LinkHealth::kOk ||
                (one.verdict == LinkHealth::kPromoted &&
                 std::ranges::count(links, one.followed_over, &LinkStatus::link) > 0);

@@ -21,7 +21,8 @@ NextStep step_for(const StatusFinding& cause) {
 }
 
 bool is_unreachable(const StatusFindings& findings, const std::string& cluster) {
-    return first_finding(findings, FindingKind::kClusterUnreachable, cluster) != nullptr;
+    return first_finding(findings, FindingKind::kClusterUnreachable, cluster) != nullptr ||
+           first_finding(findings, FindingKind::kSiteOffline, cluster) != nullptr;
 }
 
 // What the findings alone say about writes.

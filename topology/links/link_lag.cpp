@@ -9,6 +9,7 @@
 #include "common/link/incomplete_copies.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/links/link_topics.hpp"
+#include "topology/links/placed_copies.hpp"
 #include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
@@ -87,30 +88,7 @@ Task<Status> ask_leaders(
     co_return positions.trouble;
 }
 
-// The source offset that the target continues from; kNoOffset: it has nothing.
-Offset next_of(
-    const Link& link,
-    const std::string& source_cluster,
-    const client::TopicInfo& source,
-    bool is_bound,
-    const PositionAtTarget& there
-) {
-    if (link.kind == LinkKind::kReplica) {
-        const bool has_any = is_bound && there.log_end_offset != Offset(0);
-        return has_any ? there.log_end_offset : kNoOffset;
-    }
-    for (const auto& origin : there.origins) {
-        const bool same_source = link.or_from || origin.origin.cluster_id == source_cluster;
-        if (same_source && origin.origin.topic_name == source.name &&
-            origin.origin.topic_id == source.id &&
-            origin.origin.partition_index == there.partition_index) {
-            return origin.next_source_offset;
-        }
-    }
-    return kNoOffset;
-}
-
-// The same where the link itself keeps what it has carried.
+// The source offset that the target continues from, where the link itself keeps its positions.
 Offset next_of(
     const Link& link,
     const kafka::LinkPositions& kept,
@@ -199,6 +177,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     }
     const auto ends = co_await client::list_offsets(source, std::move(last), false, deadline);
     const auto starts = co_await client::list_offsets(source, std::move(first), false, deadline);
+    const auto placed = find_placed_copies(link, source.metadata().cluster_id(), topics, positions);
     std::vector<LinkPartitionStatus> all;
     for (const client::TopicInfo& topic : topics) {
         for (const auto& partition : topic.partitions) {
@@ -211,14 +190,11 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
             const std::string& source_id = source.metadata().cluster_id();
             Offset next = kNoOffset;
             if (state.kept) next = next_of(link, *state.kept, source_id, topic, partition.id);
-            if (there != positions.end())
-                next = next_of(
-                    link,
-                    source_id,
-                    topic,
-                    topic.id.is_zero() || bound.contains(topic.id),
-                    there->second
-                );
+            if (link.kind == LinkKind::kReplica && there != positions.end() &&
+                (topic.id.is_zero() || bound.contains(topic.id)) &&
+                there->second.log_end_offset != Offset(0))
+                next = there->second.log_end_offset;
+            if (const auto copy = placed.find(id); copy != placed.end()) next = copy->second.next;
             if (next == kNoOffset) next = start ? begin : Offset(0);
             // A synchronous topic's visible end follows the standby's by one confirmation.
             // After a promotion, the target has records of its own.

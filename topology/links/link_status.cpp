@@ -14,6 +14,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/link_rpo.hpp"
+#include "topology/links/remote_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
@@ -401,6 +402,8 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
 Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
     const ActiveEnds ends = co_await active_ends(pool, link, deadline);
     LinkStatus status = co_await status_of_ends(pool, ends.link, deadline);
+    if (status.state != LinkState::kUnknown)
+        co_await describe_remote_source(pool, status, deadline);
     explain_target(link, ends, status);
     co_await add_far_link_findings(pool, ends.link, status, deadline);
     if (!link.lease || status.is_taken() || status.rests) co_return status;

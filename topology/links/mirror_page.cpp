@@ -14,10 +14,10 @@ const json::object* entry_of(
     if (links == nullptr || !links->is_array()) return nullptr;
     for (const json::value& value : links->get_array()) {
         const json::object* one = value.if_object();
-        if (one == nullptr || !one->contains("link") || !one->contains("role")) continue;
+        const json::value* const name = one == nullptr ? nullptr : one->if_contains("link");
+        if (name == nullptr || !name->is_string() || name->get_string() != link) continue;
         if (one->contains("target") && text_of(*one, "target") != target) continue;
-        if (one->at("link") == json::value(link) && one->at("role") == json::value(role))
-            return one;
+        if (text_of(*one, "role") == role) return one;
     }
     return nullptr;
 }

@@ -10,7 +10,9 @@
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_warnings.hpp"
+#include "topology/links/remote_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
+#include "topology/model/remote_sites.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -64,7 +66,7 @@ void take_lag(const json::object& entry, LinkStatus& status) {
     const auto unheard = number_of(entry, "source_heard_ms_ago");
     if (unheard && *unheard > to_ms(kSourceReportsWithin) && status.lag() > 0)
         status.lag_ms = std::max(status.lag_ms.value_or(0), *unheard);
-    if (status.lag_is_known) return;
+    if (status.lag_is_known || !entry.contains("last_lag_records")) return;
     status.last_lag = number_of(entry, "last_lag_records");
     status.last_lag_age_ms = age;
 }
@@ -358,6 +360,19 @@ void add_mirror_word(
     const Link* link = topology.find_link(status.link);
     if (link == nullptr || status.rests) return;
     if (link->bandwidth > 0) status.bandwidth_limit = link->bandwidth;
+    for (const bool is_source : {true, false}) {
+        const std::string& site = is_source ? status.from : status.to;
+        const std::string domain(topology.domain_of(is_source ? status.to : status.from));
+        const auto page = pages.find(domain);
+        if (page == pages.end() || !lacks_remote_site(topology, status, site)) continue;
+        const char* const role = is_source ? "producer" : "consumer";
+        const json::object* const entry =
+            page->second ? entry_of(*page->second, status.link, role, status.to) : nullptr;
+        if (entry != nullptr && !judge_remote_site(topology, site, *entry, status)) return;
+        judge_half(domain, addresses.at(domain), page->second, role, status);
+        if (entry != nullptr) judge_start(*link, *entry, status);
+        return judge_rpo(*link, status);
+    }
     for (const auto& [cluster, role] :
          {std::pair{link->or_to ? status.to : link->to.value, "producer"},
           std::pair{link->from.value, "consumer"}}) {
@@ -370,6 +385,10 @@ void add_mirror_word(
             add_registration_error(*page->second, status);
         if (page == pages.end() || rests || status.has(FindingKind::kPromoted)) continue;
         if (page->second && status.has(FindingKind::kNotRegistered)) continue;
+        // The status that the target's mirror has stored covers a source that cannot be reached.
+        if (!page->second && cluster == status.from && !status.lag_is_known &&
+            is_remote_site(topology, cluster))
+            continue;
         // One process may run both halves.
         if (status.has(FindingKind::kMirrorDown) && domain == topology.domain_of(status.to))
             continue;
@@ -457,9 +476,13 @@ Task<void> judge_stored_report(
         );
         co_return;
     }
+    const json::object entry = entry_of_stored(*report);
+    if (lacks_remote_site(pool.topology(), status, status.from)) {
+        if (!judge_remote_site(pool.topology(), status.from, entry, status)) co_return;
+        if (!status.runs()) co_return judge_entry(entry, "producer", status);
+    }
     // A stored report is older than the finding that the link is stalled or unreachable.
     if (!status.runs() && !is_stopped) co_return;
-    const json::object entry = entry_of_stored(*report);
     judge_entry(entry, "producer", status);
     if (const Link* const link = pool.topology().find_link(status.link))
         judge_start(*link, entry, status);

@@ -125,7 +125,8 @@ void place_on_hosts(Topology& topology) {
     }
     std::set<std::string> called;
     for (const Link& meeting : topology.meetings())
-        if (topology.crosses_hosts(meeting)) called.emplace(topology.domain_of(meeting.from.value));
+        if (topology.crosses_hosts(meeting))
+            called.emplace(topology.domain_of(meeting.callee().value));
     for (MirrorProcess& mirror : topology.mirrors)
         if (mirror.host && !mirror.address && called.contains(mirror.domain.value))
             mirror.address = bound_for(

@@ -11,6 +11,7 @@
 #include "common/identity/principal_rules.hpp"
 #include "topology/model/backup_of_pair.hpp"
 #include "topology/model/far_standby.hpp"
+#include "topology/model/fleets.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -280,6 +281,7 @@ Cluster read_cluster(ObjectReader& r) {
     cluster.datacenter.mark = r.mark();
     r.optional("datacenter", cluster.datacenter);
     r.optional("kind", cluster.kind);
+    r.optional("intermittent", cluster.intermittent);
     cluster.topics = read_topics(r);
     cluster.quotas = read_quotas(r);
     cluster.schema_registry = config::read_registry_access(r, '_');
@@ -733,7 +735,10 @@ void refuse_too_many(ObjectReader& r, const std::string& key, std::size_t count,
 Topology parse_topology(std::string_view text, config::Problems& problems) {
     Topology topology;
     topology.file = problems.file();
-    const Node root = config::parse_yaml(text, problems);
+    const Node root = expand_fleets(config::parse_yaml(text, problems), problems, [](auto& site) {
+        Topology alone;
+        read_parts(site, alone);
+    });
     if (root.kind == Node::Kind::kNull) {
         problems.add({}, {}, "no topology could be read", "see the example in ops/demo");
         return topology;

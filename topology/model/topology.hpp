@@ -145,6 +145,7 @@ struct Cluster {
     Text domain;
     Text datacenter;  // empty when the file names none
     ClusterKind kind = ClusterKind::kSealane;
+    bool intermittent = false;          // it may be offline without that being a fault
     std::vector<Broker> brokers;        // kSealane
     std::vector<BrokerOption> options;  // kSealane
     std::vector<WantedTopic> topics;
@@ -220,6 +221,9 @@ struct Link : config::DeclaredLinkOptions {
     bool into_kafka = false;
     std::string wave_of;  // the whole link, if this is the part of it that --topic selects
     [[nodiscard]] bool has_kafka() const { return from_kafka || into_kafka; }
+    // Between two hosts, the mirror of caller() opens the connections to that of callee().
+    [[nodiscard]] const Text& caller() const { return dial == config::Dial::kSource ? from : to; }
+    [[nodiscard]] const Text& callee() const { return dial == config::Dial::kSource ? to : from; }
     [[nodiscard]] std::vector<Text> sources() const;
     // The link once for each of its targets, as its `to`.
     [[nodiscard]] std::vector<Link> per_target() const;
@@ -360,7 +364,7 @@ struct Topology {
     [[nodiscard]] const BackupLink* find_backup(std::string_view store) const;
     // Every link once for each of its sources and targets, as its `from` and `to`.
     [[nodiscard]] std::vector<Link> flows() const;
-    // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
+    // Whose mirrors meet: the flows, and each link with a
     // witness once for either end, with the witness as its `from`.
     [[nodiscard]] std::vector<Link> meetings() const;
     // The same two, of only the links that have an end or their witness in `domain`.

@@ -353,12 +353,26 @@ std::string targets_block(const Topology& topology, const Link& flow, bool produ
 
 enum class Role { kConsumer, kProducer };
 
+bool is_dialed_by_source(const Topology& topology, const Link& flow) {
+    return flow.dial == config::Dial::kSource && topology.crosses_hosts(flow);
+}
+
+std::string source_dial_block(const Topology& topology, const Link& flow, Role role) {
+    if (role == Role::kProducer)
+        return "    peer: " + quoted_peer(topology, flow.from) +
+               "\n    source: " + yaml_quote(flow.from.value) + "\n";
+    const auto address = topology.reach_of_mirror(topology.domain_of(flow.to.value));
+    return "    socket: " + yaml_quote(address ? address->to_string() : "") +
+           "\n    peer: " + quoted_peer(topology, flow.to) + "\n";
+}
+
 config::LinkOptionLines half_options(
     const Topology& topology, const Link& link, Role role, bool has_two_mirrors
 ) {
     const bool producer = role == Role::kProducer;
     const config::DeclaredLinkOptions& declared = link;
     config::DeclaredLinkOptions options = declared;
+    if (!is_dialed_by_source(topology, link)) options.dial = config::Dial::kTarget;
     options.standby = has_two_mirrors || (producer && link.standby);
     if (link.synchronous.include.empty()) options.degrade_after.reset();
     if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
@@ -370,6 +384,7 @@ config::LinkOptionLines half_options(
 std::string second_mirrors_block(const Topology& topology, const Link& link, Role role) {
     const Text& own = role == Role::kProducer ? link.to : link.from;
     std::vector<Text> called = role == Role::kProducer ? link.sources() : std::vector<Text>{};
+    if (link.dial == config::Dial::kSource) called.assign(role == Role::kConsumer ? 1 : 0, link.to);
     if (link.witness) called.push_back(*link.witness);
     std::set<std::string> lines;
     for (const Text& cluster : called) {
@@ -426,7 +441,9 @@ std::string half_block(
     std::string out = "  - link: " + yaml_quote(link.name.value) + "\n";
     out += std::string("    role: ") + (producer ? "producer" : "consumer") + "\n";
     out += "    cluster: " + yaml_quote(producer ? link.to.value : link.from.value) + "\n";
-    if (!producer && topology.crosses_hosts(link)) {
+    if (is_dialed_by_source(topology, link)) {
+        out += source_dial_block(topology, link, role);
+    } else if (!producer && topology.crosses_hosts(link)) {
         out += "    peer: " + quoted_peer(topology, link.to) + "\n";
     } else {
         out += meeting_block(topology, link, "", options);

@@ -17,7 +17,10 @@ class ResumeSearch {
         : sides_(std::move(sides)),
           history_(history),
           source_{history.origin.topic_name, history.origin.partition_index},
-          target_{history.target_topic, history.origin.partition_index} {}
+          target_{
+              history.target_topic,
+              history.target_partition.value_or(history.origin.partition_index)
+          } {}
 
     Task<Result<PartitionFinding>> run() {
         SEALANE_CO_CHECK(co_await read_extents());
@@ -57,6 +60,7 @@ class ResumeSearch {
     };
 
     Task<Result<PartitionFinding>> resume_after(EarlierCopies earlier, ResumePoint point) {
+        point.target_partition = target_.partition;
         point.after.next = std::max(point.after.next, earlier.end);
         point.uncertain = std::max(point.uncertain, earlier.uncompared_end - point.after.next);
         SEALANE_CO_CHECK(co_await mark_last_batch(point.after));

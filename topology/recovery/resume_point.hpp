@@ -14,6 +14,7 @@ struct PartitionCopies {
     bool is_restamped = false;  // the target replaces timestamps
     bool has_schema_ids = false;
     bool is_reported_truncated = false;  // by the mirror, which may have seen a shorter log
+    std::optional<PartitionId> target_partition;  // of the link's own copies, if it has any
     std::optional<CopiedLog> own;
     // A backup has the records of an earlier origin under a new topic ID.
     std::vector<CopiedLog> earlier;
@@ -26,6 +27,7 @@ struct ResumePoint {
     kafka::LinkPosition after;
     std::int64_t uncertain = 0;     // offsets from `after` on that may have been replicated before
     bool may_have_expired = false;  // the logs may have diverged before the source's log start
+    PartitionId target_partition{};
 
     // A mirror that has not noticed the restore may pass `before`, which changes nothing else.
     [[nodiscard]] bool goes_back() const { return before && fork < before->next; }

@@ -154,6 +154,9 @@ class RenewalPlanner {
     void add_copy(CopiedLog copy) {
         PartitionCopies* const history = history_for(copy.origin, copy.position.target_topic);
         if (history == nullptr) return;
+        if (copy.origin == history->origin ||
+            (!history->own && copy.origin.cluster_id == plan_.state.source_cluster_id))
+            history->target_partition = copy.target_partition;
         if (copy.origin == history->origin) {
             history->own = std::move(copy);
         } else {
@@ -205,13 +208,18 @@ class RenewalPlanner {
                 co_return fail(log.error_code, "reading the origins of " + partition.to_string());
             for (const auto& known : log.origins) {
                 if (other_sites.contains(known.origin.cluster_id)) continue;
-                CopiedLog copy{known.origin, {}};
+                CopiedLog copy{known.origin, {}, false, partition.partition};
                 copy.position.target_topic = partition.topic;
                 copy.position.next = known.next_source_offset;
                 copy.position.last_epoch = known.last_source_epoch;
                 add_copy(std::move(copy));
             }
         }
+        // With `partitions: spread`, the copies in other partitions are those of other sites.
+        for (auto& [source, history] : histories_)
+            std::erase_if(history.earlier, [&](const CopiedLog& copy) {
+                return copy.target_partition != history.target_partition.value_or(source.partition);
+            });
         co_return Status{};
     }
 

@@ -47,7 +47,7 @@ Task<Status> store_resume_point(
     const ResumePoint& point,
     Duration timeout
 ) {
-    const TopicPartition partition{point.after.target_topic, point.origin.partition_index};
+    const TopicPartition partition{point.after.target_topic, point.target_partition};
     const Instant deadline = target.world().now() + timeout;
     auto runs = runs_to(point);
     for (auto run = runs.begin(); run != runs.end();) {

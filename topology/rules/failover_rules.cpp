@@ -159,8 +159,8 @@ void judge_second_mirrors(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     std::set<std::string_view> called;
     for (const Link& meeting : topology.meetings()) {
-        const std::string_view from = topology.domain_of(meeting.from.value);
-        const std::string_view to = topology.domain_of(meeting.to.value);
+        const std::string_view from = topology.domain_of(meeting.callee().value);
+        const std::string_view to = topology.domain_of(meeting.caller().value);
         const bool has_two =
             topology.mirrors_of(from).size() > 1 || topology.mirrors_of(to).size() > 1;
         if (from.empty() || from == to || !has_two || !called.insert(from).second) continue;

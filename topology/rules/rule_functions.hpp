@@ -65,6 +65,8 @@ void judge_automatic_failover(Judgement& judgement);
 void judge_synchronous_topics(Judgement& judgement);
 void judge_single_mirrors(Judgement& judgement);
 void judge_second_mirrors(Judgement& judgement);
+void judge_remote_sites(Judgement& judgement);
+void judge_spread_partitions(Judgement& judgement);
 
 // place_rules.cpp
 void judge_addresses(Judgement& judgement);

@@ -571,7 +571,43 @@ constexpr std::array kRules{
         "Give both directions the same topics of the pair, and other topics a link of their own.",
         judge_far_topics
     },
+    Rule{
+        "T069",
+        kError,
+        "a failover that depends on a remote site",
+        "A failover must reach the clusters and mirrors of both sites, so neither may be behind "
+        "NAT or offline as a matter of course.",
+        "Use `dial: source` only on aggregate links from one cluster, and `intermittent` only "
+        "outside pairs and leases.",
+        judge_remote_sites
+    },
+    Rule{
+        "T070",
+        kError,
+        "partitions that cannot be spread",
+        "`partitions: spread` gives a source's records other partition numbers at a Sealane "
+        "aggregate. Compaction and group offsets need the same numbers.",
+        "Remove `partitions`, or replicate those topics over a link of their own.",
+        judge_spread_partitions
+    },
 };
+
+// A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.
+Findings without_repetitions(const Findings& sorted) {
+    constexpr std::ptrdiff_t kMostListed = 10;
+    Findings kept;
+    for (auto first = sorted.begin(); first != sorted.end();) {
+        const auto end = std::find_if(first, sorted.end(), [first](const Finding& one) {
+            return one.mark != first->mark || one.rule != first->rule;
+        });
+        const bool is_repeated = end - first > kMostListed && first->mark.line > 0;
+        kept.insert(kept.end(), first, is_repeated ? first + 1 : end);
+        if (is_repeated)
+            kept.back().what += " (and " + std::to_string(end - first - 1) + " more like it)";
+        first = end;
+    }
+    return kept;
+}
 
 }  // namespace
 
@@ -593,7 +629,7 @@ Findings judge(const Topology& topology) {
     std::ranges::sort(findings, {}, [](const Finding& finding) {
         return std::tie(finding.mark, finding.rule, finding.where, finding.what);
     });
-    return findings;
+    return without_repetitions(findings);
 }
 
 std::string to_string(const Finding& finding, const std::string& file) {

@@ -20,7 +20,7 @@ class CommonSearch {
           copy_(copy),
           has_schema_ids_(has_schema_ids),
           source_{copy.origin.topic_name, copy.origin.partition_index},
-          target_{copy.position.target_topic, copy.origin.partition_index},
+          target_(copy.target()),
           end_(std::min(copy.position.next, sides.source_extent.end)) {}
 
     Task<Result<CommonRecords>> search_ranges() {

@@ -124,7 +124,7 @@ Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vec
         co_await find_common_records(sides, earlier, sides.source_filter != nullptr)
     );
     if (!common.last) co_return Status{};
-    const TopicPartition partition{earlier.position.target_topic, earlier.origin.partition_index};
+    const TopicPartition partition = earlier.target();
     const LogExtent extent{sides.target_extent.start, common.last->target + 1};
     const auto is_earlier = [&](const kafka::MirrorOrigin& origin) {
         return origin == earlier.origin;
@@ -160,7 +160,8 @@ Task<Result<OriginRuns>> replicated_runs(
         )
     );
     for (const kafka::MirrorOrigin& origin : namesakes) {
-        CopiedLog earlier{origin, {}};
+        if (origin.partition_index != verdict.source.partition) continue;
+        CopiedLog earlier{origin, {}, false, verdict.target.partition};
         earlier.position.target_topic = verdict.target.topic;
         earlier.position.next = position;
         SEALANE_CO_CHECK(co_await add_inherited_runs(sides, std::move(earlier), found.runs));

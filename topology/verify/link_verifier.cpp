@@ -10,6 +10,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
+#include "topology/links/placed_copies.hpp"
 #include "topology/model/internal_topics.hpp"
 #include "topology/verify/compare_aggregate.hpp"
 #include "topology/verify/compare_contents.hpp"
@@ -313,6 +314,15 @@ class LinkVerification {
         );
         for (const LinkPartitionStatus& one : partitions)
             by_source.at(one.source)->position = one.next;
+        std::set<std::string> copies;
+        for (const Job& job : jobs_) copies.insert(job.verdict.target.topic);
+        SEALANE_CO_TRY(
+            const auto logs, co_await read_target_positions(target_, link_, copies, deadline())
+        );
+        for (const auto& [source, copy] :
+             find_placed_copies(link_, source_.metadata().cluster_id(), topics, logs))
+            if (by_source.contains(source))
+                by_source.at(source)->verdict.target.partition = copy.partition;
         co_return Status{};
     }
 

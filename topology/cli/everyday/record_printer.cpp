@@ -75,13 +75,16 @@ Result<RecordPrinter> RecordPrinter::create(const ClusterSession& session) {
         printer.decoder_ =
             std::make_unique<RecordDecoder>(session.context.world, std::move(access), parts);
     }
+    if (invocation.enabled("origin"))
+        printer.origins_ = std::make_unique<RecordOrigins>(session.cluster);
+    printer.world_ = &session.context.world;
     return printer;
 }
 
 runtime::Task<Status> RecordPrinter::print_records(std::vector<client::ConsumerRecord>& records) {
     records.resize(std::min(records.size(), left_));
     left_ -= records.size();
-    if (decoder_ == nullptr) {
+    if (decoder_ == nullptr && origins_ == nullptr) {
         std::string out;
         for (const client::ConsumerRecord& read : records) out += text_of(read);
         write(out);
@@ -89,8 +92,36 @@ runtime::Task<Status> RecordPrinter::print_records(std::vector<client::ConsumerR
     }
     // Decoded records can be far larger than they were, so they are not gathered.
     for (const client::ConsumerRecord& read : records) {
-        SEALANE_CO_TRY(const DecodedRecord decoded, co_await decoder_->decode(read.record));
-        write(decoded_text_of(read, decoded));
+        DecodedRecord decoded;
+        if (decoder_ != nullptr) {
+            SEALANE_CO_TRY(decoded, co_await decoder_->decode(read.record));
+        }
+        std::string text = decoded_text_of(read, decoded);
+        if (origins_ != nullptr) SEALANE_CO_CHECK(co_await add_origin(read, text));
+        write(text);
+    }
+    co_return Status{};
+}
+
+runtime::Task<Status> RecordPrinter::add_origin(
+    const client::ConsumerRecord& read, std::string& text
+) {
+    const auto found =
+        co_await origins_->find(read.partition, read.record.offset, world_->now() + 30s);
+    if (!found && found.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return fail(
+            ErrorCode::kUnsupportedVersion,
+            "--origin needs Sealane 0.4.0 or later, and an operator's or viewer's access"
+        );
+    if (!found) co_return fail(found.error());
+    const std::optional<RecordOrigin>& origin = *found;
+    if (json_) {
+        text.insert(
+            text.rfind('}'),
+            ",\"origin\":" + (origin ? boost::json::serialize(origin->json()) : "null")
+        );
+    } else {
+        text.insert(0, (origin ? origin->to_string() : "local") + "\t");
     }
     co_return Status{};
 }

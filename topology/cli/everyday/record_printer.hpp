@@ -4,6 +4,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/everyday/record_template.hpp"
 #include "topology/cluster/record_decoder.hpp"
+#include "topology/links/record_origins.hpp"
 
 namespace sealane::topology {
 
@@ -23,12 +24,17 @@ class RecordPrinter {
     [[nodiscard]] std::string decoded_text_of(
         client::ConsumerRecord read, const DecodedRecord& decoded
     );
+    [[nodiscard]] runtime::Task<Status> add_origin(
+        const client::ConsumerRecord& read, std::string& text
+    );
     void write(std::string_view text) const;
 
     bool json_ = false;
     std::string separator_;
     std::optional<RecordTemplate> template_;
     std::unique_ptr<RecordDecoder> decoder_;  // null unless a flag asks for decoding
+    std::unique_ptr<RecordOrigins> origins_;  // null without --origin
+    runtime::World* world_ = nullptr;
     std::size_t left_ = SIZE_MAX;
     std::int64_t undecoded_ = 0;
 };

@@ -15,7 +15,7 @@ sealane_test(mirror_target_pair_test
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)
 sealane_test(mirror_shaping_test
-    SOURCES bandwidth_test.cpp foreign_shares_test.cpp hub_test.cpp target_topics_test.cpp
+    SOURCES bandwidth_test.cpp fleet_test.cpp foreign_shares_test.cpp hub_test.cpp target_topics_test.cpp
             ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)

@@ -73,6 +73,7 @@ function recordCard({ record, view }) {
   return node("li", "record",
     node("p", "place", node("span", "", `Partition ${record.partition}, offset `, node("b", "", String(record.offset))), time(record.timestamp, true), node("span", "", bytes(record.value_bytes ?? 0))),
     node("dl", "", ...(record.key_bytes === null ? [] : field("Key", ...shown(record, "key", plain))), ...field("Value", ...shown(record, "value", view, "null (a tombstone)")),
+      ...(record.origin ? field("Origin", `${record.origin.site}: ${record.origin.topic}, partition ${record.origin.partition}, offset ${record.origin.offset}`) : []),
       ...(headers.length ? field("Headers", node("ul", "headers", ...headers)) : [])));
 }
 

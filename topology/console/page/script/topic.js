@@ -3,6 +3,7 @@
 import { facts, link as linkTo, node, searchBox, table, tabs, verdict } from "./elements.js";
 import { groupTable } from "./groups.js";
 import { ask, state } from "./live.js";
+import { originPicture } from "./origins.js";
 import { isIdle, linkColour } from "./problems.js";
 import { recordBrowser } from "./records.js";
 import { bytes, count, linkTitle, linkVerdict, settingInWords } from "./words.js";
@@ -82,11 +83,12 @@ export function topic(visit, cluster, name, part = "records") {
   const parts = {
     partitions: partitionTable, settings: settingTable,
     groups: () => ({ element: groupTable(visit, cluster, name) }),
+    origins: () => ({ element: originPicture(visit, cluster, name) }),
     records: () => ({ element: recordBrowser(visit, cluster, name) }),
   };
   const shown = parts[Object.hasOwn(parts, part) ? part : "records"]();
   const summary = node("div", "card", node("p", "soft", "Reading …"));
-  const titles = { records: "Records", partitions: "Partitions", groups: "Consumers", settings: "Settings" };
+  const titles = { records: "Records", partitions: "Partitions", groups: "Consumers", settings: "Settings", origins: "Origins" };
   visit.main.append(node("div", "summary", node("h1", "", name), node("p", "soft", linkTo("Topic", "topics", cluster), " in ", linkTo(cluster, "cluster", cluster))), summary,
     tabs("Parts of the topic", part, Object.entries(titles).map(([key, title]) => [key, linkTo(title, "topic", cluster, name, key)])), shown.element);
   visit.every(TOPIC_MS, async () => {

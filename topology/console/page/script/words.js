@@ -1,7 +1,7 @@
 // Numbers, times and verdicts in words and colours.
 
 const COLOURS = {
-  OK: "good", HEALTHY: "good", READY: "good", "objectives met": "good", ended: "good",
+  OK: "good", HEALTHY: "good", READY: "good", "objectives met": "good", ended: "good", REMOTE: "none", OFFLINE: "none",
   LAGGING: "care", PAUSED: "care", PROMOTED: "care", DEGRADED: "care", aborted: "care", NOT_READY: "care", AT_RISK: "care", FAILED_OVER: "care", MOVING: "care",
 };
 const WORST_FIRST = ["bad", "care", "none", "good", "idle"];

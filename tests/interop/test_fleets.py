@@ -1,0 +1,85 @@
+"""Stores behind NAT feed a hub, whose operator reaches none of them."""
+import json
+import shutil
+
+import pytest
+import yaml
+from harness.fleet import Fleet
+from harness.waiting import wait_for
+
+
+def test_the_hub_knows_how_its_stores_stand(workspace):
+    fleet = Fleet(workspace, 3)
+
+    def ask(*words):
+        return json.loads(workspace.must(*words, fleet.outside, "--output=json"))
+
+    def link(site):
+        return ask("link", "status", f"--link={site}->hub")["links"][0]
+
+    origins = ("topic", "origins", "sales", "--cluster=hub")
+    workspace.must("topic", "create", "sales", "--partitions=4", "--cluster=hub", fleet.outside)
+    fleet.open_store("1", 10)
+    _, second = fleet.open_store("2", 20)
+    sites = ask(*origins, "--wait-until=now", "--skip=3", "--timeout=50s")["sites"]
+    assert {one["site"]: one["arrived"] for one in sites} == {"1": 10, "2": 20, "3": None}
+    code, output = workspace.sealane(*origins, "--wait-until=2020-01-01T00:00Z", "--timeout=1ms", fleet.outside)
+    assert code == 4 and ": 3; wait longer" in output, output
+    never = [line for line in fleet.mirror.admin("/metrics").splitlines() if line.startswith("sealane_mirror_complete_until") and line.endswith(" 0")]
+    assert len(never) == 1 and 'site="3"' in never[0]
+
+    lines = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--origin", "--output=json", fleet.outside)
+    records = [json.loads(line) for line in lines.splitlines()]
+    assert len({one["partition"] for one in records}) == 2
+    assert [(one["origin"]["site"], one["origin"]["offset"]) for one in records if one["value"] == "2"] == [("2", at) for at in range(20)]
+    assert "3->hub: not verified" in workspace.must("link", "verify", fleet.inside)
+    assert json.loads(workspace.must("link", "status", "--link=2->hub", "--output=json", fleet.inside))["links"][0]["lag"] == 0
+
+    check = ask("domain", "check")
+    assert check["verdict"] == "ISOLATED" and check["counts"]["behind_nat"] == 3
+    assert [one["detail"] for one in check["attempts"] if one["result"] == "ALLOWED"] == [f"admitted to {site}->hub" for site in "123"]
+
+    assert link("1")["verdict"] == "OK" and link("3")["verdict"] == "STALLED"
+    second.kill()
+    wait_for("an offline site", lambda: "2 is offline: no report since" in link("2")["cause"], why=lambda: link("2"))
+    workspace.must("link", "status", "--link=2->hub", "--exit-code", fleet.outside)
+    fleet.mirror.kill()
+    assert workspace.sealane("link", "status", "--link=2->hub", "--exit-code", fleet.outside)[0] == 10
+
+
+@pytest.mark.long
+def test_a_restored_store_stays_in_its_partition(workspace):
+    fleet = Fleet(workspace, 1)
+    complete = ("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", fleet.outside)
+    workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
+    broker, _ = fleet.open_store("1", 5)
+    broker.end()
+    shutil.copytree(workspace.path("data/1-1"), workspace.path("snapshot"))
+    broker.start()
+    fleet.sell("1", 10)
+    workspace.must(*complete)
+    broker.end()
+    shutil.rmtree(workspace.path("data/1-1"))
+    workspace.path("snapshot").rename(workspace.path("data/1-1"))
+    broker.start()
+    fleet.sell("1", 2)
+    workspace.must("link", "renew", "1->hub", "--yes", fleet.inside)
+    workspace.must(*complete)
+    partitions = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%p ", fleet.outside).split()
+    assert partitions == partitions[:1] * 17 and partitions[0] != "0"
+
+
+def test_apply_skips_only_an_intermittent_site(reader):
+    clusters = [{"name": name, "domain": name, "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
+                for name in ("hub", "ship")]  # fmt: skip
+    clusters[1]["topics"] = [{"name": "sales"}]
+    file = reader.hosts.topology(json.dumps({"version": 1, "name": "sea", "domains": [{"name": "hub"}, {"name": "ship"}], "clusters": clusters}))
+    (reader.hosts.root / "ship").rmdir()
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    assert reader.terminal.type("sealane topology plan")[0] == 4
+    file["clusters"][1]["intermittent"] = True
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    assert "Skipped, because they are offline" in reader.do("sealane topology apply --yes")
+    reader.hosts.add("ship")
+    reader.do("sealane topology apply --yes && sealane topic describe sales --cluster=ship")

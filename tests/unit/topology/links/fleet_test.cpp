@@ -1,0 +1,143 @@
+// A fleet in the topology, and the completeness of its sites behind two regions.
+#include "common/link/stored_progress.hpp"
+#include "mirror/link/progress_tracker.hpp"
+#include "topology/links/site_progress.hpp"
+#include "topology/model/parse.hpp"
+#include "topology/rules/rules.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::topology::fleet {
+namespace {
+
+using ::testing::HasSubstr;
+
+Result<Topology> parse_fleet(int stores, const std::string& links, const std::string& more = "") {
+    std::string sites = "s0";
+    for (int i = 1; i < stores; ++i) sites += ", s" + std::to_string(i);
+    return parse_topology(
+        R"(version: 1
+name: retail
+domains: [{name: hq}]
+clusters:
+  - {name: east, domain: hq, hosts: [e]}
+  - {name: west, domain: hq, hosts: [w]}
+  - {name: all, domain: hq, hosts: [a]}
+fleets:
+  - cluster: {hosts: ["{site}.example.com"]}
+    crossings: [{to: hq, topics: ["*"], why: reporting}]
+    sites: [)" +
+            sites + "]\n    links: [" + links + "]\n" + more,
+        "t.yaml"
+    );
+}
+
+std::string aggregate(const std::string& keys) {
+    return "{kind: aggregate, topics: [\"s*\"], " + keys + "},";
+}
+
+TEST(Fleet, EachSiteGetsADomainAndNoLinkPort) {
+    const Topology topology =
+        parse_fleet(200, aggregate("to: east, dial: source, partitions: spread")).value();
+    EXPECT_FALSE(has_errors(judge(topology)));
+    EXPECT_EQ(topology.domains.size(), 201U);
+    EXPECT_EQ(topology.find_mirror("s199")->host->value, "s199.example.com");
+    EXPECT_FALSE(topology.find_mirror("s199")->address);
+    EXPECT_TRUE(topology.find_mirror("hq")->address);
+}
+
+TEST(Fleet, AMistakeInTheTemplateIsReportedOnce) {
+    const std::string error = parse_fleet(20, aggregate("to: east, dail: source")).error().detail();
+    EXPECT_THAT(error, HasSubstr("did you mean 'dial'"));
+    EXPECT_EQ(error.find("t.yaml:12"), error.rfind("t.yaml"));
+    const auto count = [](const std::string& link, const std::string& rule) {
+        return std::ranges::count(judge(parse_fleet(20, link).value()), rule, &Finding::rule);
+    };
+    EXPECT_EQ(count("{to: east, kind: replica, topics: [\"{site}\"], dial: source}", "T069"), 1);
+    EXPECT_EQ(count(aggregate("to: east, partitions: spread, groups: [g]"), "T070"), 1);
+    EXPECT_EQ(
+        count(
+            aggregate(
+                "to: east, partitions: spread, topic_config: {override: {cleanup.policy: compact}}"
+            ),
+            "T070"
+        ),
+        1
+    );
+}
+
+class TwoRegions : public ::testing::Test {
+ protected:
+    struct Report {
+        std::int64_t at_ms;
+        std::int64_t end;
+        std::int64_t position;
+        std::int64_t lost = 0;
+    };
+    // The link gets a watermark for the topic "sales".
+    void report(const std::string& name, Report what) {
+        const Link& link = *topology_.find_link(name);
+        mirror::Watermark mark;
+        mark.at_ms = what.at_ms;
+        mark.topics.push_back({"sales", {}, {Offset(what.end)}});
+        if (link.to == "all") mark.upstream = stored_["s0->" + link.from.value].routes;
+        mirror::ProgressTracker& tracker = trackers_[name];
+        tracker.add(
+            mark,
+            {name, link.from.value, "id", client::selection_digest({"s*"}, {}, link.naming())},
+            {1000}
+        );
+        tracker.update([&what](const std::string& topic) {
+            return mirror::TopicAtTarget{topic, {}, {}, true, {Offset(what.position)}, what.lost};
+        });
+        stored_[name] = tracker.progress();
+    }
+    SiteProgress site(const std::string& name, const std::string& topic = "sales") {
+        const auto sites =
+            judge_sites(routes_into(topology_, "all", topic).value(), topic, stored_);
+        return *std::ranges::find(sites, name, &SiteProgress::site);
+    }
+
+    Topology topology_ =
+        parse_fleet(
+            2,
+            aggregate("to: east") + aggregate("to: west"),
+            "links: [" + aggregate("from: east, to: all") + aggregate("from: west, to: all") + "]"
+        )
+            .value();
+    std::map<std::string, mirror::ProgressTracker> trackers_;
+    client::StoredProgress stored_;
+};
+
+TEST_F(TwoRegions, OnePathIsEnoughOnceItsLastLinkHasDelivered) {
+    report("s0->east", {100, 10, 10});
+    report("s0->east", {110, 15, 12});
+    report("east->all", {120, 20, 19});
+    EXPECT_EQ(site("s0").until_ms, kafka::kNeverComplete);
+    EXPECT_EQ(site("s0").routes[0].hops[0].waiting, 3);
+    EXPECT_EQ(site("s0").routes[0].hops[1].waiting, 12);
+    report("s0->east", {130, 15, 15});
+    report("east->all", {140, 30, 20});
+    EXPECT_EQ(site("s0").until_ms, 100);
+    EXPECT_EQ(site("s1").until_ms, kafka::kNeverComplete);
+}
+
+TEST_F(TwoRegions, APathWithALossWaitsForTheOther) {
+    report("s0->west", {50, 5, 5});
+    report("west->all", {60, 6, 6});
+    report("s0->east", {100, 10, 10, 5});
+    report("east->all", {120, 6, 6});
+    EXPECT_EQ(site("s0").until_ms, 50);
+}
+
+TEST_F(TwoRegions, AMissingTopicIsCompleteOnlyIfTheMirrorsWouldReplicateIt) {
+    report("s0->east", {5000, 1, 1});
+    report("east->all", {120, 2, 2});
+    EXPECT_EQ(site("s0", "stock").until_ms, 1000);  // the site's clock is ahead
+    for (Link& link : topology_.links) link.topics.include.push_back({"returns", {}});
+    EXPECT_EQ(site("s0", "returns").until_ms, kafka::kNeverComplete);
+    EXPECT_EQ(site("s0").until_ms, 1000);
+}
+
+}  // namespace
+}  // namespace sealane::topology::fleet

@@ -1,0 +1,261 @@
+#include "topology/links/topic_origins.hpp"
+
+#include "common/identity/certificate_facts.hpp"
+#include "common/link/many_partitions.hpp"
+#include "common/link/root_queries.hpp"
+#include "common/link/stored_progress.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/links/current_primary.hpp"
+#include "topology/links/pair_status.hpp"
+#include "topology/links/record_origins.hpp"
+
+#include <boost/json/array.hpp>
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kUpstreamTierTimeout = 3s;
+
+// The tiers on the way know better what waits there, but they may be lost.
+Task<void> add_upstream_progress(
+    ClusterPool& pool,
+    const std::vector<SiteRoute>& routes,
+    client::StoredProgress& stored,
+    std::vector<std::string>& warnings
+) {
+    std::map<std::string, std::set<std::string>> by_target;
+    for (const SiteRoute& route : routes)
+        for (const Link* link : route.links)
+            if (!stored.contains(link->name.value))
+                by_target[link->to.value].insert(link->name.value);
+    runtime::TaskGroup requests(pool.world());
+    for (const auto& entry : by_target)
+        requests.spawn([&]() -> Task<void> {
+            if (const auto tier = pool.get(entry.first)) {
+                auto read = co_await client::read_progress(
+                    **tier, entry.second, pool.world().now() + kUpstreamTierTimeout
+                );
+                if (read) co_return stored.merge(*read);
+            }
+            warnings.push_back(entry.first + " could not be asked, so more may be waiting there");
+        });
+    co_await requests.join();
+}
+
+Task<Result<std::map<std::string, RootCounts>>> count_roots(
+    client::ClusterClient& cluster, const client::TopicInfo& topic, Instant deadline
+) {
+    std::map<std::string, RootCounts> counts;
+    const auto add = [&](std::size_t i) -> Task<Status> {
+        const kafka::MirrorRootsRequest request{topic.name, topic.partitions[i].id, true};
+        SEALANE_CO_TRY(
+            const auto response, co_await client::request_roots(cluster, request, deadline)
+        );
+        for (const kafka::RootState& root : response.roots) {
+            RootCounts& sum = counts[cluster_id_of_root(root.origin)];
+            sum.arrived += root.arrived;
+            sum.filtered += root.filtered;
+            sum.lost += root.missing(kafka::kHoleInLedger);
+            sum.unknown += root.missing(kafka::kHoleUnknown);
+        }
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(co_await client::for_each_index(
+        cluster.world(), topic.partitions.size(), client::kShortReadsAtOnce, add
+    ));
+    co_return counts;
+}
+
+std::optional<RootCounts> counts_of_site(const TopicOrigins& origins, const SiteProgress& site) {
+    if (!origins.counts || site.cluster_id.empty()) return std::nullopt;
+    RootCounts counts;
+    if (origins.counts->contains(site.cluster_id)) counts = origins.counts->at(site.cluster_id);
+    // The origin map learns of a loss only with the next record.
+    if (site.routes.size() == 1)
+        counts.lost = std::max(counts.lost, site.routes.front().lost_first);
+    return counts;
+}
+
+// Clusters that were replaced or removed, or whose mirrors do not report.
+std::map<std::string, RootCounts> other_roots(const TopicOrigins& origins) {
+    auto others = origins.counts.value_or(std::map<std::string, RootCounts>{});
+    for (const SiteProgress& site : origins.sites) others.erase(site.cluster_id);
+    std::erase_if(others, [](const auto& one) {
+        return one.second.arrived + one.second.lost == 0;
+    });
+    return others;
+}
+
+std::string waiting_offsets_text(const RouteStanding& route) {
+    std::string text;
+    for (const RouteStanding::Hop& hop : route.hops) {
+        if (!hop.waiting) return "unknown";
+        if (*hop.waiting > 0)
+            text += (text.empty() ? "" : ", ") + count_text(*hop.waiting) + " at " + hop.from;
+    }
+    return text.empty() ? "0" : text;
+}
+
+std::vector<std::string> root_count_cells(
+    const std::string& name, const std::optional<RootCounts>& counts
+) {
+    if (!counts) return {name, "unknown", "unknown", "unknown"};
+    const std::string most =
+        counts->unknown == 0 ? "" : " to " + count_text(counts->lost + counts->unknown);
+    return {
+        name,
+        count_text(counts->arrived),
+        count_text(counts->lost) + most,
+        count_text(counts->filtered)
+    };
+}
+
+boost::json::value null_if_negative(std::int64_t number) {
+    return number < 0 ? boost::json::value() : boost::json::value(number);
+}
+
+boost::json::object root_counts_json(
+    const std::string& cluster_id, const std::optional<RootCounts>& known
+) {
+    const RootCounts counts = known.value_or(RootCounts{-1, -1, -1, -1});
+    return {
+        {"cluster_id", cluster_id},
+        {"arrived", null_if_negative(counts.arrived)},
+        {"lost", null_if_negative(counts.lost)},
+        {"possibly_lost", null_if_negative(counts.unknown)},
+        {"filtered", null_if_negative(counts.filtered)}
+    };
+}
+
+}  // namespace
+
+std::int64_t TopicOrigins::complete_until_ms() const {
+    for (const SiteProgress& site : sites)
+        if (!skipped.contains(site.site)) return site.until_ms;
+    return kafka::kNeverComplete;
+}
+
+Task<Result<TopicOrigins>> read_topic_origins(
+    ClusterPool& pool, std::string cluster, std::string topic, OriginDetail detail, Instant deadline
+) {
+    const Topology& topology = pool.topology();
+    if (const Pair* const pair =
+            topology.find_cluster(cluster) == nullptr ? topology.find_pair(cluster) : nullptr) {
+        const PairDirection direction = co_await pair_direction(pool, *pair, deadline);
+        if (direction.lacks_primary)
+            co_return fail(
+                ErrorCode::kLeaderNotAvailable, "pair " + cluster + " has no primary now"
+            );
+        cluster = pair->clusters.at(direction.primary).value;
+    }
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(cluster));
+    if (topology.find_cluster(cluster)->kind == ClusterKind::kKafka)
+        co_return fail(
+            ErrorCode::kNotFound,
+            cluster + " is Apache Kafka, which has no origin maps; see sealane link status"
+        );
+    SEALANE_CO_TRY(const auto routes, routes_into(topology, cluster, topic));
+    if (routes.empty())
+        co_return fail(
+            ErrorCode::kNotFound,
+            "no aggregate link of the topology fills " + topic + " at " + cluster
+        );
+    const std::set names{topic};
+    SEALANE_CO_CHECK(co_await target->refresh(names, deadline));
+    // A misspelled topic would be complete, because no site has it.
+    SEALANE_CO_TRY(const client::TopicInfo info, co_await target->topic(topic, deadline));
+    std::set<std::string> last_links;
+    for (const SiteRoute& route : routes) last_links.insert(route.links.back()->name.value);
+    SEALANE_CO_TRY(auto stored, co_await client::read_progress(*target, last_links, deadline));
+    TopicOrigins origins{cluster, topic};
+    if (detail == OriginDetail::kAll) {
+        auto counts = co_await count_roots(*target, info, deadline);
+        if (counts) {
+            origins.counts = *std::move(counts);
+        } else {
+            origins.warnings.push_back(
+                "the origin maps cannot be read: " + counts.error().to_string()
+            );
+        }
+        co_await add_upstream_progress(pool, routes, stored, origins.warnings);
+    }
+    origins.sites = judge_sites(routes, topic, stored);
+    for (const SiteProgress& site : origins.sites)
+        if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
+    co_return origins;
+}
+
+std::string topic_origins_text(const TopicOrigins& origins, WallTime now) {
+    Table table(
+        {"SITE", "ARRIVED", "LOST", "FILTERED", "COMPLETE UNTIL", "LAST REPORT", "WAITING THEN"}
+    );
+    for (const SiteProgress& site : origins.sites) {
+        auto cells = root_count_cells(
+            site.site + (origins.skipped.contains(site.site) ? " (skipped)" : ""),
+            counts_of_site(origins, site)
+        );
+        const std::chrono::milliseconds age(std::max<std::int64_t>(0, now.ms - site.heard_ms));
+        cells.push_back(site.until_ms < 0 ? "never" : identity::to_utc_text({site.until_ms}));
+        cells.push_back(site.heard_ms < 0 ? "never" : duration_text(age) + " ago");
+        cells.push_back(waiting_offsets_text(site.routes[site.deciding]));
+        table.row(std::move(cells));
+    }
+    for (const auto& [id, counts] : other_roots(origins)) {
+        auto cells = root_count_cells("cluster " + id, counts);
+        cells.insert(cells.end(), 3, "-");
+        table.row(std::move(cells));
+    }
+    std::string text = table.text();
+    for (const std::string& warning : origins.warnings) text += "warning: " + warning + "\n";
+    const std::int64_t until = origins.complete_until_ms();
+    return text + "\n" + origins.topic + " at " + origins.cluster +
+           (until < 0
+                ? " is not complete for any time; sealane link status shows what holds a site back"
+                : " is complete until " + identity::to_utc_text({until})) +
+           "\n";
+}
+
+boost::json::object topic_origins_json(const TopicOrigins& origins) {
+    boost::json::array sites;
+    for (const SiteProgress& site : origins.sites) {
+        boost::json::array routes;
+        for (const RouteStanding& route : site.routes) {
+            boost::json::array hops;
+            for (const RouteStanding::Hop& hop : route.hops)
+                hops.push_back(boost::json::object{
+                    {"link", hop.link},
+                    {"from", hop.from},
+                    {"waiting", null_if_negative(hop.waiting.value_or(-1))}
+                });
+            routes.push_back(boost::json::object{
+                {"complete_until_ms", null_if_negative(route.until_ms)},
+                {"decides", &route == &site.routes[site.deciding]},
+                {"hops", std::move(hops)}
+            });
+        }
+        boost::json::object row = root_counts_json(site.cluster_id, counts_of_site(origins, site));
+        row["site"] = site.site;
+        row["skipped"] = origins.skipped.contains(site.site);
+        row["complete_until_ms"] = null_if_negative(site.until_ms);
+        row["last_report_ms"] = null_if_negative(site.heard_ms);
+        row["routes"] = std::move(routes);
+        sites.push_back(std::move(row));
+    }
+    boost::json::array others;
+    for (const auto& [id, counts] : other_roots(origins))
+        others.push_back(root_counts_json(id, counts));
+    return {
+        {"cluster", origins.cluster},
+        {"topic", origins.topic},
+        {"complete_until_ms", null_if_negative(origins.complete_until_ms())},
+        {"sites", std::move(sites)},
+        {"other_clusters", std::move(others)},
+        {"warnings", boost::json::array(origins.warnings.begin(), origins.warnings.end())}
+    };
+}
+
+}  // namespace sealane::topology
