@@ -194,6 +194,7 @@ std::vector<TrialTarget> plan_isolation_check(
 ) {
     const std::vector<TrialCredential> credentials = trial_credentials(topology, only_domain, now);
     std::vector<TrialTarget> targets;
+    std::vector<TrialTarget> behind_nat;  // last, so that their timeouts leave time for the others
     for (const Cluster& cluster : topology.clusters) {
         for (TrialTarget& target : listener_targets(topology, cluster)) {
             const Domain* const domain = topology.find_domain(target.domain);
@@ -211,7 +212,8 @@ std::vector<TrialTarget> plan_isolation_check(
                 target.credentials.push_back({"", "none"});
             target.is_behind_nat = is_behind_nat(topology, cluster.name.value);
             if (cluster.sasl) add_untried_passwords(topology, only_domain, target);
-            targets.push_back(std::move(target));
+            auto& list = target.is_behind_nat ? behind_nat : targets;
+            list.push_back(std::move(target));
         }
     }
     for (const Domain& domain : topology.domains) {
@@ -220,8 +222,7 @@ std::vector<TrialTarget> plan_isolation_check(
             if (const auto address = mirror->reach())
                 targets.push_back(link_port_target(topology, domain, *address, credentials));
     }
-    // Their timeouts must not use up the time of the others.
-    std::ranges::stable_sort(targets, {}, &TrialTarget::is_behind_nat);
+    std::ranges::move(behind_nat, std::back_inserter(targets));
     return targets;
 }
 

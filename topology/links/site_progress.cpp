@@ -214,7 +214,9 @@ std::vector<SiteProgress> judge_sites(
                         })->second;
         site.until_ms = site.routes[site.deciding].until_ms;
     }
-    std::ranges::stable_sort(sites, {}, &SiteProgress::until_ms);
+    std::ranges::sort(sites, {}, [](const SiteProgress& one) {
+        return std::tie(one.until_ms, one.site);
+    });
     return sites;
 }
 

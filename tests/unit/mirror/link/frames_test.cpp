@@ -37,6 +37,10 @@ std::vector<Frame> samples() {
         data,
         Ends{},
         EndsChanges{BrokerId(1), {Ends{}}, {Ends{}}},
+        Offer{"link", "hub", "caller", {}},
+        Watermark{
+            1, "store", {{"log", {}, {Offset(2)}}}, true, false, {{{{"up"}}, 1, 1, {{"log"}}}}
+        },
         stopped,
         groups,
         Ping{3},
