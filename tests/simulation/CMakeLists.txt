@@ -15,7 +15,7 @@ sealane_library(sealane_simulation_scenario
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
             scenario/record_checks.cpp scenario/recovery_commands.cpp scenario/reference_model.cpp
             scenario/active_active.cpp scenario/topology_servers.cpp
-            scenario/regions.cpp
+            scenario/regions.cpp scenario/regions_completeness.cpp
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
             scenario/topology_sites.cpp scenario/pair_face.cpp scenario/pair_clients.cpp

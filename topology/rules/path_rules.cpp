@@ -188,6 +188,8 @@ class DoublePathSearch {
                 const Cluster* const cluster = topology.find_cluster(link->to.value);
                 if (cluster != nullptr && cluster->kind == ClusterKind::kKafka)
                     return link->to.value + " is Apache Kafka, which stores no origins";
+                if (link->partitions == config::PartitionPlacement::kSpread)
+                    return "link " + link->name.value + " spreads them over other partitions";
             }
             const Link& last = *route->links.back();
             for (const Link& back : links_)

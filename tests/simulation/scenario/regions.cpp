@@ -4,6 +4,7 @@
 #include "common/client/admin.hpp"
 #include "common/link/root_queries.hpp"
 #include "tests/simulation/scenario/recovery_commands.hpp"
+#include "tests/simulation/scenario/regions_completeness.hpp"
 #include "tests/simulation/scenario/topology_servers.hpp"
 #include "topology/recovery/source_renewal.hpp"
 #include "topology/verify/link_verifier.hpp"
@@ -22,6 +23,7 @@ constexpr Duration kRegionsLimit = 120s;
 
 std::vector<std::unique_ptr<Check>> further_checks() {
     std::vector<std::unique_ptr<Check>> checks;
+    checks.push_back(completeness_check());
     return checks;
 }
 

@@ -66,6 +66,16 @@ TEST(Fleet, AMistakeInTheTemplateIsReportedOnce) {
     );
 }
 
+TEST(Fleet, PathsThatMeetAgainMustNotSpread) {
+    const std::string onward =
+        "links: [" + aggregate("from: east, to: all") + aggregate("from: west, to: all") + "]";
+    for (const std::string placement : {"same", "spread"}) {
+        const std::string links =
+            aggregate("to: west") + aggregate("to: east, partitions: " + placement);
+        EXPECT_EQ(has_errors(judge(parse_fleet(1, links, onward).value())), placement == "spread");
+    }
+}
+
 class TwoRegions : public ::testing::Test {
  protected:
     struct Report {
