@@ -37,11 +37,12 @@ class Fleet:
         self.outside = f"--topology={workspace.write('outside.yaml', text.replace('$STORE', str(closed)))}"
         workspace.must("domain", "init", self.inside, timeout=600)
         workspace.must("topology", "render", self.inside, f"--to={workspace.path('hosts')}")
+        workspace.path("data").mkdir()
         self.broker, self.mirror = self.start_broker("hub"), self.start_mirror("hq")
 
     def _start(self, kind, program, name):
         folder = self.workspace.path("hosts") / name
-        config = next(folder.glob(f"{program}*.yaml")).read_text().replace("/etc/sealane", str(folder))
+        config = next(folder.rglob("*.yaml")).read_text().replace("pki/", f"{folder}/pki/")
         return self.workspace.add(kind(self.workspace.binaries / f"sealane-{program}", name, self.workspace.directory, config)).start()
 
     def start_broker(self, cluster):

@@ -398,6 +398,9 @@ def regions(reader):
     for site in "seoul", "busan", "daegu":
         own = [record for record in records if record.startswith(site)]
         check(own == [f"{site}-{number}" for number in range(1, 301)], f"global does not have each record once and in order: {own}")
+    reader.until("sealane topic origins trips --cluster=global", r"^seoul +300 +0 +0 ")
+    reader.write("fleet.yaml", reader.page(REGIONS).blocks_in("yaml")[-1])
+    reader.do("sealane topology validate fleet.yaml")
 
 
 @story(ACTIVE_ACTIVE)

@@ -79,7 +79,8 @@ Task<Result<TopicOrigins>> await_completeness(
         }
         const std::string state = origins ? "waiting for " + late_sites_text(*origins, time)
                                           : "retrying: " + origins.error().to_string();
-        if (std::exchange(shown, state) != state) note(state);
+        if (std::exchange(shown, state) != state && !context.invocation.enabled("quiet"))
+            note(state);
         co_await context.world.sleep(kOriginsPollEvery);
         origins = co_await read(OriginDetail::kCompleteness);
     }
