@@ -36,6 +36,8 @@ class MirrorGrants {
             add(kGroup, {kDescribeConfigs, kAlterConfigs}, of_pair(link.groups, link.pair));
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
+        // It adds the partition for its progress to its own topic.
+        if (link.kind == LinkKind::kAggregate) add(kTopic, {kAlter}, named({"__sealane_link.*"}));
     }
     // What a mirror needs in every role.
     void add_own() {

@@ -149,6 +149,7 @@ struct Cluster {
     Text domain;
     Text datacenter;  // empty when the file names none
     ClusterKind kind = ClusterKind::kSealane;
+    bool intermittent = false;          // it may be offline without that being a fault
     std::vector<Broker> brokers;        // kSealane
     std::vector<BrokerOption> options;  // kSealane
     std::vector<WantedTopic> topics;
@@ -226,6 +227,9 @@ struct Link : config::DeclaredLinkOptions {
     bool into_kafka = false;
     std::string wave_of;  // the whole link, if this is the part of it that --topic selects
     [[nodiscard]] bool has_kafka() const { return from_kafka || into_kafka; }
+    // Between two hosts, the mirror of caller() opens the connections to that of callee().
+    [[nodiscard]] const Text& caller() const { return dial == config::Dial::kSource ? from : to; }
+    [[nodiscard]] const Text& callee() const { return dial == config::Dial::kSource ? to : from; }
     [[nodiscard]] std::vector<Text> sources() const;
     // The link once for each of its targets, as its `to`.
     [[nodiscard]] std::vector<Link> per_target() const;
@@ -368,7 +372,7 @@ struct Topology {
     [[nodiscard]] std::vector<Link> all_flows() const;
     // Those of them that replicate records, which groups links do not.
     [[nodiscard]] std::vector<Link> flows() const;
-    // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
+    // Whose mirrors meet: the flows, and each link with a
     // witness once for either end, with the witness as its `from`.
     [[nodiscard]] std::vector<Link> meetings() const;
     // all_flows() and meetings() of only the links that have an end or their witness in `domain`.

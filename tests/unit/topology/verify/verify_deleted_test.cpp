@@ -42,6 +42,7 @@ class VerifyDeleted : public testing::TestWithParam<VerifiedSetUp> {
             VerifyBy::kSize,
             nullptr,
             nullptr,
+            nullptr,
             times
         );
         EXPECT_TRUE(verdict) << verdict.error().to_string();
