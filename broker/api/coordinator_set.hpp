@@ -7,6 +7,7 @@
 
 #include "broker/api/services.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/runtime/labelled_sink.hpp"
 
 #include <memory>
 #include <string>
@@ -55,36 +56,13 @@ class CoordinatorSet final : public runtime::MetricSource {
             if (one->pair == nullptr) {
                 one->coordinator.collect(sink);
             } else {
-                PairLabel labelled(sink, one->pair->name);
+                runtime::LabelledSink labelled(sink, "pair", one->pair->name);
                 one->coordinator.collect(labelled);
             }
         }
     }
 
  private:
-    // Coordinators set no labels themselves.
-    struct PairLabel final : runtime::MetricSink {
-        PairLabel(runtime::MetricSink& to, std::string name) : sink(to), pair(std::move(name)) {}
-        void counter(
-            std::string_view name,
-            std::string_view help,
-            double value,
-            runtime::MetricLabels /*none*/
-        ) override {
-            sink.counter(name, help, value, {{"pair", pair}});
-        }
-        void gauge(
-            std::string_view name,
-            std::string_view help,
-            double value,
-            runtime::MetricLabels /*none*/
-        ) override {
-            sink.gauge(name, help, value, {{"pair", pair}});
-        }
-        runtime::MetricSink& sink;
-        std::string pair;
-    };
-
     std::vector<Ptr> all_;
 };
 

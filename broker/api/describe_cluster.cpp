@@ -1,22 +1,16 @@
-// DescribeCluster (KIP-700) and DescribeLogDirs (KIP-113, KIP-827).
+// DescribeCluster (KIP-700).
 
 #include "broker/api/cluster_view.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/security/access.hpp"
 #include "broker/api/services.hpp"
 #include "broker/errors/error_map.hpp"
-#include "broker/log/disk_space.hpp"
-#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/cluster.hpp"
-
-#include <set>
 
 namespace sealane::broker {
 
 using kafka::DescribeClusterRequest;
 using kafka::DescribeClusterResponse;
-using kafka::DescribeLogDirsRequest;
-using kafka::DescribeLogDirsResponse;
 using runtime::Task;
 
 namespace {
@@ -74,51 +68,6 @@ DescribeClusterResponse describe_cluster(
     return response;
 }
 
-// The partitions asked for; empty: all.
-std::set<TopicPartition> wanted_partitions(const DescribeLogDirsRequest& request) {
-    std::set<TopicPartition> wanted;
-    if (!request.topics) return wanted;
-    for (const auto& topic : *request.topics) {
-        for (const PartitionId partition : topic.partitions) {
-            wanted.insert(TopicPartition{topic.topic, partition});
-        }
-    }
-    return wanted;
-}
-
-Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
-    Services& services, DescribeLogDirsRequest request
-) {
-    DescribeLogDirsResponse response;
-    auto& directory = response.results.emplace_back();
-    directory.log_dir = services.config.log_dir;
-    if (services.conditions) {
-        for (auto& one : services.conditions()) {
-            const bool is_warning = kafka::condition::is_sent_as_warning(one.kind);
-            (is_warning ? response.warnings : response.conditions).push_back(std::move(one));
-        }
-    }
-    // A health check asks for no partitions, and must not wait for a disk that may be stalled. It
-    // gets the last observation.
-    DiskSpace& disk = services.partitions.directory().disk();
-    if (!request.topics || !request.topics->empty()) co_await disk.observe();
-    if (const DiskFacts& facts = disk.budget().facts(); facts.total_bytes != 0) {
-        directory.total_bytes = static_cast<std::int64_t>(facts.total_bytes);
-        directory.usable_bytes = static_cast<std::int64_t>(facts.free_bytes);
-    }
-    const std::set<TopicPartition> wanted = wanted_partitions(request);
-    for (const auto& [id, partition] : services.partitions.all()) {
-        if (request.topics && !wanted.contains(id)) continue;
-        if (directory.topics.empty() || directory.topics.back().name != id.topic) {
-            directory.topics.emplace_back().name = id.topic;
-        }
-        auto& row = directory.topics.back().partitions.emplace_back();
-        row.partition_index = id.partition;
-        row.partition_size = static_cast<std::int64_t>(partition->log().size_bytes());
-    }
-    co_return response;
-}
-
 }  // namespace
 
 void add_describe_cluster(ApiRegistry& registry, Services& services) {
@@ -128,15 +77,6 @@ void add_describe_cluster(ApiRegistry& registry, Services& services) {
             RequestContext context, DescribeClusterRequest request
         ) -> Task<Reply<DescribeClusterResponse>> {
             co_return describe_cluster(services, context, request);
-        }
-    );
-}
-
-void add_describe_log_dirs(ApiRegistry& registry, Services& services) {
-    registry.add<DescribeLogDirsRequest>(
-        {0, 5},
-        [&services](RequestContext /*context*/, DescribeLogDirsRequest request) {
-            return describe_log_dirs(services, std::move(request));
         }
     );
 }

@@ -18,6 +18,5 @@ void add_list_offsets(ApiRegistry& registry, Services& services);
 void add_offset_for_leader_epoch(ApiRegistry& registry, Services& services);
 void add_delete_records(ApiRegistry& registry, Services& services);
 void add_describe_cluster(ApiRegistry& registry, Services& services);
-void add_describe_log_dirs(ApiRegistry& registry, Services& services);
 
 }  // namespace sealane::broker

@@ -30,6 +30,10 @@ std::unexpected<Error> absent(
         return fail(ErrorCode::kNotLeaderOrFollower, name + " is on other nodes");
     }
     if (const Error* cause = services.partitions.failure({topic.name, partition})) {
+        // After a storage error, librdkafka may write a batch twice.
+        if (state.replicas.size() > 1 &&
+            services.partitions.replica({topic.name, partition})->is_offline())
+            return fail(ErrorCode::kNotLeaderOrFollower, name + ": " + cause->to_string());
         return fail(ErrorCode::kKafkaStorageError, name + ": " + cause->to_string());
     }
     return fail(ErrorCode::kNotLeaderOrFollower, name + ": its log is not open yet, or any more");

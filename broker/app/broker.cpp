@@ -29,7 +29,7 @@
 #include "broker/app/stray_replicas.hpp"
 #include "broker/app/wiring.hpp"
 #include "broker/audit/audit_log.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/disks/log_dir_apis.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/pair/pair_listeners.hpp"
 #include "broker/replication/replication.hpp"
@@ -62,7 +62,7 @@ class Broker::Impl {
           config_(fit_to_memory(std::move(config), limits_.memory_bytes)),
           world_(world),
           log_(world.log("broker")),
-          log_store_(world, directory_config(config_), log_cache_limits(limits_)),
+          log_store_(world, directory_config(config_, config_.log_dir), log_cache_limits(limits_)),
           peers_(world, peer_options(config_)),
           quorum_(world, quorum_config(config_), peers_),
           metadata_(world, quorum_, config_.cluster.snapshot_bytes),
@@ -71,7 +71,7 @@ class Broker::Impl {
           controller_(world, registry_, peers_, ports_.channel()),
           partitions_(
               world,
-              directory_,
+              log_store_,
               config_.node_id,
               config_.topic_defaults,
               replication_config(config_)
@@ -141,11 +141,12 @@ class Broker::Impl {
         SEALANE_CO_CHECK(validate(config_));
         SEALANE_CO_CHECK(co_await open_directory());
         // No record is written, so a clean stop stays one.
-        directory_.set_broker_epoch(directory_.previous_broker_epoch());
+        for (LogDirectory* one : log_store_.online())
+            one->set_broker_epoch(one->previous_broker_epoch());
         quorum::QuorumConfig config = quorum_config(config_);
         config.cluster_id = services_.cluster_id;
         co_return co_await broker::recover_quorum(
-            world_, directory_, peers_, std::move(config), std::move(confirm)
+            world_, log_store_, peers_, std::move(config), std::move(confirm)
         );
     }
 
@@ -155,6 +156,7 @@ class Broker::Impl {
     Task<void> stop() {
         if (std::exchange(stopped_, true)) co_return;
         world_.stop_waiting_at(world_.now() + kRetirePatience + kDrainGrace);
+        co_await disks_.stop();
         co_await audit_.flush();
         if (serving_) co_await lifecycle_.retire(world_.now() + kRetirePatience);
         serving_ = false;
@@ -178,10 +180,7 @@ class Broker::Impl {
         co_await metadata_.stop();
         co_await step_down_.join();
         co_await peers_.stop();
-        if (!opened_) co_return;
-        if (lifecycle_.epoch() != kNoBrokerEpoch) directory_.set_broker_epoch(lifecycle_.epoch());
-        auto closed = co_await directory_.close();
-        if (!closed) log_.error("data directory not closed well", {{"error", closed.error()}});
+        co_await disks_.close(lifecycle_.epoch());
     }
 
     [[nodiscard]] runtime::Endpoint endpoint(std::string_view listener) const {
@@ -205,6 +204,7 @@ class Broker::Impl {
         certificates_.collect(sink);
         asio_runtime::collect_tls_problem(tls_files_.problem(), sink);
         log_store_.collect(sink);
+        disks_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
         hold_.collect(sink);
@@ -230,6 +230,7 @@ class Broker::Impl {
 
     [[nodiscard]] std::vector<NodeHealth::Condition> conditions() const {
         std::vector<NodeHealth::Condition> all = health_.conditions();
+        disks_.add_conditions(all);
         saturation_.add_conditions(all);
         if (const std::string problem = tls_files_.problem(); !problem.empty())
             all.push_back(
@@ -246,6 +247,7 @@ class Broker::Impl {
         watch_certificates();
         register_core_apis(registry_, services_);
         register_cluster_apis(registry_, services_);
+        register_log_dir_apis(registry_, services_, disks_);
         register_group_apis(registry_, services_);
         register_transaction_apis(registry_, services_);
         register_config_apis(registry_, services_);
@@ -279,7 +281,9 @@ class Broker::Impl {
             co_return co_await quorum_.fetch(std::move(request));
         };
         services_.active_controller = [this] { return ports_.active_controller(); };
-        quorum_.on_full_disk([this] { partitions_.context().note_full_disk(ReserveAccess::kAll); });
+        quorum_.on_full_disk([this] {
+            partitions_.context().note_full_disk(directory_, ReserveAccess::kAll);
+        });
         ports_.on_controller_changed([this] { lifecycle_.beat_now(); });
         controller_duties_.set_probe([this](BrokerId broker) {
             return peers_.refuses_connections(broker, world_.now() + kProbePatience);
@@ -352,14 +356,14 @@ class Broker::Impl {
     [[nodiscard]] bool may_miss_metadata() {
         const auto waited = world_.last_descriptor_wait();
         const bool waits = waited && world_.now() - *waited < kDescriptorStall;
-        if (!waits && !partitions_.context().reserve_used_up) return false;
+        if (!waits && !partitions_.context().lacks_space_for_metadata()) return false;
         return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
             return entry.second->leads() && entry.second->leadership().has_successor();
         });
     }
 
     ReplicationPorts replication_ports() {
-        ReplicationPorts ports = ports_.replication(controller_, directory_);
+        ReplicationPorts ports = ports_.replication(controller_, partitions_);
         ports.alter_partition = [this,
                                  send = ports.alter_partition](kafka::AlterPartitionRequest request
                                 ) -> Task<Result<kafka::AlterPartitionResponse>> {
@@ -419,23 +423,8 @@ class Broker::Impl {
     }
 
     Task<Status> open_directory() {
-        SEALANE_CO_CHECK(co_await world_.files().make_directories(config_.log_dir));
-        SEALANE_CO_TRY(const auto entries, co_await world_.files().list(config_.log_dir));
-        SEALANE_CO_CHECK(refuse_data_of_kafka(entries));
-        const auto all = std::ranges::count_if(entries, [](const auto& entry) {
-            return entry.is_directory && parse_partition_directory(entry.name).has_value();
-        });
-        std::int64_t begun = 0;
-        SEALANE_CO_CHECK(
-            co_await directory_.open([&, this](const TopicPartition& partition, const Uuid&) {
-                const std::string verb = directory_.was_clean() ? "opening " : "recovering ";
-                told_(
-                    verb + std::to_string(++begun) + " of " + std::to_string(all) + " partitions"
-                );
-                if (partition == metadata_partition()) return metadata_log_settings();
-                return partitions_.settings_for(partition);
-            })
-        );
+        SEALANE_CO_CHECK(co_await disks_.open());
+        config_.log_dir = directory_.path();
         opened_ = true;
         services_.cluster_id =
             config_.cluster_id.empty() ? directory_.cluster_id().to_string() : config_.cluster_id;
@@ -444,20 +433,16 @@ class Broker::Impl {
         co_return Status{};
     }
 
-    // Its folders and meta.properties have the names of ours; what is in them has not our meaning.
-    [[nodiscard]] Status refuse_data_of_kafka(const std::vector<runtime::DirectoryEntry>& entries
-    ) const {
-        for (const auto& entry : entries) {
-            if (entry.name != "bootstrap.checkpoint" && entry.name != "cleaner-offset-checkpoint")
-                continue;
-            return fail(
-                ErrorCode::kBadConfig,
-                config_.log_dir +
-                    " holds data of Apache Kafka, which stays as it is: name another log.dir, and "
-                    "carry the topics over with a mirror"
-            );
-        }
-        return Status{};
+    Disks::Ports disk_ports() {
+        return {
+            .unguarded = world_.unguarded(),
+            .guards = world_.guards(),
+            .config_of = [this](const std::string& path
+                         ) { return directory_config(config_, path); },
+            .metadata_settings = metadata_log_settings(),
+            .on_progress = [this](const std::string& text) { told_(text); },
+            .replication = replication_ports(),
+        };
     }
 
     Task<Status> open_quorum() {
@@ -468,7 +453,9 @@ class Broker::Impl {
         quorum_.set_identity(services_.cluster_id, directory_.directory_id());
         // Its records carry the quorum's own checks: epochs, and offsets without a hole.
         log->trust_to(log->end_offset());
-        if (log->end_offset() == Offset(0) && directory_.logs().size() > 1)
+        std::size_t logs = 0;
+        for (const LogDirectory* one : log_store_.online()) logs += one->log_count();
+        if (log->end_offset() == Offset(0) && logs > 1)
             partitions_.set_history(PartitionTable::History::kReplaced);
         metadata_.open(*log);
         co_return co_await quorum_.open(*log, log->directory());
@@ -514,7 +501,10 @@ class Broker::Impl {
             partitions_.set_history(co_await metadata_loss_.examine());
             search = {config_.node_id, nullptr, after, log_start, applied};
         }
-        if (before == nullptr) co_await note_restored_volume(partitions_, after);
+        if (before == nullptr) {
+            co_await partitions_.drop_duplicates(after);
+            co_await note_restored_volume(partitions_, after);
+        }
         LogsToKeep strays = co_await find_stray_replicas(partitions_, std::move(search));
         co_return co_await partitions_.follow(
             std::move(before), std::move(after), std::move(strays)
@@ -525,8 +515,8 @@ class Broker::Impl {
     Task<Status> join_cluster() {
         NodeIdentity identity;
         identity.cluster_id = services_.cluster_id;
-        identity.directory_id = directory_.directory_id();
-        identity.previous_epoch = directory_.previous_broker_epoch();
+        identity.directory_ids = disks_.ids();
+        identity.previous_epoch = disks_.previous_epoch();
         identity.file_defaults = file_defaults_of(live_.file().topic_defaults);
         for (const ListenerConfig& listener : config_.listeners) {
             if (config_.is_controller_listener(listener.name)) continue;
@@ -543,6 +533,7 @@ class Broker::Impl {
             }
         ));
         replication_.start();
+        disks_.start();
         for (std::size_t i = 0; i < services_.on_ready.size(); ++i) services_.on_ready[i]();
         SEALANE_CO_CHECK(co_await lifecycle_.go_live());
         addresses_.start(services_.cluster_id, inter_broker_listener_name(), [this] {
@@ -580,6 +571,7 @@ class Broker::Impl {
     RequestQuotas quotas_;
     SaslMechanisms sasl_;
     Services services_;
+    Disks disks_{services_, disk_ports()};
     AuditLog audit_{services_};
     PairListeners pairs_{services_};
     ClientTable clients_{client_table_ports()};
@@ -596,7 +588,7 @@ class Broker::Impl {
     AddressCheck addresses_;
     StepDown step_down_;
     NodeHealth health_;
-    SaturationWatch saturation_{services_, world_.disk_timer()};
+    SaturationWatch saturation_{services_, world_.disk_timer(), &world_.guards()};
     identity::CertificateWatch certificates_{world_, tls_identities(config_)};
     asio_runtime::TlsFileWatch tls_files_{
         world_,

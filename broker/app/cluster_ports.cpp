@@ -49,7 +49,7 @@ Forwarding::Ports ClusterPorts::forwarding() {
     };
 }
 
-ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, LogDirectory& directory) {
+ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, PartitionTable& table) {
     return {
         .alter_partition = [this, &controller](kafka::AlterPartitionRequest request
                            ) { return controller.send(std::move(request), world_.now() + kAsk); },
@@ -58,8 +58,9 @@ ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, LogDir
                 return assign(controller, std::move(partition), topic, kLostDirectory);
             },
         .report_found =
-            [this, &controller, &directory](TopicPartition partition, Uuid topic) {
-                return assign(controller, std::move(partition), topic, directory.directory_id());
+            [this, &controller, &table](TopicPartition partition, Uuid topic) {
+                const Uuid directory = table.directory_of(partition).directory_id();
+                return assign(controller, std::move(partition), topic, directory);
             },
         .report_logs = [this, &controller](std::vector<kafka::ReportReplicaLogsRequest::Log> logs
                        ) -> Task<Status> {

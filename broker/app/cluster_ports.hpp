@@ -6,9 +6,9 @@
 
 #include "broker/api/controller_channel.hpp"
 #include "broker/api/forwarding.hpp"
-#include "broker/log/log_directory.hpp"
 #include "broker/metadata/metadata_store.hpp"
 #include "broker/quorum/quorum.hpp"
+#include "broker/replication/partition_table.hpp"
 #include "broker/replication/replication_config.hpp"
 
 #include <functional>
@@ -28,7 +28,7 @@ class ClusterPorts {
     [[nodiscard]] ControllerChannel::Ports channel();
     [[nodiscard]] Forwarding::Ports forwarding();
     [[nodiscard]] ReplicationPorts replication(
-        ControllerChannel& controller, LogDirectory& directory
+        ControllerChannel& controller, PartitionTable& table
     );
     // kNoBroker: nobody is known, or the one that was has been silent for longer than it takes to
     // elect another.

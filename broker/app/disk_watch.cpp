@@ -28,32 +28,37 @@ void DiskWatch::start() {
     // A refused write ends the wait, so that producers do not get the space of the reserve file.
     runtime::Event& refused = partitions_.context().lacks_room;
     tasks_.on_stop([&refused] { refused.notify_all(); });
-    tasks_.spawn([this, &refused]() -> Task<void> {
-        while (!tasks_.stopping()) {
-            co_await check();
-            if (tasks_.stopping()) co_return;
-            (void)co_await refused.wait_until(world_.now() + kDiskCheckInterval);
-        }
-    });
+    for (LogDirectory* directory : partitions_.store().all()) {
+        tasks_.spawn([this, &refused, directory]() -> Task<void> {
+            Watched watched{*directory};
+            while (!tasks_.stopping()) {
+                if (!directory->offline_cause()) co_await check(watched);
+                if (tasks_.stopping()) co_return;
+                (void)co_await refused.wait_until(world_.now() + kDiskCheckInterval);
+            }
+        });
+    }
 }
 
-Task<void> DiskWatch::check() {
-    DiskSpace& disk = partitions_.directory().disk();
+Task<void> DiskWatch::check(Watched& watched) {
+    LogDirectory& directory = watched.directory;
+    DiskSpace& disk = directory.disk();
     co_await disk.observe();
     const DiskState state = disk.budget().state();
-    const bool changed = std::exchange(logged_state_, state) != state;
+    const bool changed = std::exchange(watched.logged_state, state) != state;
     if (state == DiskState::kWritable) {
-        if (!disk.budget().is_filling() || world_.now() < next_warning_) co_return;
-        next_warning_ = world_.now() + kDiskWarningInterval;
+        if (!disk.budget().is_filling() || world_.now() < watched.next_warning) co_return;
+        watched.next_warning = world_.now() + kDiskWarningInterval;
         log_.warning("the disk is filling up", {{"state", disk.describe()}});
         co_return;
     }
     if (changed) log_.error("the disk takes no more records", {{"state", disk.describe()}});
     ReplicaContext& replicas = partitions_.context();
-    if (!replicas.reserve_used_up && !disk.budget().has_space_for_internal_topics())
-        replicas.note_full_disk(ReserveAccess::kHalf);
-    if (!replicas.disk_full) replicas.note_full_disk(ReserveAccess::kNone);
-    if (state == DiskState::kFull && disk.budget().facts().free_bytes < kBytesToWorkWith)
+    if (!directory.fullness().is_reserve_used_up && !disk.budget().has_space_for_internal_topics())
+        replicas.note_full_disk(directory, ReserveAccess::kHalf);
+    if (!directory.fullness().is_full) replicas.note_full_disk(directory, ReserveAccess::kNone);
+    if (&directory == &partitions_.directory() && state == DiskState::kFull &&
+        disk.budget().facts().free_bytes < kBytesToWorkWith)
         co_await quorum_.release_reserve();
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// DiskWatch: observes the data directory's disk every second. It logs when the disk is about to be
+// DiskWatch: observes each data directory's disk every second. It logs when the disk is about to be
 // full, and tells replication when it is, so that leaderships move before a producer is refused.
 
 #include "broker/quorum/quorum.hpp"
@@ -15,14 +15,17 @@ class DiskWatch {
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
 
  private:
-    [[nodiscard]] runtime::Task<void> check();
+    struct Watched {
+        LogDirectory& directory;
+        DiskState logged_state = DiskState::kWritable;
+        Instant next_warning = {};
+    };
+    [[nodiscard]] runtime::Task<void> check(Watched& watched);
 
     runtime::World& world_;
     PartitionTable& partitions_;
     quorum::Quorum& quorum_;
     runtime::Log log_;
-    DiskState logged_state_ = DiskState::kWritable;
-    Instant next_warning_;
     runtime::TaskGroup tasks_;
 };
 

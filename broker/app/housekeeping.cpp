@@ -42,11 +42,13 @@ Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
     const WallTime now = partitions_.context().cleanup_time();
-    SetAsideStore& set_aside = partitions_.directory().set_aside_store();
-    // A partition without a leader may need a set-aside log for its repair.
-    if (!set_aside.entries().empty() && partitions_.leaderless().empty())
-        co_await set_aside.expire(config_.cluster.set_aside_retention);
-    co_await set_aside.save_ages();
+    for (LogDirectory* directory : partitions_.store().online()) {
+        SetAsideStore& set_aside = directory->set_aside_store();
+        // A partition without a leader may need a set-aside log for its repair.
+        if (!set_aside.entries().empty() && partitions_.leaderless().empty())
+            co_await set_aside.expire(config_.cluster.set_aside_retention);
+        co_await set_aside.save_ages();
+    }
     co_await hold_.look_at_disk();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;
@@ -80,7 +82,8 @@ const std::vector<TopicPartition>& Housekeeping::under_replicated() {
 
 // Failures are left to run_once() to log, which does not repeat them every second.
 Task<void> Housekeeping::free_space() {
-    const bool full = partitions_.context().disk_full;
+    const auto is_full = [](LogDirectory* directory) { return directory->fullness().is_full; };
+    const bool full = std::ranges::any_of(partitions_.store().online(), is_full);
     std::vector<PartitionPtr> urgent;
     if (full) {
         for (const auto& [id, partition] : partitions_.all()) urgent.push_back(partition);
@@ -97,8 +100,10 @@ Task<void> Housekeeping::free_space() {
         (void)co_await expire(partition, now);
         if (full && !partition->closed()) (void)co_await partition->log().delete_emptied_segment();
     }
-    LogDirectory& directory = partitions_.directory();
-    if (full || directory.disk().budget().is_filling()) co_await directory.remove_deleted_now();
+    for (LogDirectory* directory : partitions_.store().online()) {
+        if (is_full(directory) || directory->disk().budget().is_filling())
+            co_await directory->remove_deleted_now();
+    }
 }
 
 Task<Status> Housekeeping::expire(PartitionPtr partition, WallTime now) {

@@ -72,7 +72,7 @@ BrokerRegistrationRequest BrokerLifecycle::registration() const {
     }
     request.rack.reset();
     if (!config_.cluster.rack.empty()) request.rack = config_.cluster.rack;
-    request.log_dirs = {identity_.directory_id};
+    request.log_dirs = identity_.directory_ids;
     for (const KnownFeature& known : kKnownFeatures) {
         auto& feature = request.features.emplace_back();
         feature.name = known.name;

@@ -19,7 +19,7 @@ namespace sealane::broker {
 // What a registration says of this node besides its configuration.
 struct NodeIdentity {
     std::string cluster_id;
-    Uuid directory_id;
+    std::vector<Uuid> directory_ids;
     // Of the last registration, when the data directory was closed well; -1: it was not.
     BrokerEpoch previous_epoch = kNoBrokerEpoch;
     std::vector<BrokerState::Listener> listeners;  // as clients reach them

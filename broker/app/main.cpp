@@ -168,7 +168,7 @@ Result<broker::BrokerConfig> read_config(
     auto config = broker::parse_broker_config(text, config_name(), host.data(), sources, overlay);
     file.use(std::move(text));
     if (config && !config->ignored_keys.empty()) warn_of(config->ignored_keys);
-    if (config) warn_of_unused_volume(overlay, config->log_dir);
+    if (config && config->log_dirs().size() == 1) warn_of_unused_volume(overlay, config->log_dir);
     return config;
 }
 
@@ -322,8 +322,10 @@ Status check_owner(const std::string& log_dir) {
 Task<int> recover_quorum(
     runtime::World& world, const broker::BrokerConfig& config, asio_runtime::StopSignal& stop
 ) {
-    if (const Status owned = check_owner(config.log_dir); !owned)
-        co_return complain(owned.error(), kWrongUse);
+    for (const std::string& path : config.log_dirs()) {
+        if (const Status owned = check_owner(path); !owned)
+            co_return complain(owned.error(), kWrongUse);
+    }
     broker::Broker broker(world, config);
     const Status done = co_await broker.recover_quorum([&stop](const std::string& report) {
         return !stop.requested() && confirm_recovery(report);

@@ -41,10 +41,12 @@ NodeHealth::Condition condition_of(std::string_view kind, std::string message = 
 
 // Names the first few directories of one kind of condition.
 void add_set_aside(
-    std::vector<NodeHealth::Condition>& conditions, const Services& services, std::string_view kind
+    std::vector<NodeHealth::Condition>& conditions,
+    const Services& services,
+    const SetAsideStore& store,
+    std::string_view kind
 ) {
     constexpr std::size_t kNamed = 5;
-    const SetAsideStore& store = services.partitions.directory().set_aside_store();
     std::size_t count = 0;
     for (const SetAsideStore::Entry& entry : store.entries()) {
         const bool is_lost = entry.reason.kind == SetAsideKind::kLost;
@@ -72,6 +74,23 @@ void add_set_aside(
     }
     if (count > kNamed)
         conditions.back().message += concat(", and ", count - kNamed, " more beside it");
+}
+
+Status check_writable(LogDirectory& directory) {
+    const DiskSpace& disk = directory.disk();
+    if (disk.budget().state() != DiskState::kWritable) {
+        const bool used_up = directory.fullness().is_reserve_used_up &&
+                             disk.budget().state() != DiskState::kReadOnly;
+        return fail(
+            ErrorCode::kNoSpace,
+            disk.describe() + (used_up ? "; no space is left for groups and transactions" : "")
+        );
+    }
+    if (!directory.fullness().is_full) return {};
+    return fail(
+        ErrorCode::kNoSpace,
+        "the disk refused a write and has not passed its next test yet; " + disk.describe()
+    );
 }
 
 // A recovery leaves one voter, and the quorum does not miss the others.
@@ -184,20 +203,9 @@ Status NodeHealth::check_replicas() const {
 }
 
 Status NodeHealth::check_disk() const {
-    const DiskSpace& disk = services_.partitions.directory().disk();
-    if (disk.budget().state() != DiskState::kWritable) {
-        const bool used_up = services_.partitions.context().reserve_used_up &&
-                             disk.budget().state() != DiskState::kReadOnly;
-        return fail(
-            ErrorCode::kNoSpace,
-            disk.describe() + (used_up ? "; no space is left for groups and transactions" : "")
-        );
-    }
-    if (!services_.partitions.context().disk_full) return {};
-    return fail(
-        ErrorCode::kNoSpace,
-        "the disk refused a write and has not passed its next test yet; " + disk.describe()
-    );
+    for (LogDirectory* directory : services_.partitions.store().online())
+        SEALANE_CHECK(check_writable(*directory));
+    return {};
 }
 
 bool NodeHealth::is_ready() const {
@@ -269,8 +277,10 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
     }
     add_disk_conditions(all);
     add_log_conditions(all);
-    add_set_aside(all, services_, kafka::condition::kRecordsLost);
-    add_set_aside(all, services_, kafka::condition::kRecordsSetAside);
+    for (LogDirectory* directory : services_.partitions.store().online()) {
+        for (const auto kind : {kafka::condition::kRecordsLost, kafka::condition::kRecordsSetAside})
+            add_set_aside(all, services_, directory->set_aside_store(), kind);
+    }
     add_process_conditions(all);
     addresses_.add_conditions(all);
     step_down_.add_conditions(all);
@@ -278,15 +288,17 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
 }
 
 void NodeHealth::add_disk_conditions(std::vector<Condition>& conditions) const {
-    const DiskSpace& disk = services_.partitions.directory().disk();
-    if (const Status writable = check_disk(); !writable) {
-        const bool read_only = disk.budget().state() == DiskState::kReadOnly;
-        conditions.push_back(condition_of(
-            read_only ? kafka::condition::kDiskReadOnly : kafka::condition::kDiskFull,
-            writable.error().detail()
-        ));
-    } else if (disk.budget().is_filling()) {
-        conditions.push_back(condition_of(kafka::condition::kDiskFilling, disk.describe()));
+    for (LogDirectory* directory : services_.partitions.store().online()) {
+        const DiskSpace& disk = directory->disk();
+        if (const Status writable = check_writable(*directory); !writable) {
+            const bool read_only = disk.budget().state() == DiskState::kReadOnly;
+            conditions.push_back(condition_of(
+                read_only ? kafka::condition::kDiskReadOnly : kafka::condition::kDiskFull,
+                writable.error().detail()
+            ));
+        } else if (disk.budget().is_filling()) {
+            conditions.push_back(condition_of(kafka::condition::kDiskFilling, disk.describe()));
+        }
     }
 }
 
@@ -295,10 +307,15 @@ void NodeHealth::add_log_conditions(std::vector<Condition>& conditions) const {
     Condition offline = condition_of(kafka::condition::kLogOffline);
     Condition damaged = condition_of(kafka::condition::kLogDamaged);
     Condition future = condition_of(kafka::condition::kFutureTimestamp);
-    for (const auto& [id, cause] : services_.partitions.failures())
+    for (const auto& [id, cause] : services_.partitions.failures()) {
+        // The condition of the offline disk names these.
+        if (services_.partitions.replica(id)->is_offline() &&
+            services_.partitions.store().awaited() != nullptr)
+            continue;
         add_partition(
             services_.partitions.is_closed_for_repair(id) ? damaged : offline, id, cause.to_string()
         );
+    }
     for (const auto& [id, partition] : services_.partitions.all()) {
         if (partition->closed()) continue;
         const PartitionLog& log = partition->log();
@@ -350,10 +367,12 @@ void NodeHealth::collect(runtime::MetricSink& sink) const {
     for (const auto& [id, partition] : services_.partitions.all()) {
         if (partition->leads() && partition->log().future_record()) ++held_back;
     }
-    const auto lost = std::ranges::count_if(
-        services_.partitions.directory().set_aside_store().entries(),
-        [](const auto& entry) { return entry.reason.kind == SetAsideKind::kLost; }
-    );
+    std::ptrdiff_t lost = 0;
+    for (LogDirectory* directory : services_.partitions.store().online())
+        lost +=
+            std::ranges::count_if(directory->set_aside_store().entries(), [](const auto& entry) {
+                return entry.reason.kind == SetAsideKind::kLost;
+            });
     sink.gauge(
         "sealane_log_lost_record_sets",
         "Set-aside directories with records that their partition has lost.",

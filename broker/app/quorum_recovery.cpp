@@ -217,7 +217,9 @@ BrokerIds lost_voters(const Situation& found) {
     for (const auto& [id, voter] : found.voters.nodes()) {
         if (id == found.self.id) continue;
         const BrokerState* broker = found.image.broker(id);
-        const quorum::ReplicaKey disk{id, broker ? broker->directory() : voter.key.directory};
+        const quorum::ReplicaKey disk{
+            id, broker && !broker->log_dirs.empty() ? broker->log_dirs.front() : voter.key.directory
+        };
         const auto view = found.running.find(id);
         if (view == found.running.end() || !disk.fits(view->second.node.key)) lost.push_back(id);
     }
@@ -308,6 +310,7 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
 void commit_last_replicas(LogDirectory& directory, const std::vector<TopicPartition>& partitions) {
     LogDirectory::HighWatermarks ends;
     for (const TopicPartition& id : partitions) {
+        if (directory.find(id) == nullptr) continue;
         PartitionLog& log = *directory.find(id);
         log.trust_to(log.end_offset());
         ends.emplace(id, log.end_offset());
@@ -319,7 +322,7 @@ void commit_last_replicas(LogDirectory& directory, const std::vector<TopicPartit
 
 Task<Status> recover_quorum(
     runtime::World& world,
-    LogDirectory& directory,
+    LogStore& store,
     Peers& peers,
     quorum::QuorumConfig config,
     std::function<bool(const std::string&)> confirm
@@ -334,6 +337,15 @@ Task<Status> recover_quorum(
             "file"
         );
     }
+    if (const LogDirectory* offline = store.awaited()) {
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "the data directory " + offline->path() +
+                " is offline, so the recovery would give up its replicas. Mount its disk. If that "
+                "is lost, put an empty directory with a file named accept-loss in its place"
+        );
+    }
+    LogDirectory& directory = store.directory();
     SEALANE_CO_TRY(Situation found, co_await read_situation(world.files(), directory, config));
     co_await ask_voters(world, peers, config, found);
     co_await ask_other_brokers(world, peers, config, found);
@@ -346,8 +358,11 @@ Task<Status> recover_quorum(
         {},
         generation - quorum::generation_of(found.stored.end.epoch)
     };
-    for (const auto& [id, log] : directory.logs()) {
-        if (id != metadata_partition() && !log->offline_cause()) facts.logs[id] = log->topic_id();
+    for (const LogDirectory* one : store.online()) {
+        for (const auto& [id, log] : one->logs()) {
+            if (id != metadata_partition() && !log->offline_cause())
+                facts.logs[id] = log->topic_id();
+        }
     }
     SEALANE_CO_TRY(const RecoveryPlan plan, plan_recovery(found.image, facts));
     if (!confirm(report(found, facts.lost, plan))) co_return fail(Error::stopped());
@@ -370,7 +385,7 @@ Task<Status> recover_quorum(
     }
     const Offset start = first.id.end;
     SEALANE_CO_CHECK(co_await quorum::begin_generation(world, path, std::move(first)));
-    commit_last_replicas(directory, plan.last_replicas);
+    for (LogDirectory* one : store.online()) commit_last_replicas(*one, plan.last_replicas);
     co_return co_await directory.find(metadata_partition())->restart_at(start);
 }
 

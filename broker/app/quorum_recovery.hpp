@@ -2,7 +2,7 @@
 // sealane-broker --recover_quorum: makes a stopped node the only voter of a new generation of the
 // metadata quorum (broker/quorum/generation.hpp), with the metadata that this node holds.
 
-#include "broker/log/log_directory.hpp"
+#include "broker/log/log_store.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/quorum/quorum.hpp"
 
@@ -13,7 +13,7 @@ namespace sealane::broker {
 // None of these errors changes the metadata.
 [[nodiscard]] runtime::Task<Status> recover_quorum(
     runtime::World& world,
-    LogDirectory& directory,
+    LogStore& store,
     Peers& peers,
     quorum::QuorumConfig config,
     std::function<bool(const std::string&)> confirm

@@ -15,7 +15,8 @@ runtime::Task<void> note_restored_volume(
         for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
             if (topic->partitions[i].replicas != std::vector{self->id}) continue;
             const TopicPartition id{name, PartitionId(static_cast<std::int32_t>(i))};
-            const bool is_there = directory.find(id) != nullptr || directory.failed().contains(id);
+            const bool is_there =
+                table.store().holder_of(id) != nullptr || table.store().awaited() != nullptr;
             if (self->is_restored || !is_there) unreplicated.push_back(id);
         }
     }

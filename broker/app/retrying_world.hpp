@@ -6,9 +6,10 @@
 //   It fails with kBusy only after 20 s.
 // - A read-only disk answers kNoSpace, so that everything waits for it as for a full one.
 //
-// It also times the operations that commits wait for, so that a stalled disk is noticed.
+// It also times the operations that commits wait for, so that a stalled disk is noticed. Those on
+// further disks go through their guards instead.
 
-#include "broker/stepdown/disk_timer.hpp"
+#include "broker/disks/disk_guard.hpp"
 #include "common/runtime/http_client.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/world.hpp"
@@ -35,6 +36,8 @@ class RetryingWorld final : public runtime::World,
     [[nodiscard]] std::uint64_t descriptor_waits() const { return descriptor_waits_; }
     [[nodiscard]] std::optional<Instant> last_descriptor_wait() const { return last_wait_; }
     [[nodiscard]] const DiskTimer& disk_timer() const { return disk_timer_; }
+    [[nodiscard]] DiskGuards& guards() { return guards_; }
+    [[nodiscard]] runtime::World& unguarded() { return inner_; }
 
     [[nodiscard]] Instant now() const override { return inner_.now(); }
     [[nodiscard]] WallTime wall() const override { return inner_.wall(); }
@@ -73,12 +76,21 @@ class RetryingWorld final : public runtime::World,
     template <class T>
     runtime::Task<Result<T>> retry(std::function<runtime::Task<Result<T>>()> operation);
 
+    [[nodiscard]] std::shared_ptr<DiskGuard> guard_of(std::string_view path) const;
+    enum class Timing : std::uint8_t { kTimed, kUntimed };
+    // Calls a function of the file system that has `path`.
+    template <class Function, class... Arguments>
+    auto on_disk(
+        Timing timing, Function function, const std::string& path, const Arguments&... arguments
+    );
+
     runtime::World& inner_;
     DiskTimer disk_timer_;
     std::function<bool()> close_idle_file_ = [] { return false; };
     Instant last_deadline_ = Instant::never();
     std::uint64_t descriptor_waits_ = 0;
     std::optional<Instant> last_wait_;
+    DiskGuards guards_;
 };
 
 }  // namespace sealane::broker

@@ -29,7 +29,12 @@ runtime::Task<void> SaturationWatch::run() {
 }
 
 void SaturationWatch::observe(Duration elapsed, Duration cpu_time) {
-    disk_.observe(timer_.was_slow_within(services_.world.now(), elapsed));
+    const Instant now = services_.world.now();
+    disks_[services_.config.log_dir].observe(timer_.was_slow_within(now, elapsed));
+    if (guards_ != nullptr) {
+        for (const auto& guard : *guards_)
+            disks_[guard->path()].observe(guard->timer().was_slow_within(now, elapsed));
+    }
     shard_.observe(cpu_time * 100 > elapsed * kSaturatedShardPercent);
 }
 
@@ -37,11 +42,12 @@ void SaturationWatch::add_conditions(std::vector<Condition>& conditions) const {
     const auto add = [&conditions](std::string_view kind, const std::string& text) {
         conditions.push_back({std::string(kind), text + " during most of the last minute", {}});
     };
-    if (disk_.is_set()) {
+    for (const auto& [path, disk] : disks_) {
+        if (!disk.is_set()) continue;
         add(kafka::condition::kDiskSaturated,
             concat(
                 "the disk of ",
-                services_.config.log_dir,
+                path,
                 " is saturated: reads, writes or syncs waited for over ",
                 to_ms(DiskTimer::kSlow),
                 " ms"
@@ -61,7 +67,7 @@ void SaturationWatch::collect(runtime::MetricSink& sink) const {
     sink.gauge(
         "sealane_broker_disk_saturated",
         "1 if disk operations waited for over 100 ms during most of the last minute.",
-        disk_.is_set() ? 1 : 0
+        std::ranges::any_of(disks_, [](const auto& disk) { return disk.second.is_set(); }) ? 1 : 0
     );
 }
 

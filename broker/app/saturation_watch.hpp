@@ -4,7 +4,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/app/saturation.hpp"
-#include "broker/stepdown/disk_timer.hpp"
+#include "broker/disks/disk_guard.hpp"
 
 namespace sealane::broker {
 
@@ -12,8 +12,8 @@ class SaturationWatch {
  public:
     using Condition = kafka::DescribeLogDirsResponse::Condition;
 
-    SaturationWatch(Services& services, const DiskTimer& timer)
-        : services_(services), timer_(timer) {}
+    SaturationWatch(Services& services, const DiskTimer& timer, const DiskGuards* guards = nullptr)
+        : services_(services), timer_(timer), guards_(guards) {}
 
     void start();
     // Takes the sample of the last `elapsed`, in which shard 0 used `cpu_time`.
@@ -26,7 +26,8 @@ class SaturationWatch {
 
     Services& services_;
     const DiskTimer& timer_;
-    Saturation disk_;
+    const DiskGuards* guards_;
+    std::map<std::string, Saturation> disks_;  // by the path of the data directory
     Saturation shard_;
 };
 

@@ -25,7 +25,7 @@ bool leaves_one_unchecked(
 class StrayFinder {
  public:
     StrayFinder(PartitionTable& table, const StraySearch& search)
-        : directory_(table.directory()),
+        : table_(table),
           search_(search),
           kind_(
               table.history() == PartitionTable::History::kContinued ? SetAsideKind::kDamaged
@@ -33,10 +33,11 @@ class StrayFinder {
           ) {}
 
     void add(const TopicPartition& id) {
-        const PartitionLog* log = directory_.find(id);
+        LogDirectory& directory = table_.directory_of(id);
+        const PartitionLog* log = directory.find(id);
         if (log == nullptr) {
             // The topic ID of a log that did not open is not known.
-            if (search_.before == nullptr && !directory_.is_missing(id)) keep(id, kind_);
+            if (search_.before == nullptr && !directory.is_missing(id)) keep(id, kind_);
             return;
         }
         if (log->log_start_offset() == log->end_offset() && !log->offline_cause()) return;
@@ -48,7 +49,7 @@ class StrayFinder {
             };
             return;
         }
-        if (directory_.is_replaced(id)) return keep(id, kind_);
+        if (directory.is_replaced(id)) return keep(id, kind_);
         Candidate candidate{id};
         if (search_.before != nullptr) {
             const PartitionState* after = search_.after->partition(log->topic_id(), id.partition);
@@ -111,7 +112,7 @@ class StrayFinder {
         if (change.replicas && !has(*change.replicas, search_.node)) one.was_moved = true;
     }
 
-    LogDirectory& directory_;
+    PartitionTable& table_;
     const StraySearch& search_;
     SetAsideKind kind_;
     std::map<Uuid, std::map<PartitionId, Candidate>> candidates_;

@@ -45,17 +45,17 @@ const TopicPartition& metadata_partition() {
     return kPartition;
 }
 
-LogDirectoryConfig directory_config(const BrokerConfig& config) {
+LogDirectoryConfig directory_config(const BrokerConfig& config, const std::string& path) {
     LogDirectoryConfig directory;
-    directory.path = config.log_dir;
+    directory.path = path;
     directory.node_id = config.node_id;
     directory.cluster_id = stored_cluster_id(config.cluster_id);
     directory.default_log = log_config(config.topic_defaults);
     directory.checkpoint_interval = config.checkpoint_interval;
     directory.snapshot_bytes = config.log_snapshot_bytes;
     directory.reserve_bytes = config.disk_reserve_bytes;
-    directory.spare_file = config.log_dir + "/" + metadata_partition().to_string() + "/" +
-                           std::string(quorum::Reserve::kFile);
+    directory.spare_file =
+        path + "/" + metadata_partition().to_string() + "/" + std::string(quorum::Reserve::kFile);
     directory.journal_bytes = static_cast<std::uint64_t>(config.journal_bytes);
     return directory;
 }

@@ -14,7 +14,9 @@ namespace sealane::broker {
 // __cluster_metadata-0.
 [[nodiscard]] const TopicPartition& metadata_partition();
 
-[[nodiscard]] LogDirectoryConfig directory_config(const BrokerConfig& config);
+[[nodiscard]] LogDirectoryConfig directory_config(
+    const BrokerConfig& config, const std::string& path
+);
 [[nodiscard]] LogCacheLimits log_cache_limits(const runtime::ProcessLimits& limits);
 [[nodiscard]] LogSettings metadata_log_settings();
 [[nodiscard]] PeerOptions peer_options(const BrokerConfig& config);

@@ -9,6 +9,7 @@
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/group_admin.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/offsets.hpp"
@@ -376,6 +377,24 @@ void gather(const kafka::OffsetDeleteRequest& request, const auto& response, Cha
 }
 
 void gather(
+    const kafka::AlterReplicaLogDirsRequest& request, const auto& response, ChangeSet& changes
+) {
+    if (!request.lost_dir.empty())
+        changes.add(request.is_replaced ? "disk.replace" : "disk.abandon", request.lost_dir, "");
+    for (const auto& directory : request.dirs)
+        for (const auto& topic : directory.topics)
+            for (const PartitionId index : topic.partitions)
+                changes.add(
+                    "topic.reassign",
+                    topic.name,
+                    concat("partition ", index.value, " to ", directory.path)
+                );
+    for (const auto& topic : response.results)
+        for (const auto& partition : topic.partitions) changes.result(topic.topic_name, partition);
+    changes.fail_all(response.error_code);
+}
+
+void gather(
     const kafka::AlterPartitionReassignmentsRequest& request,
     const auto& response,
     ChangeSet& changes
@@ -509,6 +528,7 @@ EventReader event_reader_of(kafka::ApiKey api) {
         OffsetDeleteRequest,
         InitProducerIdRequest,
         WriteTxnMarkersRequest,
+        AlterReplicaLogDirsRequest,
         AlterPartitionReassignmentsRequest,
         ElectLeadersRequest,
         UpdateFeaturesRequest,

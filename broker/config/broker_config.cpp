@@ -349,14 +349,48 @@ Status check_consumer_groups(const ConsumerGroupOptions& options) {
     return {};
 }
 
+std::string directory_prefix(std::string_view path) {
+    std::string prefix;
+    for (const char letter : std::string(path) + "/")
+        if (letter != '/' || !prefix.ends_with('/')) prefix += letter;
+    return prefix;
+}
+
+Status check_log_dirs(const BrokerConfig& config) {
+    constexpr std::size_t kMostDirectories = 64;
+    const std::vector<std::string> all = config.log_dirs();
+    if (all.size() > kMostDirectories) return bad("log.dirs may name at most 64 directories");
+    for (const std::string& one : all) {
+        for (const std::string& other : all) {
+            if (&one != &other && directory_prefix(other).starts_with(directory_prefix(one)))
+                return bad(
+                    "log.dirs names " + one + " and " + other +
+                    ", which overlap: name one directory on each disk"
+                );
+        }
+    }
+    return {};
+}
+
 }  // namespace
+
+bool is_same_directory(std::string_view one, std::string_view other) {
+    return directory_prefix(one) == directory_prefix(other);
+}
+
+bool DisksConfig::is_cordoned(std::string_view path) const {
+    return std::ranges::any_of(cordoned, [path](const std::string& one) {
+        return one == "*" || is_same_directory(one, path);
+    });
+}
+
+std::vector<std::string> BrokerConfig::log_dirs() const {
+    return disks.log_dirs.empty() && !log_dir.empty() ? std::vector{log_dir} : disks.log_dirs;
+}
 
 Status resolve(BrokerConfig& config) {
     constexpr std::string_view kStandard =
         "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-    // Kafka reads log.dirs as a list, which may end with a comma.
-    if (config.log_dir.ends_with(','))
-        config.log_dir.resize(config.log_dir.find_last_not_of(", ") + 1);
     AuthorizerConfig& authorizer = config.authorizer;
     for (const std::string& viewer : authorizer.viewers)
         if (!viewer.starts_with("User:") || config.may_act_as_broker(viewer) ||
@@ -383,9 +417,7 @@ Status resolve(BrokerConfig& config) {
 Status validate(const BrokerConfig& config) {
     if (config.node_id.value < 0) return bad("node.id must not be negative");
     if (config.log_dir.empty()) return bad("log.dir is needed: the directory of the data");
-    if (config.log_dir.contains(',')) {
-        return bad("log.dirs is " + config.log_dir + ": a broker has one directory here");
-    }
+    SEALANE_CHECK(check_log_dirs(config));
     if (!is_cluster_id(config.cluster_id)) {
         return bad("cluster.id must be at most 255 printable ASCII characters without spaces");
     }

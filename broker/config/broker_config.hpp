@@ -121,12 +121,24 @@ struct ConsumerGroupOptions {
     std::string migration_policy = "bidirectional";
 };
 
+struct DisksConfig {
+    std::vector<std::string> log_dirs;  // empty: only BrokerConfig::log_dir
+    std::string metadata_log_dir;
+    std::vector<std::string> cordoned;  // paths, or "*"
+    Duration stall_timeout = std::chrono::seconds(8);
+    std::int64_t move_bytes = INT64_MAX;  // per second
+
+    [[nodiscard]] bool is_cordoned(std::string_view path) const;
+};
+// Ignores repeated and trailing slashes.
+[[nodiscard]] bool is_same_directory(std::string_view one, std::string_view other);
+
 struct BrokerConfig {
     BrokerId node_id{0};
     ClusterConfig cluster;
     // Empty: taken from meta.properties, or generated once and kept there.
     std::string cluster_id;
-    std::string log_dir;
+    std::string log_dir;  // the directory of the metadata log
     std::vector<ListenerConfig> listeners;
     // Principals as runtime::Peer shows them ("User:CN=..."); both lists may use private APIs.
     std::vector<std::string> super_users;
@@ -171,6 +183,10 @@ struct BrokerConfig {
     std::int32_t offset_metadata_max_bytes = 4096;
     std::optional<runtime::Endpoint> admin_address;  // metrics and health; none: not served
     std::vector<std::string> ignored_keys;           // of the file: they have no meaning here
+    DisksConfig disks;
+
+    // The directories that hold replicas.
+    [[nodiscard]] std::vector<std::string> log_dirs() const;
 
     // Whether `principal` may use the private APIs (keys 1000 and up).
     [[nodiscard]] bool may_use_private_apis(std::string_view principal) const;

@@ -72,12 +72,10 @@ constexpr auto kWithoutMeaning = std::to_array<std::string_view>({
     "metrics.",
     "producer_byte_rate",
     "quota.window.",
-    "replica.alter.log.dirs.io.max.bytes.per.second",
     "replication.quota.",
     "request_percentage",
     "telemetry.max.bytes",
     // What there is not: tiers, share groups, groups of Streams' own protocol, tokens of Kafka.
-    "cordoned.log.dirs",
     "delegation.token.",
     "errors.deadletterqueue.",
     "follower.fetch.last.tiered.offset.enable",

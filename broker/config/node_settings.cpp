@@ -47,6 +47,19 @@ constexpr Place kQueuedBytes{
     .broker = {.load = queued_bytes_of, .store = take_queued_bytes},
 };
 
+SettingValue log_dirs_of(const B& config) {
+    return config.log_dirs();
+}
+Status take_log_dirs(B& config, const SettingValue& value) {
+    auto paths = held<std::vector<std::string>>(value);
+    std::erase(paths, "");
+    config.log_dir = paths.empty() ? "" : paths.front();
+    if (paths.size() == 1) paths.clear();
+    config.disks.log_dirs = std::move(paths);
+    return {};
+}
+constexpr Place kLogDirs{.topic = {}, .broker = {.load = log_dirs_of, .store = take_log_dirs}};
+
 constexpr auto kNodeRows = std::to_array<Setting>({
     {.broker = {{{"node.id"}, {"broker.id"}}},
      .type = Type::kInt,
@@ -58,10 +71,33 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .meaning = "The same text on every node. A single node generates one when it is left out.",
      .place = kAt<&B::cluster_id>},
     {.broker = {{{"log.dirs"}, {"log.dir"}}},
-     .type = Type::kString,
+     .type = Type::kList,
      .required = true,
-     .meaning = "The data directory.",
-     .place = kAt<&B::log_dir>},
+     .meaning = "The data directories, one on each disk.",
+     .place = kLogDirs},
+    {.broker = {{{"metadata.log.dir"}}},
+     .type = Type::kString,
+     .meaning = "Where a new node stores the metadata log. The default is the first of log.dirs.",
+     .place = kAt<&B::disks, &DisksConfig::metadata_log_dir>},
+    {.broker = {{{"cordoned.log.dirs"}}},
+     .type = Type::kList,
+     .dynamic = true,
+     .meaning = "Data directories that get no new replicas while the broker has another one.",
+     .place = kAt<&B::disks, &DisksConfig::cordoned>},
+    {.broker = {{{"replica.alter.log.dirs.io.max.bytes.per.second"}}},
+     .type = Type::kLong,
+     .unit = kBytes,
+     .least = 1,
+     .dynamic = true,
+     .meaning = "Bytes per second that this broker copies between its disks.",
+     .place = kAt<&B::disks, &DisksConfig::move_bytes>},
+    {.broker = {{{"sealane.log.dir.stall.timeout.ms"}}},
+     .type = Type::kLong,
+     .unit = kMillis,
+     .least = 1000,
+     .dynamic = true,
+     .meaning = "One of several disks goes offline when it completes no sync for this long.",
+     .place = kAt<&B::disks, &DisksConfig::stall_timeout>},
     {.broker = {{{"listeners"}}},
      .type = Type::kList,
      .meaning = "Where clients connect, and how: see listeners[].",

@@ -1,6 +1,6 @@
 # Deciders: formats and policies, without I/O.
 sealane_core_library(sealane_broker_log_core
-    SOURCES batch_cleaner.cpp batch_time.cpp checkpoint_plan.cpp checkpoint_text.cpp cleaning_plan.cpp digest_chain.cpp disk_budget.cpp epoch_cache.cpp key_map.cpp
+    SOURCES batch_cleaner.cpp batch_time.cpp checkpoint_plan.cpp checkpoint_text.cpp cleaning_plan.cpp digest_chain.cpp directory_plan.cpp disk_budget.cpp epoch_cache.cpp key_map.cpp
             offset_index.cpp purge_hold.cpp retention_plan.cpp roll_policy.cpp segment_name.cpp stored_record.cpp time_index.cpp
             transaction_remains.cpp verified_runs.cpp epoch_turns.cpp lost_markers.cpp history.cpp history_block.cpp journal_block.cpp journal_plan.cpp
     DEPS sealane_base sealane_kafka_records PkgConfig::XXHASH)
@@ -14,5 +14,5 @@ sealane_library(sealane_broker_log
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
            log_purge.cpp twin_file.cpp cleaned_history.cpp history_file.cpp log_clean_history.cpp stored_history.cpp stored_history_rebuild.cpp
            log_repair.cpp log_repair_transactions.cpp log_survey.cpp segment_writer.cpp set_aside.cpp stored_batches.cpp
-           journal_files.cpp journal_marker.cpp journal_recovery.cpp journal_replay.cpp
+           log_copy.cpp log_directory_move.cpp log_store.cpp journal_files.cpp journal_marker.cpp journal_recovery.cpp journal_replay.cpp
     DEPS sealane_broker_log_core sealane_runtime)

@@ -43,7 +43,10 @@ class Journal {
 
     // Copies what the last process has journaled into the segments of these logs. It fails only if
     // the journal cannot be read. If a log cannot be written, its entries are kept.
-    [[nodiscard]] runtime::Task<Status> recover(std::vector<std::string> log_directories);
+    [[nodiscard]] runtime::Task<Status> recover(
+        std::vector<std::string> log_directories,
+        const std::vector<runtime::DirectoryEntry>& data_directory
+    );
     // The files that recover() expected and did not find.
     [[nodiscard]] const std::vector<std::string>& missing_files() const { return files_.missing(); }
     void start();

@@ -52,9 +52,10 @@ std::string JournalFiles::receipt_of(const std::string& path) const {
     return concat(data_directory(), "/.", path.substr(path.rfind('/') + 1), kReceiptSuffix);
 }
 
-Task<Result<std::vector<JournalHold>>> JournalFiles::load() {
+Task<Result<std::vector<JournalHold>>> JournalFiles::load(
+    const std::vector<runtime::DirectoryEntry>& beside
+) {
     std::map<Offset, std::optional<std::uint64_t>> sizes;
-    SEALANE_CO_TRY(const auto beside, co_await world_.files().list(data_directory()));
     for (const runtime::DirectoryEntry& entry : beside) {
         std::string_view name = entry.name;
         if (!name.starts_with('.') || !name.ends_with(kReceiptSuffix)) continue;
@@ -148,19 +149,25 @@ Task<void> JournalFiles::maintain() {
 }
 
 Task<void> JournalFiles::remove_expired() {
-    for (std::size_t i = files_.size(); i-- > 0;) {
-        if (has_hold(files_[i]) || files_[i]->expires > world_.now()) continue;
-        if (co_await remove(files_[i]->path))
-            files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(i));
-    }
+    std::vector<std::string> expired;
+    for (const JournalHold& file : files_)
+        if (!has_hold(file) && file->expires <= world_.now()) expired.push_back(file->path);
+    (void)co_await remove(std::move(expired));  // the next round tries again
     disk_.note_journal_bytes(bytes());
 }
 
-Task<Status> JournalFiles::remove(std::string path) {
+// The receipts go first, because one without its file means a loss.
+Task<Status> JournalFiles::remove(std::vector<std::string> paths) {
+    if (paths.empty()) co_return Status{};
     auto& fs = world_.files();
-    SEALANE_CO_CHECK(unless_not_found(co_await fs.remove(receipt_of(path))));
+    for (const std::string& path : paths)
+        SEALANE_CO_CHECK(unless_not_found(co_await fs.remove(receipt_of(path))));
     SEALANE_CO_CHECK(co_await fs.sync_directory(data_directory()));
-    co_return unless_not_found(co_await fs.remove(std::move(path)));
+    for (const std::string& path : paths) {
+        SEALANE_CO_CHECK(unless_not_found(co_await fs.remove(path)));
+        std::erase_if(files_, [&path](const JournalHold& file) { return file->path == path; });
+    }
+    co_return Status{};
 }
 
 Task<Status> JournalFiles::create(std::uint64_t size) {
@@ -194,8 +201,9 @@ Task<Status> JournalFiles::create(std::uint64_t size) {
 }
 
 Task<Status> JournalFiles::remove_all() {
-    for (; !files_.empty(); files_.pop_back())
-        SEALANE_CO_CHECK(co_await remove(files_.back()->path));
+    std::vector<std::string> paths;
+    for (const JournalHold& file : files_) paths.push_back(file->path);
+    SEALANE_CO_CHECK(co_await remove(std::move(paths)));
     co_return co_await world_.files().remove_tree(config_.directory);
 }
 

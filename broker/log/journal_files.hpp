@@ -36,7 +36,9 @@ class JournalFiles {
     JournalFiles(runtime::World& world, DiskSpace& disk, JournalConfig config);
 
     // Returns the files that the last process has left. They have expired.
-    [[nodiscard]] runtime::Task<Result<std::vector<JournalHold>>> load();
+    [[nodiscard]] runtime::Task<Result<std::vector<JournalHold>>> load(
+        const std::vector<runtime::DirectoryEntry>& beside
+    );
     // The paths for which load() found a receipt but no file.
     [[nodiscard]] const std::vector<std::string>& missing() const { return missing_; }
     void start();
@@ -55,7 +57,7 @@ class JournalFiles {
     [[nodiscard]] JournalSpace space() const;
     [[nodiscard]] runtime::Task<void> maintain();
     [[nodiscard]] runtime::Task<void> remove_expired();
-    [[nodiscard]] runtime::Task<Status> remove(std::string path);
+    [[nodiscard]] runtime::Task<Status> remove(std::vector<std::string> paths);
     [[nodiscard]] runtime::Task<Status> create(std::uint64_t size);
     [[nodiscard]] std::string data_directory() const;
     [[nodiscard]] std::string receipt_of(const std::string& path) const;

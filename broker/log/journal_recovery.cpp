@@ -9,8 +9,11 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-Task<Status> Journal::recover(std::vector<std::string> log_directories) {
-    SEALANE_CO_TRY(const auto found, co_await files_.load());
+Task<Status> Journal::recover(
+    std::vector<std::string> log_directories,
+    const std::vector<runtime::DirectoryEntry>& data_directory
+) {
+    SEALANE_CO_TRY(const auto found, co_await files_.load(data_directory));
     if (found.empty()) co_return Status{};
     world_.log("log").info("replaying the journal", {{"bytes", files_.bytes()}});
     SEALANE_CO_TRY(

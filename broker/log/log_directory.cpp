@@ -170,12 +170,39 @@ Task<Status> LogDirectory::close() {
     const auto turn = co_await in.turns.take();
     if (in.closed) co_return Status{};
     in.closed = true;
+    if (in.offline_cause) {
+        for (const auto& [partition, log] : std::exchange(in.logs, {})) (void)co_await log->close();
+        in.failed.clear();
+        if (in.opened) (void)co_await in.journal.close();
+        in.promise_file.close();
+        in.lock.reset();
+        co_return Status{};
+    }
     if (!in.opened) co_return Status{};  // not ours: nothing of it was touched
     Status result = co_await in.close_all();
     in.lock.reset();
     co_return result;
 }
 
+void LogDirectory::take_offline(Error cause) {
+    inner_->offline_cause = std::move(cause);
+    fullness_ = {};
+}
+
+void LogDirectory::reset(LogDirectoryConfig config) {
+    Inner& old = *former_.emplace_back(std::move(inner_));
+    SEALANE_ASSERT(old.closed || !old.opened);
+    inner_ = std::make_unique<Inner>(old.world, std::move(config), old.file_cache, old.tail_cache);
+    inner_->current_high_watermarks = std::move(old.current_high_watermarks);
+    fullness_ = {};
+}
+
+const std::optional<Error>& LogDirectory::offline_cause() const {
+    return inner_->offline_cause;
+}
+const LogDirectoryConfig& LogDirectory::config() const {
+    return inner_->config;
+}
 bool LogDirectory::was_clean() const {
     return inner_->clean_stop;
 }
@@ -203,6 +230,10 @@ bool LogDirectory::lacked_checkpoints() const {
 }
 const std::map<TopicPartition, Error>& LogDirectory::failed() const {
     return inner_->failed;
+}
+
+std::size_t LogDirectory::log_count() const {
+    return inner_->logs.size() + inner_->creating.size();
 }
 
 std::uint64_t LogDirectory::size_bytes() const {

@@ -15,6 +15,17 @@ namespace sealane::broker {
 
 struct ClosedLog;
 
+inline constexpr std::string_view kIdentityFile = "meta.properties";
+
+// Set from the first write that did not fit, until FullDisk has found space again. Meanwhile, the
+// directory's replicas stay out of their ISRs. A leader that is about to hand over refuses all
+// appends, so that every request that a producer has in flight goes to the next leader.
+struct DiskFullness {
+    bool is_full = false;
+    // The same for internal topics, which continue in the disk's reserve until then.
+    bool is_reserve_used_up = false;
+};
+
 struct LogDirectoryConfig {
     std::string path;
     BrokerId node_id{1};
@@ -31,6 +42,9 @@ struct LogDirectoryConfig {
     // so that recovery may begin there. Slow logs: checkpoint_plan.hpp.
     std::uint64_t snapshot_bytes = 256U << 20U;
     Duration promise_interval = 200ms;  // of the file that says what is durable; zero: never
+    std::size_t directory_count = 1;    // of the broker; they share its file descriptors
+    bool takes_replicas = true;         // false if log.dirs does not name it
+    Uuid last_id;                       // the directory's ID until open() has read or created one
 };
 
 // What to open a partition with; asked once for every directory found.
@@ -103,6 +117,32 @@ class LogDirectory : public runtime::MetricSource {
     // Closes all logs and notes the clean stop.
     [[nodiscard]] runtime::Task<Status> close();
 
+    // Where the files of a log that moves to this directory are collected.
+    [[nodiscard]] std::string future_path(const TopicPartition& partition) const;
+    // The logs that have such a directory. Call it after open().
+    [[nodiscard]] runtime::Task<std::vector<TopicPartition>> find_future_logs();
+    // Closes a log for a move, and lists it in failed(). Returns its end offset.
+    [[nodiscard]] runtime::Task<Result<Offset>> unload_for_move(TopicPartition partition);
+    // Opens the synced copy in future_path() of a log that was closed at `end`. After a failure,
+    // the caller must remove the partition here.
+    [[nodiscard]] runtime::Task<Result<PartitionLog*>> adopt(
+        TopicPartition partition, LogSettings settings, Offset end, std::optional<Offset> committed
+    );
+
+    // The disk has failed or is absent. The owner of the logs closes the directory next, which then
+    // writes no checkpoint, and forgets them.
+    void take_offline(Error cause);
+    [[nodiscard]] const std::optional<Error>& offline_cause() const;
+    // Makes a closed or unopened directory a new one, which open() can open.
+    void reset(LogDirectoryConfig config);
+    [[nodiscard]] const LogDirectoryConfig& config() const;
+    [[nodiscard]] const std::string& path() const { return config().path; }
+    [[nodiscard]] DiskFullness& fullness() { return fullness_; }
+    // Whether the log is open here, or listed in failed().
+    [[nodiscard]] bool holds(const TopicPartition& partition) const {
+        return logs().contains(partition) || failed().contains(partition);
+    }
+
     // Whether the last process closed every log, and the broker epoch that it noted (-1: none).
     [[nodiscard]] bool was_clean() const;
     [[nodiscard]] std::int64_t previous_broker_epoch() const;
@@ -121,12 +161,15 @@ class LogDirectory : public runtime::MetricSource {
     // disk, or put back after the partition had continued without it.
     [[nodiscard]] bool is_replaced(const TopicPartition& partition) const;
     void accept_replacement(const TopicPartition& partition);
+    [[nodiscard]] std::size_t log_count() const;  // including those that are being created
     [[nodiscard]] std::uint64_t size_bytes() const;
     void collect(runtime::MetricSink& sink) const override;
 
  private:
     struct Inner;
     std::unique_ptr<Inner> inner_;
+    std::vector<std::unique_ptr<Inner>> former_;  // a caller may still wait for one of these
+    DiskFullness fullness_;
 };
 
 }  // namespace sealane::broker

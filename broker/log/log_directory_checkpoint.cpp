@@ -12,13 +12,10 @@ namespace sealane::broker {
 using runtime::Task;
 
 namespace {
-constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
 constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint";
-constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
 // Fewer bytes are read again sooner than snapshots are written and read.
 constexpr std::uint64_t kWorthSnapshots = 64U << 10U;
 constexpr std::ptrdiff_t kFewLogs = 64;
-constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 }  // namespace
 
 Task<Status> LogDirectory::Inner::write_offsets(
@@ -62,6 +59,12 @@ Task<Status> LogDirectory::Inner::write_high_watermarks() {
     marks.insert(high_watermarks.begin(), high_watermarks.end());
     std::erase_if(marks, [](const auto& mark) { return mark.second == kNoOffset; });
     co_return co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
+}
+
+Task<Status> LogDirectory::Inner::add_high_watermark(TopicPartition partition, Offset committed) {
+    OffsetCheckpoint marks = high_watermarks;
+    marks[std::move(partition)] = committed;
+    return write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
 }
 
 // A hint only: leaders find the high watermark again.

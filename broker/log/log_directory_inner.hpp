@@ -20,6 +20,9 @@ namespace sealane::broker {
 struct LogDirectory::Inner {
     // From so many on, what counts is the number of files and syncs, not their bytes.
     static constexpr std::size_t kManyLogs = 256;
+    static constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
+    static constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
+    static constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 
     Inner(runtime::World& with, LogDirectoryConfig how, FileCache& files, TailCache& tails);
 
@@ -28,7 +31,9 @@ struct LogDirectory::Inner {
     runtime::Task<Status> check_identity();
     runtime::Task<Status> note_journal(bool exists);
     runtime::Task<Status> note_missing_journal(std::vector<TopicPartition> partitions);
-    runtime::Task<Status> replay_journal(std::vector<TopicPartition> partitions);
+    runtime::Task<Status> replay_journal(
+        std::vector<TopicPartition> partitions, const std::vector<runtime::DirectoryEntry>& entries
+    );
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);
     void note_missing_logs();
@@ -57,6 +62,7 @@ struct LogDirectory::Inner {
     runtime::Task<Status> write_checkpoint(OffsetCheckpoint points);
     runtime::Task<void> keep_checkpointing();
     runtime::Task<Status> write_high_watermarks();
+    runtime::Task<Status> add_high_watermark(TopicPartition partition, Offset committed);
     runtime::Task<Status> read_high_watermarks();
     runtime::Task<Status> read_identities();
     runtime::Task<Status> write_identities();
@@ -121,6 +127,7 @@ struct LogDirectory::Inner {
     bool lacked_checkpoints = false;
     std::int64_t previous_broker_epoch = -1;  // of the clean stop
     std::int64_t broker_epoch = -1;           // noted at the next one
+    std::optional<Error> offline_cause;
     bool opened = false;
     bool closed = false;
     std::map<TopicPartition, std::unique_ptr<PartitionLog>> logs;

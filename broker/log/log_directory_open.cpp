@@ -15,12 +15,8 @@ using runtime::Task;
 
 namespace {
 constexpr std::string_view kLockFile = ".lock";
-constexpr std::string_view kIdentityFile = "meta.properties";
-constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
-constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
 constexpr std::string_view kDurableOffsetsFile = "durable-offset-checkpoint";
 constexpr std::string_view kJournalDirectory = "journal";
-constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 
 Uuid fresh_id(runtime::World& world) {
     // Reserved ids are small numbers; a leading '-' would look like an option on command lines.
@@ -48,10 +44,12 @@ LogDirectory::Inner::Inner(
           disk,
           {.directory = path(kJournalDirectory),
            .max_bytes = config.journal_bytes,
-           .max_logs = file_cache.descriptors() / 2,
+           .max_logs = file_cache.descriptors() / 2 / config.directory_count,
            .announce = [this] { return note_journal(true); }}
       ),
-      promise_file(world.files(), path(kDurableOffsetsFile)) {}
+      promise_file(world.files(), path(kDurableOffsetsFile)) {
+    identity.directory_id = config.last_id;
+}
 
 Task<Status> LogDirectory::Inner::take_lock() {
     auto taken = co_await world.files().lock(path(kLockFile));
@@ -141,7 +139,9 @@ Task<Status> LogDirectory::Inner::note_missing_journal(std::vector<TopicPartitio
     co_return Status{};
 }
 
-Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> partitions) {
+Task<Status> LogDirectory::Inner::replay_journal(
+    std::vector<TopicPartition> partitions, const std::vector<runtime::DirectoryEntry>& entries
+) {
     std::set<std::string> directories;
     for (const TopicPartition& partition : partitions)
         directories.insert(path(partition.to_string()));
@@ -149,7 +149,8 @@ Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> par
     for (const auto& [partition, offset] : promises)
         directories.insert(path(partition.to_string()));
     world.files().gather_syncs(partitions.size() >= kManyLogs);
-    const Status replayed = co_await journal.recover({directories.begin(), directories.end()});
+    const Status replayed =
+        co_await journal.recover({directories.begin(), directories.end()}, entries);
     world.files().gather_syncs(false);
     SEALANE_CO_CHECK(replayed);
     // On a full disk, the broker's log is the only record of it.
@@ -232,7 +233,7 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
             co_await set_aside.load(entry.name);
         }
     }
-    SEALANE_CO_CHECK(co_await replay_journal(to_open));
+    SEALANE_CO_CHECK(co_await replay_journal(to_open, entries));
     opened = true;
     co_await for_all_logs(std::move(to_open), [this, &settings_of](TopicPartition partition) {
         return open_one(std::move(partition), settings_of);

@@ -3,11 +3,21 @@
 
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/log_store.hpp"
+#include "common/runtime/labelled_sink.hpp"
 
 namespace sealane::broker {
 
 void LogStore::collect(runtime::MetricSink& sink) const {
-    directory_.collect(sink);
+    for (const LogDirectory* one : listed_) {
+        runtime::LabelledSink labelled(sink, "log_dir", one->path());
+        if (!one->offline_cause()) one->collect(has_several() ? labelled : sink);
+        sink.gauge(
+            "sealane_disk_offline",
+            "1 when the data directory has failed or is absent.",
+            one->offline_cause() ? 1 : 0,
+            {{"log_dir", one->path()}}
+        );
+    }
     const auto open = static_cast<double>(file_cache_.open_files());
     sink.gauge("sealane_log_open_files", "Open segment and index files.", open);
     const auto cached = static_cast<double>(tail_cache_.bytes());

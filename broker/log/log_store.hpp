@@ -1,10 +1,12 @@
 #pragma once
-// LogStore: the storage of a broker. It owns the data directory, and the caches whose limits are
-// those of the process. Space, failure, checkpoints and the journal belong to the directory.
+// LogStore: the storage of a broker. It owns the data directories, and the caches whose limits are
+// those of the process. Space, failure, checkpoints and the journal belong to a directory.
 
 #include "broker/log/file_cache.hpp"
 #include "broker/log/log_directory.hpp"
 #include "broker/log/tail_cache.hpp"
+
+#include <set>
 
 namespace sealane::broker {
 
@@ -17,20 +19,45 @@ struct LogCacheLimits {
 
 class LogStore : public runtime::MetricSource {
  public:
-    LogStore(runtime::World& world, LogDirectoryConfig directory, const LogCacheLimits& limits = {})
-        : file_cache_(world.files(), limits.max_idle_files, limits.descriptors),
-          tail_cache_(limits.tail_bytes, limits.tail_bytes_per_log),
-          directory_(world, std::move(directory), file_cache_, tail_cache_) {}
+    LogStore(
+        runtime::World& world, LogDirectoryConfig directory, const LogCacheLimits& limits = {}
+    );
 
-    [[nodiscard]] LogDirectory& directory() { return directory_; }
+    // The directory of the metadata log. It is the first one, and never goes offline.
+    [[nodiscard]] LogDirectory& directory() { return *owned_.front(); }
+    LogDirectory& add(LogDirectoryConfig config);
+    // A removed directory is no longer listed, but references to it stay valid.
+    void remove(LogDirectory& directory) { std::erase(listed_, &directory); }
+    [[nodiscard]] std::vector<LogDirectory*> all() const { return listed_; }
+    [[nodiscard]] std::vector<LogDirectory*> online() const;
+    // Whether the broker has had more than one directory since its start.
+    [[nodiscard]] bool has_several() const { return owned_.size() > 1; }
+    // A number that stays the same while the broker runs.
+    [[nodiscard]] std::size_t index_of(const LogDirectory& directory) const;
+    // These two return null if no online directory matches.
+    [[nodiscard]] LogDirectory* holder_of(const TopicPartition& partition) const;
+    [[nodiscard]] LogDirectory* with_id(const Uuid& id) const;
+    // An offline directory whose replicas no operator has given up, or null.
+    [[nodiscard]] const LogDirectory* awaited() const;
+    void set_lost(const LogDirectory& directory, bool is_lost);
+    [[nodiscard]] bool is_lost(const LogDirectory& directory) const {
+        return lost_.contains(&directory);
+    }
+    // Whether one and the same process closed all directories that had been in use.
+    [[nodiscard]] bool was_clean() const;
+    void note_new(const LogDirectory& directory) { new_.insert(&directory); }
     // Gives a descriptor back to the process. Returns false if every open file is in use.
     bool close_idle_file() { return file_cache_.close_least_recent(); }
     void collect(runtime::MetricSink& sink) const override;
 
  private:
+    runtime::World& world_;
     FileCache file_cache_;
     TailCache tail_cache_;
-    LogDirectory directory_;
+    std::vector<std::unique_ptr<LogDirectory>> owned_;
+    std::vector<LogDirectory*> listed_;
+    std::set<const LogDirectory*> lost_;
+    std::set<const LogDirectory*> new_;
 };
 
 }  // namespace sealane::broker

@@ -22,6 +22,8 @@ class TwinFile {
     // `text` is durable when it succeeds; when it fails, it or what was there before. One at a
     // time.
     [[nodiscard]] runtime::Task<Status> write(std::string text);
+    // Releases the descriptor. No write may be in flight.
+    void close() { file_.reset(); }
 
  private:
     [[nodiscard]] runtime::Task<Status> write_new(std::string text);

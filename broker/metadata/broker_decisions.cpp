@@ -138,6 +138,9 @@ Result<RegistrationDecision> register_broker(
     SEALANE_CHECK(check_registration(image, request));
     RegistrationDecision decision{.records = {}, .epoch = next_epoch};
     const bool same_disks = old == nullptr || brings_all_disks(request, *old);
+    const bool keeps_a_disk =
+        same_disks ||
+        std::ranges::find_first_of(old->log_dirs, request.log_dirs) != old->log_dirs.end();
     const bool clean = old != nullptr && request.previous_broker_epoch == old->epoch;
     // The note of a clean stop is removed at the next start, so only a snapshot brings it back.
     const bool is_restored = old != nullptr && request.previous_broker_epoch != kNoBrokerEpoch &&
@@ -152,9 +155,9 @@ Result<RegistrationDecision> register_broker(
         request.broker_id,
         [&](const TopicRules& rules, const PartitionState& state) {
             const auto directory = state.directory_of(request.broker_id);
-            const bool has_it = !directory || contains(request.log_dirs, *directory);
-            if ((!same_disks || !has_it) && !SEALANE_MUTANT("empty-disk-in-sync"))
-                return Departure::kEmpty;
+            const bool has_it =
+                directory ? keeps_a_disk && contains(request.log_dirs, *directory) : same_disks;
+            if (!has_it && !SEALANE_MUTANT("empty-disk-in-sync")) return Departure::kEmpty;
             if (is_restored && state.replicas.size() > 1) return Departure::kEmpty;
             // What was synced before it was acknowledged is still there.
             return clean || rules.flush == FlushMode::kSynced ? Departure::kWithLog
@@ -264,6 +267,9 @@ Result<Records> assign_directory(
         change.remove(asked.broker, Departure::kDamaged);
         change.raise_leader_epoch();
     }
+    // A leader that has reopened its log on another disk needs its coordinators loaded again.
+    if (broker->log_dirs.size() > 1 && state->leader == asked.broker && is_real_directory(known))
+        change.raise_leader_epoch();
     auto record = change.build(asked.topic, asked.partition);
     return record ? Records{*std::move(record)} : Records{};
 }

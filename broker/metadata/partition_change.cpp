@@ -243,7 +243,10 @@ void PartitionChange::settle_last_known() {
 void PartitionChange::settle_directories() {
     for (const BrokerId joins : without(next_.isr, now_.isr)) {
         const BrokerState* broker = active_.image.broker(joins);
-        if (broker != nullptr) set_directory(joins, broker->directory());
+        if (broker == nullptr) continue;
+        // A broker with several directories reports which one has the replica.
+        if (broker->log_dirs.size() < 2 || next_.has_lost_log(joins))
+            set_directory(joins, broker->directory());
     }
 }
 

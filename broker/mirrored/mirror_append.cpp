@@ -184,7 +184,7 @@ Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
     };
     Services& broker = target.mirror.broker;
     SEALANE_CO_CHECK(co_await set_aside_records(
-        broker.partitions.directory(), target.partition, partition.log_start(), reason, broker.tasks
+        partition.directory(), target.partition, partition.log_start(), reason, broker.tasks
     ));
     SEALANE_CO_CHECK(target.check());
     SEALANE_CO_CHECK(co_await partition.restart_at(Offset(0)));

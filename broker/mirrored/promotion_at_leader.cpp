@@ -96,7 +96,7 @@ Task<Status> set_unsalvaged_aside(MirrorServices& mirror, PartitionPtr partition
     };
     Services& broker = mirror.broker;
     co_return co_await set_aside_records(
-        broker.partitions.directory(), partition, from, reason, broker.tasks
+        partition->directory(), partition, from, reason, broker.tasks
     );
 }
 

@@ -24,11 +24,20 @@ RetentionHold::RetentionHold(Services& services)
     : broker_(services), log_(services.world.log("broker.mirrored")) {}
 
 Task<void> RetentionHold::look_at_disk() {
-    std::uint64_t taken = 0;
+    std::map<const LogDirectory*, std::uint64_t> taken;
     for (const auto& [id, partition] : broker_.partitions.all())
-        if (!partition->closed()) taken += partition->log().size_bytes();
-    const auto free = co_await broker_.world.files().free_bytes(broker_.config.log_dir);
-    waits_ = share_that_waits(waits_, taken, free.value_or(0));
+        if (!partition->closed()) taken[&partition->directory()] += partition->log().size_bytes();
+    for (const LogDirectory* directory : broker_.partitions.store().online()) {
+        const auto free = co_await broker_.world.files().free_bytes(directory->path());
+        shares_.insert_or_assign(
+            directory, share_that_waits(share_of(*directory), taken[directory], free.value_or(0))
+        );
+    }
+}
+
+double RetentionHold::share_of(const LogDirectory& directory) const {
+    const auto found = shares_.find(&directory);
+    return found == shares_.end() ? 1 : found->second;
 }
 
 std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
@@ -39,12 +48,12 @@ std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
 
 // The pair's other cluster may have taken over and changed the settings, and this one may have the
 // only copy of its last records. A disk that runs full would keep it from rejoining, however.
-bool RetentionHold::awaits_primary(const Partition& partition) const {
+bool RetentionHold::ashareprimary(const Partition& partition) const {
     const std::string& topic = partition.id().topic;
     const auto has_topic = [&topic](const ListenerConfig& listener) {
         return listener.pair && listener.pair->has_topic(topic);
     };
-    return waits_ == 1 && !partition.disk_full() &&
+    return share_of(partition.directory()) == 1 && !partition.disk_full() &&
            std::ranges::any_of(broker_.config.listeners, has_topic) && !broker_.is_replica(topic) &&
            (broker_.is_fenced(topic) || !broker_.may_acknowledge(*broker_.metadata.image(), topic));
 }
@@ -53,15 +62,16 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     // A pair's standby only frees the segments below the log start that its primary has set.
     if (!partition->closed() &&
         (follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic) ||
-         awaits_primary(*partition)))
+         ashareprimary(*partition)))
         co_return co_await partition->log().apply_retention(now, partition->log_start());
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
+    const double share = share_of(partition->directory());
     LogHold hold;
-    if (carried && waits_ > 0 && config.hold_ms > 0 && !partition->closed()) {
+    if (carried && share > 0 && config.hold_ms > 0 && !partition->closed()) {
         hold = {*carried, config.hold_ms, config.hold_bytes};
         const auto size = static_cast<double>(partition->log().size_bytes());
-        if (waits_ < 1) hold.bytes = std::min(hold.bytes, static_cast<std::int64_t>(size * waits_));
+        if (share < 1) hold.bytes = std::min(hold.bytes, static_cast<std::int64_t>(size * share));
     }
     const auto gone = co_await partition->apply_retention(now, hold);
     const bool lost =
@@ -72,7 +82,7 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
             {{"partition", partition->id().to_string()},
              {"carried", *carried},
              {"log_start", partition->log_start()},
-             {"disk", waits_ == 1 ? "has room" : "is nearly full"}}
+             {"disk", share == 1 ? "has room" : "is nearly full"}}
         );
     co_return gone;
 }
@@ -92,7 +102,9 @@ bool RetentionHold::has_current_settings(const std::string& link) const {
 
 // Neither a standby's outdated setting nor its own default may compact what the primary keeps.
 bool RetentionHold::may_compact(const Partition& partition) const {
-    if (awaits_primary(partition)) return false;
+    if (ashareprimary(partition)) return false;
+    // A move to another disk would have to copy the cleaned segments again.
+    if (broker_.partitions.is_being_copied(partition.id())) return false;
     const auto image = broker_.metadata.image();
     const LinkTable& links = links_.at(image);
     const auto topic = image->topic(partition.id().topic);

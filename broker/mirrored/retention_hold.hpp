@@ -29,6 +29,8 @@ class RetentionHold final : public runtime::MetricSource {
         Instant last = {};
     };
     [[nodiscard]] bool has_current_settings(const std::string& link) const;
+    // How much of a log may wait. It is less than 1 while its disk runs full.
+    [[nodiscard]] double share_of(const LogDirectory& directory) const;
     [[nodiscard]] bool awaits_primary(const Partition& partition) const;
     // Below it every link has what it takes; nothing: no link waits for the partition.
     [[nodiscard]] std::optional<Offset> carried(const Partition& partition) const;
@@ -38,7 +40,7 @@ class RetentionHold final : public runtime::MetricSource {
     mutable HoldView view_;
     mutable LinkView links_;
     mutable std::map<std::string, Contact> contacts_;  // by link
-    double waits_ = 1;  // how much of a log may: less while the disk runs full
+    std::map<const LogDirectory*, double> shares_;
 };
 
 }  // namespace sealane::broker

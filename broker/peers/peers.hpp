@@ -34,7 +34,15 @@ enum class PeerLane : std::uint8_t {
     kTransactions,  // questions to transaction coordinators: short
     kMarkers,       // transaction markers, which wait for replication
     kAudit,         // audit events, for which no other request may wait
+    kSecondDisk,    // this and the following numbers: as kReplication, for further data directories
 };
+
+[[nodiscard]] inline PeerLane replication_lane(std::size_t directory_index) {
+    if (directory_index == 0) return PeerLane::kReplication;
+    return PeerLane{static_cast<std::uint8_t>(
+        static_cast<std::size_t>(PeerLane::kSecondDisk) + directory_index - 1
+    )};
+}
 
 struct PeerOptions {
     std::string client_id;

@@ -24,12 +24,12 @@ constexpr std::string_view kTrialFile = "/room-trial.tmp";
 FullDisk::FullDisk(
     runtime::World& world,
     PartitionTable& table,
-    const ReplicationConfig& config,
+    LogDirectory& directory,
     const ReplicationPorts& ports
 )
     : world_(world),
       table_(table),
-      config_(config),
+      directory_(directory),
       ports_(ports),
       log_(world.log("broker.replication")),
       tasks_(world) {}
@@ -45,10 +45,10 @@ Task<void> FullDisk::stop() {
 
 Task<void> FullDisk::run() {
     // A crash may have left it.
-    (void)co_await world_.files().remove(config_.directory + std::string(kTrialFile));
+    (void)co_await world_.files().remove(directory_.path() + std::string(kTrialFile));
     runtime::Event& told = table_.context().lacks_room;
     while (!tasks_.stopping()) {
-        if (!table_.context().disk_full) {
+        if (!directory_.fullness().is_full) {
             (void)co_await told.wait_until(Instant::never());
             continue;
         }
@@ -69,7 +69,7 @@ Task<void> FullDisk::run() {
 
 std::vector<PartitionPtr> FullDisk::waiting() const {
     std::vector<PartitionPtr> all;
-    if (!table_.context().disk_full) return all;
+    if (!directory_.fullness().is_full) return all;
     for (const auto& [id, partition] : table_.all()) {
         if (partition->disk_full() && partition->replica_count() > 1 && !partition->closed())
             all.push_back(partition);
@@ -125,32 +125,32 @@ Task<void> FullDisk::leave(AlterPartitionRequest request) {
 }
 
 Task<void> FullDisk::try_disk() {
-    ReplicaContext& context = table_.context();
-    co_await table_.directory().disk().observe();
+    DiskFullness& fullness = directory_.fullness();
+    co_await directory_.disk().observe();
     const Status fits = co_await check_space_for_records();
     pace_.on_tried(world_.now(), fits ? FullDiskPace::Found::kRoom : FullDiskPace::Found::kNone);
     if (fits) {
         log_.info("the disk has room again", {{"replicas", waiting().size()}});
-        context.disk_full = false;
+        fullness.is_full = false;
     } else {
         log_.debug("the disk is still full", {{"error", fits.error()}});
-        if (!context.reserve_used_up || !co_await check_space_for_internal_topics()) co_return;
+        if (!fullness.is_reserve_used_up || !co_await check_space_for_internal_topics()) co_return;
         log_.info("the disk has space for internal topics again");
     }
-    context.reserve_used_up = false;
+    fullness.is_reserve_used_up = false;
     (void)co_await table_.finish();
 }
 
 Task<Status> FullDisk::check_space_for_records() {
     // Nothing is written before there is plenty: what is left may be just what others need.
-    const DiskSpace& disk = table_.directory().disk();
+    const DiskSpace& disk = directory_.disk();
     if (!disk.budget().has_margin()) co_return fail(ErrorCode::kNoSpace, disk.describe());
-    SEALANE_CO_CHECK(co_await ports_.keep_reserve());
+    if (&directory_ == &table_.directory()) SEALANE_CO_CHECK(co_await ports_.keep_reserve());
     co_return co_await write_trial_file(kTrialBytes);
 }
 
 Task<Status> FullDisk::check_space_for_internal_topics() {
-    const DiskSpace& disk = table_.directory().disk();
+    const DiskSpace& disk = directory_.disk();
     if (!disk.budget().has_space_for_internal_topics())
         co_return fail(ErrorCode::kNoSpace, disk.describe());
     co_return co_await write_trial_file(kInternalTrialBytes);
@@ -161,7 +161,7 @@ Task<Status> FullDisk::write_trial_file(std::size_t bytes) {
     if (outdated_ != nullptr && outdated_ == table_.image())
         co_return fail(ErrorCode::kNoSpace, "the metadata does not show the withdrawal yet");
     outdated_.reset();
-    const std::string path = config_.directory + std::string(kTrialFile);
+    const std::string path = directory_.path() + std::string(kTrialFile);
     SEALANE_CO_TRY(auto file, co_await world_.files().open(path, runtime::OpenMode::kCreate));
     const BufferSlice zeros = BufferSlice::copy_of(std::string(bytes, '\0'));
     const Status written = co_await file->write_at(0, BufferChain(zeros));

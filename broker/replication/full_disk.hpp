@@ -1,10 +1,11 @@
 #pragma once
-// FullDisk: what becomes of replicas for which this node's disk has no room, when other nodes have
-// them too. They leave their in-sync sets at once (metadata's withdrawal()): a leader hands over,
-// and nobody waits for a follower that cannot write. From time to time the disk is tried; when
-// there is room, the replicas fetch again, and their leaders let them in when they have caught up.
-// A replica that is the last in its set stays, and tries with every append. Replicas of internal
-// topics do all this only when their share of the disk's reserve is used up, and return first.
+// FullDisk: what becomes of replicas for which one data directory has no room, when other nodes
+// have them too. They leave their in-sync sets at once (metadata's withdrawal()): a leader hands
+// over, and nobody waits for a follower that cannot write. From time to time the disk is tried;
+// when there is room, the replicas fetch again, and their leaders let them in when they have caught
+// up. A replica that is the last in its set stays, and tries with every append. Replicas of
+// internal topics do all this only when their share of the disk's reserve is used up, and return
+// first.
 
 #include "broker/replication/full_disk_pace.hpp"
 #include "broker/replication/partition_table.hpp"
@@ -20,13 +21,11 @@ class FullDisk {
     FullDisk(
         runtime::World& world,
         PartitionTable& table,
-        const ReplicationConfig& config,
+        LogDirectory& directory,
         const ReplicationPorts& ports
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop();
-    // Replicas that wait for room.
-    [[nodiscard]] std::size_t size() const { return waiting().size(); }
 
  private:
     [[nodiscard]] runtime::Task<void> run();
@@ -41,7 +40,7 @@ class FullDisk {
 
     runtime::World& world_;
     PartitionTable& table_;
-    const ReplicationConfig& config_;
+    LogDirectory& directory_;
     const ReplicationPorts& ports_;
     runtime::Log log_;
     FullDiskPace pace_;

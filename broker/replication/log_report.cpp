@@ -67,7 +67,7 @@ LogCondition describe_replica(
     if (partition->history().has_suspect_epochs() && !has(state.elr, self) &&
         !has(state.last_known_elr, self))
         return LogCondition::kSuspect;
-    return table.directory().was_clean() ? LogCondition::kRestarted : LogCondition::kCrashed;
+    return table.store().was_clean() ? LogCondition::kRestarted : LogCondition::kCrashed;
 }
 
 }  // namespace

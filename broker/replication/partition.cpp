@@ -64,6 +64,7 @@ std::vector<LogState*> PartitionStates::all() {
 
 Partition::Partition(
     ReplicaContext& context,
+    LogDirectory& directory,
     PartitionLog& log,
     std::unique_ptr<PartitionStates> states,
     Offset high_watermark
@@ -76,7 +77,8 @@ Partition::Partition(
       states_(std::move(states)),
       leadership_(context.self),
       high_watermark_(std::clamp(high_watermark, log.log_start_offset(), log.end_offset())),
-      changed_(context.world.waits()) {
+      changed_(context.world.waits()),
+      directory_(directory) {
     log_->set_listener(this);
     states_->producers.on_high_watermark(high_watermark_);
 }
@@ -210,7 +212,7 @@ Status Partition::check_appends() const {
 Error Partition::refusal(Error cause) {
     if (closed_) return not_leader(id_).error();
     const ErrorCode code = cause.code();
-    if (code == ErrorCode::kNoSpace) context_.note_full_disk(reserve_access_);
+    if (code == ErrorCode::kNoSpace) context_.note_full_disk(directory_, reserve_access_);
     const bool disk = code == ErrorCode::kNoSpace || code == ErrorCode::kKafkaStorageError;
     if (!disk || !leads() || !leadership_.has_successor()) return cause;
     return not_leader(id_).error();

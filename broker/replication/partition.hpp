@@ -16,7 +16,7 @@
 // node leads again before they look (reign()).
 
 #include "broker/config/topic_config.hpp"
-#include "broker/log/partition_log.hpp"
+#include "broker/log/log_directory.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/replication/change_watchers.hpp"
 #include "broker/replication/cluster_clock.hpp"
@@ -71,28 +71,21 @@ struct LogTailRange {
 
 // What the partitions of one node share.
 struct ReplicaContext {
-    ReplicaContext(runtime::World& with, BrokerId node, Duration lag)
+    ReplicaContext(runtime::World& with, BrokerId node, Duration lag, LogDirectory& metadata)
         : world(with),
           self(node),
           lag_max(lag),
           isr_wanted(with.waits()),
           facts_changed(with.waits()),
-          lacks_room(with.waits()) {}
+          lacks_room(with.waits()),
+          metadata_directory(metadata) {}
     runtime::World& world;
     BrokerId self;
     Duration lag_max;
     runtime::Event isr_wanted;     // a leader has a follower to let in
     runtime::Event facts_changed;  // ReplicaKeeper must judge the replicas again
-    runtime::Event lacks_room;     // something did not fit on the disk
-    // Since then, until FullDisk has found room again. Meanwhile replicas do not fetch, or
-    // only so that no leader lets them into the ISR, and a leader with other members in sync
-    // refuses appends with kNotLeaderOrFollower: it is about to hand over, and of the requests that
-    // a producer has on their way all have to go to the next leader, not just those that did not
-    // fit.
-    bool disk_full = false;
-    // The same for internal topics, which continue in the disk's reserve until then. Implies
-    // disk_full.
-    bool reserve_used_up = false;
+    runtime::Event lacks_room;     // something did not fit on a disk
+    LogDirectory& metadata_directory;
     // Counts whatever may end a replica's fetching without its fetcher having a hand in it: another
     // role, damage, a full disk.
     std::uint64_t upsets = 0;
@@ -100,10 +93,15 @@ struct ReplicaContext {
     [[nodiscard]] WallTime cleanup_time() const {
         return clock.for_cleanup(world.now(), world.wall());
     }
+    // A broker that cannot store metadata must not lead on any of its disks.
+    [[nodiscard]] bool lacks_space_for_metadata() const {
+        return metadata_directory.fullness().is_reserve_used_up;
+    }
     // `refused` is the access to the reserve that was not enough.
-    void note_full_disk(ReserveAccess refused) {
-        disk_full = true;
-        reserve_used_up = reserve_used_up || refused >= ReserveAccess::kHalf;
+    void note_full_disk(LogDirectory& directory, ReserveAccess refused) {
+        if (directory.offline_cause()) return;
+        directory.fullness().is_full = true;
+        if (refused >= ReserveAccess::kHalf) directory.fullness().is_reserve_used_up = true;
         ++upsets;
         lacks_room.notify_all();
     }
@@ -130,6 +128,7 @@ class Partition final : public LogListener {
     // durable end for one replica, its start for several).
     Partition(
         ReplicaContext& context,
+        LogDirectory& directory,
         PartitionLog& log,
         std::unique_ptr<PartitionStates> states,
         Offset high_watermark
@@ -175,6 +174,7 @@ class Partition final : public LogListener {
     // Not after close().
     [[nodiscard]] PartitionLog& log() { return *log_; }
     [[nodiscard]] const PartitionLog& log() const { return *log_; }
+    [[nodiscard]] LogDirectory& directory() const { return directory_; }
     [[nodiscard]] const TopicConfig& config() const { return config_; }
     [[nodiscard]] ProducerState& producers() { return states_->producers; }
     [[nodiscard]] const ProducerState& producers() const { return states_->producers; }
@@ -332,8 +332,9 @@ class Partition final : public LogListener {
     [[nodiscard]] Fault fault() const { return fault_; }  // if there is damage()
     // Whether the disk is full for this replica's topic.
     [[nodiscard]] bool disk_full() const {
-        return reserve_access_ == ReserveAccess::kNone ? context_.disk_full
-                                                       : context_.reserve_used_up;
+        const DiskFullness& disk = directory_.fullness();
+        return (reserve_access_ == ReserveAccess::kNone ? disk.is_full : disk.is_reserve_used_up) ||
+               context_.lacks_space_for_metadata();
     }
 
     // Told (by Event::notify_all) whenever the high watermark, the log start or the state changes.
@@ -396,6 +397,7 @@ class Partition final : public LogListener {
     std::vector<runtime::Event*> watchers_;
     std::vector<runtime::Event*> end_watchers_;
     ChangeWatchers next_change_;
+    LogDirectory& directory_;
 };
 
 }  // namespace sealane::broker

@@ -118,7 +118,7 @@ Task<Result<AppendOutcome>> Partition::append_fetched(
     // The leader's log may have holes: a mirror's source was compacted.
     auto outcome = co_await log_->append_as_is(std::move(batches), OffsetGaps::kAllowed, access);
     if (!outcome && outcome.error().code() == ErrorCode::kNoSpace && !disk_full())
-        context_.note_full_disk(reserve_access_);
+        context_.note_full_disk(directory_, reserve_access_);
     if (!closed_) notify_end();
     co_return outcome;
 }

@@ -121,36 +121,38 @@ Task<Status> note_missing_replica(
 
 PartitionTable::PartitionTable(
     runtime::World& world,
-    LogDirectory& directory,
+    LogStore& store,
     BrokerId node,
     TopicConfig defaults,
     const ReplicationConfig& replication
 )
     : world_(world),
       log_lines_(world.log("broker.replication")),
-      directory_(directory),
+      directory_(store.directory()),
       node_(node),
       file_defaults_(defaults),
       defaults_(defaults),
-      context_(world, node, replication.lag_max),
+      context_(world, node, replication.lag_max, directory_),
       turns_(world.waits()),
-      changed_(world.waits()) {
-    directory_.set_high_watermarks([this] { return high_watermarks(); });
+      changed_(world.waits()),
+      store_(store) {
+    attach(directory_);
 }
 
 PartitionTable::~PartitionTable() {
-    directory_.set_high_watermarks({});
+    for (LogDirectory* directory : store_.all()) directory->set_high_watermarks({});
 }
 
 // Of one replica the log itself tells it.
-LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
+LogDirectory::HighWatermarks PartitionTable::high_watermarks(const LogDirectory& directory) const {
     LogDirectory::HighWatermarks all;
     for (const auto& [id, partition] : partitions_) {
-        if (partition->replica_count() > 1) all.emplace_hint(all.end(), id, partition->committed());
+        if (partition->replica_count() > 1 && &partition->directory() == &directory)
+            all.emplace_hint(all.end(), id, partition->committed());
     }
     const auto drop_if_alone = [&](const TopicPartition& id) {
         const PartitionState* state = image_ == nullptr ? nullptr : image_->partition(id);
-        if (state != nullptr && state->replicas.size() == 1 && directory_.high_watermark(id))
+        if (state != nullptr && state->replicas.size() == 1 && directory.high_watermark(id))
             all.emplace(id, kNoOffset);
     };
     for (const auto& [id, partition] : partitions_)
@@ -159,7 +161,7 @@ LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
     return all;
 }
 
-LogSettings PartitionTable::settings_for(const TopicPartition& partition) {
+LogSettings PartitionTable::settings_for(LogDirectory& directory, const TopicPartition& partition) {
     auto states = std::make_unique<PartitionStates>();
     for (const StateFactory& make : factories_) {
         for (auto& state : make(partition)) states->others.push_back(std::move(state));
@@ -169,7 +171,7 @@ LogSettings PartitionTable::settings_for(const TopicPartition& partition) {
     // The topic's settings are not known yet. open() syncs the log if they ask for that.
     settings.config.flush = FlushMode::kOs;
     settings.states = states->all();
-    made_states_.insert_or_assign(partition, std::move(states));
+    made_states_.insert_or_assign({partition, &directory}, std::move(states));
     return settings;
 }
 
@@ -193,6 +195,7 @@ Task<Status> PartitionTable::follow(
     }
     Status first = co_await apply_all(std::move(changes));
     history_ = History::kContinued;
+    has_followed_ = true;
     changed_.notify_all();
     // A damaged replica may now be one that nobody counts on.
     context_.facts_changed.notify_all();
@@ -273,6 +276,8 @@ Task<void> PartitionTable::apply_some(std::vector<Change>& left, Status& first) 
 Task<Status> PartitionTable::apply(Change change) {
     Replica& entry = replicas_[change.id];
     if (entry.repair() != nullptr) co_return Status{};
+    if (entry.directory == nullptr) co_await locate(change);
+    if (entry.is_offline()) co_return Status{};
     Status done{};
     if (entry.partition() == nullptr) {
         done = co_await open(change);
@@ -283,7 +288,7 @@ Task<Status> PartitionTable::apply(Change change) {
     if (done || closed_) co_return Status{};
     if (runtime::is_shortage(done.error())) {
         unfinished_.insert(change.id.topic);
-        context_.note_full_disk(reserve_access_of(change.id.topic));
+        context_.note_full_disk(*entry.directory, reserve_access_of(change.id.topic));
     }
     log_lines_.error(
         "replica not in its role",
@@ -294,38 +299,40 @@ Task<Status> PartitionTable::apply(Change change) {
 }
 
 Task<Result<PartitionLog*>> PartitionTable::log_for(const Change& change) {
-    PartitionLog* log = directory_.find(change.id);
+    LogDirectory& directory = directory_of(change.id);
+    PartitionLog* log = directory.find(change.id);
     if (log != nullptr && log->topic_id() == change.topic->id) co_return log;
     if (log != nullptr)
-        co_await directory_.unload(change.id, Error(ErrorCode::kInconsistentTopicId));
-    const auto failed = directory_.failed().find(change.id);
-    bool is_there = failed != directory_.failed().end();
+        co_await directory.unload(change.id, Error(ErrorCode::kInconsistentTopicId));
+    const auto failed = directory.failed().find(change.id);
+    bool is_there = failed != directory.failed().end();
     // No other replica could restore it, and removing a damaged log is how operators go on.
-    if (directory_.is_missing(change.id) && change.state.replicas.size() == 1) {
+    if (directory.is_missing(change.id) && change.state.replicas.size() == 1) {
         log_lines_.error(
             "the only replica of a partition is gone; it begins anew",
             {{"partition", change.id.to_string()}, {"cause", failed->second}}
         );
         SEALANE_CO_CHECK(
-            co_await note_missing_replica(world_.files(), directory_.set_aside_store(), change.id)
+            co_await note_missing_replica(world_.files(), directory.set_aside_store(), change.id)
         );
         is_there = false;
     }
     // Room may have been made since. Reopening another topic's log fails with the full reason.
     if (is_there && log == nullptr && !runtime::is_shortage(failed->second))
         co_return fail(failed->second);
-    if (is_there) co_return co_await directory_.reopen(change.id, settings_of(change));
-    co_return co_await directory_.create(change.id, change.topic->id, settings_of(change));
+    if (is_there) co_return co_await directory.reopen(change.id, settings_of(change));
+    co_return co_await directory.create(change.id, change.topic->id, settings_of(change));
 }
 
 LogSettings PartitionTable::settings_of(const Change& change) {
-    LogSettings settings = settings_for(change.id);
+    LogSettings settings = settings_for(directory_of(change.id), change.id);
     settings.config = log_config(change.config);
     settings.topic_id = change.topic->id;
     return settings;
 }
 
 Task<Status> PartitionTable::open(const Change& change) {
+    LogDirectory& directory = directory_of(change.id);
     SEALANE_CO_TRY(PartitionLog* const log, co_await log_for(change));
     // A failure takes the log offline, which ReplicaKeeper acts on.
     if (change.config.flush == FlushMode::kSynced && log->durable_offset() < log->end_offset())
@@ -333,34 +340,35 @@ Task<Status> PartitionTable::open(const Change& change) {
     // If this fails, for example on a full disk, the files stay beside the log.
     if (log->figures().cut_bytes > 0)
         (void)co_await set_aside_cut_batches(
-            context_.world.files(), directory_.set_aside_store(), change.id
+            context_.world.files(), directory.set_aside_store(), change.id
         );
     // If this fails, health still reports the damage.
     if (change.state.replicas.size() == 1 && log->lacks_first_segments())
         (void)co_await note_loss_once(
-            directory_.set_aside_store(),
+            directory.set_aside_store(),
             change.id,
             "the only replica of " + change.id.to_string() + " had no segments below offset " +
                 std::to_string(log->log_start_offset().value)
         );
-    auto states = made_states_.extract(change.id);
+    auto states = made_states_.extract({change.id, &directory});
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.
     const bool is_replicated = change.state.replicas.size() > 1;
     const bool is_suspect = is_replicated && history_ >= History::kReplaced;
     if (is_suspect) log->distrust();
     const Offset committed =
-        is_replicated ? directory_.high_watermark(change.id).value_or(log->log_start_offset())
+        is_replicated ? directory.high_watermark(change.id).value_or(log->log_start_offset())
                       : log->durable_offset();
     const Offset high_watermark =
         is_replicated ? std::min(committed, log->trusted_end()) : committed;
-    auto partition =
-        std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
+    auto partition = std::make_shared<Partition>(
+        context_, directory, *log, std::move(states.mapped()), high_watermark
+    );
     partition->remember_committed(committed);
     if (is_suspect) partition->history().suspect_epochs();
-    const Uuid& disk = directory_.directory_id();
-    if (is_replicated && log->end_offset() > log->log_start_offset() &&
-        change.state.directory_of(node_).value_or(disk) != disk)
+    const auto assigned = change.state.directory_of(node_);
+    if (is_replicated && log->end_offset() > log->log_start_offset() && assigned &&
+        store_.with_id(*assigned) == nullptr)
         partition->history().note_returned_disk();
     if (is_suspect && history_ == History::kLost)
         partition->history().guard_start(partition->extent());
@@ -368,12 +376,12 @@ Task<Status> PartitionTable::open(const Change& change) {
         const bool knows_epochs = change.epochs == LogEpochs::kOwn &&
                                   history_ == History::kContinued && failure(change.id) == nullptr;
         const auto damage = damage_found_at_opening(
-            directory_, *log, knows_epochs ? change.state.leader_epoch : LeaderEpoch(INT32_MAX)
+            directory, *log, knows_epochs ? change.state.leader_epoch : LeaderEpoch(INT32_MAX)
         );
         if (damage) partition->note_damage(*damage);
     } else {
-        directory_.accept_replacement(change.id);
-        if (const auto damage = damage_found_at_opening(directory_, *log, LeaderEpoch(INT32_MAX)))
+        directory.accept_replacement(change.id);
+        if (const auto damage = damage_found_at_opening(directory, *log, LeaderEpoch(INT32_MAX)))
             partition->note_damage(*damage);
     }
     if (policy_of_) partition->set_standby_policy(policy_of_(*change.topic));
@@ -399,7 +407,7 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
         done = co_await partition->follow(change.state);
     }
     if (is_loss_possible)
-        (void)co_await note_logs_left_out(directory_.set_aside_store(), change.id);
+        (void)co_await note_logs_left_out(partition->directory().set_aside_store(), change.id);
     co_return done;
 }
 
@@ -414,15 +422,17 @@ std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Imag
     };
     std::vector<TopicPartition> all;
     if (before == nullptr) {
-        for (const auto& [id, log] : directory_.logs()) {
-            // A misplaced directory does not make room for an empty replica: open() refuses it.
-            const bool is_misplaced =
-                directory_.is_replaced(id) || after.topic(log->topic_id()) != nullptr;
-            if (!stays(id, is_misplaced ? std::nullopt : std::optional(log->topic_id())))
-                all.push_back(id);
-        }
-        for (const auto& [id, cause] : directory_.failed()) {
-            if (!stays(id, std::nullopt)) all.push_back(id);
+        for (const LogDirectory* directory : store_.online()) {
+            for (const auto& [id, log] : directory->logs()) {
+                // A misplaced directory does not make room for an empty replica: open() refuses it.
+                const bool is_misplaced =
+                    directory->is_replaced(id) || after.topic(log->topic_id()) != nullptr;
+                if (!stays(id, is_misplaced ? std::nullopt : std::optional(log->topic_id())))
+                    all.push_back(id);
+            }
+            for (const auto& [id, cause] : directory->failed()) {
+                if (!stays(id, std::nullopt)) all.push_back(id);
+            }
         }
         return all;
     }
@@ -439,15 +449,24 @@ std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Imag
 
 Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, LogsToKeep keep) {
     std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
+    std::map<TopicPartition, LogDirectory*> homes;
     for (const TopicPartition& id : gone) {
+        homes[id] = &directory_of(id);
+        destinations_.erase(id);
         closed[id] = withdraw(id);
         replicas_.erase(id);
     }
-    std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });
-    auto left = co_await directory_.remove_all(std::move(gone));
+    std::map<TopicPartition, Error> left;
+    for (LogDirectory* directory : store_.all()) {
+        std::vector<TopicPartition> here = gone;
+        std::erase_if(here, [&](const auto& id) {
+            return keep.contains(id) || homes.at(id) != directory;
+        });
+        left.merge(co_await directory->remove_all(std::move(here)));
+    }
     for (const auto& [id, partition] : closed) {
         Result<std::string> kept;
-        if (keep.contains(id)) kept = co_await directory_.set_aside(id, keep.at(id));
+        if (keep.contains(id)) kept = co_await homes.at(id)->set_aside(id, keep.at(id));
         if (!kept) left.emplace(id, kept.error());
         if (const auto failed = left.find(id); failed != left.end()) {
             log_lines_.error(
@@ -457,7 +476,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, LogsToKeep k
             if (partition != nullptr) not_removed_.push_back(partition);
             continue;
         }
-        made_states_.erase(id);
+        made_states_.erase({id, homes.at(id)});
         if (!kept->empty()) continue;
         log_lines_.info("partition removed", {{"topic", id.topic}, {"partition", id.partition}});
     }

@@ -3,7 +3,7 @@
 // replicas, gives each its role (leader, follower), applies topic configs, removes what was deleted
 // or moved away. ReplicaKeeper acts on the facts() of replicas whose logs are damaged.
 
-#include "broker/log/log_directory.hpp"
+#include "broker/log/log_store.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/replication/replica.hpp"
@@ -19,6 +19,7 @@
 
 namespace sealane::broker {
 
+class LogCopy;
 using LogsToKeep = std::map<TopicPartition, SetAsideReason>;
 
 class PartitionTable {
@@ -28,7 +29,7 @@ class PartitionTable {
         std::function<std::vector<std::unique_ptr<LogState>>(const TopicPartition&)>;
     PartitionTable(
         runtime::World& world,
-        LogDirectory& directory,
+        LogStore& store,
         BrokerId node,
         TopicConfig defaults,
         const ReplicationConfig& replication = {}
@@ -58,7 +59,9 @@ class PartitionTable {
 
     void add_state_factory(StateFactory factory) { factories_.push_back(std::move(factory)); }
     // For LogDirectory::open: states and settings of a log found on disk.
-    [[nodiscard]] LogSettings settings_for(const TopicPartition& partition);
+    [[nodiscard]] LogSettings settings_for(
+        LogDirectory& directory, const TopicPartition& partition
+    );
 
     // Makes the table, which fits `before`, fit `after`; looks only at topics that differ and at
     // those for which the disk had no space the last time. With no `before`: at everything on disk.
@@ -108,7 +111,11 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<void> wait_until_followed();
     // The partitions that have a replica here, at least one more elsewhere, and no leader.
     [[nodiscard]] std::vector<TopicPartition> leaderless() const;
+    // The directory of the metadata log.
     [[nodiscard]] LogDirectory& directory() { return directory_; }
+    [[nodiscard]] LogStore& store() { return store_; }
+    // The directory of a replica's log, or that of the metadata if it has none.
+    [[nodiscard]] LogDirectory& directory_of(const TopicPartition& id) const;
     [[nodiscard]] ReplicaContext& context() { return context_; }
     // Roles were given or taken.
     [[nodiscard]] runtime::Event& changed() { return changed_; }
@@ -130,6 +137,33 @@ class PartitionTable {
     [[nodiscard]] bool is_closed_for_repair(const TopicPartition& id) const;
     [[nodiscard]] runtime::Task<Status> open_repaired(TopicPartition id);
 
+    // The rest is for a broker with several disks (partition_table_disks.cpp).
+    // Lets the checkpoints of a directory that was added to the store keep high watermarks.
+    void attach(LogDirectory& directory);
+    void set_cordon(std::function<bool(const LogDirectory&)> rule) {
+        is_cordoned_ = std::move(rule);
+    }
+    // Keeps one log of each partition. Call it before the first follow().
+    [[nodiscard]] runtime::Task<void> drop_duplicates(std::shared_ptr<const Image> image);
+    // Closes an offline directory and its replicas.
+    [[nodiscard]] runtime::Task<void> close_offline(LogDirectory& directory);
+    // Recreates the replicas of a lost directory, each once the controller no longer counts on it.
+    [[nodiscard]] runtime::Task<void> give_up(const LogDirectory& directory);
+    // Where an operator wants replicas to be, including some that this broker does not have yet.
+    [[nodiscard]] std::map<TopicPartition, LogDirectory*>& destinations() { return destinations_; }
+    void set_being_copied(std::optional<TopicPartition> id) { being_copied_ = std::move(id); }
+    [[nodiscard]] bool is_being_copied(const TopicPartition& id) const {
+        return being_copied_ == id;
+    }
+    // Whether the replica can be closed and reopened without forgetting anything about its log.
+    [[nodiscard]] bool is_settled(const Partition& partition) const;
+    // Closes the log, completes its copy, and reopens it in `to`. After a failure, the replica
+    // stays where it was. kReplicaNotAvailable means that it is not settled, or must hand over
+    // first.
+    [[nodiscard]] runtime::Task<Status> switch_directory(
+        PartitionPtr partition, LogDirectory& to, LogCopy& copy
+    );
+
  private:
     struct Change {
         TopicPartition id;
@@ -138,6 +172,10 @@ class PartitionTable {
         TopicConfig config;
         LogEpochs epochs = LogEpochs::kOwn;
     };
+    // Gives a closed replica a directory, or marks it as offline.
+    [[nodiscard]] runtime::Task<void> locate(const Change& change);
+    [[nodiscard]] LogDirectory* choose_directory(const TopicPartition& id) const;
+    [[nodiscard]] runtime::Task<void> discard(LogDirectory& directory, TopicPartition id);
     [[nodiscard]] LogSettings settings_of(const Change& change);
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> log_for(const Change& change);
     [[nodiscard]] runtime::Task<Status> open(const Change& change);
@@ -157,7 +195,7 @@ class PartitionTable {
     [[nodiscard]] Change change_of(const Image::TopicPtr& topic, std::size_t index) const;
     // kUnknownTopicOrPartition: the image has no replica of it here.
     [[nodiscard]] Result<Change> change_here(const TopicPartition& id) const;
-    [[nodiscard]] LogDirectory::HighWatermarks high_watermarks() const;
+    [[nodiscard]] LogDirectory::HighWatermarks high_watermarks(const LogDirectory& directory) const;
     // Of partitions that differ from `old` (null: all).
     void add_changes(
         const Image::TopicPtr& topic, const TopicState* old, std::vector<Change>& changes
@@ -189,7 +227,8 @@ class PartitionTable {
     PolicyOf policy_of_;  // in image_
     std::shared_ptr<const Image> image_;
     // Made by settings_for, taken over when the image names the partition.
-    std::map<TopicPartition, std::unique_ptr<PartitionStates>> made_states_;
+    std::map<std::pair<TopicPartition, const LogDirectory*>, std::unique_ptr<PartitionStates>>
+        made_states_;
     std::map<TopicPartition, Replica> replicas_;
     // This and by_name_ index the open replicas. Only insert() and erase() change them.
     std::map<TopicPartition, PartitionPtr, std::less<>> partitions_;
@@ -200,6 +239,11 @@ class PartitionTable {
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
     History history_ = History::kContinued;
     bool closed_ = false;
+    bool has_followed_ = false;
+    LogStore& store_;
+    std::function<bool(const LogDirectory&)> is_cordoned_ = [](const auto&) { return false; };
+    std::map<TopicPartition, LogDirectory*> destinations_;
+    std::optional<TopicPartition> being_copied_;
 };
 
 }  // namespace sealane::broker

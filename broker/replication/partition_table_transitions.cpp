@@ -9,8 +9,9 @@ namespace sealane::broker {
 using runtime::Task;
 
 const Error* PartitionTable::refusal_to_open(const TopicPartition& id) const {
-    const auto found = directory_.failed().find(id);
-    return found == directory_.failed().end() ? nullptr : &found->second;
+    LogDirectory& directory = directory_of(id);
+    const auto found = directory.failed().find(id);
+    return found == directory.failed().end() ? nullptr : &found->second;
 }
 
 const Error* PartitionTable::fault(const TopicPartition& id) const {
@@ -72,19 +73,19 @@ Task<Status> PartitionTable::perform(
 Task<Status> PartitionTable::unload(PartitionPtr partition) {
     const Error cause = *partition->log().offline_cause();
     if (partition->leads() && partition->leadership().has_successor()) {
-        context_.note_full_disk(reserve_access_of(partition->id().topic));
+        context_.note_full_disk(partition->directory(), reserve_access_of(partition->id().topic));
         co_return fail(cause);
     }
     (void)withdraw(partition->id());
     replicas_.at(partition->id()).log = Replica::Failed{cause};
-    co_await directory_.unload(partition->id(), cause);
+    co_await partition->directory().unload(partition->id(), cause);
     co_return Status{};
 }
 
 Task<Status> PartitionTable::reopen(const Change& change) {
     const TopicPartition& id = change.id;
     if (const PartitionPtr partition = find(id)) SEALANE_CO_CHECK(co_await unload(partition));
-    SEALANE_CO_CHECK(co_await directory_.reopen(id, settings_of(change)));
+    SEALANE_CO_CHECK(co_await directory_of(id).reopen(id, settings_of(change)));
     replicas_.at(id).predecessor.reset();
     log_lines_.info("log opened after all", {{"topic", id.topic}, {"partition", id.partition}});
     co_return co_await resume(change);
@@ -100,11 +101,12 @@ Task<Status> PartitionTable::resume(const Change& change) {
 }
 
 Task<Status> PartitionTable::rebuild(const Change& change) {
+    LogDirectory& directory = directory_of(change.id);
     const TopicPartition& id = change.id;
     Replica& entry = replicas_.at(id);
     const PartitionPtr partition = withdraw(id);
     RetiredLog retired{
-        .stated_tail = change.state.tail_of(node_), .is_replaced = directory_.is_replaced(id)
+        .stated_tail = change.state.tail_of(node_), .is_replaced = directory.is_replaced(id)
     };
     std::string damage;
     if (partition != nullptr) {
@@ -113,21 +115,21 @@ Task<Status> PartitionTable::rebuild(const Change& change) {
         retired.guards_start = partition->history().guards_start();
         if (partition->damage()) damage = partition->damage()->detail();
     }
-    ClosedLog old = co_await directory_.unload_for_repair(
+    ClosedLog old = co_await directory.unload_for_repair(
         id, change.topic->id, Error(ErrorCode::kCorrupt, "being moved aside")
     );
     old.open_end = former_end(old);
     // The checkpoints no longer know a log that was taken back.
     if (entry.predecessor && entry.repair() != nullptr) old = *entry.predecessor;
     entry.predecessor.reset();
-    auto kept = co_await directory_.set_aside(id, reason_for_retired_log(id, retired, damage));
+    auto kept = co_await directory.set_aside(id, reason_for_retired_log(id, retired, damage));
     if (!kept) {
         if (partition != nullptr) not_removed_.push_back(partition);
         co_return fail(std::move(kept).error());
     }
     old.directory = *kept;
     if (may_be_taken_back(retired) && !kept->empty()) entry.predecessor = std::move(old);
-    made_states_.erase(id);
+    made_states_.erase({id, &directory});
     log_lines_.warning(
         kept->empty() ? "missing log replaced; the replica begins anew"
                       : "damaged log moved aside; the replica begins anew",
@@ -145,11 +147,13 @@ Task<Status> PartitionTable::close_for_repair(const Change& change) {
     const PartitionPtr partition = withdraw(change.id);
     const auto job = std::make_shared<RepairJob>();
     entry.log = Replica::Repairing{cause, job};
-    job->log = co_await directory_.unload_for_repair(change.id, change.topic->id, cause);
+    job->log =
+        co_await directory_of(change.id).unload_for_repair(change.id, change.topic->id, cause);
     co_return Status{};
 }
 
 Task<Status> PartitionTable::take_back_predecessor(TopicPartition id) {
+    LogDirectory& directory = directory_of(id);
     Replica& entry = replicas_.at(id);
     ClosedLog& old = *entry.predecessor;
     auto& files = world_.files();
@@ -157,17 +161,17 @@ Task<Status> PartitionTable::take_back_predecessor(TopicPartition id) {
         entry.predecessor.reset();
         co_return fail(ErrorCode::kReplicaNotAvailable);
     }
-    const std::string place = directory_.set_aside_store().path(id.to_string());
+    const std::string place = directory.set_aside_store().path(id.to_string());
     const Error cause(ErrorCode::kCorrupt, "its log is being checked");
     const PartitionPtr copy = withdraw(id);
     const auto job = std::make_shared<RepairJob>();
     entry.log = Replica::Repairing{cause, job};
     // If either step fails, the repair finds what is there.
-    if (co_await directory_.set_aside(id, reason_for_unfinished_copy(id)))
+    if (co_await directory.set_aside(id, reason_for_unfinished_copy(id)))
         (void)co_await files.rename(old.directory, place);
-    co_await directory_.unload(id, cause);
+    co_await directory.unload(id, cause);
     (void)co_await files.sync_directory(place.substr(0, place.rfind('/')));
-    co_await directory_.set_aside_store().forget_removed();
+    co_await directory.set_aside_store().forget_removed();
     old.directory = place;
     job->log = old;
     co_return Status{};
@@ -180,7 +184,7 @@ Task<Status> PartitionTable::open_repaired(TopicPartition id) {
     Replica& entry = replicas_.at(id);
     const Offset end = former_end(entry.repair()->log);
     SEALANE_CO_CHECK(co_await reopen(change));
-    if (!closed_ && change.state.has_lost_log(node_))
+    if (!closed_ && !entry.is_offline() && change.state.has_lost_log(node_))
         entry.log = Replica::Repaired{entry.partition(), end};
     co_return Status{};
 }

@@ -15,13 +15,13 @@ Repairs::Repairs(
     runtime::World& world,
     PartitionTable& table,
     Peers& peers,
-    const ReplicationConfig& config,
+
     const runtime::TaskGroup& owner
 )
     : world_(world),
       table_(table),
       peers_(peers),
-      config_(config),
+
       owner_(owner),
       self_(table.context().self),
       log_(world.log("broker.replication")) {}
@@ -70,7 +70,9 @@ Task<Status> Repairs::attempt(RepairJob& job, LogRepair::Loss loss) {
     job.progress = RepairJob::Checking{};
     if (!is_fresh) co_return co_await attempt(job, loss);
     PartitionStates states;
-    Status done = co_await work.apply(loss, table_.directory().set_aside_store(), states.all());
+    Status done = co_await work.apply(
+        loss, table_.directory_of(job.log.partition).set_aside_store(), states.all()
+    );
     if (done) done = co_await table_.open_repaired(job.log.partition);
     if (!done) job.progress = RepairJob::Unusable{};
     SEALANE_CO_CHECK(done);
@@ -88,7 +90,11 @@ Task<Result<LogRepair::Offer>> Repairs::gather(const ClosedLog& log, EpochRange 
     SEALANE_CO_TRY(
         offer.batches,
         co_await find_stored_batches(
-            world_.files(), config_.directory, log.partition, log.topic_id, range
+            world_.files(),
+            table_.directory_of(log.partition).path(),
+            log.partition,
+            log.topic_id,
+            range
         )
     );
     if (!is_wanted(log)) co_return fail(Error::stopped());

@@ -37,7 +37,7 @@ class Repairs {
         runtime::World& world,
         PartitionTable& table,
         Peers& peers,
-        const ReplicationConfig& config,
+
         const runtime::TaskGroup& owner
     );
     // Reopens the log if every gap can be filled or the loss is accepted. An incomplete repair is
@@ -58,7 +58,7 @@ class Repairs {
     runtime::World& world_;
     PartitionTable& table_;
     Peers& peers_;
-    const ReplicationConfig& config_;
+
     const runtime::TaskGroup& owner_;
     BrokerId self_;
     runtime::Log log_;

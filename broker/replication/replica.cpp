@@ -17,6 +17,7 @@ std::shared_ptr<RepairJob> Replica::repair() const {
 
 const Error* Replica::failure() const {
     if (const auto* failed = std::get_if<Failed>(&log)) return &failed->cause;
+    if (const auto* offline = std::get_if<Offline>(&log)) return &offline->cause;
     const auto* repairing = std::get_if<Repairing>(&log);
     return repairing == nullptr ? nullptr : &repairing->cause;
 }
@@ -31,6 +32,7 @@ const Error* Replica::fault() const {
 
 ReplicaCondition Replica::condition(const Error* refusal) const {
     using enum ReplicaCondition;
+    if (is_offline()) return kOffline;
     if (std::holds_alternative<Repairing>(log)) return kRepairing;
     const PartitionPtr open = partition();
     if (open == nullptr) {
@@ -46,6 +48,7 @@ ReplicaCondition Replica::condition(const Error* refusal) const {
 }
 
 bool Replica::is_repairable() const {
+    if (is_offline()) return false;
     const PartitionPtr open = partition();
     if (open != nullptr && !open->log().offline_cause()) return true;
     const Error* cause = fault();
@@ -56,7 +59,8 @@ bool Replica::is_repairable() const {
 
 bool Replica::has_longer_predecessor() const {
     const PartitionPtr copy = partition();
-    return predecessor && copy != nullptr && copy->log_end() < predecessor->open_end;
+    return predecessor && !is_offline() && copy != nullptr &&
+           copy->log_end() < predecessor->open_end;
 }
 
 }  // namespace sealane::broker

@@ -22,6 +22,11 @@ struct Replica {
     struct Failed {
         Error cause;
     };
+    // Its disk is offline or lost.
+    struct Offline {
+        Error cause;
+        bool is_given_up = false;  // no offline disk can bring its log back
+    };
     struct Repairing {
         Error cause;
         std::shared_ptr<RepairJob> job;  // a running repair outlives the removal of its replica
@@ -30,10 +35,17 @@ struct Replica {
         PartitionPtr partition;
         Offset former_end;
     };
-    std::variant<Opening, Open, Failed, Repairing, Repaired> log = Opening{};
+    std::variant<Opening, Open, Failed, Offline, Repairing, Repaired> log = Opening{};
     // The damaged log that a rebuild has set aside, until the replica joins the ISR.
     std::optional<ClosedLog> predecessor;
     bool is_loss_reported = false;
+    // Null until the log is found or placed, and while it is not known which offline disk has it.
+    LogDirectory* directory = nullptr;
+
+    [[nodiscard]] bool is_offline() const {
+        return std::holds_alternative<Offline>(log) ||
+               (directory != nullptr && directory->offline_cause());
+    }
 
     // Null unless the log is open.
     [[nodiscard]] PartitionPtr partition() const;

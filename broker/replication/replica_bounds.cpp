@@ -80,7 +80,7 @@ Task<ReplicaFetcher::Offsets> ReplicaFetcher::ask_offsets(
         partition.timestamp = timestamp;
     }
     const auto answer = co_await context_.peers.send(
-        leader_, PeerLane::kReplication, std::move(request), context_.world.now() + kBoundsPatience
+        leader_, lane_, std::move(request), context_.world.now() + kBoundsPatience
     );
     Offsets found;
     if (!answer) co_return found;

@@ -69,6 +69,7 @@ constexpr auto kCases = std::to_array<ReplicaCase>({
      [](Facts f) { return is(f, kContesting) && is_tail_salvaged(f); },
      Action::kDropTail},
 
+    {"its disk is offline", [](Facts f) { return is(f, kOffline); }, Action::kNone},
     {"the shortage may have ended", [](Facts f) { return is(f, kAwaitingRoom); }, Action::kReopen},
     {"its log is damaged, and there is no other copy",
      [](Facts f) { return (is(f, kDamaged) || is(f, kUnopenable)) && f.standing.is_sole; },

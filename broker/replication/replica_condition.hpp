@@ -16,10 +16,11 @@ enum class ReplicaCondition : std::uint8_t {
     kCopying,       // it replaces a damaged log, and has not joined the ISR yet
     kContesting,    // it has refused to truncate records that may be committed
     kAwaitingRoom,  // a lack of space or descriptors, or a read-only disk, keeps its log offline
-    kUnopenable,    // its log is missing or does not open
-    kDamaged,       // its open log is damaged, outdated or offline
-    kRepairing,     // its log is closed, and is repaired from the files of the other replicas
-    kRepaired,      // its log is open again, but the controller still marks it as lost
+    kOffline,     // its disk has failed, is absent, or was lost while the controller counted on it
+    kUnopenable,  // its log is missing or does not open
+    kDamaged,     // its open log is damaged, outdated or offline
+    kRepairing,   // its log is closed, and is repaired from the files of the other replicas
+    kRepaired,    // its log is open again, but the controller still marks it as lost
 };
 
 enum class ReplicaAction : std::uint8_t {

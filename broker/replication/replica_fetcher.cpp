@@ -42,9 +42,13 @@ Duration longer(Duration pause) {
 
 }  // namespace
 
-ReplicaFetcher::ReplicaFetcher(const FetcherContext& context, BrokerId leader)
+ReplicaFetcher::ReplicaFetcher(
+    const FetcherContext& context, BrokerId leader, LogDirectory& directory, PeerLane lane
+)
     : context_(context),
       leader_(leader),
+      directory_(directory),
+      lane_(lane),
       log_(context.world.log("broker.replication")),
       landed_(context.world.waits()),
       wake_(context.world.waits()),
@@ -54,7 +58,7 @@ void ReplicaFetcher::start() {
     tasks_.on_stop([this] {
         wake_.notify_all();
         landed_.notify_all();
-        if (!flights_.empty()) context_.peers.disconnect(leader_, PeerLane::kReplication);
+        if (!flights_.empty()) context_.peers.disconnect(leader_, lane_);
     });
     tasks_.spawn([this] { return run(); });
 }
@@ -125,7 +129,7 @@ Task<void> ReplicaFetcher::end_long_poll() {
 Task<void> ReplicaFetcher::run() {
     while (!tasks_.stopping()) {
         const Instant now = context_.world.now();
-        const bool full = context_.replicas.disk_full;
+        const bool full = directory_.fullness().is_full;
         if (full && flights_.empty() && now >= ask_log_starts_at_) {
             co_await follow_log_starts();
             ask_log_starts_at_ = context_.world.now() + kLongestPause;
@@ -298,9 +302,7 @@ void ReplicaFetcher::send(Reading reading) {
     const Instant deadline = context_.world.now() + context_.config.fetch_wait + kAnswerPatience;
     auto shared = std::make_shared<FetchRequest>(std::move(request));
     tasks_.spawn([this, flight, shared, deadline]() -> Task<void> {
-        flight->answer = co_await context_.peers.send(
-            leader_, PeerLane::kReplication, std::move(*shared), deadline
-        );
+        flight->answer = co_await context_.peers.send(leader_, lane_, std::move(*shared), deadline);
         landed_.notify_all();
     });
 }

@@ -61,7 +61,10 @@ class ReplicaFetcher {
         bool throttled = false;  // out of sync, and bound by follower.replication.throttled.rate
         bool needed = false;     // the leader cannot commit without it
     };
-    ReplicaFetcher(const FetcherContext& context, BrokerId leader);
+    // Each data directory has its own fetchers and lanes, so that a slow disk delays no other.
+    ReplicaFetcher(
+        const FetcherContext& context, BrokerId leader, LogDirectory& directory, PeerLane lane
+    );
 
     void start();
     [[nodiscard]] runtime::Task<void> stop();
@@ -155,6 +158,8 @@ class ReplicaFetcher {
 
     const FetcherContext& context_;
     BrokerId leader_;
+    LogDirectory& directory_;
+    PeerLane lane_;
     runtime::Log log_;
     std::map<Key, Followed> followed_;
     std::map<Key, Followed*> awake_;                      // those of them that do not rest

@@ -30,18 +30,14 @@ void ReplicaKeeper::Lane::leave() {
 }
 
 ReplicaKeeper::ReplicaKeeper(
-    runtime::World& world,
-    PartitionTable& table,
-    Peers& peers,
-    const ReplicationConfig& config,
-    const ReplicationPorts& ports
+    runtime::World& world, PartitionTable& table, Peers& peers, const ReplicationPorts& ports
 )
     : world_(world),
       table_(table),
       ports_(ports),
       log_(world.log("broker.replication")),
       tasks_(world),
-      repairs_(world, table, peers, config, tasks_),
+      repairs_(world, table, peers, tasks_),
       transition_lane_(world.waits(), 1),
       report_lane_(world.waits(), 1),
       repair_lane_(world.waits(), kParallelRepairs),
@@ -265,7 +261,8 @@ Task<void> ReplicaKeeper::object(PartitionPtr partition, ReplicaAttempts& attemp
 }
 
 Task<void> ReplicaKeeper::set_tail_aside(PartitionPtr partition) {
-    const Status saved = co_await set_aside_contested_tail(table_.directory(), partition, tasks_);
+    const Status saved =
+        co_await set_aside_contested_tail(partition->directory(), partition, tasks_);
     // Moving the whole log aside takes no space.
     if (!saved && saved.error().code() == ErrorCode::kNoSpace && !partition->closed()) {
         (void)partition->retire_if("the disk has no room for a copy of only those records");

@@ -14,11 +14,7 @@ namespace sealane::broker {
 class ReplicaKeeper {
  public:
     ReplicaKeeper(
-        runtime::World& world,
-        PartitionTable& table,
-        Peers& peers,
-        const ReplicationConfig& config,
-        const ReplicationPorts& ports
+        runtime::World& world, PartitionTable& table, Peers& peers, const ReplicationPorts& ports
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop();

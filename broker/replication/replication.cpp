@@ -8,6 +8,7 @@
 #include "broker/replication/scrub.hpp"
 
 #include <algorithm>
+#include <list>
 #include <map>
 
 namespace sealane::broker {
@@ -41,8 +42,7 @@ struct Replication::Parts {
               with, peers, partitions.context(), config, ports.broker_epoch, throttle, figures
           },
           proposals(with, partitions, config, ports),
-          keeper(with, partitions, peers, config, ports),
-          full_disk(with, partitions, config, ports),
+          keeper(with, partitions, peers, ports),
           scrub(with, partitions, peers, config),
           tasks(with) {}
 
@@ -55,10 +55,11 @@ struct Replication::Parts {
     CatchUpThrottle throttle;
     FetcherFigures figures;
     FetcherContext fetching;
-    std::map<BrokerId, std::unique_ptr<ReplicaFetcher>> fetchers;
+    using Route = std::pair<BrokerId, std::size_t>;  // a leader, and the index of a directory here
+    std::map<Route, std::unique_ptr<ReplicaFetcher>> fetchers;
     IsrProposals proposals;
     ReplicaKeeper keeper;
-    FullDisk full_disk;
+    std::list<FullDisk> full_disks;
     Scrub scrub;
     runtime::TaskGroup tasks;
 };
@@ -75,9 +76,12 @@ Replication::~Replication() = default;
 
 void Replication::start() {
     Parts& parts = *parts_;
+    parts.config.directory = parts.table.directory().path();
     parts.proposals.start();
     parts.keeper.start();
-    parts.full_disk.start();
+    for (LogDirectory* directory : parts.table.store().all())
+        parts.full_disks.emplace_back(parts.fetching.world, parts.table, *directory, parts.ports)
+            .start();
     parts.scrub.start();
     parts.tasks.on_stop([&parts] { parts.table.changed().notify_all(); });
     parts.tasks.spawn([&parts] { return parts.follow_table(); });
@@ -95,7 +99,7 @@ Task<void> Replication::stop() {
     stopping.spawn([&parts] { return parts.keeper.stop(); });
     co_await stopping.join();
     co_await parts.proposals.stop();
-    co_await parts.full_disk.stop();
+    for (FullDisk& disk : parts.full_disks) co_await disk.stop();
     co_await parts.scrub.stop();
 }
 
@@ -108,8 +112,8 @@ Task<void> Replication::Parts::follow_table() {
 
 // Who is fetched from where, as the table has it now.
 void Replication::Parts::assign() {
-    std::map<BrokerId, std::vector<ReplicaFetcher::Assigned>> by_leader;
-    for (const auto& [leader, fetcher] : fetchers) by_leader[leader];
+    std::map<Route, std::vector<ReplicaFetcher::Assigned>> by_leader;
+    for (const auto& [route, fetcher] : fetchers) by_leader[route];
     const auto& image = table.image();
     for (const auto& [id, partition] : table.all()) {
         if (partition->role() != ReplicaRole::kFollower) continue;
@@ -125,12 +129,18 @@ void Replication::Parts::assign() {
         }
         const bool throttled = !insync && topic != nullptr && config.throttle_bytes > 0 &&
                                is_follower_throttled(*topic, id.partition, fetching.replicas.self);
-        by_leader[partition->leader()].push_back({partition, insync, throttled, needed});
+        const Route route{partition->leader(), table.store().index_of(partition->directory())};
+        by_leader[route].push_back({partition, insync, throttled, needed});
     }
-    for (auto& [leader, partitions] : by_leader) {
-        auto& fetcher = fetchers[leader];
+    for (auto& [route, partitions] : by_leader) {
+        auto& fetcher = fetchers[route];
         if (!fetcher) {
-            fetcher = std::make_unique<ReplicaFetcher>(fetching, leader);
+            fetcher = std::make_unique<ReplicaFetcher>(
+                fetching,
+                route.first,
+                partitions.front().partition->directory(),
+                replication_lane(route.second)
+            );
             fetcher->start();
         }
         fetcher->assign(std::move(partitions));
@@ -152,9 +162,11 @@ void Replication::collect(runtime::MetricSink& sink) const {
     std::size_t followed = 0;
     std::size_t under_replicated = 0;
     std::size_t under_min_isr = 0;
+    std::size_t lack_room = 0;
     std::int64_t largest_lag = 0;
     for (const auto& [id, partition] : parts.table.all()) {
         if (partition->role() == ReplicaRole::kFollower) ++followed;
+        if (partition->disk_full() && partition->replica_count() > 1) ++lack_room;
         if (!partition->leads()) continue;
         ++led;
         const PartitionLeader& leadership = partition->leadership();
@@ -190,7 +202,7 @@ void Replication::collect(runtime::MetricSink& sink) const {
         largest_lag
     );
     gauge("sealane_replication_damaged_replicas", "Not rebuilt yet.", parts.keeper.damaged());
-    gauge("sealane_replication_lack_room", "Replicas whose disk is full.", parts.full_disk.size());
+    gauge("sealane_replication_lack_room", "Replicas whose disk is full.", lack_room);
     counter("sealane_replication_rebuilt_total", "Damaged replicas.", parts.keeper.rebuilt());
     counter("sealane_replication_repaired_total", "Without a leader.", parts.keeper.repaired());
     counter("sealane_replication_isr_shrinks_total", "Of led ones.", parts.proposals.shrinks());

@@ -13,9 +13,9 @@
 namespace sealane::broker {
 
 struct ReplicationConfig {
-    std::string directory;        // of the logs; where FullDisk tries whether there is room
-    Duration lag_max = 5s;        // replica.lag.time.max.ms
-    Duration fetch_wait = 500ms;  // replica.fetch.wait.max.ms
+    std::string directory;                                     // of the metadata log
+    Duration lag_max = 5s;                                     // replica.lag.time.max.ms
+    Duration fetch_wait = 500ms;                               // replica.fetch.wait.max.ms
     std::int32_t fetch_max_bytes = 8 * 1024 * 1024;            // of one partition
     std::int32_t fetch_response_max_bytes = 32 * 1024 * 1024;  // of one answer
     std::int64_t throttle_bytes = 0;  // a second, of replicas that catch up; 0: no limit

@@ -183,7 +183,10 @@ kafka::NodeStatus StepDown::own_status() const {
     status.disk_wait_ms = to_ms(disk_.wait(now));
     status.disk_latency_ms = to_ms(disk_.latency(now));
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);
-    status.disk_full = services_.partitions.context().disk_full;
+    status.disk_full =
+        std::ranges::any_of(services_.partitions.store().online(), [](LogDirectory* one) {
+            return one->fullness().is_full;
+        });
     status.offline_logs = offline_logs_;
     status.clock_ms = world_.wall().ms;
     if (auto fault = own_fault()) {

@@ -129,6 +129,7 @@ AsioWorld::~AsioWorld() {
     parts_->reads.stop();
     parts_->syncs.stop();
     parts_->urgent_syncs.stop();
+    parts_->files.stop();
     parts_->loops.stop();
     parts_->owner.end();
 }

@@ -11,6 +11,7 @@ struct FilePools {
     BlockingPool& syncs;
     BlockingPool& urgent_syncs;
     BlockingPool& other;
+    BlockingPool* writes = nullptr;  // null: writes run on the event loops
 };
 
 }  // namespace sealane::asio_runtime

@@ -154,6 +154,14 @@ Task<Status> LinuxFile::write_at(std::uint64_t at, BufferChain bytes) {
     const bool is_first = file_->unsynced_begin == file_->unsynced_end;
     file_->unsynced_begin = is_first ? at : std::min(at, file_->unsynced_begin);
     file_->unsynced_end = std::max(at + bytes.size(), is_first ? 0 : file_->unsynced_end);
+    if (pools_.writes != nullptr) {
+        const auto file = file_;
+        // A thread must not release the last reference to a buffer of the event loop.
+        const int failure = co_await pools_.writes->run([file, at, &bytes] {
+            return write_all(file->fd, at, bytes);
+        });
+        co_return status_of(failure, "write ", file->path);
+    }
     if (const auto helper = shards_.helper_for(bytes.size()); helper != runtime::kOwnerShard) {
         const auto file = file_;
         int failure = 0;

@@ -69,6 +69,49 @@ Result<std::uint64_t> space_now(const std::string& path, fsblkcnt_t SpaceStatus:
 
 }  // namespace
 
+struct LinuxFileSystem::Disk {
+    static constexpr std::size_t kThreads = 4;
+    Disk(runtime::WaitQueue& waits, runtime::Shards& shards)
+        : reads(waits, kThreads),
+          syncs(waits, kThreads),
+          urgent_syncs(waits, kThreads),
+          other(waits, kThreads),
+          writes(waits, kThreads),
+          files({reads, syncs, urgent_syncs, other, &writes}, shards) {}
+    BlockingPool reads;
+    BlockingPool syncs;
+    BlockingPool urgent_syncs;
+    BlockingPool other;
+    BlockingPool writes;
+    LinuxFileSystem files;
+};
+
+Result<runtime::FileSystem*> LinuxFileSystem::add_disk() {
+    try {
+        disks_.push_back(std::make_shared<Disk>(pools_.other.waits(), shards_));
+    } catch (const std::system_error& error) {
+        return fail(
+            ErrorCode::kBusy,
+            "cannot start the threads of a disk; raise the process's limit of tasks: " +
+                error.code().message()
+        );
+    }
+    return &disks_.back()->files;
+}
+
+void LinuxFileSystem::stop() {
+    for (const auto& disk : disks_) {
+        for (auto* pool :
+             {&disk->reads, &disk->syncs, &disk->urgent_syncs, &disk->other, &disk->writes})
+            pool->stop();
+    }
+}
+
+void LinuxFileSystem::gather_syncs(bool on) {
+    syncs_.gather(on);
+    for (const auto& disk : disks_) disk->files.gather_syncs(on);
+}
+
 Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
     std::string path, runtime::OpenMode mode
 ) {

@@ -5,6 +5,7 @@
 
 #include "common/runtime/files.hpp"
 #include "common/runtime/resources.hpp"
+#include "common/runtime/separate_disks.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/file_lock.hpp"
 #include "common/runtime_asio/file_pools.hpp"
@@ -12,7 +13,9 @@
 
 namespace sealane::asio_runtime {
 
-class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resources {
+class LinuxFileSystem final : public runtime::FileSystem,
+                              public runtime::Resources,
+                              public runtime::SeparateDisks {
  public:
     LinuxFileSystem(FilePools pools, runtime::Shards& shards)
         : pools_(pools), shards_(shards), syncs_(pools) {}
@@ -31,7 +34,10 @@ class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resour
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> total_bytes(std::string path) override;
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::FileLock>>> lock(std::string path
     ) override;
-    void gather_syncs(bool on) override { syncs_.gather(on); }
+    void gather_syncs(bool on) override;
+    [[nodiscard]] Result<runtime::FileSystem*> add_disk() override;
+    // Ends the threads of the added disks.
+    void stop();
 
     [[nodiscard]] runtime::ProcessLimits process_limits() override;
     [[nodiscard]] std::uint64_t memory_in_use() override;
@@ -39,12 +45,14 @@ class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resour
     ) override;
 
  private:
+    struct Disk;
     [[nodiscard]] Status check_may_change(const std::string& path) const;
 
     FilePools pools_;
     runtime::Shards& shards_;
     SyncQueue syncs_;
-    std::weak_ptr<const LockedDirectory> locked_;  // a process has one data directory
+    std::weak_ptr<const LockedDirectory> locked_;  // a disk has one data directory
+    std::vector<std::shared_ptr<Disk>> disks_;
 };
 
 }  // namespace sealane::asio_runtime

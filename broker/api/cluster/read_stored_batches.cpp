@@ -15,7 +15,7 @@ void add_read_stored_batches(ApiRegistry& registry, Services& services) {
             if (topic == nullptr) co_return Request::Response{ErrorCode::kUnknownTopicId, {}};
             auto batches = co_await find_stored_batches(
                 services.world.files(),
-                services.config.log_dir,
+                services.partitions.directory_of({topic->name, request.partition}).path(),
                 {topic->name, request.partition},
                 topic->id,
                 {request.epoch, request.from, request.to}

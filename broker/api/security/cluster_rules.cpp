@@ -3,6 +3,7 @@
 #include "broker/api/security/rules.hpp"
 #include "common/kafka/messages/acls.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/quorum_admin.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
@@ -128,6 +129,19 @@ void guard_quotas(ApiRegistry& registry, Services& services) {
     );
 }
 
+kafka::AlterReplicaLogDirsResponse refuse_moves(const kafka::AlterReplicaLogDirsRequest& request) {
+    kafka::AlterReplicaLogDirsResponse response;
+    response.error_code = kClusterDenied;
+    for (const auto& directory : request.dirs) {
+        for (const auto& topic : directory.topics) {
+            response.results.push_back({topic.name, {}});
+            for (const PartitionId index : topic.partitions)
+                response.results.back().partitions.push_back({index, kClusterDenied});
+        }
+    }
+    return response;
+}
+
 }  // namespace
 
 void guard_cluster_apis(ApiRegistry& registry, Services& services) {
@@ -135,6 +149,7 @@ void guard_cluster_apis(ApiRegistry& registry, Services& services) {
     guard_acls(registry, services);
     guard_credentials(registry, services);
     guard_quotas(registry, services);
+    guard_parts<kafka::AlterReplicaLogDirsRequest>(registry, services, kAlter, refuse_moves);
     guard_by_cluster<kafka::DescribeLogDirsRequest>(registry, services, kDescribe);
     guard_by_cluster<kafka::DescribeQuorumRequest>(registry, services, kDescribe);
     guard_by_cluster<kafka::ListPartitionReassignmentsRequest>(registry, services, kDescribe);

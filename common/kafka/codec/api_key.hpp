@@ -42,6 +42,7 @@ enum class ApiKey : std::int16_t {
     kDeleteAcls = 31,
     kDescribeConfigs = 32,
     kAlterConfigs = 33,
+    kAlterReplicaLogDirs = 34,
     kDescribeLogDirs = 35,
     kSaslAuthenticate = 36,
     kCreatePartitions = 37,
@@ -94,7 +95,7 @@ struct ApiInfo {
 
 // Ascending by key. A broker advertises what it serves of this; Produce it advertises from 0.
 // clang-format off
-inline constexpr std::array<ApiInfo, 68> kKafkaApis{{
+inline constexpr std::array<ApiInfo, 69> kKafkaApis{{
     {ApiKey::kProduce, "Produce", 3, 13, 9},
     {ApiKey::kFetch, "Fetch", 4, 18, 12},
     {ApiKey::kListOffsets, "ListOffsets", 1, 10, 6},
@@ -125,7 +126,8 @@ inline constexpr std::array<ApiInfo, 68> kKafkaApis{{
     {ApiKey::kDeleteAcls, "DeleteAcls", 0, 3, 2},
     {ApiKey::kDescribeConfigs, "DescribeConfigs", 0, 4, 4},
     {ApiKey::kAlterConfigs, "AlterConfigs", 0, 2, 2},
-    {ApiKey::kDescribeLogDirs, "DescribeLogDirs", 0, 5, 2},
+    {ApiKey::kAlterReplicaLogDirs, "AlterReplicaLogDirs", 0, 2, 2},
+{ApiKey::kDescribeLogDirs, "DescribeLogDirs", 0, 5, 2},
     {ApiKey::kSaslAuthenticate, "SaslAuthenticate", 0, 2, 2},
     {ApiKey::kCreatePartitions, "CreatePartitions", 0, 3, 2},
     {ApiKey::kDeleteGroups, "DeleteGroups", 0, 3, 2},

@@ -3,7 +3,7 @@
 sealane_core_library(sealane_kafka_control
     SOURCES access_policy.cpp acls.cpp api_table.cpp api_versions.cpp brokers.cpp cluster.cpp configs.cpp consumer_group_records.cpp
             clients.cpp consumer_groups.cpp consumer_protocol.cpp group_admin.cpp group_records.cpp groups.cpp
-            list_offsets.cpp log_records.cpp metadata.cpp metadata_cluster_records.cpp metadata_records.cpp metadata_security_records.cpp pair.cpp producers.cpp
+            list_offsets.cpp log_dirs.cpp log_records.cpp metadata.cpp metadata_cluster_records.cpp metadata_records.cpp metadata_security_records.cpp pair.cpp producers.cpp
             node_status.cpp quorum.cpp quorum_admin.cpp quorum_records.cpp quotas.cpp reassignments.cpp replica_logs.cpp sasl.cpp topics.cpp
             transaction_admin.cpp transactions.cpp voters.cpp
     DEPS sealane_kafka_codec)

@@ -10,6 +10,9 @@
 namespace sealane::kafka::condition {
 
 inline constexpr std::string_view kDiskFull = "disk-full";
+// One of several data directories. Condition::directory is its path.
+inline constexpr std::string_view kDiskOffline = "disk-offline";
+inline constexpr std::string_view kDiskMoveBlocked = "disk-move-blocked";  // sent as a warning
 inline constexpr std::string_view kDiskReadOnly = "disk-read-only";
 inline constexpr std::string_view kDiskFilling = "disk-filling";
 inline constexpr std::string_view kLogOffline = "log-offline";
@@ -45,7 +48,7 @@ inline constexpr std::string_view kDiskSaturated = "disk-saturated";
 inline constexpr std::string_view kShardSaturated = "shard-saturated";
 
 [[nodiscard]] inline bool is_sent_as_warning(std::string_view kind) {
-    return kind == kDiskSaturated || kind == kShardSaturated;
+    return kind == kDiskMoveBlocked || kind == kDiskSaturated || kind == kShardSaturated;
 }
 [[nodiscard]] inline bool names_its_broker(std::string_view kind) {
     return kind == kDiskStalled || kind == kIsolated;

@@ -1,0 +1,129 @@
+#include "broker/disks/disk_guard.hpp"
+
+#include "common/base/text.hpp"
+#include "common/runtime/file_time.hpp"
+#include "common/runtime/resources.hpp"
+#include "common/runtime/urgent_syncs.hpp"
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kSuspiciousWait = 1s;
+constexpr Duration kDiskTestInterval = 10s;
+// One operation may take this many stall timeouts while others complete.
+constexpr int kTimeoutsOfOneOperation = 15;
+
+class GuardedFile final : public runtime::File,
+                          public runtime::FileTime,
+                          public runtime::UrgentSyncs {
+ public:
+    GuardedFile(std::shared_ptr<DiskGuard> guard, std::unique_ptr<File> file)
+        : guard_(std::move(guard)), file_(std::move(file)) {}
+
+    Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count) override {
+        return guard_->run(file_->read_at(at, count), file_);
+    }
+    Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
+        return change(guard_, guard_->run(file_->write_at(at, std::move(bytes)), file_));
+    }
+    Task<Status> sync() override { return change(guard_, sync_and_note(guard_, file_)); }
+    Task<Status> truncate(std::uint64_t size) override {
+        return change(guard_, guard_->run(file_->truncate(size), file_));
+    }
+    Result<std::uint64_t> size() const override { return file_->size(); }
+    std::shared_ptr<const StoredBytes> stretch(std::uint64_t at, std::size_t count) override {
+        return file_->stretch(at, count);
+    }
+    runtime::FileStamp stamp() const override { return file_->stamp(); }
+    void make_syncs_urgent() override { runtime::make_syncs_urgent(*file_); }
+    Result<WallTime> modified() const override { return runtime::time_of(*file_).modified(); }
+    Status set_modified(WallTime at) override {
+        if (guard_->failure()) return fail(*guard_->failure());
+        return runtime::time_of(*file_).set_modified(at);
+    }
+
+ private:
+    // These are static because a file may be closed while its sync runs.
+    static Task<Status> change(std::shared_ptr<DiskGuard> guard, Task<Status> operation) {
+        Status done = co_await std::move(operation);
+        if (!done && done.error().code() == ErrorCode::kIo) guard->fail_disk(done.error().detail());
+        co_return done;
+    }
+    static Task<Status> sync_and_note(
+        std::shared_ptr<DiskGuard> guard, std::shared_ptr<File> file
+    ) {
+        Status done = co_await guard->run(file->sync(), file);
+        if (done) guard->note_synced();
+        co_return done;
+    }
+
+    std::shared_ptr<DiskGuard> guard_;
+    std::shared_ptr<File> file_;
+};
+
+}  // namespace
+
+std::unique_ptr<runtime::File> DiskGuard::guard(std::unique_ptr<runtime::File> file) {
+    return std::make_unique<GuardedFile>(shared_from_this(), std::move(file));
+}
+
+bool DiskGuard::contains(std::string_view path) const {
+    return path.starts_with(path_) && (path.size() == path_.size() || path[path_.size()] == '/');
+}
+
+Task<void> DiskGuard::await_unless_failed(std::function<Task<void>()> work) {
+    if (failure_) co_return;
+    if (waiters_.empty()) progress_ = world_.now();
+    const auto waiter = std::make_shared<Waiter>(world_.waits());
+    const auto place = waiters_.insert(waiters_.end(), waiter);
+    const DiskTimer::Ticket ticket = timer_.begin(world_.now());
+    operations_.spawn([self = shared_from_this(), waiter, work = std::move(work)]() -> Task<void> {
+        co_await work();
+        waiter->is_done = true;
+        waiter->woken.notify_all();
+    });
+    while (!waiter->is_done && !failure_) (void)co_await waiter->woken.wait_until(Instant::never());
+    timer_.end(world_.now(), ticket);
+    waiters_.erase(place);
+}
+
+void DiskGuard::fail_disk(const std::string& reason) {
+    if (failure_) return;
+    failure_ = Error(ErrorCode::kIo, reason);
+    for (const auto& waiter : waiters_) waiter->woken.notify_all();
+    if (on_failure_) on_failure_(*failure_);
+}
+
+void DiskGuard::check(Duration stall_timeout) {
+    const Instant now = world_.now();
+    // If the process was paused, it has not seen the completions of that time yet.
+    const bool was_paused = now - std::exchange(checked_, now) > kSuspiciousWait;
+    if (was_paused) progress_ = now;
+    if (failure_ || was_paused) return;
+    const Duration stalled = std::min(timer_.wait(now), now - progress_);
+    if (stalled > stall_timeout || timer_.wait(now) > stall_timeout * kTimeoutsOfOneOperation)
+        return fail_disk(concat("its disk did not respond for ", to_ms(timer_.wait(now)), " ms"));
+    if (!may_test_ || is_testing_ || (stalled < kSuspiciousWait && now < next_test_)) return;
+    is_testing_ = true;
+    operations_.spawn([this, self = shared_from_this()]() -> Task<void> {
+        const Status written = co_await write_test_file();
+        if (!written && !runtime::is_shortage(written.error())) fail_disk(written.error().detail());
+        next_test_ = world_.now() + kDiskTestInterval;
+        is_testing_ = false;
+    });
+}
+
+Task<Status> DiskGuard::write_test_file() {
+    SEALANE_CO_TRY(
+        auto opened, co_await run(files_.open(path_ + "/.disk-test", runtime::OpenMode::kCreate))
+    );
+    const auto file = guard(std::move(opened));
+    runtime::make_syncs_urgent(*file);
+    SEALANE_CO_CHECK(co_await file->write_at(0, BufferSlice::copy_of(std::string("\n"))));
+    co_return co_await file->sync();
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,193 @@
+#include "broker/disks/disks.hpp"
+
+#include "broker/disks/directory_reports.hpp"
+#include "broker/disks/directory_survey.hpp"
+#include "common/base/text.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+Disks::Disks(Services& services, Ports ports)
+    : services_(services),
+      table_(services.partitions),
+      store_(table_.store()),
+      ports_(std::move(ports)),
+      log_(services.world.log("broker.disk")),
+      moves_(table_, services.config.disks, ports_.replication),
+      turns_(services.world.waits()),
+      tasks_(services.world) {
+    table_.set_cordon([&services](const LogDirectory& directory) {
+        return services.config.disks.is_cordoned(directory.path());
+    });
+}
+
+void Disks::start() {
+    if (!store_.has_several()) return;
+    moves_.start();
+    services_.tasks.spawn([this] {
+        return report_directories(services_, ports_.replication.broker_epoch);
+    });
+    services_.tasks.spawn([this] { return forget_emptied(); });
+}
+
+std::vector<Uuid> Disks::ids() const {
+    std::vector<Uuid> all;
+    for (const KnownDirectory& one : list())
+        if (!one.id.is_zero()) all.push_back(one.id);
+    return all;
+}
+
+BrokerEpoch Disks::previous_epoch() const {
+    return store_.was_clean() ? store_.directory().previous_broker_epoch() : kNoBrokerEpoch;
+}
+
+void Disks::take_offline(LogDirectory& directory, const Error& cause) {
+    log_.error("a data directory is offline", {{"directory", directory.path()}, {"cause", cause}});
+    directory.take_offline(cause);
+    tasks_.spawn([this, &directory]() -> Task<void> {
+        co_await services_.world.waits().give_way();  // the caller may be one of its logs
+        co_await table_.close_offline(directory);
+    });
+}
+
+Result<LogDirectory*> Disks::find(const std::string& path) const {
+    std::string known;
+    for (LogDirectory* one : store_.all()) {
+        if (!one->config().takes_replicas) continue;
+        if (is_same_directory(one->path(), path)) return one;
+        known += (known.empty() ? "" : ", ") + one->path();
+    }
+    return fail(ErrorCode::kLogDirNotFound, concat(path, " is not in log.dirs, which has ", known));
+}
+
+Result<LogDirectory*> Disks::find_offline(const std::string& path) const {
+    for (LogDirectory* one : store_.all())
+        if (one->offline_cause() && is_same_directory(one->path(), path)) return one;
+    SEALANE_CHECK(find(path));
+    return fail(
+        ErrorCode::kInvalidRequest, path + " is online; empty it with sealane cluster disk drain"
+    );
+}
+
+Task<Status> Disks::declare_lost(LogDirectory& directory) {
+    co_await table_.close_offline(directory);
+    const bool was_lost = store_.is_lost(directory);
+    store_.set_lost(directory, true);
+    Status saved = co_await save_list();
+    if (!saved) store_.set_lost(directory, was_lost);
+    co_return saved;
+}
+
+Task<Status> Disks::abandon(std::string path) {
+    const auto turn = co_await turns_.take();
+    SEALANE_CO_TRY(LogDirectory* const directory, find_offline(path));
+    SEALANE_CO_CHECK(co_await declare_lost(*directory));
+    log_.info("a data directory is given up", {{"directory", path}});
+    if (!directory->config().takes_replicas) store_.remove(*directory);
+    co_await table_.give_up(*directory);
+    co_return Status{};
+}
+
+Task<Status> Disks::replace(std::string path) {
+    const auto turn = co_await turns_.take();
+    SEALANE_CO_TRY(LogDirectory* const directory, find_offline(path));
+    if (!directory->config().takes_replicas)
+        co_return fail(
+            ErrorCode::kLogDirNotFound,
+            "the disk of " + path + " is no longer in log.dirs; use sealane cluster disk abandon"
+        );
+    path = directory->path();
+    // The old logs must be closed before the path works again.
+    co_await table_.close_offline(*directory);
+    SEALANE_CO_CHECK(add_guard(path));
+    auto& files = services_.world.files();
+    SEALANE_CO_TRY(const auto surveyed, co_await survey_directory(files, {path}, true));
+    if (surveyed.found.failure) co_return fail(*surveyed.found.failure);
+    if (!surveyed.found.id.is_zero() || surveyed.partitions > 0)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            path +
+                " is not empty. If its disk works again, restart the broker. Otherwise mount an "
+                "empty disk there"
+        );
+    // Nothing is given up for a disk that the broker cannot write to.
+    SEALANE_CO_CHECK(co_await files.make_directories(path));
+    SEALANE_CO_CHECK(co_await guard_of(path).write_test_file());
+    SEALANE_CO_CHECK(co_await declare_lost(*directory));
+    LogDirectoryConfig config = directory->config();
+    config.last_id = {};
+    directory->reset(std::move(config));
+    store_.note_new(*directory);
+    SEALANE_CO_CHECK(co_await open_guarded(*directory));
+    store_.set_lost(*directory, false);
+    Status saved = co_await save_list();
+    log_.info("a data directory has a new disk", {{"directory", path}});
+    for (const auto& one : offline_replicas(*directory))
+        table_.destinations()[{one.topic, one.partition_index}] = directory;
+    co_await table_.give_up(*directory);
+    co_return saved;
+}
+
+// A directory that was emptied and then removed from log.dirs needs no command.
+Task<void> Disks::forget_emptied() {
+    for (const LogDirectory* one : store_.all()) {
+        if (one->offline_cause() && !one->config().takes_replicas && offline_replicas(*one).empty())
+            (void)co_await abandon(one->path());  // health reports it if this fails
+    }
+}
+
+std::vector<Disks::Condition::Partition> Disks::offline_replicas(const LogDirectory& directory
+) const {
+    std::vector<Condition::Partition> found;
+    for (const auto& [id, replica] : table_.replicas()) {
+        if (replica.is_offline() &&
+            (replica.directory == &directory || replica.directory == nullptr))
+            found.push_back({id.topic, id.partition});
+    }
+    return found;
+}
+
+void Disks::add_conditions(std::vector<Condition>& conditions) const {
+    for (const LogDirectory* one : store_.all()) {
+        if (!one->offline_cause()) continue;
+        conditions.push_back(
+            {.kind = std::string(kafka::condition::kDiskOffline),
+             .message = concat(
+                 "the data directory ",
+                 one->path(),
+                 store_.is_lost(*one) ? " was abandoned, but is still in log.dirs: "
+                                      : " is offline: ",
+                 one->offline_cause()->detail()
+             ),
+             .partitions = offline_replicas(*one),
+             .directory = one->path()}
+        );
+    }
+    for (const auto& [id, move] : moves_.all()) {
+        if (!move->obstacle) continue;
+        conditions.push_back(
+            {std::string(kafka::condition::kDiskMoveBlocked),
+             concat(
+                 id.to_string(),
+                 " cannot move to ",
+                 move->to->path(),
+                 " yet: ",
+                 move->obstacle->detail()
+             ),
+             {}}
+        );
+        break;
+    }
+}
+
+void Disks::collect(runtime::MetricSink& sink) const {
+    sink.gauge(
+        "sealane_disk_moves",
+        "Replicas that are moving to another disk of this broker.",
+        static_cast<double>(moves_.all().size())
+    );
+}
+
+}  // namespace sealane::broker
