@@ -153,7 +153,10 @@ void Disks::add_conditions(std::vector<Condition>& conditions) const {
     for (const LogDirectory* one : store_.all()) {
         if (!one->offline_cause()) continue;
         conditions.push_back(
-            {.kind = std::string(kafka::condition::kDiskOffline),
+            {.kind = std::string(
+                 store_.is_lost(*one) ? kafka::condition::kDiskAbandoned
+                                      : kafka::condition::kDiskOffline
+             ),
              .message = concat(
                  "the data directory ",
                  one->path(),

@@ -38,7 +38,7 @@ void list_replicas(
     DescribeLogDirsResponse::DescribeLogDirsResult& result,
     const LogDirectory& directory,
     const std::vector<TopicPartition>& wanted,
-    const PartitionTable& table,
+    PartitionTable& table,
     const ReplicaMoves& moves
 ) {
     for (const TopicPartition& id : wanted) {
@@ -48,16 +48,18 @@ void list_replicas(
         const auto move = moves.all().find(id);
         const bool is_moving = move != moves.all().end();
         const bool is_here = replica->directory == &directory;
-        // A log is closed for the end of its move, and must not seem to have left the broker.
-        if (is_here ? partition == nullptr && !is_moving
-                    : !is_moving || move->second->to != &directory)
-            continue;
+        if (!is_here && (!is_moving || move->second->to != &directory)) continue;
+        // One of several disks must not seem empty because a log is closed.
+        if (partition == nullptr && !table.store().has_several()) continue;
         if (result.topics.empty() || result.topics.back().name != id.topic)
             result.topics.emplace_back().name = id.topic;
         auto& rows = result.topics.back().partitions;
         if (partition == nullptr) {
             rows.push_back(
-                {id.partition, static_cast<std::int64_t>(move->second->copied_bytes), 0, !is_here}
+                {id.partition,
+                 is_moving ? static_cast<std::int64_t>(move->second->copied_bytes) : 0,
+                 0,
+                 !is_here}
             );
         } else if (is_here) {
             rows.push_back(
@@ -103,11 +105,11 @@ Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
         if (!directory->config().takes_replicas && directory->log_count() == 1) continue;
         auto& result = response.results.emplace_back();
         result.log_dir = directory->path();
+        result.is_cordoned = services.config.disks.is_cordoned(directory->path());
         if (directory->offline_cause()) {
             result.error_code = ErrorCode::kKafkaStorageError;
             continue;
         }
-        result.is_cordoned = services.config.disks.is_cordoned(directory->path());
         if (const DiskFacts& facts = directory->disk().budget().facts(); facts.total_bytes != 0) {
             result.total_bytes = static_cast<std::int64_t>(facts.total_bytes);
             result.usable_bytes = static_cast<std::int64_t>(facts.free_bytes);

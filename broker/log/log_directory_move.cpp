@@ -1,4 +1,4 @@
-// A data directory's side of a move between disks. README.md describes the steps.
+// A data directory's side of a move between disks. broker/disks/README.md has the steps.
 
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/segment_name.hpp"

@@ -14,7 +14,7 @@ void LogStore::collect(runtime::MetricSink& sink) const {
         sink.gauge(
             "sealane_disk_offline",
             "1 when the data directory has failed or is absent.",
-            one->offline_cause() ? 1 : 0,
+            one->offline_cause() && !is_lost(*one) ? 1 : 0,
             {{"log_dir", one->path()}}
         );
     }

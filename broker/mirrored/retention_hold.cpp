@@ -48,7 +48,7 @@ std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
 
 // The pair's other cluster may have taken over and changed the settings, and this one may have the
 // only copy of its last records. A disk that runs full would keep it from rejoining, however.
-bool RetentionHold::ashareprimary(const Partition& partition) const {
+bool RetentionHold::awaits_primary(const Partition& partition) const {
     const std::string& topic = partition.id().topic;
     const auto has_topic = [&topic](const ListenerConfig& listener) {
         return listener.pair && listener.pair->has_topic(topic);
@@ -62,7 +62,7 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     // A pair's standby only frees the segments below the log start that its primary has set.
     if (!partition->closed() &&
         (follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic) ||
-         ashareprimary(*partition)))
+         awaits_primary(*partition)))
         co_return co_await partition->log().apply_retention(now, partition->log_start());
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
@@ -102,7 +102,7 @@ bool RetentionHold::has_current_settings(const std::string& link) const {
 
 // Neither a standby's outdated setting nor its own default may compact what the primary keeps.
 bool RetentionHold::may_compact(const Partition& partition) const {
-    if (ashareprimary(partition)) return false;
+    if (awaits_primary(partition)) return false;
     // A move to another disk would have to copy the cleaned segments again.
     if (broker_.partitions.is_being_copied(partition.id())) return false;
     const auto image = broker_.metadata.image();

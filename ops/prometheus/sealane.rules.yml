@@ -152,6 +152,14 @@ groups:
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} will be full soon"
           description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
+      - alert: SealaneDiskOffline
+        expr: sealane_disk_offline == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The data directory {{ $labels.log_dir }} of {{ $labels.instance }} is offline"
+          description: Its replicas stay out of sync. Repair the disk and restart the broker, or run sealane cluster disk replace or abandon.
+          runbook_url: http://127.0.0.1:9600/ops/docs/routine.md#several-disks
       - alert: SealaneDiskSaturated
         # An older broker reports only its highest latency.
         expr: sealane_broker_disk_saturated == 1 or (sealane_broker_disk_latency_seconds > 0.1 unless sealane_broker_disk_saturated)

@@ -17,6 +17,7 @@
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/headers.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/log_records.hpp"
 #include "common/kafka/messages/metadata.hpp"
 #include "common/kafka/messages/metadata_cluster_records.hpp"
@@ -136,6 +137,8 @@ using TransactionAdmin = MessageList<
 using Cluster = MessageList<
     DescribeClusterRequest,
     DescribeClusterResponse,
+    AlterReplicaLogDirsRequest,
+    AlterReplicaLogDirsResponse,
     DescribeLogDirsRequest,
     DescribeLogDirsResponse,
     UpdateFeaturesRequest,

@@ -24,6 +24,7 @@ struct ClusterCommand {
 [[nodiscard]] CommandSpec elect_command();
 [[nodiscard]] CommandSpec read_set_aside_command();
 [[nodiscard]] std::vector<CommandSpec> decommission_commands();
+[[nodiscard]] std::vector<CommandSpec> disk_commands();
 [[nodiscard]] std::vector<CommandSpec> upgrade_commands();  // upgrade ...
 
 }  // namespace sealane::topology

@@ -205,6 +205,7 @@ std::vector<CommandSpec> cluster_commands() {
     for (auto* rows :
          {&reassign_commands,
           &decommission_commands,
+          &disk_commands,
           &membership_commands,
           &upgrade_commands,
           &setting_commands}) {

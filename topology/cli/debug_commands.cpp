@@ -31,6 +31,7 @@ struct ReplicaSize {
     std::int64_t bytes = 0;
     TopicPartition partition;
     BrokerId broker = kNoBroker;
+    std::string directory;
 };
 
 Task<Status> add_replica_sizes(
@@ -41,16 +42,23 @@ Task<Status> add_replica_sizes(
     client::ClusterAdmin admin(session.cluster);
     const std::vector<std::string> topics = session.context.invocation.list("topic");
     SEALANE_CO_TRY(const auto directories, co_await admin.log_dirs(broker.id, session.deadline));
+    Status complete;
     for (const auto& directory : directories) {
         if (directory.error_code != ErrorCode::kNone)
-            co_return fail(directory.error_code, directory.log_dir);
+            complete =
+                fail(directory.error_code, "only its offline directory " + directory.log_dir);
         for (const auto& topic : directory.topics) {
             if (!topics.empty() && std::ranges::count(topics, topic.name) == 0) continue;
             for (const auto& one : topic.partitions)
-                sizes.push_back({one.partition_size, {topic.name, one.partition_index}, broker.id});
+                sizes.push_back(
+                    {one.partition_size,
+                     {topic.name, one.partition_index},
+                     broker.id,
+                     directory.log_dir}
+                );
         }
     }
-    co_return Status{};
+    co_return complete;
 }
 
 Task<Result<ExitCode>> show_disk_use(ClusterSession& session) {
@@ -76,20 +84,22 @@ Task<Result<ExitCode>> show_disk_use(ClusterSession& session) {
         code = ExitCode::kUnreachable;
     }
     std::ranges::sort(sizes, std::greater(), &ReplicaSize::bytes);
-    Table table({"TOPIC", "PARTITION", "BROKER", "SIZE"});
+    Table table({"TOPIC", "PARTITION", "BROKER", "SIZE", "DIRECTORY"});
     boost::json::array rows;
-    for (const auto& [bytes, id, broker] : sizes) {
+    for (const auto& [bytes, id, broker, directory] : sizes) {
         table.row(
             {id.topic,
              concat(id.partition.value),
              concat(broker.value),
-             bytes_text(static_cast<double>(bytes))}
+             bytes_text(static_cast<double>(bytes)),
+             directory}
         );
         rows.push_back(boost::json::object{
             {"topic", id.topic},
             {"partition", id.partition.value},
             {"broker", broker.value},
-            {"bytes", bytes}
+            {"bytes", bytes},
+            {"directory", directory}
         });
     }
     if (invocation.json()) {

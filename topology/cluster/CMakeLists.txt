@@ -1,5 +1,5 @@
 sealane_core_library(sealane_topology_cluster
-    SOURCES balance.cpp cluster_health.cpp cluster_state.cpp feature_levels.cpp reassignment.cpp
+    SOURCES balance.cpp cluster_health.cpp cluster_state.cpp disk_moves.cpp feature_levels.cpp reassignment.cpp
     DEPS sealane_base sealane_placement sealane_topology_suggestions)
 sealane_client_library(sealane_topology_cluster_reader
     SOURCES cluster_reader.cpp cluster_report.cpp hanging_transactions.cpp record_json.cpp start_place.cpp voter_admission.cpp

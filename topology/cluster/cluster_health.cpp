@@ -197,6 +197,25 @@ class Judge {
                access_text();
     }
 
+    void judge_offline_disk(BrokerId broker, const ReportedCondition& reported) {
+        const std::string id = std::to_string(broker.value);
+        std::string text = "broker " + id + ": " + reported.message;
+        const bool has_replicas = !reported.partitions.empty();
+        if (has_replicas)
+            text += "; offline: " + count_of(reported.partitions.size(), "replica") + " (" +
+                    first_names(reported.partitions) + ")";
+        find(
+            has_replicas && refuses_clients(broker, reported.partitions)
+                ? ClusterVerdict::kUnavailable
+                : ClusterVerdict::kDegraded,
+            reported.kind,
+            text,
+            "if the disk works again, restart the broker. Otherwise mount an empty one, and run: " +
+                line_of({"cluster disk replace", {id, "DIRECTORY"}}) +
+                "; or use the other disks with sealane cluster disk abandon"
+        );
+    }
+
     void judge_condition(BrokerId broker, const ReportedCondition& reported) {
         namespace kind = kafka::condition;
         if (kind::names_its_broker(reported.kind)) return;
@@ -220,6 +239,8 @@ class Judge {
             say(ClusterVerdict::kHealthy, reported.message, advice_for_process(reported));
         } else if (reported.kind == kind::kDiskReadOnly) {
             say(blocking, reported.message, "check the kernel log, and make the disk writable");
+        } else if (reported.kind == kind::kDiskOffline) {
+            judge_offline_disk(broker, reported);
         } else if (reported.kind == kind::kLogOffline) {
             say(blocking,
                 "offline log in " + partitions + ": " + reported.message,
@@ -277,6 +298,11 @@ class Judge {
         if (reported.kind == kind::kTlsFiles)
             return "correct the broker's TLS files before its next restart";
         if (reported.kind == kind::kMemory) return "raise the memory limit";
+        if (reported.kind == kind::kDiskAbandoned)
+            return "remove it from log.dirs, or mount an empty disk and run sealane cluster disk "
+                   "replace";
+        if (reported.kind == kind::kDiskMoveBlocked)
+            return "fix the cause, and the broker tries again within 30 s";
         if (reported.kind == kind::kDiskSaturated)
             return "give the volume more IOPS or throughput, raise the producers' linger.ms, or "
                    "add brokers and reassign partitions to them";
@@ -298,6 +324,7 @@ class Judge {
         return std::ranges::any_of(broker.conditions, [](const ReportedCondition& reported) {
             return reported.kind == kafka::condition::kDiskFull ||
                    reported.kind == kafka::condition::kDiskReadOnly ||
+                   reported.kind == kafka::condition::kDiskOffline ||
                    reported.kind == kafka::condition::kLogOffline ||
                    reported.kind == kafka::condition::kMetadataFailed;
         });

@@ -288,6 +288,7 @@ Task<std::map<BrokerId, BrokerDisk>> read_disks(
             for (const auto& topic : directory.topics) {
                 for (const auto& partition : topic.partitions) {
                     disk.used_bytes += partition.partition_size;
+                    if (partition.is_future_key) continue;
                     disk.sizes[{topic.name, partition.partition_index}] += partition.partition_size;
                 }
             }

@@ -4,6 +4,7 @@
 #include "topology/demo/demo_daemons.hpp"
 #include "topology/demo/demo_domains.hpp"
 #include "topology/demo/demo_topology.hpp"
+#include "topology/model/data_directories.hpp"
 #include "topology/model/load.hpp"
 #include "topology/plan/render.hpp"
 #include "topology/rules/rules.hpp"
@@ -132,7 +133,8 @@ Status prepare_broker(DemoRun& run, const Cluster& cluster, const Broker& broker
     if (count > 1)
         SEALANE_CHECK(make_owned_directory(run.home.cluster_directory(cluster.name.value), user));
     SEALANE_CHECK(make_owned_directory(directory, user));
-    SEALANE_CHECK(make_owned_directory(run.topology.data_dir_of(cluster, broker), user));
+    for (const std::string& path : split_directories(run.topology.data_dir_of(cluster, broker)))
+        SEALANE_CHECK(make_owned_directory(path, user));
     SEALANE_TRY(
         const std::string config, render_broker(run.topology, cluster.name.value, broker.id)
     );

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/certificate_facts.hpp"
+#include "topology/model/data_directories.hpp"
 
 #include <algorithm>
 #include <array>
@@ -47,6 +48,7 @@ struct Placement {
     std::string cluster_id;
     std::string node_id;
     std::map<std::string, std::string> authority_files;  // by listener
+    std::vector<std::string> all_directories = {};
 
     [[nodiscard]] std::string identity_file() const { return directory + "/meta.properties"; }
 };
@@ -67,9 +69,12 @@ Placement placement_in(std::string_view configuration) {
         .authority_files = {}
     };
     for (const char* const key : {"data.dir", "log.dir", "log.dirs"}) {
-        const std::string value = scalar_at(root, key);
-        const std::filesystem::path first = value.substr(0, value.find(','));
-        if (!first.empty()) placement.directory = (first / "").lexically_normal().parent_path();
+        std::vector<std::string> paths = split_directories(scalar_at(root, key));
+        if (paths.empty()) continue;
+        for (std::string& path : paths)
+            path = (std::filesystem::path(path) / "").lexically_normal().parent_path();
+        placement.directory = paths.front();
+        placement.all_directories = std::move(paths);
     }
     if (const config::Node* const listeners = root.find("listeners"))
         for (const config::Node& listener : listeners->items)
@@ -92,7 +97,11 @@ class ProcessChange {
         : one_(one),
           name_(one.name + " on " + one.process.host),
           before_(one.there.unused_broker ? Placement{} : placement_in(one.configuration_there())),
-          after_(placement_in(one.wanted.front().content)) {}
+          after_(placement_in(one.wanted.front().content)) {
+        // A broker finds its metadata in any of its directories.
+        if (std::ranges::count(after_.all_directories, before_.directory) > 0)
+            after_.directory = before_.directory;
+    }
 
     [[nodiscard]] std::vector<std::string> files() const {
         if (one_.process.cluster.empty() || one_.is_retired) return {};

@@ -205,11 +205,24 @@ Listener read_pair_listener(ObjectReader& r) {
     return listener;
 }
 
+void read_data_directories(ObjectReader& r, Broker& broker) {
+    const Node* const node = r.peek("data_dir");
+    if (node == nullptr || node->kind != Node::Kind::kSequence) {
+        r.optional("data_dir", broker.data_dir, config::not_empty());
+        return;
+    }
+    std::vector<std::string> paths;
+    r.optional("data_dir", paths, config::not_empty());
+    std::string list;
+    for (const std::string& path : paths) list += (list.empty() ? "" : ",") + path;
+    broker.data_dir = Text{list, node->mark};
+}
+
 Broker read_broker(ObjectReader& r) {
     Broker broker;
     broker.mark = r.mark();
     r.required("id", broker.id, config::at_least(0));
-    r.optional("data_dir", broker.data_dir, config::not_empty());
+    read_data_directories(r, broker);
     read_identity(r, broker.identity);
     r.optional("rack", broker.rack, config::not_empty());
     broker.admin_mark = r.mark_of("admin");

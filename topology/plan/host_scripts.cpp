@@ -1,6 +1,7 @@
 #include "topology/plan/host_scripts.hpp"
 
 #include "common/base/shell_word.hpp"
+#include "topology/model/data_directories.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -242,7 +243,8 @@ std::string change_script(
                 script += "rm -f \"$d\"/" + shell_word(path) + "\n";
             return whole(script);
     }
-    if (data_dir.starts_with('/')) script += "folder " + shell_word(data_dir) + "\n";
+    for (const std::string& path : split_directories(data_dir))
+        if (path.starts_with('/')) script += "folder " + shell_word(path) + "\n";
     const std::string service = shell_word(unit) + "\n";
     return whole(script + "systemctl enable --quiet " + service + "systemctl " + command + service);
 }

@@ -3,6 +3,7 @@
 #include "common/config/link_option_table.hpp"
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
+#include "topology/model/data_directories.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/identity_files.hpp"
@@ -202,8 +203,11 @@ Result<std::string> broker_file(
     // A single broker takes its first listener for that, unless it is told.
     if (cluster.brokers.size() == 1 && !broker.listeners.empty() && broker.listeners.front().sasl)
         out += "inter.broker.listener.name: " + yaml_quote(inter_broker_listener(cluster)) + "\n";
+    std::string directories;
+    for (const std::string& path : split_directories(topology.data_dir_of(cluster, broker)))
+        directories += (directories.empty() ? "" : ",") + resolved(path, options);
     out +=
-        "log.dir: " + yaml_quote(resolved(topology.data_dir_of(cluster, broker), options)) + "\n";
+        (directories.contains(',') ? "log.dirs: " : "log.dir: ") + yaml_quote(directories) + "\n";
     out += "listeners:\n";
     for (const Listener& listener : broker.listeners)
         out += listener_block(domain, broker_identity(domain, broker), listener, options);

@@ -1,5 +1,6 @@
 // Addresses, folders and datacenters: what cannot be in one place.
 
+#include "topology/model/data_directories.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/rules/file_paths.hpp"
 #include "topology/rules/rule_functions.hpp"
@@ -16,6 +17,7 @@ struct Claim {
     std::string what;  // a path; for an address the machine, if that is known
     HostPort address;
     Mark mark;
+    const Broker* broker = nullptr;  // that claims a path
 };
 
 bool is_any(const std::string& host) {
@@ -134,16 +136,26 @@ std::vector<Claim> claimed_addresses(const Topology& topology) {
     return claims;
 }
 
+bool are_on_different_hosts(const Claim& one, const Claim& other) {
+    if (one.broker == nullptr || other.broker == nullptr) return false;
+    const std::string first = machine_of(*one.broker);
+    const std::string second = machine_of(*other.broker);
+    return first != second && !first.empty() && !second.empty() && !is_loopback(first) &&
+           !is_loopback(second);
+}
+
 std::vector<Claim> claimed_folders(const Topology& topology) {
     std::vector<Claim> claims;
     for (const Cluster& cluster : topology.clusters) {
         for (const Broker& broker : cluster.brokers) {
-            claims.push_back(
-                {name_of_broker(cluster, broker),
-                 normal_path(topology.data_dir_of(cluster, broker)),
-                 {},
-                 broker.data_dir ? broker.data_dir->mark : broker.mark}
-            );
+            for (const std::string& path : split_directories(topology.data_dir_of(cluster, broker)))
+                claims.push_back(
+                    {name_of_broker(cluster, broker),
+                     normal_path(path),
+                     {},
+                     broker.data_dir ? broker.data_dir->mark : broker.mark,
+                     &broker}
+                );
         }
     }
     for (const MirrorProcess& mirror : topology.mirrors) {
@@ -187,7 +199,10 @@ void judge_data_dirs(Judgement& judgement) {
     for (std::size_t i = 0; i < claims.size(); ++i) {
         const Claim& here = claims[i];
         // A repeated id is another rule's.
-        const auto is_another = [&here](const Claim& other) { return other.who != here.who; };
+        const auto is_another = [&here](const Claim& other) {
+            if (other.who == here.who) return here.broker != nullptr && here.broker == other.broker;
+            return !are_on_different_hosts(here, other);
+        };
         const Claim* there = first_rival(claims, folders.overlapping(here.what), is_another);
         folders.add(here.what, i);
         if (there == nullptr) continue;

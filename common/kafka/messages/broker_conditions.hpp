@@ -12,7 +12,6 @@ namespace sealane::kafka::condition {
 inline constexpr std::string_view kDiskFull = "disk-full";
 // One of several data directories. Condition::directory is its path.
 inline constexpr std::string_view kDiskOffline = "disk-offline";
-inline constexpr std::string_view kDiskMoveBlocked = "disk-move-blocked";  // sent as a warning
 inline constexpr std::string_view kDiskReadOnly = "disk-read-only";
 inline constexpr std::string_view kDiskFilling = "disk-filling";
 inline constexpr std::string_view kLogOffline = "log-offline";
@@ -43,12 +42,15 @@ inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
 // the node. For released clients, its message must also begin with about() of that node.
 inline constexpr std::string_view kDiskStalled = "disk-stalled";
 inline constexpr std::string_view kIsolated = "isolated";
-// These two are sent as DescribeLogDirsResponse::warnings.
+// These are sent as DescribeLogDirsResponse::warnings.
+inline constexpr std::string_view kDiskAbandoned = "disk-abandoned";
+inline constexpr std::string_view kDiskMoveBlocked = "disk-move-blocked";
 inline constexpr std::string_view kDiskSaturated = "disk-saturated";
 inline constexpr std::string_view kShardSaturated = "shard-saturated";
 
 [[nodiscard]] inline bool is_sent_as_warning(std::string_view kind) {
-    return kind == kDiskMoveBlocked || kind == kDiskSaturated || kind == kShardSaturated;
+    return kind == kDiskAbandoned || kind == kDiskMoveBlocked || kind == kDiskSaturated ||
+           kind == kShardSaturated;
 }
 [[nodiscard]] inline bool names_its_broker(std::string_view kind) {
     return kind == kDiskStalled || kind == kIsolated;

@@ -85,6 +85,8 @@ metrics:
 brokers:
   enabled: true
   storage: {size: 100Gi, className: ""}
+  # More volumes for each broker, such as [{name: disk2, size: 1Ti, className: ""}]. Each adds /var/lib/sealane/disks/NAME to log.dirs.
+  disks: []
   resources:
     requests: {cpu: "1", memory: 2Gi}
     limits: {memory: 2Gi}

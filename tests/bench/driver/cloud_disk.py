@@ -72,9 +72,9 @@ class CloudDisks:
             (BLKIO / f"blkio.throttle.{way}_{unit}_device").write_text(f"{(device / 'dev').read_text().strip()} {limits[unit]}")
 
     @contextlib.contextmanager
-    def limited(self):
+    def limited(self, bytes_per_s=BYTES_PER_S):
         try:
-            self._limit(iops=self.iops, bps=BYTES_PER_S)
+            self._limit(iops=self.iops, bps=bytes_per_s)
             yield
         finally:
             self._limit(iops=0, bps=0)

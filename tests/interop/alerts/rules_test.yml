@@ -89,6 +89,17 @@ tests:
           - {labels: '{alertname="SealaneDiskSaturated", instance="older"}', value: 1}
           - {labels: '{alertname="SealaneShardSaturated", instance="lasting"}', value: 1}
 
+  - name: one of two disks is offline
+    interval: 30s
+    input_series:
+      - {series: 'sealane_disk_offline{log_dir="/a"}', values: "0x10"}
+      - {series: 'sealane_disk_offline{log_dir="/b"}', values: "0 1x9"}
+    promql_expr_test:
+      - expr: 'count by (alertname, log_dir) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="SealaneDiskOffline", log_dir="/b"}', value: 1}
+
   - name: a link in trouble
     interval: 30s
     input_series:

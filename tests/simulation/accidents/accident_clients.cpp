@@ -261,6 +261,37 @@ class UncleanElector final : public Program {
     kafka::ElectLeadersRequest request_;
 };
 
+class DiskOperator final : public Program {
+ public:
+    DiskOperator(
+        SimWorld& world,
+        const AccidentPlan& plan,
+        BrokerId broker,
+        kafka::AlterReplicaLogDirsRequest request
+    )
+        : world_(world),
+          cluster_(world, recording_client_options(plan.cluster.bootstrap())),
+          broker_(broker),
+          request_(std::move(request)) {}
+
+    Task<Status> run() override {
+        while (true) {
+            (void)co_await cluster_.refresh({}, world_.now() + kAttemptTimeout);
+            const auto response = co_await cluster_.send_to(
+                broker_, client::Lane::kControl, request_, world_.now() + kAttemptTimeout
+            );
+            if (response && response->reason.empty()) co_return Status{};
+            co_await world_.sleep(1s);
+        }
+    }
+
+ private:
+    SimWorld& world_;
+    client::ClusterClient cluster_;
+    BrokerId broker_;
+    kafka::AlterReplicaLogDirsRequest request_;
+};
+
 class ReplicaReader final : public Program {
  public:
     ReplicaReader(
@@ -358,6 +389,14 @@ std::map<std::string, SimProcess::Factory> workload_programs(Workload& workload)
 
 SimProcess::Factory unclean_elector(Workload& workload, std::vector<TopicPartition> partitions) {
     return program_of<UncleanElector>(workload, std::move(partitions));
+}
+
+SimProcess::Factory disk_operator(
+    const AccidentPlan& plan, BrokerId broker, kafka::AlterReplicaLogDirsRequest request
+) {
+    return [&plan, broker, request = std::move(request)](SimWorld& world) {
+        return std::make_unique<DiskOperator>(world, plan, broker, request);
+    };
 }
 
 SimProcess::Factory replica_reader(

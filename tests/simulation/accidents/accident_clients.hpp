@@ -1,6 +1,7 @@
 #pragma once
 // The clients of the accidents scenario. They record what they write and read in the ledger.
 
+#include "common/kafka/messages/log_dirs.hpp"
 #include "tests/simulation/accidents/accident_plan.hpp"
 #include "tests/simulation/accidents/record_ledger.hpp"
 
@@ -24,6 +25,11 @@ struct Workload {
 // Requests an unclean election for these partitions every second, until it is killed.
 [[nodiscard]] SimProcess::Factory unclean_elector(
     Workload& workload, std::vector<TopicPartition> partitions
+);
+
+// Sends the request to one broker until that accepts it, and then ends.
+[[nodiscard]] SimProcess::Factory disk_operator(
+    const AccidentPlan& plan, BrokerId broker, kafka::AlterReplicaLogDirsRequest request
 );
 
 // Reads `log.topic` from one broker, which may be a follower, from `start` to the high watermark.

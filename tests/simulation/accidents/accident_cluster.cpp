@@ -18,7 +18,12 @@ bool AccidentCluster::set_up() {
     };
     const ReplicatedPlan& plan = workload_.plan.cluster;
     for (const NodePlan& node : plan.nodes) {
-        processes_.push_back(start_process(node.host, broker_program(node.config)));
+        processes_.push_back(std::make_unique<SimProcess>(
+            simulator_, network_, node.host, broker_program(node.config)
+        ));
+        for (const std::string& path : node.config.log_dirs())
+            if (path != node.config.log_dir) processes_.back()->disk().mount(path);
+        processes_.back()->start();
         nodes_.push_back(processes_.back().get());
     }
     if (!settle()) return false;

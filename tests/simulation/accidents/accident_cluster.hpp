@@ -25,6 +25,10 @@ class AccidentCluster {
     // While time passes, a node whose start failed is started again, as a service manager does.
     bool wait_until(const std::function<bool()>& done, Duration timeout);
     void wait(Duration time);
+    // Stops at the very event that makes `done` true.
+    bool step_until(const std::function<bool()>& done, Duration timeout) {
+        return simulator_.run_until(done, now() + timeout);
+    }
     void stop(SimProcess& node, Shutdown how);
     [[nodiscard]] std::unique_ptr<SimProcess> start_process(
         const std::string& host, SimProcess::Factory program

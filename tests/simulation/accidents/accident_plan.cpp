@@ -25,7 +25,18 @@ constexpr AccidentName kAccidentNames[] = {
     {AccidentKind::kDamagedElection, "damaged-election"},
     {AccidentKind::kBadSectors, "bad-sectors"},
     {AccidentKind::kDamagedJournal, "damaged-journal"},
+    {AccidentKind::kFailedDisk, "failed-disk"},
+    {AccidentKind::kFullDisk, "full-disk"},
+    {AccidentKind::kUnmountedDisk, "unmounted-disk"},
+    {AccidentKind::kKilledMove, "killed-move"},
 };
+constexpr std::string_view kAccidentsWithSeveralDisks =
+    "failed-disk,failed-disk,full-disk,unmounted-disk,killed-move,killed-move,power-cut,lost-"
+    "machine,long-absence";
+
+bool needs_several_disks(AccidentKind kind) {
+    return kind >= AccidentKind::kFailedDisk;
+}
 
 // The nodes of a plan of the replicated scenario that has three voters.
 std::vector<NodePlan> draw_nodes(Rng& rng, int brokers) {
@@ -86,7 +97,7 @@ Result<std::vector<AccidentKind>> parse_accident_kinds(std::string_view names) {
     std::vector<AccidentKind> kinds;
     std::string known;
     for (const auto& [kind, name] : kAccidentNames) {
-        if (names.empty()) kinds.push_back(kind);
+        if (names.empty() && !needs_several_disks(kind)) kinds.push_back(kind);
         known.append(known.empty() ? "" : ", ").append(name);
     }
     for (const auto part : std::views::split(names, ',')) {
@@ -114,7 +125,16 @@ AccidentPlan draw_accident_plan(std::uint64_t seed, const ScenarioOptions& optio
     for (NodePlan& node : plan.cluster.nodes) shorten_timers(timers, plan, node.config);
     plan.cluster.topics = draw_topics(rng, plan);
 
-    const auto kinds = parse_accident_kinds(options.accidents).value();
+    const bool is_disks_seed = options.accidents.empty() && seed % 4 == 2;
+    const auto kinds =
+        parse_accident_kinds(
+            is_disks_seed ? kAccidentsWithSeveralDisks : std::string_view(options.accidents)
+        )
+            .value();
+    if (std::ranges::any_of(kinds, needs_several_disks)) {
+        for (NodePlan& node : plan.cluster.nodes)
+            node.config.disks.log_dirs = {node.config.log_dir, "/disk1", "/disk2", "/disk3"};
+    }
     const Omissions omitted = Omissions::parse(options.without).value_or(Omissions{});
     const std::size_t count = 1 + rng.below(3);
     for (std::size_t number = 0; number < count; ++number) {

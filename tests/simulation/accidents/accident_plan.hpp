@@ -31,9 +31,14 @@ enum class AccidentKind {
     kDamagedElection,
     kBadSectors,
     kDamagedJournal,
+    // These need brokers with several disks.
+    kFailedDisk,
+    kFullDisk,
+    kUnmountedDisk,
+    kKilledMove,
 };
 [[nodiscard]] std::string_view name_of(AccidentKind kind);
-// Parses names that are separated by commas. An empty text means all kinds.
+// Parses names that are separated by commas. An empty text means all kinds for one disk.
 [[nodiscard]] Result<std::vector<AccidentKind>> parse_accident_kinds(std::string_view names);
 
 struct Accident {

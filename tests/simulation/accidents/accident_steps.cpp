@@ -92,6 +92,14 @@ class AccidentSteps {
                 return spoil_sectors();
             case AccidentKind::kDamagedJournal:
                 return damage_journal();
+            case AccidentKind::kFailedDisk:
+                return fail_disk();
+            case AccidentKind::kFullDisk:
+                return fill_disk();
+            case AccidentKind::kUnmountedDisk:
+                return start_without_disk();
+            case AccidentKind::kKilledMove:
+                return kill_moves();
         }
     }
 
@@ -360,6 +368,110 @@ class AccidentSteps {
             cluster_.elect_uncleanly({kept});
         }
         start_stopped_nodes();
+    }
+
+    // One of several disks fails or hangs. Then it returns, is replaced, or is given up.
+    void fail_disk() {
+        const std::string path = draw_data_disk();
+        Disk& disk = victim_->disk().at(path);
+        Disk::Faults& faults = disk.faults;
+        *draw_one<bool*>(rng_, {&faults.hangs, &faults.sync_fails, &faults.write_fails}) = true;
+        cluster_.trace((faults.hangs ? "HANG " : "EIO ") + victim_->host() + " " + path);
+        expect_other_disks_to_serve(path);
+        faults = {};
+        cluster_.wait(200ms);
+        const std::uint64_t outcome = rng_.below(3);
+        if (outcome == 0) return restart_later({victim_});
+        if (outcome == 1) {
+            ask_victim({.dirs = {}, .lost_dir = path});
+            if (!cluster_.settle()) return;
+            // The disk returns with outdated logs.
+            return restart_later({victim_});
+        }
+        disk.wipe();
+        ask_victim({.dirs = {}, .lost_dir = path, .is_replaced = true});
+        if (rng_.chance(1, 2)) restart_later({victim_});
+    }
+
+    void fill_disk() {
+        const std::string path = draw_data_disk();
+        Disk& disk = victim_->disk().at(path);
+        cluster_.trace("FILL " + victim_->host() + " " + path);
+        disk.faults.capacity = disk.used();
+        expect_other_disks_to_serve(path);
+        disk.faults = {};
+    }
+
+    void start_without_disk() {
+        const std::string path = draw_data_disk();
+        cluster_.stop(*victim_, draw_shutdown());
+        cluster_.trace("UNMOUNT " + victim_->host() + " " + path);
+        auto unmounted = victim_->disk().mounts.extract(path);
+        victim_->start();
+        expect_writes_for(draw_duration(rng_, 2s, 12s));
+        if (!files_under(victim_->disk(), path).empty())
+            workload_.report.add("wrong-disk", victim_->host() + " wrote below " + path);
+        cluster_.stop(*victim_, draw_shutdown());
+        victim_->disk().mounts.insert(std::move(unmounted));
+        victim_->start();
+    }
+
+    // The broker dies while it copies, or shortly after the copy has got the partition's name.
+    void kill_moves() {
+        Disk& root = victim_->disk();
+        std::vector<std::string> others = workload_.plan.cluster.nodes.front().config.log_dirs();
+        const std::string from = log_dir_of(root, partition_);
+        std::erase(others, from);
+        const std::string to = draw_one(rng_, others);
+        const auto is_in = [&](const std::string& path) {
+            return root.at(path).list(path + "/" + partition_.to_string()).has_value();
+        };
+        cluster_.trace("MOVE " + victim_->host() + " " + partition_.to_string() + " to " + to);
+        ask_victim({.dirs = {{to, {{partition_.topic, {partition_.partition}}}}}});
+        for (std::uint64_t kills = rng_.below(4); kills > 0 && is_in(from); --kills) {
+            const bool is_late = rng_.chance(1, 2);
+            if (is_late) cluster_.step_until([&] { return is_in(to); }, 20s);
+            const std::uint64_t last = root.at(to).calls + rng_.below(is_late ? 30 : 400);
+            cluster_.step_until([&] { return root.at(to).calls >= last; }, 5s);
+            cluster_.stop(*victim_, rng_.chance(1, 2) ? Shutdown::kPowerCut : draw_shutdown());
+            start_stopped_nodes();
+        }
+        if (!cluster_.wait_until([&] { return is_in(to) && !is_in(from); }, 90s))
+            workload_.report.add("no-progress", partition_.to_string() + " does not move to " + to);
+    }
+
+    // The disk of the chosen partition, unless that has the metadata.
+    std::string draw_data_disk() {
+        const std::string path = log_dir_of(victim_->disk(), partition_);
+        return path == kDataDirectory ? victim_->disk().mounts.begin()->first : path;
+    }
+    [[nodiscard]] BrokerId victim_id() const {
+        return std::ranges::find(workload_.plan.cluster.nodes, victim_->host(), &NodePlan::host)
+            ->config.node_id;
+    }
+    void ask_victim(kafka::AlterReplicaLogDirsRequest request) {
+        const auto client = cluster_.start_process(
+            "operator", disk_operator(workload_.plan, victim_id(), std::move(request))
+        );
+        if (!cluster_.step_until([&client] { return client->ended(); }, 60s))
+            workload_.report.add("no-progress", victim_->host() + " refuses a change of its disks");
+    }
+    void expect_other_disks_to_serve(const std::string& bad) {
+        std::vector<TopicPartition> others = cluster_.view().partitions();
+        const auto is_out = [this](const TopicPartition& id) {
+            return std::ranges::count(cluster_.view().image()->partition(id)->isr, victim_id()) ==
+                   0;
+        };
+        std::erase_if(others, [&](const auto& id) {
+            return is_out(id) || log_dir_of(victim_->disk(), id) == bad;
+        });
+        for (const Instant end = cluster_.now() + kResumeLimit + 5s; cluster_.now() < end;) {
+            expect_writes_for(250ms);
+            const auto left = std::ranges::find_if(others, is_out);
+            if (left == others.end()) continue;
+            workload_.report.add("wrong-disk", left->to_string() + " left its ISR with " + bad);
+            others.clear();
+        }
     }
 
     void sometimes_aim_at_controller() {

@@ -34,11 +34,15 @@ void add_numbers(const kafka::RecordBatch& batch, RecordNumbers& numbers) {
     }
 }
 
-RecordNumbers records_in_directories(const Disk& disk, std::string_view suffix) {
+RecordNumbers records_in_directories(
+    const Disk& disk, std::string_view suffix, const std::string& root = kDataDirectory
+) {
     RecordNumbers numbers;
-    for (const auto& entry : entries_of(disk, kDataDirectory)) {
+    for (const auto& [point, mounted] : disk.mounts)
+        numbers.merge(records_in_directories(*mounted, suffix, point));
+    for (const auto& entry : entries_of(disk, root)) {
         if (entry.name.starts_with("__") || !entry.name.ends_with(suffix)) continue;
-        for (const BatchOnDisk& found : intact_batches(disk, kDataDirectory + ("/" + entry.name)))
+        for (const BatchOnDisk& found : intact_batches(disk, root + "/" + entry.name))
             add_numbers(found.batch, numbers);
     }
     return numbers;
@@ -48,6 +52,12 @@ RecordNumbers records_in_directories(const Disk& disk, std::string_view suffix) 
 
 std::string directory_of(const TopicPartition& partition) {
     return kDataDirectory + ("/" + partition.to_string());
+}
+
+std::string log_dir_of(const Disk& disk, const TopicPartition& partition) {
+    for (const auto& [point, mounted] : disk.mounts)
+        if (mounted->list(point + "/" + partition.to_string())) return point;
+    return kDataDirectory;
 }
 
 std::vector<std::string> files_under(const Disk& disk, const std::string& directory) {
@@ -109,7 +119,9 @@ RecordNumbers records_in_log(const Disk& disk, const TopicPartition& partition) 
 RecordNumbers records_before_first_gap(const Disk& disk, const TopicPartition& partition) {
     RecordNumbers numbers;
     Offset next(0);
-    for (const BatchOnDisk& found : intact_batches(disk, directory_of(partition))) {
+    const std::string root = log_dir_of(disk, partition);
+    const Disk& holder = root == kDataDirectory ? disk : *disk.mounts.at(root);
+    for (const BatchOnDisk& found : intact_batches(holder, root + "/" + partition.to_string())) {
         if (found.batch->base_offset() != next) break;
         add_numbers(found.batch, numbers);
         next = found.batch->next_offset();

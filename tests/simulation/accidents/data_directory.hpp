@@ -10,6 +10,8 @@ namespace sealane::simulation {
 
 inline constexpr const char* kDataDirectory = "/data";
 [[nodiscard]] std::string directory_of(const TopicPartition& partition);
+// The mount point of the disk that has the partition, or kDataDirectory.
+[[nodiscard]] std::string log_dir_of(const Disk& disk, const TopicPartition& partition);
 
 // The paths of all files under a directory, in order. A missing directory has none.
 [[nodiscard]] std::vector<std::string> files_under(const Disk& disk, const std::string& directory);

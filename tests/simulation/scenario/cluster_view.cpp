@@ -336,9 +336,8 @@ std::vector<checker::StoredLog> ClusterView::stored(const TopicPartition& partit
         log.high_watermark = replica->high_watermark;
         log.thinned_to = replica->thinned_to;
         log.epochs = replica->epochs;
-        read_segments(
-            servers_[i]->disk(), plan_.nodes[i].config.log_dir + "/" + partition.to_string(), log
-        );
+        for (const std::string& path : plan_.nodes[i].config.log_dirs())
+            read_segments(servers_[i]->disk().at(path), path + "/" + partition.to_string(), log);
         all.push_back(std::move(log));
     }
     return all;

@@ -93,7 +93,21 @@ std::size_t Disk::whole_renames(std::size_t count) const {
     return count;
 }
 
+Disk& Disk::mount(const std::string& path) {
+    Disk& disk = *(mounts[path] = std::make_shared<Disk>());
+    disk.make_directories(path);
+    disk.sync_directory(path);
+    return disk;
+}
+
+Disk& Disk::at(const std::string& path) {
+    for (const auto& [point, disk] : mounts)
+        if (path == point || path.starts_with(point + "/")) return *disk;
+    return *this;
+}
+
 void Disk::crash(Rng& rng) {
+    for (const auto& [point, disk] : mounts) disk->crash(rng);
     // Journaling file systems replay name changes in order: a prefix survives.
     const std::size_t survive = whole_renames(rng.below(unsynced_.size() + 1));
     std::vector<NameChange> kept = std::move(unsynced_);

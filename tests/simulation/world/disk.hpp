@@ -84,6 +84,7 @@ class Disk {
         bool out_of_descriptors = false;  // EMFILE: no file or directory opens
         Duration latency = 50us;          // of a write or read
         Duration sync_latency = 300us;
+        bool hangs = false;     // no call returns until this is cleared
         std::string bad_paths;  // syncs of files with this in their path fail; empty: of none
     };
     Faults faults;
@@ -93,6 +94,14 @@ class Disk {
     // Paths that contain this are not kept by sync; empty: an honest disk.
     std::string lies_about;
 
+    // Further disks of the host, by mount point. They lose power together with this one.
+    std::map<std::string, std::shared_ptr<Disk>> mounts;
+    std::uint64_t calls = 0;  // that the host's process has begun on this disk
+
+    // Mounts a new, empty disk. A disk that was there must outlive the process's open files.
+    Disk& mount(const std::string& path);
+    // The disk that has `path`.
+    [[nodiscard]] Disk& at(const std::string& path);
     void crash(Rng& rng);
     // An empty disk in its place. The process must not run.
     void wipe();

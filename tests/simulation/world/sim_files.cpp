@@ -10,6 +10,15 @@ namespace {
 
 using runtime::Task;
 
+Task<void> await_hung_disk(SimWorld& world, const Disk& disk) {
+    while (disk.faults.hangs) co_await world.sleep(100ms);
+}
+
+Task<void> await_disk(SimWorld& world, Disk& disk, Duration latency) {
+    ++disk.calls;
+    return disk.faults.hangs ? await_hung_disk(world, disk) : world.sleep(latency);
+}
+
 // What the kernel sends is what lies in memory when its turn comes: bit rot does not reach it, but
 // a file that was cut and written again since has its new bytes there.
 class SimStretch final : public StoredBytes {
@@ -46,12 +55,13 @@ class SimFile final : public runtime::File, public runtime::FileTime {
         std::shared_ptr<bool> descriptor
     )
         : world_(world),
+          disk_(world.disk().at(path)),
           inode_(std::move(inode)),
           path_(std::move(path)),
           descriptor_(std::move(descriptor)) {}
 
     Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count) override {
-        co_await world_.sleep(world_.disk().faults.latency);
+        co_await await_disk(world_, disk_, disk_.faults.latency);
         if (inode_->is_unreadable()) co_return fail(ErrorCode::kIo, path_ + ": EIO (injected)");
         inode_->note_read();
         const auto& bytes = inode_->bytes();
@@ -62,11 +72,11 @@ class SimFile final : public runtime::File, public runtime::FileTime {
         );
     }
     Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
-        co_await world_.sleep(world_.disk().faults.latency);
-        const auto& faults = world_.disk().faults;
-        SEALANE_CO_CHECK(world_.disk().check_writable(path_));
+        co_await await_disk(world_, disk_, disk_.faults.latency);
+        const auto& faults = disk_.faults;
+        SEALANE_CO_CHECK(disk_.check_writable(path_));
         if (faults.write_fails) co_return fail(ErrorCode::kIo, path_ + ": EIO (injected)");
-        if (!world_.disk().has_room(bytes.size())) {
+        if (!disk_.has_room(bytes.size())) {
             // As real disks do: a part may have been written.
             const BufferSlice all = bytes.joined();
             inode_->write(at, all.view().first(all.size() / 2));
@@ -82,21 +92,21 @@ class SimFile final : public runtime::File, public runtime::FileTime {
         co_return Status{};
     }
     Task<Status> sync() override {
-        co_await world_.sleep(world_.disk().faults.sync_latency);
-        const auto& faults = world_.disk().faults;
+        co_await await_disk(world_, disk_, disk_.faults.sync_latency);
+        const auto& faults = disk_.faults;
         const bool bad_place = !faults.bad_paths.empty() && path_.contains(faults.bad_paths);
         if (faults.sync_fails || bad_place) {
             inode_->fail_sync();
             co_return fail(ErrorCode::kIo, path_ + ": sync failed (injected)");
         }
-        const bool lie = !world_.disk().lies_about.empty() &&
-                         path_.find(world_.disk().lies_about) != std::string::npos;
+        const bool lie =
+            !disk_.lies_about.empty() && path_.find(disk_.lies_about) != std::string::npos;
         if (!lie) inode_->sync();
         co_return Status{};
     }
     Task<Status> truncate(std::uint64_t size) override {
-        co_await world_.sleep(world_.disk().faults.latency);
-        SEALANE_CO_CHECK(world_.disk().check_writable(path_));
+        co_await await_disk(world_, disk_, disk_.faults.latency);
+        SEALANE_CO_CHECK(disk_.check_writable(path_));
         inode_->truncate(size);
         inode_->set_modified(world_.wall());
         co_return Status{};
@@ -117,6 +127,7 @@ class SimFile final : public runtime::File, public runtime::FileTime {
 
  private:
     SimWorld& world_;
+    Disk& disk_;
     std::shared_ptr<Inode> inode_;
     std::string path_;
     std::shared_ptr<bool> descriptor_;
@@ -137,70 +148,80 @@ class SimLock final : public runtime::FileLock {
 Task<Result<std::unique_ptr<runtime::File>>> SimWorld::open(
     std::string path, runtime::OpenMode mode
 ) {
-    co_await sleep(disk_.faults.latency);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.latency);
     SEALANE_CO_CHECK(check_descriptor(path));
-    if (mode != runtime::OpenMode::kRead) SEALANE_CO_CHECK(disk_.check_writable(path));
+    if (mode != runtime::OpenMode::kRead) SEALANE_CO_CHECK(disk.check_writable(path));
     if (mode == runtime::OpenMode::kCreate || mode == runtime::OpenMode::kCreateExclusive)
-        SEALANE_CO_CHECK(disk_.check_creatable(path));
-    SEALANE_CO_TRY(auto inode, disk_.open(path, mode));
+        SEALANE_CO_CHECK(disk.check_creatable(path));
+    SEALANE_CO_TRY(auto inode, disk.open(path, mode));
     co_return std::make_unique<SimFile>(*this, std::move(inode), std::move(path), open_files_);
 }
 
 Task<Status> SimWorld::rename(std::string from, std::string to) {
-    co_await sleep(disk_.faults.latency);
-    SEALANE_CO_CHECK(disk_.check_writable(from));
-    co_return disk_.rename(from, to);
+    Disk& disk = disk_.at(from);
+    co_await await_disk(*this, disk, disk.faults.latency);
+    SEALANE_CO_CHECK(disk.check_writable(from));
+    co_return disk.rename(from, to);
 }
 
 Task<Status> SimWorld::remove(std::string path) {
-    co_await sleep(disk_.faults.latency);
-    SEALANE_CO_CHECK(disk_.check_writable(path));
-    co_return disk_.remove(path);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.latency);
+    SEALANE_CO_CHECK(disk.check_writable(path));
+    co_return disk.remove(path);
 }
 
 Task<Status> SimWorld::remove_tree(std::string path) {
-    co_await sleep(disk_.faults.latency);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.latency);
     SEALANE_CO_CHECK(check_descriptor(path));
-    SEALANE_CO_CHECK(disk_.check_writable(path));
-    disk_.remove_tree(path);
+    SEALANE_CO_CHECK(disk.check_writable(path));
+    disk.remove_tree(path);
     co_return Status{};
 }
 
 Task<Status> SimWorld::make_directories(std::string path) {
-    co_await sleep(disk_.faults.latency);
-    SEALANE_CO_CHECK(disk_.check_creatable(path));
-    disk_.make_directories(path);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.latency);
+    SEALANE_CO_CHECK(disk.check_creatable(path));
+    disk.make_directories(path);
     co_return Status{};
 }
 
 Task<Status> SimWorld::sync_directory(std::string path) {
-    co_await sleep(disk_.faults.sync_latency);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.sync_latency);
     SEALANE_CO_CHECK(check_descriptor(path));
-    disk_.sync_directory(path);
+    disk.sync_directory(path);
     co_return Status{};
 }
 
 Task<Result<std::vector<runtime::DirectoryEntry>>> SimWorld::list(std::string path) {
-    co_await sleep(disk_.faults.latency);
+    Disk& disk = disk_.at(path);
+    co_await await_disk(*this, disk, disk.faults.latency);
     SEALANE_CO_CHECK(check_descriptor(path));
-    co_return disk_.list(path);
+    co_return disk.list(path);
 }
 
-Task<Result<std::uint64_t>> SimWorld::free_bytes(std::string) {
-    const std::uint64_t used = disk_.used();
-    co_return used < disk_.faults.capacity ? disk_.faults.capacity - used : 0;
+Task<Result<std::uint64_t>> SimWorld::free_bytes(std::string path) {
+    Disk& disk = disk_.at(path);
+    const std::uint64_t used = disk.used();
+    co_return used < disk.faults.capacity ? disk.faults.capacity - used : 0;
 }
 
-Task<Result<std::uint64_t>> SimWorld::total_bytes(std::string) {
-    co_return disk_.faults.capacity;
+Task<Result<std::uint64_t>> SimWorld::total_bytes(std::string path) {
+    Disk& disk = disk_.at(path);
+    co_return disk.faults.capacity;
 }
 
-Task<Result<runtime::VolumeState>> SimWorld::volume_state(std::string) {
-    const std::uint64_t total = disk_.faults.inodes;
+Task<Result<runtime::VolumeState>> SimWorld::volume_state(std::string path) {
+    Disk& disk = disk_.at(path);
+    const std::uint64_t total = disk.faults.inodes;
     co_return runtime::VolumeState{
         .total_inodes = total,
-        .free_inodes = total - std::min(total, disk_.used_inodes()),
-        .read_only = disk_.faults.read_only,
+        .free_inodes = total - std::min(total, disk.used_inodes()),
+        .read_only = disk.faults.read_only,
     };
 }
 
@@ -212,10 +233,11 @@ Status SimWorld::check_descriptor(const std::string& path) const {
 }
 
 Task<Result<std::unique_ptr<runtime::FileLock>>> SimWorld::lock(std::string path) {
-    if (!disk_.locks().insert(path).second) {
+    Disk& disk = disk_.at(path);
+    if (!disk.locks().insert(path).second) {
         co_return fail(ErrorCode::kLocked, path + " is held by another process");
     }
-    co_return std::make_unique<SimLock>(disk_, std::move(path));
+    co_return std::make_unique<SimLock>(disk, std::move(path));
 }
 
 }  // namespace sealane::simulation

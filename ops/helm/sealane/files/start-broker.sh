@@ -10,4 +10,5 @@ set -- --config="$config"
 for setting in "broker.rack=${ZONE:-}" "sealane.auto.balance.enable=$AUTO_BALANCE"; do
     grep -q "^\"\?${setting%%=*}\"\?:" "$config" || set -- "$@" --override "$setting"
 done
+[ -z "${LOG_DIRS:-}" ] || set -- "$@" --override "log.dirs=$LOG_DIRS"
 exec sealane-broker "$@"

@@ -131,7 +131,11 @@ annotations: {sealane/storage-size: {{ quote $size }}}
 {{/* Takes a `storage` value. */}}
 {{- define "sealane.claim" -}}
 volumeClaimTemplates:
-  - metadata: {name: data}
+  {{- include "sealane.claimEntry" (merge (dict "name" "data") .) }}
+{{- end }}
+
+{{- define "sealane.claimEntry" }}
+  - metadata: {name: {{ .name }}}
     spec:
       accessModes: [ReadWriteOnce]
       {{- with .className }}

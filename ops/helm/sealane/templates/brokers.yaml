@@ -96,6 +96,9 @@ spec:
             - {name: AUTO_BALANCE, value: {{ quote .Values.autoBalance }}}
             - {name: EXTERNAL_PORT_BASE, value: {{ ternary (sub .Values.external.firstNodePort .Values.firstNodeId) .Values.external.port $nodePorts | quote }}}
             - {name: EXTERNAL_PORT_STEP, value: {{ ternary 1 0 $nodePorts | quote }}}
+            {{- with .Values.brokers.disks }}
+            - {name: LOG_DIRS, value: "/var/lib/sealane/broker{{ range . }},/var/lib/sealane/disks/{{ .name }}{{ end }}"}
+            {{- end }}
             {{- with .Values.brokers.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: metrics, containerPort: {{ .Values.metrics.port }}}
@@ -106,6 +109,9 @@ spec:
           resources: {{ toJson (.Values.brokers.resources | default dict) }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/sealane/broker}
+            {{- range .Values.brokers.disks }}
+            - {name: data-{{ .name }}, mountPath: /var/lib/sealane/disks/{{ .name }}}
+            {{- end }}
             - {name: files, mountPath: /etc/sealane, readOnly: true}
             {{- if eq .Values.rack.source "node" }}
             - {name: rack, mountPath: /run/rack, readOnly: true}
@@ -136,4 +142,7 @@ spec:
               - configMap: {name: kube-root-ca.crt}
         {{- end }}
   {{- include "sealane.claim" .Values.brokers.storage | nindent 2 }}
+  {{- range .Values.brokers.disks }}
+  {{- include "sealane.claimEntry" (merge (dict "name" (print "data-" .name)) .) | indent 2 }}
+  {{- end }}
 {{- end }}

@@ -12,6 +12,7 @@
 #include "common/kafka/messages/group_admin.hpp"
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/metadata.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/producers.hpp"
@@ -352,6 +353,7 @@ void add_cluster(Table& table) {
         [](auto& r) { r.entries.emplace_back(); },
         [](const auto& a) { return a.entries.at(0).error_code; }
     );
+    table.whole<kafka::AlterReplicaLogDirsRequest>(2, kCluster);
     table.whole<kafka::DescribeLogDirsRequest>(4, kCluster);
     table.whole<kafka::DescribeQuorumRequest>(2, kCluster);
     table.whole<kafka::ElectLeadersRequest>(2, kCluster);

@@ -55,8 +55,8 @@ TEST_F(ConfigFromEnvironment, TheDataGoesToKafkasVolumeUnlessItIsElsewhereAlread
     EXPECT_EQ(good().log_dir, "/var/lib/sealane/broker");
     variables_["KAFKA_LOG_DIRS"] = "/data,";
     EXPECT_EQ(good().log_dir, "/data");
-    variables_["KAFKA_LOG_DIRS"] = "/one,/two,";
-    EXPECT_TRUE(is_refused_with("one directory"));
+    variables_["KAFKA_LOG_DIRS"] = "/one,/one/two,";
+    EXPECT_TRUE(is_refused_with("which overlap"));
 }
 
 TEST_F(ConfigFromEnvironment, EachSourceWinsOverTheWeakerOnes) {

@@ -161,7 +161,7 @@ TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
              {"listeners=10.0.0.1:9092", "NAME://host:port"},
              {"advertised.listeners=PLAINTEXT://0.0.0.0:9092", "every address"},
              {"advertised.listeners=OTHER://host:9092", "no listener OTHER"},
-             {"log.dirs=/a,/b", "one directory"},
+             {"log.dirs=/a,/b,/a/", "which overlap"},
              {"log.retention.ms=soon", "milliseconds"},
          }) {
         const std::string said = complaint(with(line));

@@ -168,6 +168,16 @@ TEST(RenderMirror, EachOfTwoTargetsMeetsAHalfOfItsOwnAndKnowsOnlyItsOwnCluster) 
     }
 }
 
+TEST(RenderBroker, ResolvesEachDataDirectory) {
+    Topology topology = example();
+    topology.clusters.at(0).brokers.at(0).data_dir = Text{"/one,two", {}};
+    const auto file = render_brokers(topology, {.base_dir = "/srv"}).value().at(0);
+    EXPECT_EQ(
+        broker::parse_broker_config(file.content, file.name).value().log_dirs(),
+        (std::vector<std::string>{"/one", "/srv/two"})
+    );
+}
+
 TEST(RenderBroker, IsAcceptedByTheBroker) {
     const Topology topology = example();
     const auto files = render_brokers(topology, {.base_dir = "/srv/demo"});

@@ -1,0 +1,73 @@
+"""An operator adds, empties and replaces the disks of a broker with `sealane cluster disk`."""
+import json
+import shutil
+
+import confluent_kafka
+from harness.waiting import wait_for
+
+PARTITIONS, RECORDS = 6, 600
+
+
+def run(cluster, *words, code=0):
+    found, out = cluster.sealane("cluster", *map(str, words))
+    assert found == code, out
+    return out
+
+
+def restart_with(cluster, *disks):
+    node = cluster.nodes[1]
+    node.stop()
+    cluster.configure(1, data=",".join(map(str, (node.data, *disks))))
+    node.start()
+
+
+def replica_counts(cluster):
+    return [row["replicas"] for row in json.loads(run(cluster, "disk", "list", "--output=json"))["directories"] if row["broker"] == 1]
+
+
+def fill(cluster):
+    cluster.create_topic("orders", PARTITIONS, replicas=len(cluster.nodes))
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True})
+    for number in range(RECORDS):
+        producer.produce("orders", b"record" + bytes(1000), partition=number % PARTITIONS)
+    assert producer.flush(60) == 0
+
+
+def records_in(*disks):
+    return sum(segment.read_bytes().count(b"record") for disk in disks for segment in disk.glob("orders-?/*.log"))
+
+
+def test_disks_are_added_replaced_and_removed(cluster):
+    first, second, third = cluster.nodes[1].data, cluster.directory / "second", cluster.directory / "third"
+    fill(cluster)
+    restart_with(cluster, second, third)
+    run(cluster, "disk", "balance", 1)
+    assert replica_counts(cluster) == [2, 2, 2]
+
+    second.rename(cluster.directory / "unmounted")
+    restart_with(cluster, second, third)
+    assert "cluster disk replace 1" in run(cluster, "health", code=10)
+    assert f'sealane_disk_offline{{log_dir="{second}"}} 1' in cluster.nodes[1].page("/metrics")[1]
+    assert "is online" in run(cluster, "disk", "replace", 1, third, "--yes", code=1)
+    run(cluster, "disk", "replace", 1, f"{second}/", "--yes")
+    wait_for("the new disk has its records", lambda: records_in(second) == RECORDS // 3, 60)
+
+    run(cluster, "disk", "drain", 1, third)
+    restart_with(cluster, second)
+    cluster.wait_whole()
+    assert replica_counts(cluster) == [3, 3]
+    assert records_in(first, second) == RECORDS
+
+
+def test_the_last_copies_are_given_up_only_by_force(start_cluster):
+    cluster = start_cluster(brokers=1)
+    second = cluster.directory / "second"
+    restart_with(cluster, second)
+    fill(cluster)
+    cluster.nodes[1].stop()
+    shutil.rmtree(second)
+    cluster.nodes[1].start()
+    assert "only current copy of 3 partition(s)" in run(cluster, "disk", "abandon", 1, second, "--yes", code=1)
+    run(cluster, "disk", "abandon", 1, second, "--yes", "--force")
+    assert replica_counts(cluster) == [PARTITIONS, None]
+    assert "are lost with the disk" in run(cluster, "health", code=10)
