@@ -12,6 +12,7 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kSuspiciousWait = 1s;
+constexpr Duration kTimeToNoteFailedSync = 250ms;
 constexpr Duration kDiskTestInterval = 10s;
 // One operation may take this many stall timeouts while others complete.
 constexpr int kTimeoutsOfOneOperation = 15;
@@ -49,7 +50,7 @@ class GuardedFile final : public runtime::File,
     // These are static because a file may be closed while its sync runs.
     static Task<Status> change(std::shared_ptr<DiskGuard> guard, Task<Status> operation) {
         Status done = co_await std::move(operation);
-        if (!done && done.error().code() == ErrorCode::kIo) guard->fail_disk(done.error().detail());
+        if (!done && done.error().code() == ErrorCode::kIo) guard->note_failed_change(done.error());
         co_return done;
     }
     static Task<Status> sync_and_note(
@@ -97,15 +98,30 @@ void DiskGuard::fail_disk(const std::string& reason) {
     if (on_failure_) on_failure_(*failure_);
 }
 
+void DiskGuard::note_error() {
+    next_test_ = {};
+    has_only_stalled_ = false;
+}
+
+void DiskGuard::note_failed_change(const Error& cause) {
+    if (!failed_change_) failed_change_.emplace(world_.now(), cause.detail());
+}
+
 void DiskGuard::check(Duration stall_timeout) {
     const Instant now = world_.now();
     // If the process was paused, it has not seen the completions of that time yet.
     const bool was_paused = now - std::exchange(checked_, now) > kSuspiciousWait;
     if (was_paused) progress_ = now;
     if (failure_ || was_paused) return;
+    if (failed_change_) {
+        if (now - failed_change_->first >= kTimeToNoteFailedSync) fail_disk(failed_change_->second);
+        return;
+    }
     const Duration stalled = std::min(timer_.wait(now), now - progress_);
-    if (stalled > stall_timeout || timer_.wait(now) > stall_timeout * kTimeoutsOfOneOperation)
+    if (stalled > stall_timeout || timer_.wait(now) > stall_timeout * kTimeoutsOfOneOperation) {
+        has_only_stalled_ = true;
         return fail_disk(concat("its disk did not respond for ", to_ms(timer_.wait(now)), " ms"));
+    }
     if (!may_test_ || is_testing_ || (stalled < kSuspiciousWait && now < next_test_)) return;
     is_testing_ = true;
     operations_.spawn([this, self = shared_from_this()]() -> Task<void> {

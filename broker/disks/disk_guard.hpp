@@ -2,7 +2,7 @@
 // DiskGuard: every file operation on one of several disks passes through it. Once the disk has
 // failed, pending and new operations return that failure, so nothing waits for a hung disk.
 //
-// A failed write or sync fails the disk at once. Other I/O errors and slow operations start a test
+// A failed write or sync fails the disk. Other I/O errors and slow operations start a test
 // write, because a bad sector or a long queue is no failure of the disk.
 
 #include "broker/stepdown/disk_timer.hpp"
@@ -30,11 +30,11 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
         };
         const auto self = shared_from_this();
         const auto call = std::make_shared<Call>(std::move(file), std::move(operation));
-        co_await await_unless_failed([call]() -> runtime::Task<void> {
+        co_await await_unless_failed([this, call]() -> runtime::Task<void> {
             call->result.emplace(co_await std::move(call->operation));
+            if (!*call->result && call->result->error().code() == ErrorCode::kIo) note_error();
         });
         if (failure_) co_return fail(*failure_);
-        if (!*call->result && call->result->error().code() == ErrorCode::kIo) next_test_ = {};
         co_return std::move(*call->result);
     }
     [[nodiscard]] std::unique_ptr<runtime::File> guard(std::unique_ptr<runtime::File> file);
@@ -44,6 +44,11 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     void allow_tests() { may_test_ = true; }
     [[nodiscard]] runtime::Task<Status> write_test_file();
     void fail_disk(const std::string& reason);
+    // The disk fails shortly afterwards, so that a log can still note on it that its sync has
+    // failed.
+    void note_failed_change(const Error& cause);
+    // Whether the disk failed only by a stall, and has since completed everything without an error.
+    [[nodiscard]] bool has_recovered() const { return has_only_stalled_ && !has_operations(); }
     void note_synced() { progress_ = world_.now(); }
     void on_failure(std::function<void(const Error&)> callback) {
         on_failure_ = std::move(callback);
@@ -65,6 +70,8 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     [[nodiscard]] runtime::Task<void> await_unless_failed(std::function<runtime::Task<void>()> work
     );
 
+    void note_error();
+
     runtime::World& world_;
     runtime::FileSystem& files_;
     std::string path_;
@@ -75,6 +82,8 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     Instant progress_;  // since then, operations have been pending without a completed sync
     Instant checked_;
     Instant next_test_;
+    std::optional<std::pair<Instant, std::string>> failed_change_;
+    bool has_only_stalled_ = false;
     bool may_test_ = false;
     bool is_testing_ = false;
     runtime::TaskGroup operations_;  // each keeps this guard alive

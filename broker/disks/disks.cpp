@@ -30,6 +30,10 @@ void Disks::start() {
         return report_directories(services_, ports_.replication.broker_epoch);
     });
     services_.tasks.spawn([this] { return forget_emptied(); });
+    for (LogDirectory* one : store_.all()) {
+        if (one != &store_.directory() && one->config().takes_replicas)
+            services_.tasks.spawn([this, one] { return reopen_after_stalls(*one); });
+    }
 }
 
 std::vector<Uuid> Disks::ids() const {
@@ -121,6 +125,7 @@ Task<Status> Disks::replace(std::string path) {
     directory->reset(std::move(config));
     store_.note_new(*directory);
     SEALANE_CO_CHECK(co_await open_guarded(*directory));
+    watch(*directory);
     store_.set_lost(*directory, false);
     Status saved = co_await save_list();
     log_.info("a data directory has a new disk", {{"directory", path}});
@@ -128,6 +133,51 @@ Task<Status> Disks::replace(std::string path) {
         table_.destinations()[{one.topic, one.partition_index}] = directory;
     co_await table_.give_up(*directory);
     co_return saved;
+}
+
+// The wait doubles with each stall, so that a dying disk does not keep taking leaderships.
+Task<void> Disks::reopen_after_stalls(LogDirectory& directory) {
+    constexpr Duration kFirstWait = 5s;
+    constexpr Duration kLongestWait = std::chrono::minutes(5);
+    const auto has_recovered = [&] {
+        return !store_.is_lost(directory) && guard_of(directory.path()).has_recovered();
+    };
+    // Only for a disk that was online is it known which of its logs count.
+    bool was_online = false;
+    Duration wait = kFirstWait;
+    Instant returned;
+    do {
+        was_online = was_online || !directory.offline_cause();
+        if (!was_online || !has_recovered()) continue;
+        if (services_.world.now() - returned > 2 * kLongestWait) wait = kFirstWait;
+        if (!co_await services_.tasks.sleep(wait)) co_return;
+        const auto turn = co_await turns_.take();
+        if (!has_recovered()) continue;
+        if (const Status reopened = co_await reopen(directory); !reopened)
+            directory.take_offline(reopened.error());
+        returned = services_.world.now();
+        wait = std::min(2 * wait, kLongestWait);
+    } while (co_await services_.tasks.sleep(1s));
+}
+
+// The logs are recovered as after a crash.
+Task<Status> Disks::reopen(LogDirectory& directory) {
+    LogDirectoryConfig config = directory.config();
+    config.last_id = directory.directory_id();
+    co_await table_.close_offline(directory);
+    SEALANE_CO_CHECK(add_guard(config.path));
+    SEALANE_CO_TRY(
+        const auto surveyed, co_await survey_directory(services_.world.files(), {config.path}, true)
+    );
+    if (surveyed.found.id != config.last_id)
+        co_return fail(ErrorCode::kLogDirNotFound, "its disk hung, and is no longer there");
+    directory.reset(std::move(config));
+    directory.take_offline(Error(ErrorCode::kBusy, "its logs are being recovered after a stall"));
+    SEALANE_CO_CHECK(co_await open_guarded(directory));
+    co_await table_.bring_online(directory);
+    watch(directory);
+    log_.info("a data directory is online again", {{"directory", directory.path()}});
+    co_return Status{};
 }
 
 // A directory that was emptied and then removed from log.dirs needs no command.

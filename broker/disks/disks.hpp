@@ -58,6 +58,9 @@ class Disks {
     [[nodiscard]] Result<LogDirectory*> find_offline(const std::string& path) const;
     [[nodiscard]] runtime::Task<Status> declare_lost(LogDirectory& directory);
     [[nodiscard]] runtime::Task<void> forget_emptied();
+    [[nodiscard]] runtime::Task<void> reopen_after_stalls(LogDirectory& directory);
+    [[nodiscard]] runtime::Task<Status> reopen(LogDirectory& directory);
+    void watch(LogDirectory& directory);
     [[nodiscard]] std::vector<Condition::Partition> offline_replicas(const LogDirectory& directory
     ) const;
 
@@ -68,6 +71,7 @@ class Disks {
     runtime::Log log_;
     ReplicaMoves moves_;
     runtime::TurnLock turns_;  // held while a directory is given up or replaced
+    bool is_opening_ = false;
     std::size_t found_logs_ = 0;
     std::size_t opened_logs_ = 0;
     runtime::TaskGroup tasks_;

@@ -53,7 +53,11 @@ DiskGuard& Disks::guard_of(const std::string& path) const {
 
 Task<void> Disks::check_guards() {
     while (co_await tasks_.sleep(250ms)) {
-        for (const auto& guard : ports_.guards) guard->check(services_.config.disks.stall_timeout);
+        // A recovery syncs whole file systems, and the test writes wait for that too.
+        constexpr int kTimeoutsOfARecovery = 8;
+        const Duration timeout =
+            services_.config.disks.stall_timeout * (is_opening_ ? kTimeoutsOfARecovery : 1);
+        for (const auto& guard : ports_.guards) guard->check(timeout);
     }
 }
 
@@ -103,6 +107,7 @@ Task<Status> Disks::open() {
             continue;
         }
         Status opened = co_await open_guarded(directory);
+        if (opened) watch(directory);
         if (!opened && (opened.error().code() == ErrorCode::kBadConfig ||
                         opened.error().code() == ErrorCode::kLocked))
             co_return opened;
@@ -119,22 +124,26 @@ Task<Status> Disks::open() {
 }
 
 Task<Status> Disks::open_one(LogDirectory& directory) {
-    return directory.open([this, &directory](const TopicPartition& partition, const Uuid&) {
-        ports_.on_progress(concat(
-            directory.was_clean() ? "opening " : "recovering ",
-            ++opened_logs_,
-            " of ",
-            found_logs_,
-            " partitions"
-        ));
-        return partition.topic == kMetadataTopic ? ports_.metadata_settings
-                                                 : table_.settings_for(directory, partition);
-    });
+    is_opening_ = true;
+    Status opened =
+        co_await directory.open([this, &directory](const TopicPartition& partition, const Uuid&) {
+            if (table_.image() == nullptr)
+                ports_.on_progress(concat(
+                    directory.was_clean() ? "opening " : "recovering ",
+                    ++opened_logs_,
+                    " of ",
+                    found_logs_,
+                    " partitions"
+                ));
+            return partition.topic == kMetadataTopic ? ports_.metadata_settings
+                                                     : table_.settings_for(directory, partition);
+        });
+    is_opening_ = false;
+    co_return opened;
 }
 
 Task<Status> Disks::open_guarded(LogDirectory& directory) {
     DiskGuard& guard = guard_of(directory.path());
-    // A recovery syncs much at once, so only a test write tells a busy disk from a hung one.
     if (!directory.directory_id().is_zero()) guard.allow_tests();
     Status opened = co_await open_one(directory);
     if (guard.failure()) opened = fail(*guard.failure());
@@ -144,8 +153,13 @@ Task<Status> Disks::open_guarded(LogDirectory& directory) {
         co_return opened;
     }
     guard.allow_tests();
-    guard.on_failure([this, &directory](const Error& cause) { take_offline(directory, cause); });
     co_return opened;
+}
+
+void Disks::watch(LogDirectory& directory) {
+    DiskGuard& guard = guard_of(directory.path());
+    guard.on_failure([this, &directory](const Error& cause) { take_offline(directory, cause); });
+    if (guard.failure()) take_offline(directory, *guard.failure());
 }
 
 DirectoryList Disks::list() const {

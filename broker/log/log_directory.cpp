@@ -189,6 +189,10 @@ void LogDirectory::take_offline(Error cause) {
     fullness_ = {};
 }
 
+void LogDirectory::bring_online() {
+    inner_->offline_cause.reset();
+}
+
 void LogDirectory::reset(LogDirectoryConfig config) {
     Inner& old = *former_.emplace_back(std::move(inner_));
     SEALANE_ASSERT(old.closed || !old.opened);

@@ -132,6 +132,7 @@ class LogDirectory : public runtime::MetricSource {
     // The disk has failed or is absent. The owner of the logs closes the directory next, which then
     // writes no checkpoint, and forgets them.
     void take_offline(Error cause);
+    void bring_online();
     [[nodiscard]] const std::optional<Error>& offline_cause() const;
     // Makes a closed or unopened directory a new one, which open() can open.
     void reset(LogDirectoryConfig config);

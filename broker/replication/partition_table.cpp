@@ -451,16 +451,20 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, LogsToKeep k
     std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
     std::map<TopicPartition, LogDirectory*> homes;
     for (const TopicPartition& id : gone) {
-        homes[id] = &directory_of(id);
         destinations_.erase(id);
-        closed[id] = withdraw(id);
+        // The log of an offline replica is dealt with when its disk returns.
+        const Replica* entry = replica(id);
+        if (entry == nullptr || !std::holds_alternative<Replica::Offline>(entry->log)) {
+            homes[id] = &directory_of(id);
+            closed[id] = withdraw(id);
+        }
         replicas_.erase(id);
     }
     std::map<TopicPartition, Error> left;
     for (LogDirectory* directory : store_.all()) {
         std::vector<TopicPartition> here = gone;
         std::erase_if(here, [&](const auto& id) {
-            return keep.contains(id) || homes.at(id) != directory;
+            return keep.contains(id) || !homes.contains(id) || homes.at(id) != directory;
         });
         left.merge(co_await directory->remove_all(std::move(here)));
     }

@@ -147,6 +147,8 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<void> drop_duplicates(std::shared_ptr<const Image> image);
     // Closes an offline directory and its replicas.
     [[nodiscard]] runtime::Task<void> close_offline(LogDirectory& directory);
+    // Gives the replicas of an offline directory that is open again their roles back.
+    [[nodiscard]] runtime::Task<void> bring_online(LogDirectory& directory);
     // Recreates the replicas of a lost directory, each once the controller no longer counts on it.
     [[nodiscard]] runtime::Task<void> give_up(const LogDirectory& directory);
     // Where an operator wants replicas to be, including some that this broker does not have yet.

@@ -188,6 +188,34 @@ Task<void> PartitionTable::close_offline(LogDirectory& directory) {
     (void)co_await directory.close();
 }
 
+Task<void> PartitionTable::bring_online(LogDirectory& directory) {
+    {
+        const auto turn = co_await turns_.take();
+        // A replica that was deleted or reassigned meanwhile has lost its entry, or has a new one.
+        std::vector<TopicPartition> strays;
+        for (const auto& [id, log] : directory.logs()) strays.push_back(id);
+        for (const auto& [id, cause] : directory.failed()) strays.push_back(id);
+        std::erase_if(strays, [&](const auto& id) {
+            return replica(id) != nullptr && replica(id)->directory == &directory;
+        });
+        for (const TopicPartition& id : strays) {
+            const auto kept = co_await directory.set_aside(
+                id,
+                {SetAsideKind::kDamaged,
+                 "a log of " + id.to_string() + " that left its disk while that was offline"}
+            );
+            if (!kept) log_lines_.error("log not set aside", {{"error", kept.error()}});
+        }
+        directory.bring_online();
+        for (auto& [id, entry] : replicas_) {
+            if (entry.directory != &directory) continue;
+            entry.directory = nullptr;
+            unfinished_.insert(id.topic);
+        }
+    }
+    (void)co_await finish();
+}
+
 Task<void> PartitionTable::give_up(const LogDirectory& directory) {
     {
         const auto turn = co_await turns_.take();

@@ -21,7 +21,7 @@ const Error* PartitionTable::fault(const TopicPartition& id) const {
 }
 
 ReplicaFacts PartitionTable::facts(const TopicPartition& id, ReplicaAttempts attempts) const {
-    const Replica* entry = closed_ ? nullptr : replica(id);
+    const Replica* entry = closed_ || image_ == nullptr ? nullptr : replica(id);
     const PartitionState* state = entry == nullptr ? nullptr : image_->partition(id);
     if (state == nullptr || !is_here(*state)) return {};
     const PartitionPtr partition = entry->partition();

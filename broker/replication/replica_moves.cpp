@@ -115,7 +115,7 @@ Task<void> ReplicaMoves::erase(TopicPartition id) {
 bool ReplicaMoves::is_wanted(const TopicPartition& id, const Move& move) {
     const Replica* replica = table_.replica(id);
     return moves_.contains(id) && moves_.at(id).get() == &move &&
-           table_.destinations().contains(id) && replica != nullptr &&
+           table_.destinations().contains(id) && replica != nullptr && !replica->is_offline() &&
            replica->directory != move.to && !move.to->offline_cause();
 }
 

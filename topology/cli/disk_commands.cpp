@@ -272,10 +272,21 @@ Task<Result<ExitCode>> drain_disk(ClusterSession& session) {
     SEALANE_CO_TRY(DiskMoves moves, moves_off_named_disk(disks));
     SEALANE_CO_CHECK(co_await set_cordoned(session, disks, true));
     // A replica may have arrived just before the cordon.
-    do {
+    constexpr int kRounds = 3;
+    for (int round = 0; round < kRounds && (round == 0 || !moves.empty()); ++round) {
         SEALANE_CO_TRY(disks, co_await move_between_disks(session, disks.broker, moves, deadline));
         SEALANE_CO_TRY(moves, moves_off_named_disk(disks));
-    } while (!moves.empty());
+    }
+    if (!moves.empty())
+        co_return fail(
+            ErrorCode::kKafkaStorageError,
+            concat(
+                moves.size(),
+                " replica(s) are left in ",
+                disks.named,
+                "; see sealane cluster health"
+            )
+        );
     note(
         disks.named +
         " has no replica left, and is cordoned. Remove it from log.dirs, unless it holds "

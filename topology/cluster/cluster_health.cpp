@@ -210,7 +210,8 @@ class Judge {
                 : ClusterVerdict::kDegraded,
             reported.kind,
             text,
-            "if the disk works again, restart the broker. Otherwise mount an empty one, and run: " +
+            "a disk that only hung returns by itself. After a repair, restart the broker. "
+            "Otherwise mount an empty one, and run: " +
                 line_of({"cluster disk replace", {id, "DIRECTORY"}}) +
                 "; or use the other disks with sealane cluster disk abandon"
         );
@@ -221,6 +222,7 @@ class Judge {
         if (kind::names_its_broker(reported.kind)) return;
         if (reported.kind == kind::kCleanupPaused || reported.kind == kind::kFewVoters)
             return judge_cluster_condition(reported);
+        if (reported.kind == kind::kDiskOffline) return judge_offline_disk(broker, reported);
         const std::string free_space = free_space_advice();
         const auto blocking = refuses_clients(broker, reported.partitions)
                                   ? ClusterVerdict::kUnavailable
@@ -239,8 +241,6 @@ class Judge {
             say(ClusterVerdict::kHealthy, reported.message, advice_for_process(reported));
         } else if (reported.kind == kind::kDiskReadOnly) {
             say(blocking, reported.message, "check the kernel log, and make the disk writable");
-        } else if (reported.kind == kind::kDiskOffline) {
-            judge_offline_disk(broker, reported);
         } else if (reported.kind == kind::kLogOffline) {
             say(blocking,
                 "offline log in " + partitions + ": " + reported.message,

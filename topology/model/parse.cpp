@@ -16,6 +16,7 @@
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair_options.hpp"
 #include "topology/model/parse_contents.hpp"
+#include "topology/model/parse_data_directories.hpp"
 #include "topology/model/parse_security.hpp"
 #include "topology/model/text_codec.hpp"
 
@@ -203,19 +204,6 @@ Listener read_pair_listener(ObjectReader& r) {
     r.required("address", listener.address);
     r.optional("advertised", listener.advertised);
     return listener;
-}
-
-void read_data_directories(ObjectReader& r, Broker& broker) {
-    const Node* const node = r.peek("data_dir");
-    if (node == nullptr || node->kind != Node::Kind::kSequence) {
-        r.optional("data_dir", broker.data_dir, config::not_empty());
-        return;
-    }
-    std::vector<std::string> paths;
-    r.optional("data_dir", paths, config::not_empty());
-    std::string list;
-    for (const std::string& path : paths) list += (list.empty() ? "" : ",") + path;
-    broker.data_dir = Text{list, node->mark};
 }
 
 Broker read_broker(ObjectReader& r) {

@@ -378,7 +378,7 @@ class AccidentSteps {
         *draw_one<bool*>(rng_, {&faults.hangs, &faults.sync_fails, &faults.write_fails}) = true;
         cluster_.trace((faults.hangs ? "HANG " : "EIO ") + victim_->host() + " " + path);
         expect_other_disks_to_serve(path);
-        faults = {};
+        if (std::exchange(faults, {}).hangs && rng_.chance(2, 3)) return;
         cluster_.wait(200ms);
         const std::uint64_t outcome = rng_.below(3);
         if (outcome == 0) return restart_later({victim_});

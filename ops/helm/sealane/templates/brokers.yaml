@@ -143,6 +143,6 @@ spec:
         {{- end }}
   {{- include "sealane.claim" .Values.brokers.storage | nindent 2 }}
   {{- range .Values.brokers.disks }}
-  {{- include "sealane.claimEntry" (merge (dict "name" (print "data-" .name)) .) | indent 2 }}
+  {{- include "sealane.claimEntry" (merge (dict "name" (print "data-" .name)) .) | trimPrefix "\n" | nindent 2 }}
   {{- end }}
 {{- end }}

@@ -66,7 +66,7 @@ class ReplicaCases : public testing::Test {
 
 TEST_F(ReplicaCases, ExactlyOneCaseMatchesAndEveryCaseIsUsed) {
     const auto all = all_facts();
-    ASSERT_EQ(all.size(), 10U * 3 * 6 * 1024);
+    ASSERT_EQ(all.size(), 11U * 3 * 6 * 1024);
     std::set<const ReplicaCase*> used;
     for (std::size_t i = 0; i < all.size(); ++i) {
         int matches = 0;

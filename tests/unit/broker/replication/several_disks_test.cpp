@@ -145,6 +145,17 @@ TEST_F(SeveralDisks, AHungDiskGoesOfflineAndIsReplacedWithoutARestart) {
     EXPECT_EQ(reported(), "");
 }
 
+TEST_F(SeveralDisks, DisksThatHungOnAllBrokersReturnByThemselves) {
+    start_with_disks(3);
+    for (const bool hangs : {true, false}) {
+        for (const auto& node : nodes_)
+            for (const auto& [path, mounted] : node->disk.mounts) mounted->faults.hangs = hangs;
+        ASSERT_TRUE(run_until([&] { return in_sync() == (hangs ? 0U : 3U); }));
+    }
+    EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+    EXPECT_EQ(replica(leader())->high_watermark(), Offset(2));
+}
+
 TEST_F(SeveralDisks, TheReplicasOfAnAbsentDiskWaitForIt) {
     start_with_disks(1);
     stop(0);
@@ -171,6 +182,7 @@ TEST_F(SeveralDisks, GivingUpTheOnlyReplicaIsReportedAsALoss) {
     start_with_disks(1);
     disk("/a").faults.sync_fails = true;
     EXPECT_NE(produce(0), ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] { return reported().contains("disk-offline"); }));
     EXPECT_THAT(give_up("/a", true), HasSubstr("is not empty"));
     EXPECT_EQ(give_up("/a", false), "");
     simulator_.run_for(1s);
