@@ -171,7 +171,7 @@ TEST_F(SeveralDisks, TheReplicasOfAnAbsentDiskWaitForIt) {
     EXPECT_THAT(reported(), HasSubstr("no longer in log.dirs"));
     EXPECT_EQ(produce(0), ErrorCode::kKafkaStorageError);
     stop(0);
-    config().log_dirs = {"/a/", "/data"};
+    config().log_dirs = {"/a", "/data"};
     start_first();
     EXPECT_EQ(produce(0), ErrorCode::kNone);
     EXPECT_EQ(replica(0)->high_watermark(), Offset(2));
