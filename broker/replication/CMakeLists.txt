@@ -11,4 +11,4 @@ sealane_library(sealane_broker_replication
            log_report.cpp partition_table_disks.cpp replica_moves.cpp partition_table_transitions.cpp repairs.cpp replica_comparison.cpp replica_log_start.cpp
            replica_condition_reasons.cpp replica_keeper.cpp replication.cpp scrub.cpp set_aside_records.cpp topic_traffic.cpp
     DEPS sealane_broker_replication_core sealane_broker_log sealane_broker_metadata
-         sealane_broker_peers sealane_broker_transactions_core sealane_kafka sealane_runtime)
+         sealane_broker_config sealane_broker_peers sealane_broker_transactions_core sealane_kafka sealane_runtime)

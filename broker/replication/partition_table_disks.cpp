@@ -208,9 +208,8 @@ Task<void> PartitionTable::bring_online(LogDirectory& directory) {
         }
         directory.bring_online();
         for (auto& [id, entry] : replicas_) {
-            if (entry.directory != &directory) continue;
-            entry.directory = nullptr;
-            unfinished_.insert(id.topic);
+            if (entry.is_offline()) unfinished_.insert(id.topic);
+            if (entry.directory == &directory) entry.log = Replica::Opening{};
         }
     }
     (void)co_await finish();

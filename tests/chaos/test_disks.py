@@ -1,4 +1,5 @@
 """An operator adds, empties and replaces the disks of a broker with `sealane cluster disk`."""
+import contextlib
 import json
 import shutil
 
@@ -57,6 +58,20 @@ def test_disks_are_added_replaced_and_removed(cluster):
     cluster.wait_whole()
     assert replica_counts(cluster) == [3, 3]
     assert records_in(first, second) == RECORDS
+
+
+def test_a_single_broker_serves_its_groups_after_a_drain(start_cluster):
+    cluster = start_cluster(brokers=1)
+    restart_with(cluster, cluster.directory / "second")
+    fill(cluster)
+    with contextlib.closing(confluent_kafka.Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "g"})) as consumer:
+        position = confluent_kafka.TopicPartition("orders", 0, 7)
+        consumer.committed([position], 30)
+        consumer.commit(offsets=[position], asynchronous=False)
+        coordinator_log = max(cluster.directory.glob("*/__consumer_offsets-*/*.log"), key=lambda file: file.stat().st_size)
+        run(cluster, "disk", "drain", 1, coordinator_log.parents[1])
+        assert consumer.committed([confluent_kafka.TopicPartition("orders", 0)], 30)[0].offset == 7
+        consumer.commit(offsets=[position], asynchronous=False)
 
 
 def test_the_last_copies_are_given_up_only_by_force(start_cluster):
