@@ -1,7 +1,7 @@
 #include "broker/app/housekeeping.hpp"
 
 #include "broker/log/disk_space.hpp"
-#include "broker/replication/upkeep_directories.hpp"
+#include "broker/log/upkeep.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -43,7 +43,7 @@ void Housekeeping::start() {
 Duration Housekeeping::first_pause() {
     const Duration interval = config_.retention_check_interval;
     Duration age{};
-    for (LogDirectory* directory : upkeep_directories(partitions_))
+    for (LogDirectory* directory : partitions_.store().online())
         age = std::max(age, directory->upkeep().age(UpkeepTask::kRetention));
     return std::max(interval - age, std::min<Duration>(interval, 30s));
 }
@@ -52,13 +52,15 @@ Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
     const WallTime now = partitions_.context().cleanup_time();
-    SetAsideStore& set_aside = partitions_.directory().set_aside_store();
-    // A partition without a leader may need a set-aside log for its repair.
-    if (!set_aside.entries().empty() && partitions_.leaderless().empty())
-        co_await set_aside.expire(config_.cluster.set_aside_retention);
-    co_await set_aside.save_ages();
+    for (LogDirectory* directory : partitions_.store().online()) {
+        SetAsideStore& set_aside = directory->set_aside_store();
+        // A partition without a leader may need a set-aside log for its repair.
+        if (!set_aside.entries().empty() && partitions_.leaderless().empty())
+            co_await set_aside.expire(config_.cluster.set_aside_retention);
+        co_await set_aside.save_ages();
+    }
     co_await hold_.look_at_disk();
-    std::vector<LogDirectory*> completed = upkeep_directories(partitions_);
+    std::vector<LogDirectory*> completed = partitions_.store().online();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;
         if (partition->closed()) continue;
@@ -71,7 +73,7 @@ Task<void> Housekeeping::run_once() {
             );
             // Health names an offline log by itself.
             if (!partition->log().offline_cause())
-                std::erase(completed, &upkeep_directory_of(partitions_, partition->id()));
+                std::erase(completed, &partitions_.directory_of(partition->id()));
         }
     }
     for (LogDirectory* directory : completed)
@@ -96,7 +98,8 @@ const std::vector<TopicPartition>& Housekeeping::under_replicated() {
 
 // Failures are left to run_once() to log, which does not repeat them every second.
 Task<void> Housekeeping::free_space() {
-    const bool full = partitions_.context().disk_full;
+    const auto is_full = [](LogDirectory* directory) { return directory->fullness().is_full; };
+    const bool full = std::ranges::any_of(partitions_.store().online(), is_full);
     std::vector<PartitionPtr> urgent;
     if (full) {
         for (const auto& [id, partition] : partitions_.all()) urgent.push_back(partition);
@@ -113,8 +116,10 @@ Task<void> Housekeeping::free_space() {
         (void)co_await expire(partition, now);
         if (full && !partition->closed()) (void)co_await partition->log().delete_emptied_segment();
     }
-    LogDirectory& directory = partitions_.directory();
-    if (full || directory.disk().budget().is_filling()) co_await directory.remove_deleted_now();
+    for (LogDirectory* directory : partitions_.store().online()) {
+        if (is_full(directory) || directory->disk().budget().is_filling())
+            co_await directory->remove_deleted_now();
+    }
 }
 
 Task<Status> Housekeeping::expire(PartitionPtr partition, WallTime now) {

@@ -1,7 +1,7 @@
 #include "broker/app/log_cleaner.hpp"
 
+#include "broker/log/upkeep.hpp"
 #include "broker/metadata/topic_decisions.hpp"
-#include "broker/replication/upkeep_directories.hpp"
 #include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
@@ -46,7 +46,7 @@ Task<LogCleaner::Pass> LogCleaner::plan_pass(LogDirectory& directory) {
     Pass pass;
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) {
-        if (!may_clean(*partition) || &upkeep_directory_of(partitions_, id) != &directory) continue;
+        if (!may_clean(*partition) || &partitions_.directory_of(id) != &directory) continue;
         const auto failed = uncleanable_.find(id);
         if (failed != uncleanable_.end() && failed->second.partition.lock() == partition) {
             pass.is_complete = false;
@@ -73,7 +73,7 @@ Task<bool> LogCleaner::clean_directories() {
     std::erase_if(uncleanable_, [](const auto& item) { return item.second.partition.expired(); });
     const std::uint64_t cleanings_before = cleanings_;
     double largest_ratio = 0;
-    for (LogDirectory* directory : upkeep_directories(partitions_)) {
+    for (LogDirectory* directory : partitions_.store().online()) {
         Pass pass = co_await plan_pass(*directory);
         largest_ratio = std::max(largest_ratio, pass.largest_ratio);
         largest_ratio_ = std::max(largest_ratio_, largest_ratio);

@@ -1,6 +1,6 @@
 #include "broker/app/upkeep_report.hpp"
 
-#include "broker/replication/upkeep_directories.hpp"
+#include "broker/log/upkeep.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 
@@ -22,7 +22,7 @@ std::vector<PassAge> pass_ages(const Services& services) {
     const BrokerConfig& config = services.config;
     std::vector<PassAge> ages;
     if (!config.cluster.has(NodeRole::kBroker)) return ages;
-    for (LogDirectory* directory : upkeep_directories(services.partitions)) {
+    for (LogDirectory* directory : services.partitions.store().online()) {
         const Upkeep& upkeep = directory->upkeep();
         const auto add =
             [&](UpkeepTask task, Duration interval, Duration grace, std::string_view remark) {

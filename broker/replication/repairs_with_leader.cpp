@@ -2,8 +2,8 @@
 
 #include "broker/log/disk_space.hpp"
 #include "broker/log/segment_name.hpp"
+#include "broker/log/upkeep.hpp"
 #include "broker/replication/repairs.hpp"
-#include "broker/replication/upkeep_directories.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/damaged_file.hpp"
 
@@ -30,7 +30,7 @@ Task<Result<LogRepair>> Repairs::plan_restore(const ClosedLog& log, std::set<Off
 // The log is closed only once the repair is known to be possible.
 Task<Result<bool>> Repairs::restore_segments(TopicPartition id, ReplicaAttempts attempts) {
     if (!table_.may_restore_segments(id)) co_return false;
-    LogDirectory& directory = upkeep_directory_of(table_, id);
+    LogDirectory& directory = table_.directory_of(id);
     const ClosedLog log = directory.describe_for_repair(id, table_.image()->topic(id.topic)->id);
     std::set<Offset> segments;
     if (const PartitionLog* open = directory.find(id)) segments = open->suspect_segments();
@@ -66,7 +66,7 @@ Task<Result<bool>> Repairs::restore_segments(TopicPartition id, ReplicaAttempts 
 
 // Any repair that fits will do, so the smallest refused size is kept.
 Task<Status> Repairs::check_room(TopicPartition id, std::uint64_t bytes) {
-    DiskSpace& disk = upkeep_directory_of(table_, id).disk();
+    DiskSpace& disk = table_.directory_of(id).disk();
     co_await disk.observe();
     if (disk.budget().facts().total_bytes == 0 || bytes <= disk.budget().available_bytes()) {
         needed_bytes_.erase(id);
@@ -86,9 +86,8 @@ Task<Status> Repairs::check_room_for_copy(TopicPartition id) {
     // An outdated log says nothing about the size of its leader's.
     const PartitionPtr open = table_.find(id);
     if (open != nullptr && open->fault() == ReplicaFault::kOutdated) co_return Status{};
-    const auto files = co_await world_.files().list(
-        upkeep_directory_of(table_, id).describe_for_repair(id, {}).directory
-    );
+    const auto files =
+        co_await world_.files().list(table_.directory_of(id).describe_for_repair(id, {}).directory);
     if (!files) co_return Status{};
     std::uint64_t bytes = 0;
     for (const runtime::DirectoryEntry& file : *files)
@@ -100,7 +99,7 @@ std::map<TopicPartition, std::string> Repairs::lacking_room() const {
     std::map<TopicPartition, std::string> reasons;
     for (const auto& [id, bytes] : needed_bytes_) {
         if (table_.replica(id) == nullptr) continue;
-        LogDirectory& directory = upkeep_directory_of(table_, id);
+        LogDirectory& directory = table_.directory_of(id);
         reasons[id] = concat(
             "the repair of ",
             directory.describe_for_repair(id, {}).directory,

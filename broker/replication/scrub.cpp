@@ -1,6 +1,6 @@
 #include "broker/replication/scrub.hpp"
 
-#include "broker/replication/upkeep_directories.hpp"
+#include "broker/log/upkeep.hpp"
 
 #include <algorithm>
 
@@ -34,7 +34,7 @@ void Scrub::start() {
 }
 
 void Scrub::start_walks() {
-    for (LogDirectory* directory : upkeep_directories(table_)) {
+    for (LogDirectory* directory : table_.store().online()) {
         const auto is_its = [directory](const Walk& one) { return &one.directory == directory; };
         if (std::ranges::any_of(walks_, is_its)) continue;
         Walk& walk = walks_.emplace_back(*directory);
@@ -55,7 +55,7 @@ Task<void> Scrub::keep_progress(Walk& walk) {
     Instant saved = world_.now();
     for (bool is_running = true; is_running;) {
         is_running = co_await tasks_.sleep(kScrubSaveInterval);
-        if (std::ranges::count(upkeep_directories(table_), &walk.directory) == 0) continue;
+        if (std::ranges::count(table_.store().online(), &walk.directory) == 0) continue;
         const Duration interval = is_running ? kIdleSaveInterval : kScrubSaveInterval;
         if (!std::exchange(walk.has_moved, false) && world_.now() - saved < interval) continue;
         walk.size = walk.directory.size_bytes();
@@ -129,7 +129,7 @@ Task<void> Scrub::scrub_unfinished(Walk& walk) {
 // not forget the damage.
 Task<void> Scrub::scrub_log(Walk& walk, TopicPartition id) {
     auto& unfinished = walk.directory.upkeep().scrub().unfinished;
-    if (table_.replica(id) == nullptr || &upkeep_directory_of(table_, id) != &walk.directory) {
+    if (table_.replica(id) == nullptr || &table_.directory_of(id) != &walk.directory) {
         unfinished.erase(id);
         co_return;
     }

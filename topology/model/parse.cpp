@@ -18,6 +18,7 @@
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair_options.hpp"
 #include "topology/model/parse_contents.hpp"
+#include "topology/model/parse_data_directories.hpp"
 #include "topology/model/parse_groups_link.hpp"
 #include "topology/model/parse_security.hpp"
 #include "topology/model/text_codec.hpp"
@@ -214,7 +215,7 @@ Broker read_broker(ObjectReader& r) {
     Broker broker;
     broker.mark = r.mark();
     r.required("id", broker.id, config::at_least(0));
-    r.optional("data_dir", broker.data_dir, config::not_empty());
+    read_data_directories(r, broker);
     read_identity(r, broker.identity);
     r.optional("rack", broker.rack, config::not_empty());
     broker.admin_mark = r.mark_of("admin");
