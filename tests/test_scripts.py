@@ -102,7 +102,7 @@ def test_every_script_has_a_row():
 
 
 def story_marks(name, story):
-    if name in ("schema-registry", "kafka-recovery", "demo-failover"):
+    if name in ("schema-registry", "kafka-recovery", "region-gap", "demo-failover"):
         return [pytest.mark.long]
     if story.needs_root:
         return [root, pytest.mark.long]

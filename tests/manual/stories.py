@@ -400,6 +400,36 @@ def regions(reader):
         check(own == [f"{site}-{number}" for number in range(1, 301)], f"global does not have each record once and in order: {own}")
 
 
+@story(by_name=True)
+def region_gap(reader):
+    """A rebuilt region lacks records, so its link waits for the other region. Then a link begins inside a region's run."""
+    def rebuild(cluster):
+        reader.do(f'sealane demo kill {cluster} && sealane demo kill mirror-{cluster}')
+        reader.do(f'rm -r "$(dirname "$EAST_CA")/../../clusters/{cluster}/data" && sealane demo up')
+
+    def expect_numbers(cluster, first, last):
+        reader.until(f"kcat ${cluster}_KCAT -C -t trips -e -q | xargs", "^" + " ".join(map(str, range(first, last + 1))) + "$")
+
+    reader.do("sealane topology init regions seoul=s east=e west=w global=g --topics=trips")
+    reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)" && sealane link pause "east->global"')
+    reader.do("sealane topic create trips --cluster=seoul && seq 10 | sealane topic produce trips --cluster=seoul")
+    expect_numbers("GLOBAL", 1, 10)
+    reader.do("sealane link pause 'west->global' && seq 11 30 | sealane topic produce trips --cluster=seoul")
+    expect_numbers("WEST", 1, 30)
+    reader.do("sealane topic trim trips --offset=20 --cluster=seoul --yes")
+    rebuild("east")
+    reader.do("sealane link renew 'east->global' && sealane link resume 'east->global'")
+    reader.until("sealane link status", "waiting for link west->global to deliver offsets 10 to 19 of trips-0")
+    reader.do("sealane link resume 'west->global'")
+    reader.expect("sealane link verify 'east->global'", "verified east->global: 10 records equal, 0 different")
+    expect_numbers("GLOBAL", 1, 30)
+    offset = "$(kcat $WEST_KCAT -C -t trips -e -q -f '%o\\n' | sed -n 15p)"
+    reader.do(f"sealane topic trim trips --offset={offset} --cluster=west --yes")
+    rebuild("global")
+    reader.expect("sealane link status", "east->global aggregate OK running 0 0 1", "west->global aggregate OK running 0 0 1")
+    expect_numbers("GLOBAL", 15, 30)
+
+
 @story(ACTIVE_ACTIVE)
 def active_active(reader):
     reader.save(ACTIVE_ACTIVE, "topology.yaml")
