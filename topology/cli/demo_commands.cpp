@@ -46,7 +46,7 @@ Result<std::vector<LogFile>> files_to_feed(const Invocation& invocation) {
 // A link that has failed over, or rests, brings nothing however long one waits.
 bool carries(const LinkStatus& status) {
     return status.verdict != LinkHealth::kPromoted && status.verdict != LinkHealth::kPaused &&
-           !status.rests;
+           !status.rests && status.kind != LinkKind::kGroups;
 }
 
 // A link that finds its source or its topics late stops for a moment. Longer, and it waits for

@@ -161,6 +161,12 @@ Task<ExitCode> verify(CommandContext context) {
         }
         const auto link = named_link(*topology, name);
         if (!link) co_return refused(link.error());
+        if ((*link)->kind == LinkKind::kGroups)
+            co_return refused(
+                {ErrorCode::kInvalidRequest,
+                 "a groups link has no records to verify; to check its groups, run: " +
+                     SuggestedCommand{"drill run", {}, {{"link", name}, {"rehearse"}}}.text()}
+            );
         links.push_back(*link);
     }
     Progress progress(context.invocation.enabled("quiet"));

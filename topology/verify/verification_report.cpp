@@ -150,14 +150,6 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     runtime::World& world = pool.world();
     const Duration timeout = deadline - world.now();
     for (const Link* asked : links) {
-        if (asked->kind == LinkKind::kGroups)
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                "a groups link has no records to verify; to check its groups, run: " +
-                    SuggestedCommand{
-                        "drill run", {}, {{"link", asked->name.value}, {"rehearse"}}
-                    }.text()
-            );
         Link read = co_await written_side(pool, *asked, world.now() + timeout);
         read.topic_policy = policy_at_target(pool.topology(), read);
         if (reverse_link(pool.topology(), *asked) != nullptr)
