@@ -205,14 +205,6 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     runtime::World& world = pool.world();
     const Duration timeout = deadline - world.now();
     for (const Link* asked : links) {
-        if (asked->kind == LinkKind::kGroups)
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                "a groups link has no records to verify; to check its groups, run: " +
-                    SuggestedCommand{
-                        "drill run", {}, {{"link", asked->name.value}, {"rehearse"}}
-                    }.text()
-            );
         SEALANE_CO_TRY(const Link read, co_await link_as_compared(pool, *asked, timeout));
         SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
         RuleComparison rules(world, pool.topology(), read);
