@@ -101,7 +101,7 @@ class StatusReport {
         remote_sites_ = boost::json::array(names.begin(), names.end());
         if (!names.empty())
             text_ += count_text(std::ssize(names)) +
-                     " site(s) behind NAT or offline were not asked; see their links\n";
+                     " site(s) are behind NAT or offline; their links show their status\n";
     }
 
     void add_pairs(const std::vector<PairStatus>& pairs) {

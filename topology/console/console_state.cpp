@@ -152,7 +152,8 @@ std::string ConsoleState::silent_mirror(const LinkStatus& status) const {
     // The target goes first, as it does in the link's cause.
     for (const std::string& name : {status.to, status.from}) {
         const auto page = pages_.find(std::string(topology_.domain_of(name)));
-        if (page != pages_.end() && !page->second) return page->first;
+        if (page != pages_.end() && !page->second && !is_remote_site(topology_, name))
+            return page->first;
     }
     return "";
 }

@@ -337,6 +337,13 @@ StatusAnswer answer_for_link(
         answer.writes = Writes::kBoth;
         answer.writes_text += ", and " + standby + " is not fenced";
     }
+    // A remote site that has lost its connection may still serve its own clients.
+    if (first_finding(findings, FindingKind::kSiteOffline, primary) != nullptr ||
+        (link.kind == LinkKind::kAggregate && answer.writes == Writes::kYes && !link.lag_is_known &&
+         link.has(FindingKind::kSourceLost))) {
+        answer.writes = Writes::kUnknown;
+        answer.writes_text = primary + " is offline";
+    }
     if (!has_lost_primary(answer) || outward == nullptr) return answer;
     if (outward->last_lag && outward->last_lag_age_ms < to_ms(kRecentView) / 2) {
         answer.writes = Writes::kUnknown;

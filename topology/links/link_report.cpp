@@ -85,7 +85,9 @@ std::string link_table_text(const std::vector<LinkStatus>& links) {
              std::string(name_of(link.state)),
              link.epoch < 0 ? "-" : std::to_string(link.epoch),
              lag_text(link),
-             std::to_string(std::ssize(link.partitions) + link.backup_partitions),
+             link.runs() && !link.lag_is_known && link.kind == LinkKind::kAggregate
+                 ? "-"
+                 : std::to_string(std::ssize(link.partitions) + link.backup_partitions),
              link.cause}
         );
     }

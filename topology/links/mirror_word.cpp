@@ -215,6 +215,22 @@ std::string mirror_key(const std::string& domain, int number) {
     return number == 1 ? domain : domain + "+" + std::to_string(number);
 }
 
+// The console keeps the pages of a domain's mirrors apart. The first one's is the fallback.
+MirrorPages::const_iterator page_of_active_mirror(
+    const MirrorPages& pages,
+    const std::string& domain,
+    std::string_view role,
+    const LinkStatus& status
+) {
+    for (int number = 1; pages.contains(mirror_key(domain, number)); ++number) {
+        const auto page = pages.find(mirror_key(domain, number));
+        const json::object* const entry =
+            page->second ? entry_of(*page->second, status.link, role, status.to) : nullptr;
+        if (entry != nullptr && text_of(*entry, "verdict") != "STANDBY") return page;
+    }
+    return pages.find(domain);
+}
+
 // Each half is reported by the mirror that runs it actively, if there is one. A cluster is not lost
 // while it responds to any mirror.
 void merge_second_page(std::optional<json::value>& page, std::optional<json::value> second) {
@@ -363,9 +379,9 @@ void add_mirror_word(
     for (const bool is_source : {true, false}) {
         const std::string& site = is_source ? status.from : status.to;
         const std::string domain(topology.domain_of(is_source ? status.to : status.from));
-        const auto page = pages.find(domain);
-        if (page == pages.end() || !lacks_remote_site(topology, status, site)) continue;
+        if (!pages.contains(domain) || !lacks_remote_site(topology, status, site)) continue;
         const char* const role = is_source ? "producer" : "consumer";
+        const auto page = page_of_active_mirror(pages, domain, role, status);
         const json::object* const entry =
             page->second ? entry_of(*page->second, status.link, role, status.to) : nullptr;
         if (entry != nullptr && !judge_remote_site(topology, site, *entry, status)) return;
