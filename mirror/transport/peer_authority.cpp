@@ -30,16 +30,17 @@ std::vector<Authority> authorities_by_organization(
     const std::vector<Authority>& trusted
 ) {
     std::vector<Authority> own;
-    std::vector<Authority> unclaimed;
-    for (const Authority& authority : trusted) {
-        const std::string_view organization = organization_of(authority.subject);
-        const auto belongs_to = [organization](const std::string& principal) {
-            return !organization.empty() && organization == organization_of(principal);
-        };
-        if (belongs_to(peer)) own.push_back(authority);
-        if (std::ranges::none_of(all_peers, belongs_to)) unclaimed.push_back(authority);
-    }
+    const std::string_view organization = organization_of(peer);
+    for (const Authority& authority : trusted)
+        if (!organization.empty() && organization_of(authority.subject) == organization)
+            own.push_back(authority);
     if (!own.empty()) return own;
+    std::set<std::string_view> claimed;
+    for (const std::string& other : all_peers) claimed.insert(organization_of(other));
+    claimed.erase("");
+    std::vector<Authority> unclaimed;
+    for (const Authority& authority : trusted)
+        if (!claimed.contains(organization_of(authority.subject))) unclaimed.push_back(authority);
     return unclaimed.empty() ? trusted : unclaimed;
 }
 

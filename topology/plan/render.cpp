@@ -684,7 +684,12 @@ std::set<std::string> separately_named_peers(
 ) {
     std::set<std::string> peers = peer_domains(topology, domain);
     // The file of all peers' CAs binds a single peer by itself.
-    if (!options.names_peer_authorities || peers.size() == 1) peers.clear();
+    if (peers.size() == 1) return {};
+    // The hub of a fleet would otherwise search all CAs for each connection.
+    const bool is_dialed = std::ranges::any_of(topology.links, [&](const Link& link) {
+        return link.dial == config::Dial::kSource && topology.domain_of(link.to.value) == domain;
+    });
+    if (!options.names_peer_authorities && !is_dialed) peers.clear();
     return peers;
 }
 

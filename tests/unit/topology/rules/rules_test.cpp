@@ -631,6 +631,14 @@ std::vector<Case> shaping_cases() {
          "t.yaml:9:5: error[T007]: link a->c: topics such as 'prod..' flow in a circle: a -> c -> "
          "a; "
          "remove one of the links, exclude the topics on one, or rename them with target_topic\n"},
+        {"FleetOptionsOnAReplica",
+         three_clusters(
+             "  - {from: a, to: c, kind: replica, topics: [x], dial: source, partitions: spread}\n"
+         ),
+         "t.yaml:9:5: error[T069]: link a->c: only the source of an aggregate link from one "
+         "cluster can dial; remove `dial`\n"
+         "t.yaml:9:5: error[T070]: link a->c: its partitions cannot be spread: a replica keeps its "
+         "partition numbers; remove `partitions`, or give the other topics a link of their own\n"},
         {"RenamedIntoAReplica",
          three_clusters(a_to_c + prod + "  - {from: b, to: c, kind: replica, topics: [a.x]}\n"),
          "t.yaml:10:45: error[T008]: link b->c: topics such as 'a.x' are also written at c by link "
