@@ -16,6 +16,8 @@ inline void read_data_directories(config::ObjectReader& r, Broker& broker) {
     r.optional("data_dir", paths, config::not_empty());
     std::string list;
     for (const std::string& path : paths) list += (list.empty() ? "" : ",") + path;
+    if (!paths.empty() && list.empty())
+        r.wrong("data_dir", "the path is empty", "name a directory");
     broker.data_dir = Text{list, node->mark};
 }
 
