@@ -18,7 +18,7 @@ struct AlterReplicaLogDirsRequest {
         request_schema("AlterReplicaLogDirsRequest", ApiKey::kAlterReplicaLogDirs);
     using Response = AlterReplicaLogDirsResponse;
 
-    struct Topic {
+    struct AlterReplicaLogDirTopic {
         std::string name;
         std::vector<PartitionId> partitions;
 
@@ -26,21 +26,22 @@ struct AlterReplicaLogDirsRequest {
             io.field("Name", m.name, Since{0});
             io.field("Partitions", m.partitions, Since{0});
         }
-        friend bool operator==(const Topic&, const Topic&) = default;
+        friend bool operator==(const AlterReplicaLogDirTopic&, const AlterReplicaLogDirTopic&) =
+            default;
     };
 
-    struct Dir {
+    struct AlterReplicaLogDir {
         std::string path;
-        std::vector<Topic> topics;
+        std::vector<AlterReplicaLogDirTopic> topics;
 
         static void fields(auto& io, auto& m) {
             io.field("Path", m.path, Since{0});
             io.field("Topics", m.topics, Since{0});
         }
-        friend bool operator==(const Dir&, const Dir&) = default;
+        friend bool operator==(const AlterReplicaLogDir&, const AlterReplicaLogDir&) = default;
     };
 
-    std::vector<Dir> dirs;
+    std::vector<AlterReplicaLogDir> dirs;
     // Sealane's own: an offline directory whose replicas are given up and copied again.
     std::string lost_dir = {};
     // That directory is on a new, empty disk now.
@@ -59,7 +60,7 @@ struct AlterReplicaLogDirsResponse {
     static constexpr MessageSchema kSchema =
         response_schema("AlterReplicaLogDirsResponse", ApiKey::kAlterReplicaLogDirs);
 
-    struct Partition {
+    struct AlterReplicaLogDirPartitionResult {
         PartitionId partition_index{};
         ErrorCode error_code = ErrorCode::kNone;
 
@@ -67,22 +68,26 @@ struct AlterReplicaLogDirsResponse {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("ErrorCode", m.error_code, Since{0});
         }
-        friend bool operator==(const Partition&, const Partition&) = default;
+        friend bool
+        operator==(const AlterReplicaLogDirPartitionResult&, const AlterReplicaLogDirPartitionResult&) =
+            default;
     };
 
-    struct Topic {
+    struct AlterReplicaLogDirTopicResult {
         std::string topic_name;
-        std::vector<Partition> partitions;
+        std::vector<AlterReplicaLogDirPartitionResult> partitions;
 
         static void fields(auto& io, auto& m) {
             io.field("TopicName", m.topic_name, Since{0});
             io.field("Partitions", m.partitions, Since{0});
         }
-        friend bool operator==(const Topic&, const Topic&) = default;
+        friend bool
+        operator==(const AlterReplicaLogDirTopicResult&, const AlterReplicaLogDirTopicResult&) =
+            default;
     };
 
     std::int32_t throttle_time_ms = 0;
-    std::vector<Topic> results;
+    std::vector<AlterReplicaLogDirTopicResult> results;
     // Sealane's own: the result for LostDir, and the reason for the first error of any kind.
     ErrorCode error_code = ErrorCode::kNone;
     std::string reason;
