@@ -572,7 +572,7 @@ constexpr std::array kRules{
         judge_far_topics
     },
     Rule{
-        "T065",
+        "T061",
         kError,
         "a groups link with Apache Kafka",
         "A groups link needs the first origin of each record, which only Sealane stores.",
@@ -580,7 +580,7 @@ constexpr std::array kRules{
         judge_groups_link_ends
     },
     Rule{
-        "T066",
+        "T062",
         kWarning,
         "a groups link between different aggregates",
         "A group that moves misses the records of a site that feeds only its old cluster, and is "
@@ -589,7 +589,7 @@ constexpr std::array kRules{
         judge_sibling_sources
     },
     Rule{
-        "T067",
+        "T063",
         kWarning,
         "a compacted topic that merges several sites",
         "The order between sites differs in each aggregate, so a key that two sites write can end "
@@ -598,7 +598,7 @@ constexpr std::array kRules{
         judge_merged_compaction
     },
     Rule{
-        "T074",
+        "T064",
         kError,
         "record rules that cannot be applied",
         "A rule that matches no topic protects nothing. Hashing needs a key, and Avro needs the "
@@ -608,7 +608,7 @@ constexpr std::array kRules{
         judge_unusable_record_rules
     },
     Rule{
-        "T075",
+        "T065",
         kError,
         "records could bypass record rules",
         "A replica link, a pair, a second crossing or a salvage topic would let records cross "
@@ -617,7 +617,7 @@ constexpr std::array kRules{
         judge_bypassed_record_rules
     },
     Rule{
-        "T069",
+        "T066",
         kError,
         "a failover that depends on a remote site",
         "A failover must reach the clusters and mirrors of both sites, so neither may be behind "
@@ -627,7 +627,7 @@ constexpr std::array kRules{
         judge_remote_sites
     },
     Rule{
-        "T070",
+        "T067",
         kError,
         "partitions that cannot be spread",
         "`partitions: spread` gives a source's records other partition numbers at a Sealane "

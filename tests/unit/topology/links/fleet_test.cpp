@@ -53,14 +53,14 @@ TEST(Fleet, AMistakeInTheTemplateIsReportedOnce) {
     const auto count = [](const std::string& link, const std::string& rule) {
         return std::ranges::count(judge(parse_fleet(20, link).value()), rule, &Finding::rule);
     };
-    EXPECT_EQ(count("{to: east, kind: replica, topics: [\"{site}\"], dial: source}", "T069"), 1);
-    EXPECT_EQ(count(aggregate("to: east, partitions: spread, groups: [g]"), "T070"), 1);
+    EXPECT_EQ(count("{to: east, kind: replica, topics: [\"{site}\"], dial: source}", "T066"), 1);
+    EXPECT_EQ(count(aggregate("to: east, partitions: spread, groups: [g]"), "T067"), 1);
     EXPECT_EQ(
         count(
             aggregate(
                 "to: east, partitions: spread, topic_config: {override: {cleanup.policy: compact}}"
             ),
-            "T070"
+            "T067"
         ),
         1
     );

@@ -38,28 +38,28 @@ links:
          "-> c than over a -> b -> c; give both paths the same records and the same hash_key\n"},
         {"NoHashKey",
          with(good, ", hash_key: a.key", ""),
-         "t.yaml:8:5: error[T074]: link a->b: its record rules hash, but domain a has no hash_key; "
+         "t.yaml:8:5: error[T064]: link a->b: its record rules hash, but domain a has no hash_key; "
          "run (umask 077; openssl rand -hex 32 >FILE), and add hash_key: FILE to the domain\n"},
         {"MisspelledRule",
          with(good, "[orders], key", "[order], key"),
-         "t.yaml:10:5: error[T074]: crossing a->b: the record rule for 'order' matches none of its "
+         "t.yaml:10:5: error[T064]: crossing a->b: the record rule for 'order' matches none of its "
          "topics; use the topics' names at the source\n"},
         {"FilterAfterMask",
          with(good, "key: hash}", "key: hash}, {where: {part: key, not_in: [x]}}"),
-         "t.yaml:8:5: error[T074]: link a->b: a record rule for topics such as 'orders' would see "
+         "t.yaml:8:5: error[T064]: link a->b: a record rule for topics such as 'orders' would see "
          "records that an earlier rule has masked; merge the two rules, or give them different "
          "topics\n"},
         {"RulesOnAReplica",
          with(good, "aggregate", "replica"),
-         "t.yaml:8:14: error[T075]: link a->b: some of its topics have record rules, but a replica "
+         "t.yaml:8:14: error[T065]: link a->b: some of its topics have record rules, but a replica "
          "keeps every byte of a record; replicate those topics with an aggregate link\n"},
         {"SecondCrossing",
          good + "  - {topics: [orders], from: a, to: b, why: w}\n",
-         "t.yaml:11:14: error[T075]: crossing a->b: it allows topics such as 'orders', for which "
+         "t.yaml:11:14: error[T065]: crossing a->b: it allows topics such as 'orders', for which "
          "another crossing has record rules; exclude them here, or narrow that rule's topics\n"},
         {"UnmaskedSalvage",
          with(good, "[orders]", "['*orders']"),
-         "t.yaml:8:14: error[T075]: link a->b: it would replicate salvaged records in topics such "
+         "t.yaml:8:14: error[T065]: link a->b: it would replicate salvaged records in topics such "
          "as 'salvage.orders' without their record rules; exclude \"salvage.*\" from its topics\n"},
     };
 }

@@ -639,9 +639,9 @@ std::vector<Case> shaping_cases() {
          three_clusters(
              "  - {from: a, to: c, kind: replica, topics: [x], dial: source, partitions: spread}\n"
          ),
-         "t.yaml:9:5: error[T069]: link a->c: only the source of an aggregate link from one "
+         "t.yaml:9:5: error[T066]: link a->c: only the source of an aggregate link from one "
          "cluster can dial; remove `dial`\n"
-         "t.yaml:9:5: error[T070]: link a->c: its partitions cannot be spread: a replica keeps its "
+         "t.yaml:9:5: error[T067]: link a->c: its partitions cannot be spread: a replica keeps its "
          "partition numbers; remove `partitions`, or give the other topics a link of their own\n"},
         {"RenamedIntoAReplica",
          three_clusters(a_to_c + prod + "  - {from: b, to: c, kind: replica, topics: [a.x]}\n"),
