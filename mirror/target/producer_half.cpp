@@ -297,8 +297,7 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     const HalfConfig& half = board_.context.half;
     Hello hello = hello_of(board_, sources_.socket());
     if (targets_) hello.target_state = targets_->state();
-    hello.wants_watermarks = progress_.is_supported();
-    progress_.begin_session();
+    progress_.begin_session(hello);
     stream.send(hello);
     SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + 2 * kPatience));
     const auto* welcome = std::get_if<Welcome>(&frame);

@@ -17,7 +17,10 @@ class ProgressKeeper {
     [[nodiscard]] bool is_supported() const {
         return board_.context.half.kind == LinkKind::kAggregate && board_.foreign == nullptr;
     }
-    void begin_session() { tracker_.forget_watermarks(); }
+    void begin_session(Hello& hello) {
+        hello.wants_watermarks = is_supported();
+        tracker_.forget_watermarks();
+    }
     void take(Watermark mark);
     // `is_active` is false while another mirror, or the other cluster of a pair, has the link.
     [[nodiscard]] runtime::Task<void> loop(

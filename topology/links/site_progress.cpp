@@ -155,6 +155,7 @@ Result<std::vector<SiteRoute>> routes_into(
 ) {
     std::map<std::string, std::vector<const Link*>> entering;
     for (const Link& link : topology.links) {
+        // Other kinds of links carry no records.
         if ((link.kind != LinkKind::kAggregate && link.kind != LinkKind::kReplica) ||
             joins_one_site(topology, link))
             continue;
