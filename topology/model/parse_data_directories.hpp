@@ -2,6 +2,7 @@
 // Reads the `data_dir` of a broker, which is one directory or a list.
 
 #include "common/config/object_reader.hpp"
+#include "topology/model/text_codec.hpp"
 #include "topology/model/topology.hpp"
 
 namespace sealane::topology {
