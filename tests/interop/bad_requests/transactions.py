@@ -124,7 +124,8 @@ def offsets_of_a_rebalancing_group(ask: Any) -> None:
     me = producer(ask, "of-a-member")
     ask.quietly("AddOffsetsToTxn", 4, **me, groupId="rebalancing")
     for version in (3, 5):
-        commit_offsets(ask, "while the group rebalances", me, version, groupId="rebalancing", memberId=member, generationIdOrMemberEpoch=generation)
+        commit_offsets(ask, "while the group rebalances", me, version, groupId="rebalancing", memberId=member,
+                       generationIdOrMemberEpoch=generation)
     ask.quietly("EndTxn", 4, **me, committed=True)
 
 

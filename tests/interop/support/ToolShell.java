@@ -2,7 +2,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 
 /** Runs Kafka's tools in one JVM. An input line holds a class and its arguments, separated by tabs. Its output ends with "exit CODE". */
 public class ToolShell {
