@@ -31,11 +31,11 @@ std::size_t bytes_of_node(const Node& node) {
 
 std::string with_site(std::string_view text, const std::string& site) {
     constexpr std::string_view kPlaceholder = "{site}";
-    constexpr std::size_t kLongestName = 65;  // a longer one is refused anyway
+    constexpr std::size_t kSiteNameCut = 65;  // a longer one is refused anyway
     std::string out;
     for (auto at = text.find(kPlaceholder); at != std::string_view::npos;
          at = text.find(kPlaceholder)) {
-        out.append(text.substr(0, at)).append(site, 0, kLongestName);
+        out.append(text.substr(0, at)).append(site, 0, kSiteNameCut);
         text.remove_prefix(at + kPlaceholder.size());
     }
     return out.append(text);
