@@ -29,15 +29,14 @@ Result<bool> diverges(
     const Partition& partition, const FetchTarget& target, bool by_replica, PartitionData& data
 ) {
     if (target.last_fetched_epoch.value < 0) return false;
-    const PartitionLog& log = partition.log();
-    EpochEnd end = log.end_offset_for_epoch(target.last_fetched_epoch);
+    EpochEnd end = partition.end_of_epoch(target.last_fetched_epoch);
     if (end.end == kNoOffset) {
         if (!by_replica) return fail(ErrorCode::kOffsetOutOfRange, "an unknown leader epoch");
-        if (log.epochs().entries().empty()) {
-            if (target.offset == log.log_start_offset()) return false;
+        if (partition.epochs().entries().empty()) {
+            if (target.offset == partition.log_start()) return false;
             return fail(ErrorCode::kOffsetOutOfRange, "no leader epoch is known");
         }
-        end = {log.epochs().latest(), log.end_offset()};
+        end = {partition.epochs().latest(), partition.log_end()};
     }
     if (end.epoch == target.last_fetched_epoch && end.end >= target.offset) return false;
     data.diverging_epoch.epoch = end.epoch;
@@ -51,23 +50,18 @@ void add_bounds(const Partition& partition, const FetchAsker& asker, PartitionDa
     data.log_start_offset = partition.log_start();
 }
 
-// Which of the transactions in the records of [from, end) a reader of committed ones leaves out.
-Task<Status> add_aborted(PartitionPtr partition, Offset from, Offset end, PartitionData& data) {
-    const auto found = co_await partition->log().aborted_in(from, end);
-    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
-    if (!found) co_return fail(partition->note_failed_read(found.error()));
+// A reader of committed records leaves these transactions out.
+void add_aborted(const std::vector<AbortedRange>& ranges, PartitionData& data) {
     data.aborted_transactions.emplace();
-    for (const AbortedRange& aborted : *found)
+    for (const AbortedRange& aborted : ranges)
         data.aborted_transactions->push_back({aborted.producer, aborted.first});
-    co_return Status{};
 }
 
 // Called after the read, so that the purge offset covers whatever the records lack.
 void add_compaction(Partition& partition, Offset from, PartitionData& data) {
-    PartitionLog& log = partition.log();
-    log.note_copy_read(from);
-    if (log.purged_to() > from) data.purged_to = log.purged_to();
-    if (log.first_dirty_offset() > from) data.compacted_to = log.first_dirty_offset();
+    const CompactionProgress progress = partition.note_copy_read(from);
+    if (progress.purged_to > from) data.purged_to = progress.purged_to;
+    if (progress.compacted_to > from) data.compacted_to = progress.compacted_to;
 }
 
 // Compaction leaves empty batches, which are a header and nothing else.
@@ -120,7 +114,7 @@ Task<Result<ReadResult>> read_past_empty_batches(
 // What is sent from the file cannot be examined here, but only a compacted range has empty batches.
 bool may_hold_no_record(const Partition& partition, Offset from, const BufferChain& batches) {
     if (!batches.has_stretches()) return holds_only_empty_batches(batches);
-    return has_size_of_empty_batches(batches) && from < partition.log().rewritten_end();
+    return has_size_of_empty_batches(batches) && from < partition.extent().rewritten_end;
 }
 
 }  // namespace
@@ -256,9 +250,10 @@ Task<PartitionData> FetchReader::read(
     if (!read) co_return failure(target, read.error());
     if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed")) {
         const Offset first = std::max(target.offset, read->log_start);
-        const Status listed =
-            co_await add_aborted(partition, first, std::max(first, read->next_offset), data);
-        if (!listed) co_return failure(target, listed.error());
+        const auto aborted =
+            co_await partition->aborted_in(first, std::max(first, read->next_offset));
+        if (!aborted) co_return failure(target, aborted.error());
+        add_aborted(*aborted, data);
     }
     next_offset_ = read->next_offset;
     data.high_watermark = read->high_watermark;

@@ -40,7 +40,7 @@ bool known_timestamp(std::int64_t timestamp, std::int16_t version) {
 
 void at_offset(OffsetAnswer& answer, const Partition& partition, Offset offset) {
     answer.offset = offset;
-    const LeaderEpoch epoch = partition.log().epochs().epoch_at(offset);
+    const LeaderEpoch epoch = partition.epochs().epoch_at(offset);
     // An empty log, or the end of one: the epoch that will write there.
     answer.leader_epoch = epoch == kNoLeaderEpoch ? partition.leader_epoch() : epoch;
 }
@@ -66,11 +66,9 @@ Task<Status> look_up_offset(
         case kLatestTiered:  // nothing is tiered: -1, -1
             co_return Status{};
         default: {
-            PartitionLog& log = partition->log();
-            auto search = timestamp == kMaxTimestamp
-                              ? log.max_timestamp_record()
-                              : log.offset_for_timestamp(WallTime{timestamp}, end);
-            const auto found = co_await std::move(search);
+            std::optional<WallTime> since;
+            if (timestamp != kMaxTimestamp) since = WallTime{timestamp};
+            const auto found = co_await partition->find_record(since, end);
             if (!found) co_return fail(partition->note_failed_read(found.error()));
             at_record(*answer, *found, end);
             co_return Status{};
@@ -86,18 +84,14 @@ Task<Status> look_up_old_style(
     Offset end,
     OffsetAnswer* answer
 ) {
-    PartitionLog& log = partition->log();
     Offset below = end;
     if (asked.timestamp == kafka::kEarliestTimestamp) below = partition->log_start();
     if (asked.timestamp >= 0) {
         const WallTime after{asked.timestamp};
-        SEALANE_CO_TRY(const auto found, co_await log.offset_for_timestamp(after, end));
+        SEALANE_CO_TRY(const auto found, co_await partition->find_record(after, end));
         if (found) below = found->offset;
     }
-    std::vector<Offset> offsets;
-    for (Offset at = partition->log_start(); at < below; at = log.segment_end(at)) {
-        offsets.push_back(at);
-    }
+    std::vector<Offset> offsets = partition->segment_starts(below);
     offsets.push_back(below);
     std::ranges::reverse(offsets);
     const auto wanted = static_cast<std::size_t>(std::max(asked.max_num_offsets, 0));
@@ -114,8 +108,7 @@ Task<Status> count_records(
     starts.resize(std::min(starts.size(), kMostCounts));
     for (const Offset from : starts) {
         if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
-        const auto count =
-            co_await partition->log().count_records(std::max(from, kNoOffset), answer->offset);
+        const auto count = co_await partition->count_records(from, answer->offset);
         if (!count) co_return fail(partition->note_failed_read(count.error()));
         answer->counts.push_back(*count);
     }
@@ -172,7 +165,7 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     }
     // A pair's standby would follow the loss like a trim, and it has the only copy.
     if (query.reader.sees_unconfirmed && query.partition.timestamp == kafka::kEarliestTimestamp &&
-        partition->log().lacks_first_segments()) {
+        partition->describe().lacks_first_segments) {
         at_offset(*answer, *partition, Offset(0));
         co_return Status{};
     }
@@ -249,7 +242,7 @@ OffsetForLeaderEpochResponse epoch_ends(
                 answer.error_code = wire_code(partition.error());
                 continue;
             }
-            const EpochEnd end = (*partition)->log().end_offset_for_epoch(asked.leader_epoch);
+            const EpochEnd end = (*partition)->end_of_epoch(asked.leader_epoch);
             answer.leader_epoch = end.epoch;
             answer.end_offset = end.end;
         }

@@ -65,13 +65,13 @@ Result<PartitionPtr> find_replica(
             "the leader epoch is " + std::to_string(found->leader_epoch().value)
         );
     }
-    if (found->role() == ReplicaRole::kNone && found->log().offline_cause()) {
-        return fail(
-            ErrorCode::kKafkaStorageError,
-            partition_text(*known, partition) + ": " + found->log().offline_cause()->to_string()
-        );
-    }
     if (found->role() == ReplicaRole::kNone) {
+        if (const auto cause = found->describe().offline_cause) {
+            return fail(
+                ErrorCode::kKafkaStorageError,
+                partition_text(*known, partition) + ": " + cause->to_string()
+            );
+        }
         return fail(
             ErrorCode::kNotLeaderOrFollower,
             partition_text(*known, partition) + " changes its leader"

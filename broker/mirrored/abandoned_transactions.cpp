@@ -53,7 +53,7 @@ Task<Status> end_in(Services& broker, const LinkState& link, PartitionPtr partit
         const Offset start = producer.open_transaction_start;
         if (!producer.in_transaction() || start >= end) continue;
         if (is_drawn(id) && keeps_open_transactions(link)) continue;
-        const LeaderEpoch epoch = partition->log().epochs().epoch_at(start);
+        const LeaderEpoch epoch = partition->epochs().epoch_at(start);
         const bool is_own = is_own_epoch(epoch, broker.cluster_id, link.source_cluster_id);
         if (link.reopened && is_own) continue;
         open.emplace_back(id, producer);

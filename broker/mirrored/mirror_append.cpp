@@ -177,7 +177,7 @@ bool may_outlast_source(const Target& target) {
 // and copies the partition from the source's log start.
 Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
     Partition& partition = *target.partition;
-    const Status followed = co_await partition.log().follow_purges(purged_to);
+    const Status followed = co_await partition.follow_purges(purged_to);
     SEALANE_CO_CHECK(target.check());
     if (followed || followed.error().code() != ErrorCode::kOffsetOutOfRange) co_return followed;
     const std::string& why = followed.error().detail();

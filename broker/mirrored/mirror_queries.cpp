@@ -46,10 +46,10 @@ kafka::MirrorPositionsResponse::Partition position_of(
     answer.high_watermark = partition->high_watermark();
     answer.is_final = pair_switches_over && rests_in_switchover(*partition);
     answer.is_damaged = partition->damage().has_value();
-    if (!partition->config().cleanup_compact) answer.gaps_below = partition->log().rewritten_end();
+    if (!partition->config().cleanup_compact) answer.gaps_below = partition->extent().rewritten_end;
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
-        answer.last_leader_epoch = partition->log().epochs().epoch_at(partition->log_end() - 1);
+        answer.last_leader_epoch = partition->epochs().epoch_at(partition->log_end() - 1);
     const auto* const origins = partition->state<OriginIndex>();
     if (origins == nullptr) return answer;
     for (const auto& [origin, position] : origins->map().positions()) {
@@ -77,18 +77,15 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
     if (!batch || batch->base_offset() >= end) co_return end;
     const Offset first = std::max(start, batch->base_offset());
     if (!config.cleanup_delete) co_return first;
-    const auto size = static_cast<std::int64_t>(partition->log().size_bytes());
+    const auto size = static_cast<std::int64_t>(partition->describe().size_bytes);
     if (config.retention_bytes >= 0 && size > config.retention_bytes) {
-        SEALANE_CO_TRY(const auto head, co_await partition->log().digest_of_range(Offset(0), end));
+        SEALANE_CO_TRY(const auto head, co_await partition->digest(Offset(0), end));
         if (std::cmp_less_equal(head.bytes, size - config.retention_bytes)) co_return end;
         if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
     }
     if (config.retention_ms < 0 || config.retention_ms >= now.ms) co_return first;
     const WallTime oldest{now.ms - config.retention_ms};
-    SEALANE_CO_TRY(
-        const auto kept,
-        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
-    );
+    SEALANE_CO_TRY(const auto kept, co_await partition->find_record(oldest, partition->log_end()));
     co_return kept ? std::clamp(kept->offset, first, end) : end;
 }
 
@@ -96,15 +93,12 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
 Task<Result<Offset>> compactable_end(PartitionPtr partition, Offset end, WallTime now) {
     constexpr std::int64_t kClockSkewMs = 30'000;
     if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
-    const Offset rewritten = partition->log().rewritten_end();
+    const Offset rewritten = partition->extent().rewritten_end;
     if (!partition->config().cleanup_compact) co_return rewritten;
     const std::int64_t lag_ms = partition->config().min_compaction_lag_ms;
     if (lag_ms <= kClockSkewMs || rewritten >= end) co_return end;
     const WallTime oldest{std::max<std::int64_t>(now.ms - lag_ms + kClockSkewMs, 0)};
-    SEALANE_CO_TRY(
-        const auto kept,
-        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
-    );
+    SEALANE_CO_TRY(const auto kept, co_await partition->find_record(oldest, partition->log_end()));
     co_return kept ? std::clamp(kept->offset, rewritten, end) : end;
 }
 
@@ -146,7 +140,7 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
             // Whoever asks an old writer wants to hear the last of what it acknowledges.
             if (response.link_state == kafka::kLinkFenced)
                 if (const auto led = mirror.led(topic.name, index))
-                    co_await (*led)->log().finish_appends();
+                    co_await (*led)->finish_appends();
             answer.partitions.push_back(position_of(mirror, topic.name, index, pair_switches_over));
         }
         if (was_split_off(mirror.table(), request.link_name, topic.name))
@@ -200,10 +194,10 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
         co_return response;
     }
     const Offset end = std::min(request.end_offset, partition->high_watermark());
-    const auto digest = co_await partition->log().digest_of_range(request.start_offset, end);
+    const auto digest = co_await partition->digest(request.start_offset, end);
     if (!digest) co_return failed_digest(digest.error());
     // Looked up after the digest: it is raised before anything is rewritten.
-    response.rewritten_to = partition->log().rewritten_end();
+    response.rewritten_to = partition->extent().rewritten_end;
     response.digest = BufferSlice::copy_of(std::as_bytes(std::span(digest->hash)));
     response.first_offset = digest->first_offset;
     response.next_offset = digest->next_offset;

@@ -122,12 +122,7 @@ class MapSearch {
     [[nodiscard]] const OriginMap& map() const { return index_->map(); }
 
     Task<Status> run(HistoryScan scan) {
-        const Status done = co_await partition_->log().scan_history(*index_, std::move(scan));
-        if (partition_->closed() || !partition_->leads() || partition_->reign() != leadership_)
-            co_return fail(ErrorCode::kNotLeaderOrFollower);
-        if (done) co_return done;
-        const Error cause = partition_->note_failed_read(done.error());
-        co_return fail(ErrorCode::kKafkaStorageError, cause.detail());
+        return partition_->scan_history(*index_, std::move(scan), leadership_);
     }
 
     Task<Status> to_target(

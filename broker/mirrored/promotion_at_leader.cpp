@@ -29,7 +29,7 @@ constexpr Duration kLookAtFollowers = 50ms;
 
 // Of the last record; where retention has left none, no epoch that was ever here is above it.
 LeaderEpoch last_record_epoch(Partition& partition) {
-    const EpochCache& epochs = partition.log().epochs();
+    const EpochCache& epochs = partition.epochs();
     const LeaderEpoch last = epochs.epoch_at(partition.log_end() - 1);
     return last == kNoLeaderEpoch ? epochs.latest() : last;
 }

@@ -26,7 +26,8 @@ RetentionHold::RetentionHold(Services& services)
 Task<void> RetentionHold::look_at_disk() {
     std::map<const LogDirectory*, std::uint64_t> taken;
     for (const auto& [id, partition] : broker_.partitions.all())
-        if (!partition->closed()) taken[&partition->directory()] += partition->log().size_bytes();
+        if (!partition->closed())
+            taken[&partition->directory()] += partition->describe().size_bytes;
     for (const LogDirectory* directory : broker_.partitions.store().online()) {
         const auto free = co_await broker_.world.files().free_bytes(directory->path());
         shares_.insert_or_assign(
@@ -63,14 +64,14 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     if (!partition->closed() &&
         (follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic) ||
          awaits_primary(*partition)))
-        co_return co_await partition->log().apply_retention(now, partition->log_start());
+        co_return co_await partition->expire_below_start(now);
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
     const double share = share_of(partition->directory());
     LogHold hold;
     if (carried && share > 0 && config.hold_ms > 0 && !partition->closed()) {
         hold = {*carried, config.hold_ms, config.hold_bytes};
-        const auto size = static_cast<double>(partition->log().size_bytes());
+        const auto size = static_cast<double>(partition->describe().size_bytes);
         if (share < 1) hold.bytes = std::min(hold.bytes, static_cast<std::int64_t>(size * share));
     }
     const auto gone = co_await partition->apply_retention(now, hold);

@@ -6,7 +6,7 @@ sealane_core_library(sealane_broker_replication_core
 
 # Shells: replicas, their table, and the background work.
 sealane_library(sealane_broker_replication
-    SOURCES partition.cpp partition_replicas.cpp replica_copy.cpp replica_fetcher.cpp partition_standby.cpp
+    SOURCES partition.cpp partition_queries.cpp partition_replicas.cpp replica_copy.cpp replica_fetcher.cpp partition_standby.cpp
     SELDOM catch_up_throttle.cpp first_writes.cpp full_disk.cpp isr_proposals.cpp partition_table.cpp replica.cpp replica_bounds.cpp
            log_report.cpp partition_table_disks.cpp replica_moves.cpp partition_table_transitions.cpp repairs.cpp repairs_with_leader.cpp replica_comparison.cpp replica_log_start.cpp
            replica_condition_reasons.cpp replica_keeper.cpp replication.cpp scrub.cpp set_aside_records.cpp topic_traffic.cpp

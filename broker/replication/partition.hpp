@@ -55,6 +55,17 @@ struct ReadResult {
     Offset next_offset = kNoOffset;  // after the records; -1: there are none
 };
 
+struct LogDescription {
+    std::uint64_t size_bytes = 0;
+    bool lacks_first_segments = false;
+    std::optional<Error> offline_cause;
+};
+
+struct CompactionProgress {
+    Offset purged_to;
+    Offset compacted_to;
+};
+
 enum class ReplicaRole : std::uint8_t { kNone, kLeader, kFollower };
 
 // Whose leader epochs a log carries. Elsewhere: a replica link fills it with the source's, and
@@ -171,7 +182,7 @@ class Partition final : public LogListener {
     [[nodiscard]] const PartitionTraffic& traffic() const { return traffic_; }
     [[nodiscard]] PartitionRequests& requests() { return requests_; }
     void note_sent(std::size_t bytes) { traffic_.bytes_out += bytes; }
-    // Not after close().
+    // For replication and upkeep, not for request handlers. Not after close().
     [[nodiscard]] PartitionLog& log() { return *log_; }
     [[nodiscard]] const PartitionLog& log() const { return *log_; }
     [[nodiscard]] LogDirectory& directory() const { return directory_; }
@@ -257,6 +268,38 @@ class Partition final : public LogListener {
     [[nodiscard]] runtime::Task<Result<std::size_t>> apply_retention(
         WallTime now, const LogHold& hold = {}
     );
+
+    // The calls of this group must not begin after close(). PartitionLog documents their errors.
+    [[nodiscard]] LogDescription describe() const;  // visits every segment
+    [[nodiscard]] const EpochCache& epochs() const { return log_->epochs(); }
+    [[nodiscard]] EpochEnd end_of_epoch(LeaderEpoch epoch) const {
+        return log_->end_offset_for_epoch(epoch);
+    }
+    // The first record below `end` with a timestamp of at least `since`. Without `since`, it is the
+    // record with the largest timestamp of the whole log.
+    [[nodiscard]] runtime::Task<Result<std::optional<TimestampOffset>>> find_record(
+        std::optional<WallTime> since, Offset end
+    );
+    [[nodiscard]] std::vector<Offset> segment_starts(Offset below) const;
+    [[nodiscard]] runtime::Task<Result<std::int64_t>> count_records(Offset from, Offset to);
+    [[nodiscard]] runtime::Task<Result<RangeDigest>> digest(Offset from, Offset to);
+    // These two call note_failed_read() themselves. A scan fails unless `reign` has lasted.
+    [[nodiscard]] runtime::Task<Result<std::vector<AbortedRange>>> aborted_in(
+        Offset from, Offset to
+    );
+    [[nodiscard]] runtime::Task<Status> scan_history(
+        const LogState& state, HistoryScan scan, std::uint64_t reign
+    );
+    // A replica or a link has read from this offset. It passes the purge offset to follow_purges().
+    [[nodiscard]] CompactionProgress note_copy_read(Offset from);
+    [[nodiscard]] runtime::Task<Status> follow_purges(Offset purged_to) {
+        return log_->follow_purges(purged_to);
+    }
+    [[nodiscard]] runtime::Task<void> finish_appends() { return log_->finish_appends(); }
+    // Applies retention without raising the log start.
+    [[nodiscard]] runtime::Task<Result<std::size_t>> expire_below_start(WallTime now) {
+        return log_->apply_retention(now, log_start());
+    }
 
     // As the leader. kNotLeaderOrFollower: the broker has no replica here, or is not the one that
     // is registered now.

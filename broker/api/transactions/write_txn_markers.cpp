@@ -147,7 +147,7 @@ class MarkerCall {
         // A fenced log ends once no transaction is open in it, and the new primary continues at
         // that offset. A marker that ends nothing would make the two logs diverge.
         if (broker.is_fenced(id.topic)) {
-            co_await partition->log().finish_appends();
+            co_await partition->finish_appends();
             SEALANE_CO_CHECK(check_not_moving(id, end.producer.id));
             if (broker.is_fenced(id.topic) && !has_open_transaction(*partition, end.producer)) {
                 waiting.until = partition->log_end();  // an earlier marker may still be in flight
