@@ -9,6 +9,7 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "common/base/mutants.hpp"
 
 namespace sealane::broker {
@@ -173,6 +174,15 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     co_return co_await count_records(partition, std::move(query.partition.count_from), answer);
 }
 
+Task<OffsetAnswer> answer_query(Services& services, OffsetQuery query) {
+    const std::int16_t version = query.version;
+    OffsetAnswer answer;
+    answer.partition_index = query.partition.partition_index;
+    const Status done = co_await list_one(services, std::move(query), &answer);
+    if (!done) answer.error_code = wire_code(done.error().code(), kListOffsetsApi, version);
+    co_return answer;
+}
+
 bool is_isolation(std::int8_t level) {
     return level == kReadUncommitted || level == kReadCommitted;
 }
@@ -199,9 +209,6 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
             if (times == 0) continue;
             OffsetAnswer answer;
             answer.partition_index = partition.partition_index;
-            Status done = fail(
-                ErrorCode::kInvalidRequest, "a partition twice, or an unknown isolation level"
-            );
             if (times == 1 && is_isolation(request.isolation_level)) {
                 OffsetQuery query{
                     .topic = TopicName{topic.name, Uuid{}},
@@ -211,19 +218,31 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
                 };
                 query.reader.committed_only = request.isolation_level == kReadCommitted;
                 query.reader.sees_unconfirmed = is_pair_link(context);
-                done = co_await list_one(services, std::move(query), &answer);
-            }
-            if (!done)
+                answer = co_await on_owner(
+                    services, topic.name, partition.partition_index, answer_query, std::move(query)
+                );
+            } else {
                 answer.error_code =
-                    wire_code(done.error().code(), kListOffsetsApi, context.api_version);
+                    wire_code(ErrorCode::kInvalidRequest, kListOffsetsApi, context.api_version);
+            }
             topic_answer.partitions.push_back(answer);
         }
     }
     co_return response;
 }
 
-OffsetForLeaderEpochResponse epoch_ends(
-    const Services& services, const OffsetForLeaderEpochRequest& request
+Task<Result<EpochEnd>> epoch_end_of(
+    Services& services, TopicPartition id, LeaderEpoch current, LeaderEpoch asked
+) {
+    SEALANE_CO_TRY(
+        const PartitionPtr partition,
+        find_partition(services, TopicName{id.topic, Uuid{}}, id.partition, current)
+    );
+    co_return partition->end_of_epoch(asked);
+}
+
+Task<Reply<OffsetForLeaderEpochResponse>> epoch_ends(
+    Services& services, OffsetForLeaderEpochRequest request
 ) {
     OffsetForLeaderEpochResponse response;
     for (const auto& topic : request.topics) {
@@ -232,22 +251,25 @@ OffsetForLeaderEpochResponse epoch_ends(
         for (const auto& asked : topic.partitions) {
             auto& answer = topic_answer.partitions.emplace_back();
             answer.partition = asked.partition;
-            const auto partition = find_partition(
+            const TopicPartition id{topic.topic, asked.partition};
+            const auto end = co_await on_owner(
                 services,
-                TopicName{topic.topic, Uuid{}},
-                asked.partition,
-                asked.current_leader_epoch
+                id.topic,
+                id.partition,
+                epoch_end_of,
+                id,
+                asked.current_leader_epoch,
+                asked.leader_epoch
             );
-            if (!partition) {
-                answer.error_code = wire_code(partition.error());
+            if (!end) {
+                answer.error_code = wire_code(end.error());
                 continue;
             }
-            const EpochEnd end = (*partition)->end_of_epoch(asked.leader_epoch);
-            answer.leader_epoch = end.epoch;
-            answer.end_offset = end.end;
+            answer.leader_epoch = end->epoch;
+            answer.end_offset = end->end;
         }
     }
-    return response;
+    co_return response;
 }
 
 }  // namespace
@@ -268,7 +290,9 @@ void add_offset_for_leader_epoch(ApiRegistry& registry, Services& services) {
         {2, 4},
         [&services](
             RequestContext /*context*/, OffsetForLeaderEpochRequest request
-        ) -> Task<Reply<OffsetForLeaderEpochResponse>> { co_return epoch_ends(services, request); }
+        ) -> Task<Reply<OffsetForLeaderEpochResponse>> {
+            return epoch_ends(services, std::move(request));
+        }
     );
 }
 

@@ -3,6 +3,7 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/transactions/transaction_handlers.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "common/kafka/messages/producers.hpp"
 
 namespace sealane::broker {
@@ -12,8 +13,8 @@ using kafka::DescribeProducersRequest;
 using kafka::DescribeProducersResponse;
 using runtime::Task;
 
-DescribeProducersResponse::PartitionResponse producers_of(
-    const Services& broker, const std::string& topic, PartitionId index
+Task<DescribeProducersResponse::PartitionResponse> producers_of(
+    Services& broker, std::string topic, PartitionId index
 ) {
     DescribeProducersResponse::PartitionResponse answer;
     answer.partition_index = index;
@@ -26,7 +27,7 @@ DescribeProducersResponse::PartitionResponse producers_of(
     if (!partition) {
         answer.error_code = wire_code(partition.error());
         answer.error_message = wire_message(partition.error());
-        return answer;
+        co_return answer;
     }
     for (const auto& [id, entry] : (*partition)->producers().entries()) {
         const ProducedBatch* latest = entry.latest();
@@ -38,7 +39,7 @@ DescribeProducersResponse::PartitionResponse producers_of(
         shown.coordinator_epoch = entry.coordinator_epoch;
         shown.current_txn_start_offset = entry.open_transaction_start;
     }
-    return answer;
+    co_return answer;
 }
 
 }  // namespace
@@ -54,9 +55,9 @@ void add_describe_producers(ApiRegistry& registry, TransactionServicesPtr servic
                 auto& answer = response.topics.emplace_back();
                 answer.name = topic.name;
                 for (const PartitionId partition : topic.partition_indexes)
-                    answer.partitions.push_back(
-                        producers_of(services->broker, topic.name, partition)
-                    );
+                    answer.partitions.push_back(co_await on_owner(
+                        services->broker, topic.name, partition, producers_of, topic.name, partition
+                    ));
             }
             co_return response;
         }
