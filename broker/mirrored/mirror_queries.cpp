@@ -2,6 +2,7 @@
 
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 
 #include <algorithm>
@@ -60,6 +61,15 @@ kafka::MirrorPositionsResponse::Partition position_of(
         answer.origins.push_back(std::move(one));
     }
     return answer;
+}
+
+Task<kafka::MirrorPositionsResponse::Partition> settled_position_of(
+    MirrorServices& mirror, TopicPartition id, bool is_fenced, bool pair_switches_over
+) {
+    // The position of a fenced source must cover every append that it may still acknowledge.
+    if (is_fenced)
+        if (const auto led = mirror.led(id.topic, id.partition)) co_await (*led)->finish_appends();
+    co_return position_of(mirror, id.topic, id.partition, pair_switches_over);
 }
 
 // Retention deletes whole segments, so a log holds more than its settings ask it to keep.
@@ -131,17 +141,16 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
         response.error_message = "no link of this name";
         co_return response;
     }
-    const bool pair_switches_over =
-        response.link_state == kafka::kLinkFenced && moves_open_transactions(fence->second);
+    const bool reports_fence = response.link_state == kafka::kLinkFenced;
+    const bool pair_switches_over = reports_fence && moves_open_transactions(fence->second);
     for (const auto& topic : request.topics) {
         kafka::MirrorPositionsResponse::Topic answer;
         answer.name = topic.name;
         for (const PartitionId index : topic.partition_indexes) {
-            // Whoever asks an old writer wants to hear the last of what it acknowledges.
-            if (response.link_state == kafka::kLinkFenced)
-                if (const auto led = mirror.led(topic.name, index))
-                    co_await (*led)->finish_appends();
-            answer.partitions.push_back(position_of(mirror, topic.name, index, pair_switches_over));
+            const TopicPartition id{topic.name, index};
+            answer.partitions.push_back(co_await on_owner(
+                mirror, id.topic, index, settled_position_of, id, reports_fence, pair_switches_over
+            ));
         }
         if (was_split_off(mirror.table(), request.link_name, topic.name))
             for (auto& partition : answer.partitions) partition.is_split_off = true;
@@ -174,7 +183,9 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
     co_return response;
 }
 
-Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
+namespace {
+
+Task<kafka::PartitionDigestResponse> digest_at_leader(
     MirrorServices& mirror, kafka::PartitionDigestRequest request
 ) {
     kafka::PartitionDigestResponse response;
@@ -204,6 +215,16 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
     response.batch_count = static_cast<std::int64_t>(digest->batches);
     response.byte_count = static_cast<std::int64_t>(digest->bytes);
     co_return response;
+}
+
+}  // namespace
+
+Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
+    MirrorServices& mirror, kafka::PartitionDigestRequest request
+) {
+    co_return co_await on_owner(
+        mirror, request.topic_name, request.partition_index, digest_at_leader, request
+    );
 }
 
 }  // namespace sealane::broker

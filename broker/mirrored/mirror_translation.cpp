@@ -3,6 +3,7 @@
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/origin_lookup.hpp"
 #include "broker/mirrored/root_lookup.hpp"
+#include "broker/replication/shard_calls.hpp"
 
 #include <algorithm>
 
@@ -152,7 +153,7 @@ class MapSearch {
 };
 
 template <class Request>
-Task<Reply<typename Request::Response>> search_map(
+Task<typename Request::Response> search_at_leader(
     MirrorServices& mirror,
     Request request,
     Task<Status> (MapSearch::*answer)(const Request&, typename Request::Response&)
@@ -165,6 +166,16 @@ Task<Reply<typename Request::Response>> search_map(
     response = {};
     response.error_code = done.error().code();
     co_return response;
+}
+
+template <class Request, class Answer>
+Task<Reply<typename Request::Response>> search_map(
+    MirrorServices& mirror, Request request, Answer answer
+) {
+    const TopicPartition id{request.topic_name, request.partition_index};
+    co_return co_await on_owner(
+        mirror, id.topic, id.partition, &search_at_leader<Request>, std::move(request), answer
+    );
 }
 
 }  // namespace
