@@ -8,6 +8,7 @@
 #include "broker/failover/promotion_plan.hpp"
 #include "broker/metadata/settle_images.hpp"
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 
@@ -80,7 +81,7 @@ bool is_led(const Partition& partition, const Image& image, const kafka::MirrorL
 }
 
 // False: something is left to do.
-Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
+Task<bool> end_on_shard(MirrorServices& mirror, std::shared_ptr<const Image> image) {
     bool done = true;
     const LinkTable links = LinkTable::of(*image);
     for (const auto& [name, link] : links.links()) {
@@ -96,6 +97,11 @@ Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
         }
     }
     co_return done;
+}
+
+Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
+    const std::vector<bool> done = co_await on_every_shard(mirror, end_on_shard, std::move(image));
+    co_return std::ranges::count(done, false) == 0;
 }
 
 }  // namespace

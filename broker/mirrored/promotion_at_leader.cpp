@@ -7,6 +7,7 @@
 
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/replication/set_aside_records.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/runtime/at_once.hpp"
@@ -140,20 +141,19 @@ class Cuts {
 };
 
 Task<MirrorPromoteResponse::Partition> opened(
-    MirrorServices& mirror, const Cuts& cuts, std::string topic, PartitionId index, Instant deadline
+    MirrorServices& mirror,
+    TopicPartition asked,
+    std::optional<kafka::MirrorLinkEnd> cut_to,
+    Instant deadline
 ) {
     MirrorPromoteResponse::Partition answer;
-    answer.partition_index = index;
-    const auto found = mirror.led(topic, index);
+    answer.partition_index = asked.partition;
+    const auto found = mirror.led(asked.topic, asked.partition);
     Status done = found ? Status{} : Status(fail(found.error()));
     if (found) {
         const PartitionPtr& partition = *found;
         const Opening opening{
-            partition,
-            partition->reign(),
-            partition->leader_epoch(),
-            deadline,
-            cuts.of(partition->id())
+            partition, partition->reign(), partition->leader_epoch(), deadline, std::move(cut_to)
         };
         done = co_await open_partition(mirror, opening);
         if (done) {
@@ -220,9 +220,9 @@ Task<MirrorPromoteResponse> mirror_promote(MirrorServices& mirror, MirrorPromote
     }
     const auto open = [&](Place place) -> Task<void> {
         const MirrorPromoteRequest::Topic& topic = request.topics[place.first];
-        const PartitionId index = topic.partition_indexes[place.second];
+        const TopicPartition id{topic.name, topic.partition_indexes[place.second]};
         response.topics[place.first].partitions[place.second] =
-            co_await opened(mirror, cuts, topic.name, index, deadline);
+            co_await on_owner(mirror, id.topic, id.partition, opened, id, cuts.of(id), deadline);
     };
     co_await runtime::for_each_at_once<Place>(
         mirror.broker.world, std::move(places), open, kOpenedAtOnce
