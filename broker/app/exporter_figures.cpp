@@ -1,6 +1,7 @@
 #include "broker/app/exporter_figures.hpp"
 
 #include "broker/peers/peers.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "broker/replication/topic_traffic.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
 
@@ -28,6 +29,17 @@ std::string text_of(PartitionId partition) {
     return std::to_string(partition.value);
 }
 
+// Empty unless this broker leads the partition.
+Task<std::optional<Result<std::int64_t>>> lag_at_leader(
+    Services& services, TopicPartition id, Offset committed
+) {
+    const PartitionPtr partition = services.partitions.find(id);
+    if (partition == nullptr || !partition->leads()) co_return std::nullopt;
+    co_return std::make_optional(
+        co_await partition->count_records(committed, partition->high_watermark())
+    );
+}
+
 }  // namespace
 
 Task<void> ExporterFigures::refresh() {
@@ -38,11 +50,11 @@ Task<void> ExporterFigures::refresh() {
     std::map<BrokerId, Committed> elsewhere;
     for (const GroupStanding& group : groups) {
         for (const auto& [partition, offset] : group.committed) {
-            const PartitionPtr here = services_.partitions.find(partition);
-            if (here && !here->closed() && here->leads()) {
-                const Offset from = std::max(offset, kNoOffset);
-                const auto lag = co_await here->log().count_records(from, here->high_watermark());
-                if (lag) lags[{partition, offset}] = *lag;
+            const auto lag = co_await on_owner(
+                services_, partition.topic, partition.partition, lag_at_leader, partition, offset
+            );
+            if (lag) {
+                if (lag->has_value()) lags[{partition, offset}] = **lag;
                 continue;
             }
             const PartitionState* state = image->partition(partition);

@@ -1,5 +1,7 @@
 #include "broker/app/late_transactions.hpp"
 
+#include "broker/replication/shard_calls.hpp"
+
 namespace sealane::broker {
 
 namespace {
@@ -17,11 +19,20 @@ Offset blocked_at(const Services& services, const Partition& partition) {
     return partition.producers().last_stable(partition.high_watermark());
 }
 
+runtime::Task<std::map<TopicPartition, Offset>> blocked_offsets(Services& services) {
+    std::map<TopicPartition, Offset> blocked;
+    for (const auto& [id, partition] : services.partitions.all()) {
+        const Offset at = blocked_at(services, *partition);
+        if (at != kNoOffset) blocked.emplace(id, at);
+    }
+    co_return blocked;
+}
+
 }  // namespace
 
 void LateTransactions::start() {
     services_.tasks.spawn([this]() -> runtime::Task<void> {
-        while (co_await services_.tasks.sleep(interval())) check();
+        while (co_await services_.tasks.sleep(interval())) co_await check();
     });
 }
 
@@ -30,11 +41,12 @@ Duration LateTransactions::interval() const {
     return std::max<Duration>(timeout / kChecksInATimeout, 500ms);
 }
 
-void LateTransactions::check() {
+runtime::Task<void> LateTransactions::check() {
+    auto shards = co_await on_every_shard(services_, blocked_offsets);
+    std::map<TopicPartition, Offset> offsets;
+    for (auto& shard : shards) offsets.merge(shard);
     const auto before = std::exchange(blocked_, {});
-    for (const auto& [id, partition] : services_.partitions.all()) {
-        const Offset at = blocked_at(services_, *partition);
-        if (at == kNoOffset) continue;
+    for (const auto& [id, at] : offsets) {
         const auto known = before.find(id);
         const bool is_same = known != before.end() && known->second.at == at;
         blocked_.emplace(id, is_same ? known->second : Blocked{at, services_.world.now()});
