@@ -31,7 +31,7 @@ std::string text_of(PartitionId partition) {
 
 // Empty unless this broker leads the partition.
 Task<std::optional<Result<std::int64_t>>> lag_at_leader(
-    Services& services, TopicPartition id, Offset committed
+    const Services& services, TopicPartition id, Offset committed
 ) {
     const PartitionPtr partition = services.partitions.find(id);
     if (partition == nullptr || !partition->leads()) co_return std::nullopt;
