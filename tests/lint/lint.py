@@ -126,6 +126,15 @@ def rule_link_states():
                     yield path, number, "use role_of(), or follows_source(), has_opened() or is_changing_role()"
 
 
+def rule_partition_logs():
+    """Request handlers never get a partition's log."""
+    for path in SOURCES:
+        if path.startswith(("broker/api/", "broker/mirrored/")):
+            for number, line in enumerate(TEXT[path].splitlines(), 1):
+                if re.search(r"[.>]log\(\)", line):
+                    yield path, number, "use an operation of Partition, such as describe() or epochs()"
+
+
 def rule_terminal():
     """Below topology/cli nothing uses the terminal. rule_doors keeps flags, prompts and exit codes out."""
     terminal = r"\bstd::(cout|cerr|cin)\b|\b(fmt::print|f?printf|f?puts|perror)\(|[(, ]std(out|err|in)[,)]"
