@@ -9,6 +9,7 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "common/base/mutants.hpp"
 
 namespace sealane::broker {
@@ -40,7 +41,7 @@ bool known_timestamp(std::int64_t timestamp, std::int16_t version) {
 
 void at_offset(OffsetAnswer& answer, const Partition& partition, Offset offset) {
     answer.offset = offset;
-    const LeaderEpoch epoch = partition.log().epochs().epoch_at(offset);
+    const LeaderEpoch epoch = partition.epochs().epoch_at(offset);
     // An empty log, or the end of one: the epoch that will write there.
     answer.leader_epoch = epoch == kNoLeaderEpoch ? partition.leader_epoch() : epoch;
 }
@@ -66,11 +67,9 @@ Task<Status> look_up_offset(
         case kLatestTiered:  // nothing is tiered: -1, -1
             co_return Status{};
         default: {
-            PartitionLog& log = partition->log();
-            auto search = timestamp == kMaxTimestamp
-                              ? log.max_timestamp_record()
-                              : log.offset_for_timestamp(WallTime{timestamp}, end);
-            const auto found = co_await std::move(search);
+            std::optional<WallTime> since;
+            if (timestamp != kMaxTimestamp) since = WallTime{timestamp};
+            const auto found = co_await partition->find_record(since, end);
             if (!found) co_return fail(partition->note_failed_read(found.error()));
             at_record(*answer, *found, end);
             co_return Status{};
@@ -86,18 +85,14 @@ Task<Status> look_up_old_style(
     Offset end,
     OffsetAnswer* answer
 ) {
-    PartitionLog& log = partition->log();
     Offset below = end;
     if (asked.timestamp == kafka::kEarliestTimestamp) below = partition->log_start();
     if (asked.timestamp >= 0) {
         const WallTime after{asked.timestamp};
-        SEALANE_CO_TRY(const auto found, co_await log.offset_for_timestamp(after, end));
+        SEALANE_CO_TRY(const auto found, co_await partition->find_record(after, end));
         if (found) below = found->offset;
     }
-    std::vector<Offset> offsets;
-    for (Offset at = partition->log_start(); at < below; at = log.segment_end(at)) {
-        offsets.push_back(at);
-    }
+    std::vector<Offset> offsets = partition->segment_starts(below);
     offsets.push_back(below);
     std::ranges::reverse(offsets);
     const auto wanted = static_cast<std::size_t>(std::max(asked.max_num_offsets, 0));
@@ -114,8 +109,7 @@ Task<Status> count_records(
     starts.resize(std::min(starts.size(), kMostCounts));
     for (const Offset from : starts) {
         if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
-        const auto count =
-            co_await partition->log().count_records(std::max(from, kNoOffset), answer->offset);
+        const auto count = co_await partition->count_records(from, answer->offset);
         if (!count) co_return fail(partition->note_failed_read(count.error()));
         answer->counts.push_back(*count);
     }
@@ -172,12 +166,21 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     }
     // A pair's standby would follow the loss like a trim, and it has the only copy.
     if (query.reader.sees_unconfirmed && query.partition.timestamp == kafka::kEarliestTimestamp &&
-        partition->log().lacks_first_segments()) {
+        partition->describe().lacks_first_segments) {
         at_offset(*answer, *partition, Offset(0));
         co_return Status{};
     }
     SEALANE_CO_CHECK(co_await look_up_offset(partition, query.partition.timestamp, end, answer));
     co_return co_await count_records(partition, std::move(query.partition.count_from), answer);
+}
+
+Task<OffsetAnswer> answer_query(Services& services, OffsetQuery query) {
+    const std::int16_t version = query.version;
+    OffsetAnswer answer;
+    answer.partition_index = query.partition.partition_index;
+    const Status done = co_await list_one(services, std::move(query), &answer);
+    if (!done) answer.error_code = wire_code(done.error().code(), kListOffsetsApi, version);
+    co_return answer;
 }
 
 bool is_isolation(std::int8_t level) {
@@ -206,9 +209,6 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
             if (times == 0) continue;
             OffsetAnswer answer;
             answer.partition_index = partition.partition_index;
-            Status done = fail(
-                ErrorCode::kInvalidRequest, "a partition twice, or an unknown isolation level"
-            );
             if (times == 1 && is_isolation(request.isolation_level)) {
                 OffsetQuery query{
                     .topic = TopicName{topic.name, Uuid{}},
@@ -218,19 +218,31 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
                 };
                 query.reader.committed_only = request.isolation_level == kReadCommitted;
                 query.reader.sees_unconfirmed = is_pair_link(context);
-                done = co_await list_one(services, std::move(query), &answer);
-            }
-            if (!done)
+                answer = co_await on_owner(
+                    services, topic.name, partition.partition_index, answer_query, std::move(query)
+                );
+            } else {
                 answer.error_code =
-                    wire_code(done.error().code(), kListOffsetsApi, context.api_version);
+                    wire_code(ErrorCode::kInvalidRequest, kListOffsetsApi, context.api_version);
+            }
             topic_answer.partitions.push_back(answer);
         }
     }
     co_return response;
 }
 
-OffsetForLeaderEpochResponse epoch_ends(
-    const Services& services, const OffsetForLeaderEpochRequest& request
+Task<Result<EpochEnd>> epoch_end_of(
+    Services& services, TopicPartition id, LeaderEpoch current, LeaderEpoch asked
+) {
+    SEALANE_CO_TRY(
+        const PartitionPtr partition,
+        find_partition(services, TopicName{id.topic, Uuid{}}, id.partition, current)
+    );
+    co_return partition->end_of_epoch(asked);
+}
+
+Task<Reply<OffsetForLeaderEpochResponse>> epoch_ends(
+    Services& services, OffsetForLeaderEpochRequest request
 ) {
     OffsetForLeaderEpochResponse response;
     for (const auto& topic : request.topics) {
@@ -239,22 +251,25 @@ OffsetForLeaderEpochResponse epoch_ends(
         for (const auto& asked : topic.partitions) {
             auto& answer = topic_answer.partitions.emplace_back();
             answer.partition = asked.partition;
-            const auto partition = find_partition(
+            const TopicPartition id{topic.topic, asked.partition};
+            const auto end = co_await on_owner(
                 services,
-                TopicName{topic.topic, Uuid{}},
-                asked.partition,
-                asked.current_leader_epoch
+                id.topic,
+                id.partition,
+                epoch_end_of,
+                id,
+                asked.current_leader_epoch,
+                asked.leader_epoch
             );
-            if (!partition) {
-                answer.error_code = wire_code(partition.error());
+            if (!end) {
+                answer.error_code = wire_code(end.error());
                 continue;
             }
-            const EpochEnd end = (*partition)->log().end_offset_for_epoch(asked.leader_epoch);
-            answer.leader_epoch = end.epoch;
-            answer.end_offset = end.end;
+            answer.leader_epoch = end->epoch;
+            answer.end_offset = end->end;
         }
     }
-    return response;
+    co_return response;
 }
 
 }  // namespace
@@ -275,7 +290,9 @@ void add_offset_for_leader_epoch(ApiRegistry& registry, Services& services) {
         {2, 4},
         [&services](
             RequestContext /*context*/, OffsetForLeaderEpochRequest request
-        ) -> Task<Reply<OffsetForLeaderEpochResponse>> { co_return epoch_ends(services, request); }
+        ) -> Task<Reply<OffsetForLeaderEpochResponse>> {
+            return epoch_ends(services, std::move(request));
+        }
     );
 }
 

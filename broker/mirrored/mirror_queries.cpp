@@ -2,6 +2,7 @@
 
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 
 #include <algorithm>
@@ -46,10 +47,10 @@ kafka::MirrorPositionsResponse::Partition position_of(
     answer.high_watermark = partition->high_watermark();
     answer.is_final = pair_switches_over && rests_in_switchover(*partition);
     answer.is_damaged = partition->damage().has_value();
-    if (!partition->config().cleanup_compact) answer.gaps_below = partition->log().rewritten_end();
+    if (!partition->config().cleanup_compact) answer.gaps_below = partition->extent().rewritten_end;
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
-        answer.last_leader_epoch = partition->log().epochs().epoch_at(partition->log_end() - 1);
+        answer.last_leader_epoch = partition->epochs().epoch_at(partition->log_end() - 1);
     const auto* const origins = partition->state<OriginIndex>();
     if (origins == nullptr) return answer;
     for (const auto& [origin, position] : origins->map().positions()) {
@@ -60,6 +61,15 @@ kafka::MirrorPositionsResponse::Partition position_of(
         answer.origins.push_back(std::move(one));
     }
     return answer;
+}
+
+Task<kafka::MirrorPositionsResponse::Partition> settled_position_of(
+    MirrorServices& mirror, TopicPartition id, bool is_fenced, bool pair_switches_over
+) {
+    // The position of a fenced source must cover every append that it may still acknowledge.
+    if (is_fenced)
+        if (const auto led = mirror.led(id.topic, id.partition)) co_await (*led)->finish_appends();
+    co_return position_of(mirror, id.topic, id.partition, pair_switches_over);
 }
 
 // Retention deletes whole segments, so a log holds more than its settings ask it to keep.
@@ -77,18 +87,15 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
     if (!batch || batch->base_offset() >= end) co_return end;
     const Offset first = std::max(start, batch->base_offset());
     if (!config.cleanup_delete) co_return first;
-    const auto size = static_cast<std::int64_t>(partition->log().size_bytes());
+    const auto size = static_cast<std::int64_t>(partition->describe().size_bytes);
     if (config.retention_bytes >= 0 && size > config.retention_bytes) {
-        SEALANE_CO_TRY(const auto head, co_await partition->log().digest_of_range(Offset(0), end));
+        SEALANE_CO_TRY(const auto head, co_await partition->digest(Offset(0), end));
         if (std::cmp_less_equal(head.bytes, size - config.retention_bytes)) co_return end;
         if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
     }
     if (config.retention_ms < 0 || config.retention_ms >= now.ms) co_return first;
     const WallTime oldest{now.ms - config.retention_ms};
-    SEALANE_CO_TRY(
-        const auto kept,
-        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
-    );
+    SEALANE_CO_TRY(const auto kept, co_await partition->find_record(oldest, partition->log_end()));
     co_return kept ? std::clamp(kept->offset, first, end) : end;
 }
 
@@ -96,15 +103,12 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
 Task<Result<Offset>> compactable_end(PartitionPtr partition, Offset end, WallTime now) {
     constexpr std::int64_t kClockSkewMs = 30'000;
     if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
-    const Offset rewritten = partition->log().rewritten_end();
+    const Offset rewritten = partition->extent().rewritten_end;
     if (!partition->config().cleanup_compact) co_return rewritten;
     const std::int64_t lag_ms = partition->config().min_compaction_lag_ms;
     if (lag_ms <= kClockSkewMs || rewritten >= end) co_return end;
     const WallTime oldest{std::max<std::int64_t>(now.ms - lag_ms + kClockSkewMs, 0)};
-    SEALANE_CO_TRY(
-        const auto kept,
-        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
-    );
+    SEALANE_CO_TRY(const auto kept, co_await partition->find_record(oldest, partition->log_end()));
     co_return kept ? std::clamp(kept->offset, rewritten, end) : end;
 }
 
@@ -137,17 +141,16 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
         response.error_message = "no link of this name";
         co_return response;
     }
-    const bool pair_switches_over =
-        response.link_state == kafka::kLinkFenced && moves_open_transactions(fence->second);
+    const bool reports_fence = response.link_state == kafka::kLinkFenced;
+    const bool pair_switches_over = reports_fence && moves_open_transactions(fence->second);
     for (const auto& topic : request.topics) {
         kafka::MirrorPositionsResponse::Topic answer;
         answer.name = topic.name;
         for (const PartitionId index : topic.partition_indexes) {
-            // Whoever asks an old writer wants to hear the last of what it acknowledges.
-            if (response.link_state == kafka::kLinkFenced)
-                if (const auto led = mirror.led(topic.name, index))
-                    co_await (*led)->log().finish_appends();
-            answer.partitions.push_back(position_of(mirror, topic.name, index, pair_switches_over));
+            const TopicPartition id{topic.name, index};
+            answer.partitions.push_back(co_await on_owner(
+                mirror, id.topic, index, settled_position_of, id, reports_fence, pair_switches_over
+            ));
         }
         if (was_split_off(mirror.table(), request.link_name, topic.name))
             for (auto& partition : answer.partitions) partition.is_split_off = true;
@@ -180,7 +183,9 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
     co_return response;
 }
 
-Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
+namespace {
+
+Task<kafka::PartitionDigestResponse> digest_at_leader(
     MirrorServices& mirror, kafka::PartitionDigestRequest request
 ) {
     kafka::PartitionDigestResponse response;
@@ -200,16 +205,26 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
         co_return response;
     }
     const Offset end = std::min(request.end_offset, partition->high_watermark());
-    const auto digest = co_await partition->log().digest_of_range(request.start_offset, end);
+    const auto digest = co_await partition->digest(request.start_offset, end);
     if (!digest) co_return failed_digest(digest.error());
     // Looked up after the digest: it is raised before anything is rewritten.
-    response.rewritten_to = partition->log().rewritten_end();
+    response.rewritten_to = partition->extent().rewritten_end;
     response.digest = BufferSlice::copy_of(std::as_bytes(std::span(digest->hash)));
     response.first_offset = digest->first_offset;
     response.next_offset = digest->next_offset;
     response.batch_count = static_cast<std::int64_t>(digest->batches);
     response.byte_count = static_cast<std::int64_t>(digest->bytes);
     co_return response;
+}
+
+}  // namespace
+
+Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
+    MirrorServices& mirror, kafka::PartitionDigestRequest request
+) {
+    co_return co_await on_owner(
+        mirror, request.topic_name, request.partition_index, digest_at_leader, request
+    );
 }
 
 }  // namespace sealane::broker
