@@ -436,7 +436,13 @@ def region_gap(reader):
 @story(ACTIVE_ACTIVE)
 def active_active(reader):
     reader.save(ACTIVE_ACTIVE, "topology.yaml")
-    reader.follow(ACTIVE_ACTIVE)
+    reader.follow(ACTIVE_ACTIVE, "3. Write to both clusters", "4. Move a group")
+    # The group moves back in the same way.
+    reader.expect("sealane link status", "korea->tokyo aggregate OK running 0 0 1", "tokyo->korea aggregate OK running 0 0 1")
+    reader.until("sealane group describe billing --cluster=korea --output=json | jq '[.offsets[].lag] | add'", "^0$")
+    reader.do("seq 31 40 | sealane topic produce bills --cluster=korea")
+    reader.expect("consume $KOREA_KCAT | wc -l", "10")
+    reader.follow(ACTIVE_ACTIVE, "5. Replay records")
 
 
 @story(by_name=True)
@@ -444,7 +450,7 @@ def equal_names(reader):
     """The same topology without prefixes. Control batches count as lag there, so a small lag stands for none."""
     reader.write("topology.yaml", re.sub(r', target_topic: ".*"', "", reader.page(ACTIVE_ACTIVE).files["topology.yaml"]))
     reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)"')
-    for turn, (here, there) in enumerate([("east", "west"), ("west", "east"), ("east", "west")]):
+    for turn, (here, there) in enumerate([("korea", "tokyo"), ("tokyo", "korea"), ("korea", "tokyo")]):
         for cluster, first in ((here, 100 * turn + 1), (there, 100 * turn + 51)):
             reader.do(f"seq {first} {first + 49} | kcat ${cluster.upper()}_KCAT -P -t bills")
         for cluster in (here, there):
@@ -540,7 +546,7 @@ def korea_is_lost(reader):
 @story(FIRST_PAIR, by_name=True, needs_root=True)
 def first_pair(reader):
     """Each host has a network namespace, so the file keeps its default ports. tests/package/first_pair uses real hosts."""
-    hosts = dict(enumerate((f"{name}.example" for name in ("e1", "e2", "e3", "w1", "w2", "w3", "t1")), 1))
+    hosts = dict(enumerate((f"{name}.example" for name in ("k1", "k2", "k3", "t1", "t2", "t3", "r1")), 1))
     network.Network(hosts)
     sandbox.resolve_names([(network.address(node), host) for node, host in hosts.items()])
     for node, host in hosts.items():
@@ -551,13 +557,13 @@ def first_pair(reader):
     reader.expect("wc -l < topology.yaml", "19")
     reader.do(reader.hosts.local("echo 'paths: {data: /var/lib/sealane, run: /run/sealane}' >> topology.yaml"))
     reader.follow(FIRST_PAIR, "2. Create the certificates and deploy", "3. Write a record")
-    reader.until("sealane status", r"(?s)\A(?!.*->).*^east +HEALTHY +3 of 3 +1 +1$.*^main +east +west .* automatic")
-    with hosts_are_lost(reader, "^e"):
+    reader.until("sealane status", r"(?s)\A(?!.*->).*^korea +HEALTHY +3 of 3 +1 +1$.*^main +korea +tokyo .* automatic")
+    with hosts_are_lost(reader, "^k"):
         reader.follow(FIRST_PAIR, "4. Lose the primary's site")
     reader.follow(FIRST_PAIR, "5. Fail back")
-    reader.do("sed -i 's/e2.example, //' topology.yaml && sealane domain init")
+    reader.do("sed -i 's/k2.example, //' topology.yaml && sealane domain init")
     code, output = reader.terminal.type("sealane topology apply --yes")
-    check(code != 0 and "e3.example runs broker east-3, and would run east-2" in output, f"a broker was renumbered: {output}")
+    check(code != 0 and "k3.example runs broker korea-3, and would run korea-2" in output, f"a broker was renumbered: {output}")
 
 
 def check_pair_records(reader):

@@ -79,7 +79,7 @@ class Fleet:
         (root / "usr/sbin/power").write_text(POWER)
         (root / "usr/sbin/power").chmod(0o755)
         threading.Thread(target=self._serve_power, args=pipes, daemon=True).start()
-        print("This is the workstation. `power off e1 e2 e3` and `power on e1 e2 e3` switch hosts, and `exit` deletes all.", flush=True)
+        print("This is the workstation. `power off k1 k2 k3` and `power on k1 k2 k3` switch hosts, and `exit` deletes all.", flush=True)
         subprocess.run([*self.workstation.enter(), f"TERM={os.environ.get('TERM', 'dumb')}", "bash"], check=False)
 
     def _serve_power(self, request, response):

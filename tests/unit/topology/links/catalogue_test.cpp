@@ -78,7 +78,7 @@ TEST(Catalogue, MissingViewsAloneDoNotShowThatWritesAreBlocked) {
 }
 
 TEST(Catalogue, TheManualAndTheAlertsShareItsCodes) {
-    const std::string page = file_in_tree("ops/docs/replication/troubleshooting.md");
+    const std::string page = file_in_tree("ops/docs/reference/exit-codes.md");
     std::set<std::string> codes;
     for (const CatalogueRow& row : finding_catalogue()) {
         EXPECT_EQ(&catalogue_row(row.kind), &row) << row.code << " is out of order";
