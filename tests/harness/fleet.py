@@ -30,7 +30,7 @@ class Fleet:
         self.workspace, self.sites = workspace, [str(number) for number in range(1, stores + 1)]
         *ports, closed = free_ports(5)
         text = TOPOLOGY.replace("$DATA", str(workspace.path("data"))).replace("$SITES", json.dumps(self.sites))
-        for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports):
+        for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports[:3], strict=True):
             text = text.replace(name, str(port))
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"
         # With this file no store can be reached, as from outside its NAT.

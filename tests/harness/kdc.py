@@ -37,7 +37,7 @@ udp_preference_limit = 1
 [dbmodules]
 db_module_dir = {libraries}/krb5/plugins/kdb
 [logging]
-kdc = FILE:{self.log_path}
+default = STDERR
 """)
         self.tool("sbin/kdb5_util", "create", "-s", "-P", os.urandom(16).hex())
 
@@ -47,7 +47,7 @@ kdc = FILE:{self.log_path}
 
     def start(self):
         self.spawn()
-        self.wait_until(lambda: self.logged().count("commencing operation") >= self.lives, 30)
+        self.wait_until(lambda: self.logged().count("krb5kdc: starting") >= self.lives, 30)
         return self
 
     def keytab(self, name, *principals, lifetime="1h"):
@@ -62,4 +62,5 @@ kdc = FILE:{self.log_path}
         self.tool("bin/kinit", "-k", "-t", self.keytab("user", principal), principal)
 
     def logins_of(self, principal):
-        return sum("AS_REQ" in line and "ISSUE" in line and f" {principal}@" in line for line in self.logged().splitlines())
+        """The KDC logs each line twice."""
+        return sum("AS_REQ" in line and "ISSUE" in line and f" {principal}@" in line for line in set(self.logged().splitlines()))

@@ -75,9 +75,9 @@ def test_check_config_names_an_unusable_keytab(workspace, kdc):
 def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
     keytab = kdc.keytab("east-1", *BROKER_NAMES)
     sasl = {"mechanisms": ["GSSAPI"], "kerberos": {"keytab": str(keytab.with_name("{cluster}-{id}.keytab"))}}
-    broker = {"id": 1, "listeners": [{"name": "main", "advertised": "a:9093"},
-                                     {"name": "apps", "address": "0.0.0.0:9094", "advertised": "a:9094", "sasl": sasl}]}
-    file = {"version": 1, "name": "first", "domains": [{"name": "one"}], "clusters": [{"name": "east", "domain": "one", "brokers": [broker]}]}
+    ports = [{"name": "main", "advertised": "a:9093"}, {"name": "apps", "address": "0.0.0.0:9094", "advertised": "a:9094", "sasl": sasl}]
+    cluster = {"name": "east", "domain": "one", "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": ports}]}
+    file = {"version": 1, "name": "first", "domains": [{"name": "one"}], "clusters": [cluster]}
     reader.write("topology.yaml", yaml.safe_dump(reader.hosts.topology(json.dumps(file))))
     reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
     assert [copy.read_bytes() for copy in reader.hosts.root.glob("a/etc/**/*.keytab")] == [keytab.read_bytes()]
@@ -86,7 +86,8 @@ def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
 def start_apache_kafka(stage, keytab):
     kafka_jars.set_up_broker("4.4")
     broker, login = kafka_jars.KafkaBroker(stage.work, "east", version="4.4"), f"localhost:{free_ports(1)[0]}"
-    broker.properties.write_text(broker.properties.read_text().replace("listeners=PLAIN", f"listeners=SASL_PLAINTEXT://{login},PLAIN") + f"""
+    settings = broker.properties.read_text().replace("listeners=PLAIN", f"listeners=SASL_PLAINTEXT://{login},PLAIN")
+    broker.properties.write_text(settings + f"""
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT
 sasl.kerberos.service.name=kafka
 connections.max.reauth.ms=2000
