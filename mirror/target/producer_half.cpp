@@ -290,6 +290,27 @@ Task<Result<Meeting>> ProducerHalf::meet(Instant deadline) {
     co_return co_await meet_at(board_.context, sources_.socket(), deadline, sources_.turn());
 }
 
+namespace {
+
+Status check_source_suits(const LinkBoard& board, bool is_pair, const Welcome& welcome) {
+    if (welcome.cluster_id == board.target_cluster_id)
+        return fail(ErrorCode::kInvalidRequest, same_cluster_refusal(welcome.cluster_id));
+    if (board.context.half.begin.place != BeginAt::Place::kEarliest && !welcome.begins_anywhere)
+        return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half is older and reads every topic from its start; update it, or leave "
+            "out begin"
+        );
+    if (is_pair && welcome.pair.reign == 0)
+        return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half is older and does not tell whether clients write to its cluster"
+        );
+    return {};
+}
+
+}  // namespace
+
 Task<Status> ProducerHalf::greet(FrameStream& stream) {
     // Either cluster may have been rebuilt since the last session.
     authority_ = {};
@@ -323,22 +344,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
         co_return fail(ErrorCode::kUnsupportedVersion, "the halves speak different versions");
     if (welcome->cluster_id.empty())
         co_return fail(ErrorCode::kUnsupported, "the source cluster has no cluster id");
-    refused_ = welcome->cluster_id == board_.target_cluster_id;
-    if (refused_)
-        co_return fail(ErrorCode::kInvalidRequest, same_cluster_refusal(welcome->cluster_id));
-    refused_ = half.begin.place != BeginAt::Place::kEarliest && !welcome->begins_anywhere;
-    if (refused_)
-        co_return fail(
-            ErrorCode::kUnsupported,
-            "the consumer half is older and reads every topic from its start; update it, or leave "
-            "out begin"
-        );
-    refused_ = sources_.is_pair() && welcome->pair.reign == 0;
-    if (refused_)
-        co_return fail(
-            ErrorCode::kUnsupported,
-            "the consumer half is older and does not tell whether clients write to its cluster"
-        );
+    const Status is_suitable = check_source_suits(board_, sources_.is_pair(), *welcome);
+    refused_ = !is_suitable;
+    SEALANE_CO_CHECK(is_suitable);
     if (targets_ && welcome->serves != half.cluster)
         co_return fail(
             ErrorCode::kUnsupported,

@@ -25,7 +25,8 @@ def test_the_hub_knows_how_its_stores_stand(workspace):
     assert {one["site"]: one["arrived"] for one in sites} == {"1": 10, "2": 20, "3": None}
     code, output = workspace.sealane(*origins, "--wait-until=2020-01-01T00:00Z", "--timeout=1ms", fleet.outside)
     assert code == 4 and ": 3; wait longer" in output, output
-    never = [line for line in fleet.mirror.admin("/metrics").splitlines() if line.startswith("sealane_mirror_complete_until") and line.endswith(" 0")]
+    never = [line for line in fleet.mirror.admin("/metrics").splitlines()
+             if line.startswith("sealane_mirror_complete_until") and line.endswith(" 0")]
     assert len(never) == 1 and 'site="3"' in never[0]
 
     lines = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--origin", "--output=json", fleet.outside)
@@ -70,10 +71,12 @@ def test_a_restored_store_stays_in_its_partition(workspace):
 
 
 def test_apply_skips_only_an_intermittent_site(reader):
-    clusters = [{"name": name, "domain": name, "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
+    clusters = [{"name": name, "domain": name,
+                 "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
                 for name in ("hub", "ship")]  # fmt: skip
     clusters[1]["topics"] = [{"name": "sales"}]
-    file = reader.hosts.topology(json.dumps({"version": 1, "name": "sea", "domains": [{"name": "hub"}, {"name": "ship"}], "clusters": clusters}))
+    file = reader.hosts.topology(json.dumps({"version": 1, "name": "sea", "domains": [{"name": "hub"}, {"name": "ship"}],
+                                             "clusters": clusters}))
     (reader.hosts.root / "ship").rmdir()
     reader.write("topology.yaml", yaml.safe_dump(file))
     reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
