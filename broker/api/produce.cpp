@@ -16,6 +16,7 @@
 #include "broker/replication/first_writes.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/own_topics.hpp"
+#include "common/config/relay_topics.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "common/kafka/records/produce_validation.hpp"
@@ -194,11 +195,25 @@ class ProduceCall {
             );
     }
 
+    // Links and DeleteRecords share the checks of Services, but not this one.
+    [[nodiscard]] Status check_not_relay(const Partition& partition) const {
+        const auto topic = services_.metadata.image()->topic(partition.id().topic);
+        if (topic == nullptr) return {};
+        const auto setting = topic->configs.find(config::kRelayOnly);
+        if (setting == topic->configs.end() || setting->second != "true") return {};
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "only links write to this topic; produce at one of their sources, or set "
+            "sealane.relay.only to false, also in the links' topic_config"
+        );
+    }
     [[nodiscard]] Status may_produce(const Partition& partition) const {
+        SEALANE_CHECK(check_not_relay(partition));
         return services_.may_produce(*services_.metadata.image(), partition.id().topic);
     }
     // Before an answer: another cluster may have taken the topic over meanwhile.
     [[nodiscard]] Status may_acknowledge(const Partition& partition) const {
+        SEALANE_CHECK(check_not_relay(partition));
         return services_.may_acknowledge(*services_.metadata.image(), partition.id().topic);
     }
 

@@ -132,6 +132,11 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .meaning = "How much longer than delete.retention.ms tombstones and transaction markers stay "
                 "while a replica is out of sync. A replica that misses one is copied again.",
      .place = kOfTopic<&T::replica_hold_ms>},
+    {.topic = "sealane.relay.only",
+     .type = Type::kBoolean,
+     .unkept = "false",
+     .meaning = "Refuses producers, so that only aggregate links write to the topic. Completeness "
+                "at the next tier then does not wait for this cluster."},
     {.topic = "sealane.unfinished.restore",
      .one_of = "none|same-offsets|new-offsets",
      .unkept = "none",

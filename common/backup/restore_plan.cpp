@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/config/relay_topics.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
 
@@ -85,6 +86,8 @@ void plan_topic_settings(PlannedTopic& topic, bool keeps_retention) {
             topic.settings[setting.name] = setting.value;
     if (topic.saved.has_stale_settings) topic.settings.try_emplace("cleanup.policy", "delete");
     topic.settings.erase(std::string(kafka::kUnfinishedRestore));
+    // A restore with new offsets is a producer. The links that need the setting restore it.
+    topic.settings.erase(std::string(config::kRelayOnly));
     // They name brokers of the source.
     topic.settings.erase("leader.replication.throttled.replicas");
     topic.settings.erase("follower.replication.throttled.replicas");

@@ -1,6 +1,7 @@
 #include "mirror/link/progress_tracker.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::mirror {
 namespace {
@@ -21,6 +22,24 @@ bool has_reached(const TopicAtTarget& target, const Watermark::Topic& mark) {
            );
 }
 
+bool has_fallen_below(const TopicAtTarget& target, const kafka::TopicProgress* before) {
+    if (before == nullptr || before->hops.empty()) return false;
+    return std::ranges::any_of(before->hops.back().ends, [&target](const kafka::StoredEnd& one) {
+        const auto index = static_cast<std::size_t>(one.origin.partition_index.value);
+        return one.origin.topic_id == target.source_id && index < target.positions.size() &&
+               target.positions[index] != kNoOffset && target.positions[index] < one.end;
+    });
+}
+
+std::set<std::string> take_relay_topics(std::vector<kafka::RouteProgress>& routes) {
+    std::set<std::string> names;
+    for (const kafka::RouteProgress& route : routes)
+        if (route.hops.empty())
+            for (const kafka::TopicProgress& topic : route.topics) names.insert(topic.site_topic);
+    std::erase_if(routes, [](const auto& route) { return route.hops.empty(); });
+    return names;
+}
+
 }  // namespace
 
 void ProgressTracker::forget_watermarks() {
@@ -32,8 +51,11 @@ void ProgressTracker::add(Watermark mark, const kafka::RouteProgress::Hop& hop, 
     const std::int64_t at_ms = std::min(mark.at_ms, now.ms);
     kafka::RouteProgress own{{}, now.ms, mark.may_lack_topics ? kafka::kNeverComplete : at_ms};
     std::map<std::string, Pending> added;
+    const std::set<std::string> relays = take_relay_topics(mark.upstream);
     for (const Watermark::Topic& topic : mark.topics) {
-        own.topics.push_back({topic.name, "", topic.name, {}, at_ms, sum_of_offsets(topic.ends)});
+        const std::int64_t until_ms = relays.contains(topic.name) ? kafka::kAlwaysComplete : at_ms;
+        own.topics.push_back({topic.name, "", topic.name, {}, until_ms, sum_of_offsets(topic.ends)}
+        );
         added.emplace(topic.name, Pending{topic});
     }
     at_source_ = std::move(mark.upstream);
@@ -80,10 +102,17 @@ void ProgressTracker::advance(
 ) {
     const TopicAtTarget& target = arrival.target;
     Claim claim{kafka::kNeverComplete, 0};
-    if (before != nullptr && before->target_topic_id == target.id && !before->hops.empty())
-        claim = {before->until_ms, before->hops.back().passed};
+    kafka::TopicProgress::Hop hop;
+    if (before != nullptr && before->target_topic_id == target.id && !before->hops.empty()) {
+        hop = before->hops.back();
+        if (!arrival.has_shrunk) claim = {before->until_ms, hop.passed};
+    }
     if (arrival.reached && arrival.reached->claims.contains(key))
         claim = arrival.reached->claims.at(key);
+    // The topic accepts producers again, since an unknown time.
+    if (claim.until_ms == kafka::kAlwaysComplete && topic.until_ms != kafka::kAlwaysComplete)
+        claim.until_ms = kafka::kNeverComplete;
+    if (arrival.reached && topic.hops.empty()) hop.ends = target.ends;
     // At the first link, the positions are the site's own offsets.
     if (topic.hops.empty()) claim.passed = std::max(claim.passed, sum_of_offsets(target.positions));
     if (topic.written == 0 && before != nullptr && !arrival.reached)
@@ -91,20 +120,27 @@ void ProgressTracker::advance(
     topic.target_topic = target.name;
     topic.target_topic_id = target.id;
     topic.until_ms = claim.until_ms;
-    topic.hops.push_back({claim.passed, target.lost});
+    hop.passed = claim.passed;
+    // A mirror that has taken the link over has a gap ledger of its own.
+    hop.lost = std::max(hop.lost, target.lost);
+    hop.lost_ms = std::max(hop.lost_ms, target.lost_ms);
+    topic.hops.push_back(std::move(hop));
 }
 
 void ProgressTracker::update(const std::function<TopicAtTarget(const std::string&)>& look_up) {
     if (at_source_.empty()) return;
-    std::map<std::string, Arrival> arrivals;
-    const auto arrival_of = [&](const std::string& topic) -> const Arrival& {
-        if (!arrivals.contains(topic)) arrivals.emplace(topic, take_reached(topic, look_up(topic)));
-        return arrivals.at(topic);
-    };
     std::map<std::vector<std::string>, std::map<std::string, const kafka::TopicProgress*>> earlier;
     for (const kafka::RouteProgress& route : progress_.routes)
         for (const kafka::TopicProgress& topic : route.topics)
             earlier[route.links()][topic.site_topic] = &topic;
+    auto own = earlier[at_source_.front().links()];
+    std::map<std::string, Arrival> arrivals;
+    const auto arrival_of = [&](const std::string& topic) -> const Arrival& {
+        if (arrivals.contains(topic)) return arrivals.at(topic);
+        Arrival arrival = take_reached(topic, look_up(topic));
+        arrival.has_shrunk = has_fallen_below(arrival.target, own[topic]);
+        return arrivals.emplace(topic, std::move(arrival)).first->second;
+    };
     std::vector<kafka::RouteProgress> routes = at_source_;
     for (kafka::RouteProgress& route : routes) {
         const std::vector<std::string> links = route.links();

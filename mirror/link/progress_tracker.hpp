@@ -19,6 +19,8 @@ struct TopicAtTarget {
     bool is_pinned = false;
     std::vector<Offset> positions = {};  // by source partition; kNoOffset: not known now
     std::int64_t lost = 0;
+    std::int64_t lost_ms = -1;
+    std::vector<kafka::StoredEnd> ends = {};  // of the partitions whose positions are known
 };
 
 class ProgressTracker {
@@ -47,6 +49,7 @@ class ProgressTracker {
     struct Arrival {
         TopicAtTarget target;
         std::optional<Pending> reached = std::nullopt;
+        bool has_shrunk = false;  // the target has lost records of the earlier progress
     };
     [[nodiscard]] Arrival take_reached(const std::string& topic, TopicAtTarget target);
     static void advance(

@@ -1,6 +1,8 @@
 // SourceSession: the watermarks from which the target side derives "complete until".
 
-#include "common/link/stored_progress.hpp"
+#include "common/config/relay_topics.hpp"
+#include "common/kafka/messages/configs.hpp"
+#include "common/link/lost_progress.hpp"
 #include "mirror/link/link_graph.hpp"
 #include "mirror/source/source_session.hpp"
 
@@ -43,19 +45,12 @@ std::map<std::string, std::string> feeding_links(
 }
 
 std::vector<kafka::RouteProgress> routes_to_relay(
-    client::StoredProgress stored,
-    const std::map<std::string, std::string>& sources,
-    const TopicTest& leaves
+    client::StoredProgress stored, const std::map<std::string, std::string>& sources
 ) {
     std::vector<kafka::RouteProgress> routes;
     for (auto& [link, progress] : stored) {
         if (progress.routes.empty()) routes.emplace_back().hops.push_back({link, sources.at(link)});
-        for (kafka::RouteProgress& route : progress.routes) {
-            std::erase_if(route.topics, [&leaves](const auto& topic) {
-                return !leaves(topic.target_topic);
-            });
-            routes.push_back(std::move(route));
-        }
+        std::ranges::move(progress.routes, std::back_inserter(routes));
     }
     return routes;
 }
@@ -98,6 +93,36 @@ Task<Result<AgreedTopics>> ask_all_brokers(
         }
     }
     co_return agreed;
+}
+
+// A leader acknowledges producers until it has learned of the setting, so all brokers must have it.
+Task<Result<kafka::RouteProgress>> read_relay_topics(
+    client::ClusterClient& cluster, const AgreedTopics& agreed
+) {
+    constexpr std::int8_t kTopicResource = 2;
+    kafka::DescribeConfigsRequest request;
+    for (const auto& [name, topic] : agreed)
+        request.resources.push_back(
+            {kTopicResource, name, std::vector{std::string(config::kRelayOnly)}}
+        );
+    const auto brokers = cluster.metadata().broker_ids();
+    std::map<std::string, std::size_t> confirmations;
+    for (const BrokerId broker : brokers) {
+        SEALANE_CO_TRY(
+            const auto response,
+            co_await cluster.send_to(
+                broker, client::Lane::kControl, request, cluster.world().now() + kPatience
+            )
+        );
+        for (const auto& topic : response.results)
+            for (const auto& setting : topic.configs)
+                if (setting.name == config::kRelayOnly && setting.value == "true")
+                    ++confirmations[topic.resource_name];
+    }
+    kafka::RouteProgress own;
+    for (const auto& [name, count] : confirmations)
+        if (count == brokers.size()) own.topics.push_back({name});
+    co_return own;
 }
 
 // The high watermarks include open transactions, whose records the link must wait for.
@@ -144,10 +169,16 @@ Task<Result<Watermark>> SourceSession::read_watermark() {
     for (const auto& [link, source] : sources) links.insert(link);
     SEALANE_CO_TRY(
         auto stored,
-        co_await client::read_progress(cluster, std::move(links), context_.world.now() + kPatience)
+        co_await client::read_checked_progress(
+            cluster, std::move(links), leaves, context_.world.now() + kPatience
+        )
     );
-    mark.upstream = routes_to_relay(std::move(stored), sources, leaves);
+    mark.upstream = routes_to_relay(std::move(stored), sources);
     SEALANE_CO_TRY(auto agreed, co_await ask_all_brokers(cluster, leaves));
+    if (!sources.empty() && !agreed.empty()) {
+        SEALANE_CO_TRY(auto own, co_await read_relay_topics(cluster, agreed));
+        mark.upstream.push_back(std::move(own));
+    }
     mark.topics = co_await read_agreed_ends(cluster, std::move(agreed));
     mark.may_lack_topics = !permissions_.unreadable().empty();
     if (tasks_.stopping()) co_return fail(Error::stopped());

@@ -24,9 +24,9 @@ void ProgressKeeper::take(Watermark mark) {
     const HalfConfig& half = board_.context.half;
     // No record returns to a cluster that it has passed.
     std::erase_if(mark.upstream, [&](const kafka::RouteProgress& route) {
-        return route.hops.empty() || std::ranges::any_of(route.hops, [&](const auto& hop) {
-                   return hop.link == half.link || hop.cluster_id == board_.target_cluster_id;
-               });
+        return std::ranges::any_of(route.hops, [&](const auto& hop) {
+            return hop.link == half.link || hop.cluster_id == board_.target_cluster_id;
+        });
     });
     kafka::RouteProgress::Hop hop{half.link, mark.cluster, board_.source_cluster_id};
     if (mark.has_same_patterns)
@@ -50,8 +50,10 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
          std::ranges::count(pins, source_topic, &kafka::MirrorLinkTopic::source_topic) > 0);
     for (const GapEntry& gap : ledger_.entries())
         if (gap.link == half.link && gap.source_topic == source_topic &&
-            gap.cause != name_of(Cause::kPurged))
+            gap.cause != name_of(Cause::kPurged)) {
             target.lost += gap.to - gap.from;
+            target.lost_ms = std::max(target.lost_ms, gap.noted.ms);
+        }
     if (topic == board_.topics.end() || !topic->second.ready ||
         topic->second.target_id != target.id)
         return target;
@@ -63,6 +65,8 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
                               carried.origin.topic_id == target.source_id;
         target.positions.resize(static_cast<std::size_t>(key.second.value), kNoOffset);
         target.positions.push_back(is_known ? copy.lag().position() : kNoOffset);
+        if (is_known && copy.carried_end() > Offset(0))
+            target.ends.push_back({carried.origin, carried.target().partition, copy.carried_end()});
     }
     return target;
 }
@@ -133,7 +137,10 @@ void ProgressKeeper::collect(runtime::MetricSink& sink) const {
     const HalfConfig& half = board_.context.half;
     std::map<std::string, std::int64_t> by_site;
     for (const kafka::RouteProgress& route : tracker_.progress().routes) {
-        if (route.hops.empty()) continue;
+        const auto relays = std::ranges::count(
+            route.topics, kafka::kAlwaysComplete, &kafka::TopicProgress::until_ms
+        );
+        if (route.hops.empty() || (relays > 0 && relays == std::ssize(route.topics))) continue;
         const auto& first = route.hops.front();
         std::int64_t& until =
             by_site.try_emplace(first.cluster.empty() ? first.link : first.cluster, INT64_MAX)

@@ -24,7 +24,8 @@ struct Watermark {
     std::vector<Topic> topics;
     bool has_same_patterns = false;  // as the target side
     bool may_lack_topics = false;    // ACLs hide some
-    // What the links into the source had delivered before the ends were read.
+    // What the links into the source had delivered before the ends were read. A route without
+    // hops names the source's own topics that refused producers by then.
     std::vector<kafka::RouteProgress> upstream;
     static void fields(auto& io, auto& m) {
         io.field("AtMs", m.at_ms, kafka::Since{0});

@@ -41,7 +41,9 @@ Task<Result<TopicOrigins>> read_chosen_origins(
             );
         origins.skipped.insert(name);
     }
-    if (origins.skipped.size() == origins.sites.size())
+    if (std::ranges::all_of(origins.sites, [&origins](const SiteProgress& site) {
+            return site.is_relay() || origins.skipped.contains(site.site);
+        }))
         co_return fail(ErrorCode::kBadConfig, "--skip leaves no site");
     co_return origins;
 }
@@ -148,8 +150,8 @@ CommandSpec origins_command() {
             "or are known to be lost or filtered. The figures count offsets. --wait-until waits "
             "for every site,\n"
             "without limit unless --timeout is given, and then exits with 4. A cluster on the way "
-            "is a site too;\n"
-            "if it has no producers of its own, name it in --skip.",
+            "is a site too,\n"
+            "unless its links set sealane.relay.only there.",
         .flags = {"topology", "cluster", "wait-until", "skip"},
         .arguments_min = 1,
         .arguments_max = 1,

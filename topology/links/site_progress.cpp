@@ -1,5 +1,6 @@
 #include "topology/links/site_progress.hpp"
 
+#include "common/config/relay_topics.hpp"
 #include "common/link/stored_progress.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -114,8 +115,51 @@ const Link* outdated_link(const SiteRoute& route, const kafka::RouteProgress& re
     return nullptr;
 }
 
+// The clusters at which a link of the topology keeps the topic closed to producers.
+std::set<std::string> declared_relays(const std::vector<SiteRoute>& routes) {
+    std::set<std::string> clusters;
+    for (const SiteRoute& route : routes) {
+        const auto& overrides = route.links.front()->topic_policy.overrides;
+        const auto setting = overrides.find(std::string(config::kRelayOnly));
+        if (route.links.size() > 1 && setting != overrides.end() && setting->second == "true")
+            clusters.insert(route.links[1]->from.value);
+    }
+    return clusters;
+}
+
+// Returns the route that says until when route `own` counts. Another one may still deliver what
+// this one has lost, until it has passed the time of the loss.
+std::size_t bounding_route(
+    const std::vector<RouteStanding>& routes, const std::vector<std::size_t>& alike, std::size_t own
+) {
+    std::size_t bound = own;
+    for (const std::size_t other : alike)
+        if (routes[other].until_ms < std::min(routes[own].lost_ms, routes[bound].until_ms))
+            bound = other;
+    return bound;
+}
+
+// One of the routes for the same records is enough.
+std::size_t best_route(const std::vector<std::size_t>& alike, SiteProgress& site) {
+    std::size_t best = bounding_route(site.routes, alike, alike.front());
+    for (const std::size_t one : alike) {
+        const std::size_t bound = bounding_route(site.routes, alike, one);
+        if (site.routes[bound].until_ms > site.routes[best].until_ms) best = bound;
+    }
+    for (const std::size_t one : alike)
+        if (site.routes[one].until_ms > site.routes[best].until_ms)
+            site.note = "the path over " + site.routes[one].hops.back().link +
+                        " has lost records that " + site.routes[best].hops.back().link +
+                        " may still deliver; restore that path, or remove it from the topology";
+    return best;
+}
+
 void add_route(
-    const SiteRoute& route, const ReportsByRoute& all, const std::string& topic, SiteProgress& site
+    const SiteRoute& route,
+    const ReportsByRoute& all,
+    const std::string& topic,
+    const std::set<std::string>& relays,
+    SiteProgress& site
 ) {
     RouteStanding& standing = site.routes.emplace_back();
     for (const Link* link : route.links) {
@@ -137,7 +181,7 @@ void add_route(
         if (one.target_topic != topic) continue;
         until = std::min(until, one.until_ms);
         is_listed = is_listed || one.site_topic == route.topics;
-        for (const auto& hop : one.hops) standing.lost += hop.lost;
+        for (const auto& hop : one.hops) standing.lost_ms = std::max(standing.lost_ms, hop.lost_ms);
         if (!one.hops.empty()) standing.lost_first += one.hops.front().lost;
     }
     if (const Link* const outdated = is_listed ? nullptr : outdated_link(route, *reports.back())) {
@@ -145,7 +189,10 @@ void add_route(
                     " select other topics than the topology; update their configuration";
         return;
     }
-    standing.until_ms = is_listed ? until : std::min(until, reports.back()->listed_ms);
+    // A cluster that is cut off cannot report that its topic accepts producers again.
+    const bool is_final =
+        is_listed && (until != kafka::kAlwaysComplete || relays.contains(site.site));
+    standing.until_ms = is_final ? until : std::min(until, reports.back()->listed_ms);
 }
 
 }  // namespace
@@ -197,22 +244,20 @@ std::vector<SiteProgress> judge_sites(
     std::map<std::string, std::vector<const SiteRoute*>> by_site;
     for (const SiteRoute& route : routes)
         by_site[route.links.front()->from.value].push_back(&route);
+    const std::set<std::string> relays = declared_relays(routes);
     std::vector<SiteProgress> sites;
     for (const auto& [name, own] : by_site) {
         SiteProgress& site = sites.emplace_back(name);
-        // One of the routes for the same records is enough, unless it has lost more than another.
-        const auto merit = [&site](std::size_t i) {
-            return std::pair(-site.routes[i].lost, site.routes[i].until_ms);
-        };
-        std::map<std::string, std::size_t> best;
+        std::map<std::string, std::vector<std::size_t>> by_topics;
         for (std::size_t i = 0; i < own.size(); ++i) {
-            add_route(*own[i], reports, topic, site);
-            std::size_t& known = best.try_emplace(own[i]->topics, i).first->second;
-            if (merit(i) > merit(known)) known = i;
+            add_route(*own[i], reports, topic, relays, site);
+            by_topics[own[i]->topics].push_back(i);
         }
-        site.deciding = std::ranges::min_element(best, {}, [&site](const auto& one) {
-                            return site.routes[one.second].until_ms;
-                        })->second;
+        std::vector<std::size_t> best;
+        best.reserve(by_topics.size());
+        for (const auto& [topics, alike] : by_topics) best.push_back(best_route(alike, site));
+        site.deciding =
+            std::ranges::min(best, {}, [&site](std::size_t i) { return site.routes[i].until_ms; });
         site.until_ms = site.routes[site.deciding].until_ms;
     }
     std::ranges::sort(sites, {}, [](const SiteProgress& one) {

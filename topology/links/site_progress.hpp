@@ -26,8 +26,8 @@ struct RouteStanding {
     };
     std::vector<Hop> hops;
     std::int64_t until_ms = kafka::kNeverComplete;
-    std::int64_t lost = 0;        // at any link, possibly of other sites
-    std::int64_t lost_first = 0;  // at the first link
+    std::int64_t lost_ms = -1;    // the last loss at any link, possibly of other sites
+    std::int64_t lost_first = 0;  // offsets, at the first link
 };
 
 struct SiteProgress {
@@ -37,7 +37,10 @@ struct SiteProgress {
     std::int64_t heard_ms = -1;
     std::vector<RouteStanding> routes = {};
     std::size_t deciding = 0;  // the route that gives `until_ms`
-    std::string note = {};     // why it has never been complete, if that is known
+    std::string note = {};     // what holds it back, if that is known
+
+    // It has no records of its own.
+    [[nodiscard]] bool is_relay() const { return until_ms == kafka::kAlwaysComplete; }
 };
 
 // `stored` has what each link has stored at its target. Only a route's last link decides its

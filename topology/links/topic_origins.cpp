@@ -1,9 +1,9 @@
 #include "topology/links/topic_origins.hpp"
 
 #include "common/identity/certificate_facts.hpp"
+#include "common/link/lost_progress.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/root_queries.hpp"
-#include "common/link/stored_progress.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_status.hpp"
@@ -75,8 +75,11 @@ std::optional<RootCounts> counts_of_site(const TopicOrigins& origins, const Site
     RootCounts counts;
     if (origins.counts->contains(site.cluster_id)) counts = origins.counts->at(site.cluster_id);
     // The origin map learns of a loss only with the next record.
-    if (site.routes.size() == 1)
-        counts.lost = std::max(counts.lost, site.routes.front().lost_first);
+    const std::int64_t least =
+        std::ranges::min_element(site.routes, {}, &RouteStanding::lost_first)->lost_first;
+    if (site.routes.size() == 1) counts.lost = std::max(counts.lost, least);
+    // Several routes may have lost different records.
+    counts.unknown = std::max(counts.unknown, least - counts.lost);
     return counts;
 }
 
@@ -118,6 +121,15 @@ boost::json::value null_if_negative(std::int64_t number) {
     return number < 0 ? boost::json::value() : boost::json::value(number);
 }
 
+boost::json::value complete_until_json(std::int64_t until_ms) {
+    return until_ms == kafka::kAlwaysComplete ? boost::json::value() : null_if_negative(until_ms);
+}
+
+std::string complete_until_text(const SiteProgress& site) {
+    if (site.is_relay()) return "relay only";
+    return site.until_ms < 0 ? "never" : identity::to_utc_text({site.until_ms});
+}
+
 boost::json::object root_counts_json(
     const std::string& cluster_id, const std::optional<RootCounts>& known
 ) {
@@ -135,7 +147,7 @@ boost::json::object root_counts_json(
 
 std::int64_t TopicOrigins::complete_until_ms() const {
     for (const SiteProgress& site : sites)
-        if (!skipped.contains(site.site)) return site.until_ms;
+        if (!skipped.contains(site.site) && !site.is_relay()) return site.until_ms;
     return kafka::kNeverComplete;
 }
 
@@ -170,7 +182,10 @@ Task<Result<TopicOrigins>> read_topic_origins(
     SEALANE_CO_TRY(const client::TopicInfo info, co_await target->topic(topic, deadline));
     std::set<std::string> last_links;
     for (const SiteRoute& route : routes) last_links.insert(route.links.back()->name.value);
-    SEALANE_CO_TRY(auto stored, co_await client::read_progress(*target, last_links, deadline));
+    const auto is_topic = [&topic](const std::string& name) { return name == topic; };
+    SEALANE_CO_TRY(
+        auto stored, co_await client::read_checked_progress(*target, last_links, is_topic, deadline)
+    );
     TopicOrigins origins{cluster, topic};
     if (detail == OriginDetail::kAll) {
         auto counts = co_await count_roots(*target, info, deadline);
@@ -199,9 +214,9 @@ std::string topic_origins_text(const TopicOrigins& origins, WallTime now) {
             counts_of_site(origins, site)
         );
         const std::chrono::milliseconds age(std::max<std::int64_t>(0, now.ms - site.heard_ms));
-        cells.push_back(site.until_ms < 0 ? "never" : identity::to_utc_text({site.until_ms}));
+        cells.push_back(complete_until_text(site));
         cells.push_back(site.heard_ms < 0 ? "never" : duration_text(age) + " ago");
-        cells.push_back(waiting_offsets_text(site.routes[site.deciding]));
+        cells.push_back(site.is_relay() ? "-" : waiting_offsets_text(site.routes[site.deciding]));
         table.row(std::move(cells));
     }
     for (const auto& [id, counts] : other_roots(origins)) {
@@ -232,7 +247,7 @@ boost::json::object topic_origins_json(const TopicOrigins& origins) {
                     {"waiting", null_if_negative(hop.waiting.value_or(-1))}
                 });
             routes.push_back(boost::json::object{
-                {"complete_until_ms", null_if_negative(route.until_ms)},
+                {"complete_until_ms", complete_until_json(route.until_ms)},
                 {"decides", &route == &site.routes[site.deciding]},
                 {"hops", std::move(hops)}
             });
@@ -240,7 +255,8 @@ boost::json::object topic_origins_json(const TopicOrigins& origins) {
         boost::json::object row = root_counts_json(site.cluster_id, counts_of_site(origins, site));
         row["site"] = site.site;
         row["skipped"] = origins.skipped.contains(site.site);
-        row["complete_until_ms"] = null_if_negative(site.until_ms);
+        row["complete_until_ms"] = complete_until_json(site.until_ms);
+        row["relay_only"] = site.is_relay();
         row["last_report_ms"] = null_if_negative(site.heard_ms);
         row["routes"] = std::move(routes);
         sites.push_back(std::move(row));

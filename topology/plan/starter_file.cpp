@@ -258,8 +258,12 @@ std::string starter_links(const Starter& starter) {
         const auto add = [&](const StarterSite& from, const StarterSite& to) {
             const std::string flow = starter_flow(from, to, starter.topics);
             crossings += flow + ", why: aggregation}\n";
-            links += flow + ", kind: aggregate}\n";
+            links += flow + ", kind: aggregate";
+            if (&to != &target) links += ", topic_config: {override: {sealane.relay.only: true}}";
+            links += "}\n";
         };
+        links =
+            "links:  # The regions refuse producers, so completeness never waits for a lost one.\n";
         const std::size_t sites = starter.sites.size() - 3;
         for (const std::size_t region : {sites, sites + 1}) {
             for (std::size_t site = 0; site < sites; ++site)

@@ -4,6 +4,7 @@
 
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 
 #include <string>
 #include <vector>
@@ -13,15 +14,36 @@ namespace sealane::kafka {
 // Only the last record of this partition counts.
 inline constexpr PartitionId kLinkProgress{3};
 inline constexpr std::int64_t kNeverComplete = -1;
+// The site's topic refuses producers, and all that they wrote earlier has passed.
+inline constexpr std::int64_t kAlwaysComplete = INT64_MAX;
+
+// A link's position as the target has acknowledged it.
+struct StoredEnd {
+    MirrorOrigin origin;
+    PartitionId partition{};  // at the target
+    Offset end{};
+    static void fields(auto& io, auto& m) {
+        io.field("Origin", m.origin, Since{0});
+        io.field("Partition", m.partition, Since{0});
+        io.field("End", m.end, Since{0});
+    }
+    friend bool operator==(const StoredEnd&, const StoredEnd&) = default;
+};
 
 // One topic of a site on one route. The figures count offsets, summed over the partitions.
 struct TopicProgress {
     struct Hop {
-        std::int64_t passed = 0;  // of the site's offsets, whether they arrived or not
-        std::int64_t lost = 0;    // beyond the first link, this includes other sites' offsets
+        std::int64_t passed = 0;    // of the site's offsets, whether they arrived or not
+        std::int64_t lost = 0;      // beyond the first link, this includes other sites' offsets
+        std::int64_t lost_ms = -1;  // when the link last recorded a loss
+        // Only in the route of the link's own source. The progress of all routes through that
+        // source topic holds while the target has these.
+        std::vector<StoredEnd> ends = {};
         static void fields(auto& io, auto& m) {
             io.field("Passed", m.passed, Since{0});
             io.field("Lost", m.lost, Since{0});
+            io.field("LostMs", m.lost_ms, Since{0});
+            io.field("Ends", m.ends, Since{0});
         }
         friend bool operator==(const Hop&, const Hop&) = default;
     };

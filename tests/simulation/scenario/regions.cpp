@@ -56,7 +56,9 @@ std::string regions_file(bool has_shortcut) {
     const auto add_link = [&](std::string_view from, std::string_view to) {
         const std::string flow = concat("  - {from: ", from, ", to: ", to, ", topics: [trips]");
         crossings += flow + ", why: aggregation}\n";
-        links += flow + ", kind: aggregate}\n";
+        links += flow + ", kind: aggregate";
+        if (to == kRegions[0]) links += ", topic_config: {override: {sealane.relay.only: true}}";
+        links += "}\n";
     };
     for (const char* region : kRegions) {
         for (const char* site : kSites) add_link(site, region);

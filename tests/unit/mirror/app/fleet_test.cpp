@@ -1,5 +1,5 @@
 // What a fleet needs of a link: a source that dials, spread partitions, and completeness.
-#include "common/link/stored_progress.hpp"
+#include "common/link/lost_progress.hpp"
 #include "tests/unit/mirror/app/transactional_writer.hpp"
 
 namespace sealane::mirror::fleet {
@@ -15,7 +15,9 @@ WallTime wall(LinkBench& b) {
 
 Task<WallTime> complete_until(LinkBench& b) {
     const std::set<std::string> links{"link"};
-    const auto stored = co_await client::read_progress(b.cluster("target"), links, b.soon());
+    const auto all = [](const std::string&) { return true; };
+    const auto stored =
+        co_await client::read_checked_progress(b.cluster("target"), links, all, b.soon());
     const auto& routes = stored.value().at("link").routes;
     WallTime until{routes.empty() ? kafka::kNeverComplete : INT64_MAX};
     for (const kafka::RouteProgress& route : routes) {
@@ -75,6 +77,69 @@ TEST(Completeness, OfASilentSiteStaysUntilTheTargetTopicIsDeleted) {
         EXPECT_TRUE(co_await admin.delete_topic("log", b.soon()));
         EXPECT_EQ((co_await complete_until(b)).ms, kafka::kNeverComplete);
     });
+}
+
+TEST(Completeness, EndsWhileTheTargetLacksRecordsThatItHad) {
+    LinkBench(LinkKind::kAggregate).run([](LinkBench& b) -> Task<void> {
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+        EXPECT_TRUE(co_await becomes_complete(b));
+        simulation::Disk snapshot;
+        testing::copy_disk_tree(b.broker("target").disk(), snapshot, "/data");
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 3));
+        EXPECT_TRUE(co_await becomes_complete(b));
+        const std::set<std::string> links{"link"};
+        const auto kept = co_await client::read_progress(b.cluster("target"), links, b.soon());
+        b.crash_soon(b.mirror(), 0s, 30s);
+        b.crash_soon(b.broker("target"), 0s, 2s);
+        co_await b.sleep(1s);
+        b.broker("target").disk().wipe();
+        testing::copy_disk_tree(snapshot, b.broker("target").disk(), "/data");
+        co_await b.sleep(5s);
+        // As if the link's topic were on another broker.
+        client::Producer producer(b.cluster("target"), {});
+        EXPECT_TRUE(co_await client::write_progress(
+            b.cluster("target"), producer, "link", kept.value().at("link"), b.soon()
+        ));
+        co_await producer.stop();
+        EXPECT_EQ((co_await complete_until(b)).ms, kafka::kNeverComplete);
+        co_await b.sleep(40s);
+        EXPECT_TRUE(co_await becomes_complete(b));
+    });
+}
+
+TEST(Completeness, PassesALedgeredGapAndCountsIt) {
+    LinkBench(LinkKind::kAggregate, OnGap::kLedger).run([](LinkBench& b) -> Task<void> {
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+        EXPECT_TRUE(co_await becomes_complete(b));
+        b.crash_soon(b.mirror(), 0s, 5s);
+        co_await b.sleep(1s);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "lost", 4));
+        const WallTime written = wall(b);
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_records(kLog0, Offset(7), b.soon()));
+        co_await b.sleep(20s);
+        EXPECT_TRUE(co_await becomes_complete(b));
+        const std::set<std::string> links{"link"};
+        const auto stored = co_await client::read_progress(b.cluster("target"), links, b.soon());
+        const auto& hop = stored.value().at("link").routes.at(0).topics.at(0).hops.at(0);
+        EXPECT_EQ(hop.lost, 4);
+        EXPECT_GE(hop.lost_ms, written.ms);
+    });
+}
+
+TEST(RelayTopic, AcceptsLinksButNoProducers) {
+    for (const bool is_relay : {true, false})
+        LinkBench(LinkKind::kAggregate).run([is_relay](LinkBench& b) -> Task<void> {
+            co_await b.create(
+                "target", "log", 1, {{"sealane.relay.only", is_relay ? "True" : "false"}}
+            );
+            co_await b.create("source", "log", 1);
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+            EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+            EXPECT_NE((co_await b.produce("target", kLog0, "own", 1)).has_value(), is_relay);
+        });
 }
 
 TEST(Completeness, WaitsForAnUpstreamSiteThatHasNeverConnected) {

@@ -1,7 +1,7 @@
 // A fleet in the topology, and the completeness of its sites behind two regions.
 #include "common/link/stored_progress.hpp"
 #include "mirror/link/progress_tracker.hpp"
-#include "topology/links/site_progress.hpp"
+#include "topology/links/topic_origins.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -10,6 +10,7 @@
 namespace sealane::topology::fleet {
 namespace {
 
+using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 
 Result<Topology> parse_fleet(int stores, const std::string& links, const std::string& more = "") {
@@ -83,6 +84,8 @@ class TwoRegions : public ::testing::Test {
         std::int64_t end;
         std::int64_t position;
         std::int64_t lost = 0;
+        std::int64_t lost_ms = -1;
+        bool is_relay = false;
     };
     // The link gets a watermark for the topic "sales".
     void report(const std::string& name, Report what) {
@@ -91,6 +94,7 @@ class TwoRegions : public ::testing::Test {
         mark.at_ms = what.at_ms;
         mark.topics.push_back({"sales", {}, {Offset(what.end)}});
         if (link.to == "all") mark.upstream = stored_["s0->" + link.from.value].routes;
+        if (what.is_relay) mark.upstream.emplace_back().topics.push_back({"sales"});
         mirror::ProgressTracker& tracker = trackers_[name];
         tracker.add(
             mark,
@@ -98,7 +102,17 @@ class TwoRegions : public ::testing::Test {
             {1000}
         );
         tracker.update([&what](const std::string& topic) {
-            return mirror::TopicAtTarget{topic, {}, {}, true, {Offset(what.position)}, what.lost};
+            const Offset at(what.position);
+            return mirror::TopicAtTarget{
+                topic,
+                {},
+                {},
+                true,
+                {at},
+                what.lost,
+                what.lost_ms,
+                {{{"id", {}, topic, PartitionId(0)}, PartitionId(0), at}}
+            };
         });
         stored_[name] = tracker.progress();
     }
@@ -135,9 +149,57 @@ TEST_F(TwoRegions, OnePathIsEnoughOnceItsLastLinkHasDelivered) {
 TEST_F(TwoRegions, APathWithALossWaitsForTheOther) {
     report("s0->west", {50, 5, 5});
     report("west->all", {60, 6, 6});
-    report("s0->east", {100, 10, 10, 5});
+    report("s0->east", {100, 10, 10, 5, 70});
     report("east->all", {120, 6, 6});
     EXPECT_EQ(site("s0").until_ms, 50);
+    EXPECT_THAT(site("s0").note, HasSubstr("west->all may still deliver"));
+    report("s0->west", {80, 10, 10});
+    report("west->all", {90, 11, 11});
+    EXPECT_EQ(site("s0").until_ms, 100);
+    EXPECT_EQ(site("s0").note, "");
+}
+
+TEST_F(TwoRegions, ALossOnEveryPathIsShown) {
+    const auto table = [this](std::int64_t lost_in_map) {
+        TopicOrigins origins{"all", "sales", {site("s0")}};
+        origins.counts.emplace()["id"] = {3, lost_in_map};
+        return topic_origins_text(origins, {1000});
+    };
+    report("s0->east", {100, 10, 10, 7, 70});
+    report("east->all", {120, 4, 4});
+    EXPECT_THAT(table(0), ContainsRegex("s0 +3 +0 +0 "));
+    report("s0->west", {100, 10, 10, 5, 70});
+    report("s0->west", {110, 10, 10});  // by a mirror with another ledger
+    report("west->all", {120, 4, 4});
+    EXPECT_THAT(table(0), ContainsRegex("s0 +3 +0 to 5 +0 "));
+    EXPECT_THAT(table(5), ContainsRegex("s0 +3 +5 +0 "));
+}
+
+TEST_F(TwoRegions, ARegionIsARelayOnlyWhileItAndTheTopologySaySo) {
+    const auto declare = [this](const char* value) {
+        for (Link& link : topology_.links)
+            if (link.to == "east") link.topic_policy.overrides["sealane.relay.only"] = value;
+    };
+    declare("true");
+    report("east->all", {100, 5, 5});
+    report("east->all", {.at_ms = 110, .end = 9, .position = 5, .is_relay = true});
+    EXPECT_EQ(site("east").until_ms, 100);  // producers may have written the rest
+    report("east->all", {.at_ms = 120, .end = 20, .position = 9, .is_relay = true});
+    EXPECT_TRUE(site("east").is_relay());
+    declare("false");
+    EXPECT_EQ(site("east").until_ms, 120);
+    declare("true");
+    report("east->all", {130, 30, 20});
+    EXPECT_EQ(site("east").until_ms, kafka::kNeverComplete);
+}
+
+TEST_F(TwoRegions, APositionThatMovesBackWithdrawsEverySite) {
+    report("s0->east", {100, 10, 10});
+    report("east->all", {110, 20, 20});
+    report("east->all", {120, 20, 8});
+    EXPECT_EQ(site("s0").until_ms, kafka::kNeverComplete);
+    report("east->all", {130, 20, 20});
+    EXPECT_EQ(site("s0").until_ms, 100);
 }
 
 TEST_F(TwoRegions, AMissingTopicIsCompleteOnlyIfTheMirrorsWouldReplicateIt) {

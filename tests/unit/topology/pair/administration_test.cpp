@@ -129,6 +129,7 @@ TEST(PairAdministration, EveryTopicSettingIsReplicatedExceptTheThrottles) {
         ElementsAre(
             "follower.replication.throttled.replicas",
             "leader.replication.throttled.replicas",
+            "sealane.relay.only",  // the links set it at each primary
             "sealane.unfinished.restore"
         )
     );

@@ -29,6 +29,7 @@ const path = (route, cluster) => node("div", route.decides ? "" : "soft", ...rou
 
 function completeness(site) {
   if (site.last_report_ms === null) return node("span", "bad", "has never reported");
+  if (site.relay_only) return node("span", "soft", "relay only");
   const silence = clock() - site.last_report_ms;
   return [site.complete_until_ms === null ? node("span", "bad", "never") : time(site.complete_until_ms),
     silence > SILENT_MS ? node("div", "care", `silent for ${span(silence)}`) : null];
@@ -47,7 +48,7 @@ export function originPicture(visit, cluster, name) {
     words.replaceChildren(origins.complete_until_ms === null ? node("p", "bad", "The topic is not complete for any time.") : node("p", "", "The topic is complete until ", time(origins.complete_until_ms), "."),
       ...origins.warnings.map((warning) => node("p", "care", warning)),
       ...origins.other_clusters.map((other) => node("p", "soft", `Cluster ${other.cluster_id}, which does not report: ${count(other.arrived)} arrived, ${count(other.lost)} lost.`)));
-    const rows = origins.sites.map((site) => ({ ...site, minute: Math.floor(clock() / SILENT_MS) }));
+    const rows = origins.sites.filter((site) => !site.relay_only || site.arrived).map((site) => ({ ...site, minute: Math.floor(clock() / SILENT_MS) }));
     sites.update(rows, (site) => site.site, (site) => [site.site, bar(site), count(site.arrived),
       node("span", site.lost ? "bad" : "", count(site.lost), site.possibly_lost ? ` to ${count(site.lost + site.possibly_lost)}` : null),
       count(site.filtered), site.routes.map((route) => path(route, cluster)), completeness(site)]);
