@@ -11,7 +11,11 @@ namespace sealane::broker {
 
 std::int8_t path_break_of(std::int8_t hole_reason, bool lacks_root) {
     if (hole_reason == kafka::kHoleInLedger) return hole_reason;
-    return lacks_root || hole_reason == kafka::kForked ? kafka::kHoleUnknown : kafka::kNoHole;
+    if (lacks_root || hole_reason == kafka::kForked) return kafka::kHoleUnknown;
+    // A hole has only one reason, so a filtered one may include compacted offsets.
+    const bool is_thinned =
+        hole_reason == kafka::kHoleCompacted || hole_reason == kafka::kHoleFiltered;
+    return is_thinned ? kafka::kHoleCompacted : kafka::kNoHole;
 }
 
 void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {

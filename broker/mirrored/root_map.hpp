@@ -7,7 +7,8 @@
 
 namespace sealane::broker {
 
-// Why the source of this run may have skipped records of any root, or kNoHole.
+// Why the source of this run may have skipped records of any root, or kNoHole. kHoleCompacted
+// means that only announcements and superseded records may be missing.
 [[nodiscard]] std::int8_t path_break_of(std::int8_t hole_reason, bool lacks_root);
 
 class RootMap {

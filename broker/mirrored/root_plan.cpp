@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace sealane::broker {
 namespace {
@@ -117,13 +118,13 @@ class RootPlanner {
         if (!is_new) return found->second;
         const RootState* const known = roots_.find(origin);
         found->second = known != nullptr ? *known : RootState{origin};
-        if (break_ != kafka::kNoHole) break_path(found->second, source_, break_);
+        for (const std::int8_t reason : breaks_) break_path(found->second, source_, reason);
         return found->second;
     }
 
     void note_break(std::int8_t reason) {
         if (reason == kafka::kNoHole) return;
-        if (break_ != kafka::kHoleInLedger) break_ = reason;
+        breaks_.insert(reason);
         for (auto& [origin, root] : changed_) break_path(root, source_, reason);
     }
 
@@ -132,6 +133,12 @@ class RootPlanner {
         return root.origin == source_ && std::ranges::all_of(root.paths, [&](const auto& path) {
                    return path.source == source_;
                });
+    }
+
+    // Whether the source has relayed other roots since its last own run. The next tier must not
+    // take those offsets for missing records.
+    static bool follows_relayed(const RootState& own, const RootRun& run) {
+        return !own.paths.empty() && run.expected > own.next;
     }
 
     // Whether this path still delivers lost records that were stored before the last fork.
@@ -161,11 +168,15 @@ class RootPlanner {
         if (kafka::is_gap(run.hole_reason) || run.expected <= root.next) return run.hole_reason;
         const kafka::RootPath* const path = find_path(root, source_);
         if (path == nullptr) return kafka::kHoleUnknown;
-        if (path->break_reason != kafka::kNoHole) return path->break_reason;
+        if (kafka::is_gap(path->break_reason)) return path->break_reason;
         const bool is_in_fork = !root.forks.empty() && root.next < root.forks.back().end &&
                                 path->forked_at != root.forks.back().from;
-        // The link has read its source without a break, and the announcement of a loss stays.
-        return is_in_fork ? kafka::kHoleUnknown : kafka::kHoleCompacted;
+        // Compaction removes announcements, except those of a loss, and a source's own records
+        // have relayed ones between them. After any other jump, the source may be another log than
+        // before: a restored region fills the offsets that the link has read in a new order.
+        const bool is_explained =
+            path->break_reason == kafka::kHoleCompacted || root.origin == source_;
+        return is_explained && !is_in_fork ? kafka::kHoleCompacted : kafka::kHoleUnknown;
     }
 
     // Lets the run continue the root's position. False: the path must wait.
@@ -196,8 +207,9 @@ class RootPlanner {
         Run& run = plan_.append.runs.emplace_back(*asked_);
         planned_to_ = read_to_ = run.source_base_offset;
         RootState& state = state_of(source_);
-        const bool applies = is_only_direct(state) ||
-                             (run.hole_reason == kafka::kForked && !is_fork_settled(state, root));
+        const bool applies = run.hole_reason == kafka::kForked
+                                 ? is_only_direct(state) || !is_fork_settled(state, root)
+                                 : is_only_direct(state) && !follows_relayed(state, root);
         run.root = applies ? RootRun{} : RootRun::none();
         if (applies) begin_root_run(state, source_, root, Offset(0));
     }
@@ -300,7 +312,7 @@ class RootPlanner {
             run.expected < run.base && (!hole.has_arrived || hole.end < run.base);
         const kafka::RootPath* const path = find_path(root, source_);
         const bool joins =
-            path == nullptr || (path->break_reason != kafka::kNoHole && !run.leaves_break);
+            path == nullptr || (kafka::is_gap(path->break_reason) && !run.leaves_break);
         if (!closes_gap) set_base(run, root.next);
         if (!closes_gap) run.epoch = root.last_epoch();
         if (closes_gap || joins) announce(at, epoch, root, std::move(run));
@@ -321,7 +333,13 @@ class RootPlanner {
         Run& planned = begin_run(at, epoch);
         planned.origin_chain = asked_->origin_chain;
         run.leaves_break = run.leaves_break || run.base < root.next;
-        if (!is_only_direct(root)) planned.root = run;
+        const bool bridges =
+            is_only_direct(root) && follows_relayed(root, run) && !kafka::is_gap(run.hole_reason);
+        if (bridges) {
+            run.expected = root.next;
+            run.hole_reason = std::max(run.hole_reason, kafka::kHoleControlBatches);
+        }
+        if (bridges || !is_only_direct(root)) planned.root = run;
         begin_root_run(root, source_, run, Offset(0));
     }
 
@@ -355,7 +373,7 @@ class RootPlanner {
     const kafka::MirrorOrigin& source_;
     RootPlan plan_;
     std::map<kafka::MirrorOrigin, RootState> changed_;  // as they will be after the planned runs
-    std::int8_t break_ = kafka::kNoHole;                // for the roots that are not in there yet
+    std::set<std::int8_t> breaks_;                      // for the roots that are not in there yet
     const Run* asked_ = nullptr;
     // Offsets of the source. What lies between the two is not stored.
     Offset planned_to_;

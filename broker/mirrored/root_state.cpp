@@ -115,7 +115,8 @@ const kafka::RootPath* find_path(const kafka::RootState& root, const kafka::Mirr
 
 void break_path(kafka::RootState& root, const kafka::MirrorOrigin& source, std::int8_t reason) {
     for (kafka::RootPath& path : root.paths)
-        if (path.source == source && path.break_reason != kafka::kHoleInLedger)
+        if (path.source == source && path.break_reason != kafka::kHoleInLedger &&
+            (kafka::is_gap(reason) || path.break_reason == kafka::kNoHole))
             path.break_reason = reason;
 }
 

@@ -4,7 +4,8 @@ import json
 import shutil
 
 import confluent_kafka as ck
-from harness import kcat
+import pytest
+from harness import kcat, wire
 from harness.processes import Daemon, free_ports
 from harness.waiting import wait_for
 
@@ -12,11 +13,12 @@ SITES, REGIONS, TRIPS = ("seoul", "osaka"), ("korea", "japan"), ck.TopicPartitio
 
 
 class Regions:
-    def __init__(self, space):
+    def __init__(self, space, behind=()):
         self.space, self.written, self.daemons = space, [], {}
-        addresses = iter(f"127.0.0.1:{port}" for port in free_ports(9))
-        self.at = {name: next(addresses) for name in SITES + REGIONS}
+        addresses = iter(f"127.0.0.1:{port}" for port in free_ports(9 + 2 * len(behind)))
+        self.at = {name: next(addresses) for name in SITES + REGIONS + behind}
         links = [{"from": site, "to": region, "kind": "aggregate"} for site in SITES for region in REGIONS]
+        links += [{"from": region, "to": last, "kind": "aggregate"} for region in REGIONS for last in behind]
         links += [{"from": one, "to": other, "kind": "groups", "groups": ["billing", "drill.*"]} for one, other in (REGIONS, REGIONS[::-1])]
         self.topology = space.write("topology.yaml", json.dumps({
             "version": 1, "name": "regions", "paths": {"data": str(space.directory), "run": str(space.directory)},
@@ -114,3 +116,28 @@ def test_a_group_moves_between_regions_without_skipping(workspace):
     regions.wait_resumes_at("korea", last[0])
     assert regions.read("japan", 3) == last[:3]
     regions.wait_resumes_at("korea", last[3])
+
+
+@pytest.mark.long
+def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
+    regions = Regions(workspace, behind=("global",))
+    regions.write("seoul", "global", *REGIONS)
+    regions.must("link", "pause", "japan->global")
+    regions.write("seoul", "global", *REGIONS)
+    regions.daemons["japan"].end()
+    [segment] = workspace.directory.glob("japan-1/**/trips-0/*.log")
+    log, start = bytearray(segment.read_bytes().replace(b"seoul15", b"forgery")), 0
+    while length := int.from_bytes(log[start + 8 : start + 12]):
+        end = start + 12 + length
+        log[start + 17 : start + 21] = wire.crc32c(bytes(log[start + 21 : end])).to_bytes(4)
+        start = end
+    segment.write_bytes(log)
+    regions.daemons["japan"].start()
+    regions.wait_arrived("japan", ["forgery"])
+    regions.must("link", "resume", "japan->global")
+
+    def verify(link):
+        return workspace.sealane("link", "verify", link, f"--topology={regions.topology}")[1]
+
+    wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60, lambda: verify("japan->global"), pause=1)
+    assert "20 records equal, 0 different" in verify("korea->global")

@@ -20,6 +20,7 @@ sealane_library(sealane_simulation_scenario
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
             scenario/topology_sites.cpp scenario/pair_face.cpp scenario/pair_clients.cpp
             scenario/pair_applications.cpp scenario/continuity_plan.cpp scenario/continuity.cpp
+            accidents/data_directory.cpp accidents/record_ledger.cpp
     DEPS sealane_simulation_world sealane_checker sealane_checker_json sealane_broker
          sealane_broker_config_file sealane_mirror sealane_mirror_config_file sealane_client sealane_telemetry
          sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules sealane_topology_verify)
@@ -30,8 +31,7 @@ sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
     DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
 sealane_library(sealane_simulation_accidents
     SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp
-            accidents/accident_steps.cpp accidents/accidents.cpp accidents/data_directory.cpp
-            accidents/record_ledger.cpp
+            accidents/accident_steps.cpp accidents/accidents.cpp
     DEPS sealane_simulation_scenario)
 # A run spends its time in the servers and the world, so the scenarios need only light optimization.
 sealane_seldom(sealane_simulation_scenario)

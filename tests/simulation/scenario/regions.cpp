@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/link/root_queries.hpp"
+#include "tests/simulation/accidents/data_directory.hpp"
 #include "tests/simulation/scenario/recovery_commands.hpp"
 #include "tests/simulation/scenario/region_groups.hpp"
 #include "tests/simulation/scenario/regions_completeness.hpp"
@@ -162,6 +163,7 @@ class Run {
         for (const auto& check : checks_) check->start(sites_);
         for (auto left = rng_.between(2, 3); left > 0 && result_.violations.empty(); --left) {
             wait_up_to(3'000);
+            if (has_faults_ && rng_.chance(1, 4)) restore_region(kRegions[rng_.below(2)]);
             if (has_faults_) run_round();
         }
         for (Writer& writer : writers_) writer.state.stop = true;
@@ -256,7 +258,7 @@ class Run {
 
     void lose(const std::string& cluster) {
         sites_.say("LOSE " + cluster);
-        result_.notes += (result_.notes.empty() ? "lost " : ", ") + cluster;
+        result_.notes += (result_.notes.empty() ? "lost " : ", lost ") + cluster;
         for (Writer& writer : writers_)
             if (writer.state.clusters.front() == cluster) writer.process.reset();
         sites_.destroy(hosts_of(cluster));
@@ -268,6 +270,31 @@ class Run {
         sites_.rebuild(hosts_of(cluster));
         if (is_among(kSites, cluster)) open_site(cluster);
         wait_up_to(4'000);
+        renew_links_from(cluster);
+    }
+
+    // The region repeats its leader epoch, and fills the lost offsets in another order before the
+    // global cluster sees it again.
+    void restore_region(const std::string& region) {
+        SimProcess& broker = sites_.server(region);
+        sites_.destroy({region});
+        const DirectorySnapshot snapshot = take_snapshot(broker.disk(), "/var/lib/sealane");
+        SEALANE_ASSERT(!snapshot.files.empty());
+        broker.start();
+        wait_up_to(5'000);
+        sites_.say("RESTORE " + region);
+        result_.notes += (result_.notes.empty() ? "restored " : ", restored ") + region;
+        for (const char* one : kRegions) sites_.cut(hosts_of(one), hosts_of(kGlobal), up_to(8'000));
+        sites_.destroy({region});
+        for (const auto& check : checks_) check->on_lost(region);
+        restore_snapshot(broker.disk(), snapshot);
+        broker.start();
+        sites_.wait_until_faults_end();
+        wait_up_to(4'000);
+        renew_links_from(region);
+    }
+
+    void renew_links_from(const std::string& cluster) {
         for (const topology::Link& link : sites_.topology().links)
             if (link.from == cluster && link.kind == topology::LinkKind::kAggregate)
                 command("refused", "renew " + link.name.value, [&](auto& pool) {

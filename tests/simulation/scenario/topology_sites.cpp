@@ -126,6 +126,10 @@ void TopologySites::rebuild(const std::vector<std::string>& hosts) {
     }
 }
 
+SimProcess& TopologySites::server(const std::string& host) {
+    return **std::ranges::find(servers_, host, &SimProcess::host);
+}
+
 void TopologySites::wait_until_faults_end() {
     simulator_.run_until([] { return false; }, std::max(faults_end_, simulator_.now()) + 10ms);
 }

@@ -49,6 +49,7 @@ class TopologySites {
     // The hosts go down. rebuild() starts them with empty disks.
     void destroy(const std::vector<std::string>& hosts);
     void rebuild(const std::vector<std::string>& hosts);
+    [[nodiscard]] SimProcess& server(const std::string& host);
 
     // Returns the records of every cluster, by name.
     [[nodiscard]] Result<std::map<std::string, WholeCluster>> read_records();

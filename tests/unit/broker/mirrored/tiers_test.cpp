@@ -178,6 +178,40 @@ TEST_F(Tiers, APathThatLacksRecordsWaitsForTheOther) {
     EXPECT_TRUE(global.root(seoul).gaps.empty());
 }
 
+TEST_F(Tiers, ARegionThatWasRestoredUnnoticedSkipsNothing) {
+    global.waits = true;
+    Tier restored("east");
+    seoul.produce("a");
+    east.pull(seoul);
+    restored.pull(seoul);
+    busan.produce("12");
+    east.pull(busan);
+    global.pull(east);
+    for (const std::string_view letters : {"bc", "d"}) {
+        seoul.produce(letters);
+        restored.pull(seoul);
+    }
+    EXPECT_FALSE(global.pull(restored));
+    west.pull(seoul);
+    EXPECT_TRUE(global.pull(west) && global.pull(restored));
+    EXPECT_EQ(global.text(), "a12bcd");
+}
+
+TEST_F(Tiers, RelayedRecordsAreNoGapBetweenARegionsOwn) {
+    Tier archive("archive");
+    archive.waits = true;
+    for (const std::string_view letters : {"Xa", "Yb", "Zc"}) {
+        east.produce(letters.substr(0, 1));
+        seoul.produce(letters.substr(1));
+        east.pull(seoul);
+        global.pull(east);
+        if (letters == "Yb") global.move_to(east, east.end().value, kafka::kRestated);
+        EXPECT_TRUE(archive.pull(global));
+    }
+    EXPECT_EQ(archive.text(), "XaYbZc");
+    EXPECT_TRUE(archive.root(east).gaps.empty());
+}
+
 TEST_F(Tiers, AGapTravelsWithItsRootAndIsFilledLater) {
     lose_the_middle_at_east();
     Tier archive("archive");
