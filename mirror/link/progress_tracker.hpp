@@ -2,6 +2,7 @@
 // ProgressTracker: derives a link's progress from the source's watermarks and the target's
 // positions. A site is complete until a watermark's time once the target has reached its ends.
 
+#include "common/base/time.hpp"
 #include "mirror/transport/watermark_frame.hpp"
 
 #include <deque>
