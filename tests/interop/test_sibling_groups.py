@@ -108,6 +108,8 @@ def test_a_group_moves_between_regions_without_skipping(workspace):
     last = regions.write("osaka", *REGIONS)
     regions.wait_resumes_at("japan", last[0])
 
+    assert all("drill." not in regions.must("group", "list", f"--cluster={region}") for region in REGIONS)
+
     # The group has committed last at the region that is lost.
     regions.daemons["korea"].kill()
     shutil.rmtree(workspace.path("korea-1"))
@@ -141,3 +143,33 @@ def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
 
     wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60, lambda: verify("japan->global"), pause=1)
     assert "20 records equal, 0 different" in verify("korea->global")
+
+
+@pytest.mark.long
+def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace):
+    regions = Regions(workspace, behind=("global",))
+    first = regions.write("seoul", "global", *REGIONS)
+    for link in "seoul->japan", "korea->global":
+        regions.must("link", "pause", link)
+    seoul = regions.daemons["seoul"]
+    seoul.end()
+    shutil.copytree(workspace.path("seoul-1"), workspace.path("snapshot"))
+    seoul.start()
+    regions.wait_arrived("seoul", first)
+    regions.write("seoul", "korea")
+    seoul.end()
+    shutil.rmtree(workspace.path("seoul-1"))
+    workspace.path("snapshot").rename(workspace.path("seoul-1"))
+    seoul.start()
+    regions.wait_arrived("seoul", first)
+    regions.must("link", "renew", "seoul->korea", "--yes")
+    regions.must("link", "resume", "seoul->japan")
+    regions.write("seoul", "global", *REGIONS)
+    regions.must("link", "resume", "korea->global")
+    regions.read("korea", 5)
+    regions.wait_resumes_at("japan", first[5])
+
+    code, output = workspace.sealane("drill", "run", "--link=korea->japan", f"--topology={regions.topology}")
+    assert code != 0 and "billing would miss up to 10 records that only korea has" in output, output
+    code, output = workspace.sealane("link", "verify", "korea->global", f"--topology={regions.topology}")
+    assert code != 0 and "its replacement arrived first" in output, output

@@ -71,6 +71,13 @@ Task<Result<TopicOrigins>> await_completeness(
         );
     };
     auto origins = co_await read(OriginDetail::kCompleteness);
+    // The links may be about to create the topic.
+    const Instant grace = std::min(deadline, context.world.now() + kOriginsReadTimeout);
+    while (!origins && origins.error().code() == ErrorCode::kUnknownTopicOrPartition &&
+           context.world.now() < grace && !context.interrupted()) {
+        co_await context.world.sleep(kOriginsPollEvery);
+        origins = co_await read(OriginDetail::kCompleteness);
+    }
     if (!origins) co_return origins;
     std::string shown;
     while (!context.interrupted()) {

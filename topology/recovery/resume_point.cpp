@@ -6,6 +6,7 @@
 #include "common/link/restore_signs.hpp"
 #include "common/link/root_queries.hpp"
 #include "common/link/source_mark.hpp"
+#include "topology/links/record_origins.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -267,7 +268,9 @@ Task<Result<PartitionFinding>> find_resume_point(
             co_await client::read_root_states(target, history.earlier.front().target(), deadline)
         );
         std::erase_if(history.earlier, [&roots](const CopiedLog& copy) {
-            return client::has_relayed(roots, copy.origin);
+            kafka::MirrorOrigin region = copy.origin;
+            region.cluster_id = cluster_id_of_root(region);
+            return client::has_relayed(roots, region);
         });
     }
     ResumeSearch search(

@@ -132,6 +132,7 @@ class OtherPathComparison {
         SEALANE_CO_TRY(
             auto ours, co_await read_pieces(sides_.target, verdict_.target, sides_.target_extent)
         );
+        const RootPieces all_ours = ours;
         std::erase_if(ours, [this](const RootPiece& one) {
             return one.is_lost || one.root == roots_.size();
         });
@@ -155,6 +156,7 @@ class OtherPathComparison {
                 add_source(piece != nullptr ? *piece : local, record);
         };
         SEALANE_CO_CHECK(co_await visit_records(at_source, take_source));
+        SEALANE_CO_CHECK(co_await find_lost(all_ours));
         if (blocks_.empty()) co_return judged_;
         for (auto& extents : summed_) extents = joined_extents(std::move(extents));
 
@@ -175,6 +177,8 @@ class OtherPathComparison {
     }
 
  private:
+    static constexpr std::size_t kMostLostRecords = 1'000'000;
+
     struct Block {
         BlockSum source;
         BlockSum target;
@@ -229,7 +233,10 @@ class OtherPathComparison {
             return;
         add_to_extents(judged_, record.offset);
         if (piece.is_lost) {
-            ++verdict_.not_compared;
+            if (lost_.size() < kMostLostRecords)
+                lost_.emplace(hash_of(offset, record), record.offset);
+            else
+                ++verdict_.not_compared;
         } else if (range_holding(stored, offset) != nullptr) {
             Block& block = block_of(piece, offset);
             if (block.source.records == 0) block.source_offsets.start = record.offset;
@@ -245,6 +252,39 @@ class OtherPathComparison {
             verdict_.differs(concat("source offset ", record.offset.value, " is not at the target")
             );
         }
+    }
+
+    static std::uint64_t hash_of(Offset root_offset, const kafka::Record& record) {
+        BlockSum sum;
+        sum.add(root_offset, record);
+        return sum.contents;
+    }
+
+    // Records that their root has lost share their offsets with their replacements, and the target
+    // may have mistaken one for the other. Only their content identifies them.
+    Task<Status> find_lost(const RootPieces& ours) {
+        if (lost_.empty()) co_return Status{};
+        const LogExtent& extent = sides_.target_extent;
+        RecordCursor at_target(
+            sides_.target, verdict_.target, extent.start, extent.end, sides_.timeout
+        );
+        at_target.set_filter(sides_.target_filter);
+        const auto take = [&](const kafka::Record& record) {
+            const RootPiece* const piece = range_holding(ours, record.offset);
+            if (piece != nullptr && lost_.extract(hash_of(record.offset + piece->shift, record)))
+                ++verdict_.compared;
+        };
+        SEALANE_CO_CHECK(co_await visit_records(at_target, take));
+        for (const auto& [hash, offset] : lost_)
+            if (sides_.compacted || extent.start > Offset(0))
+                ++verdict_.not_compared;
+            else
+                verdict_.differs(concat(
+                    "source offset ",
+                    offset.value,
+                    " is not at the target: its site has lost it, and its replacement arrived first"
+                ));
+        co_return Status{};
     }
 
     void judge(const Block& block) {
@@ -270,6 +310,7 @@ class OtherPathComparison {
     std::vector<std::vector<LogExtent>> stored_;
     std::vector<std::vector<LogExtent>> summed_;
     std::map<std::pair<std::size_t, std::int64_t>, Block> blocks_;
+    std::multimap<std::uint64_t, Offset> lost_;  // source offsets by hash_of()
     std::vector<LogExtent> judged_;
 };
 
