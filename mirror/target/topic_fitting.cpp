@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
+#include "common/config/relay_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
@@ -72,7 +73,10 @@ std::string placement_mismatch(
     if (spreads && compacts(source.configs))
         return "it is compacted, so new partitions are not spread: a key must stay in one "
                "partition; give it a link without partitions: spread";
-    if (!spreads && std::ssize(target.partitions) > source.partition_count)
+    const auto& overrides = half.topic_policy.overrides;
+    const auto relay = overrides.find(std::string(config::kRelayOnly));
+    const bool has_producers = relay == overrides.end() || relay->second != "true";
+    if (!spreads && has_producers && std::ssize(target.partitions) > source.partition_count)
         return target.name + " has " + std::to_string(target.partitions.size()) +
                " partitions at the target and " + std::to_string(source.partition_count) +
                " at the source: records keep their partition, so a producer at the target writes a "

@@ -173,3 +173,19 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
     assert code != 0 and "billing would miss up to 10 records that only korea has" in output, output
     code, output = workspace.sealane("link", "verify", "korea->global", f"--topology={regions.topology}")
     assert code != 0 and "its replacement arrived first" in output, output
+
+
+@pytest.mark.long
+def test_a_record_that_another_path_delivered_does_not_count_as_trimmed(workspace):
+    regions = Regions(workspace, behind=("global",))
+    regions.write("seoul", "global", *REGIONS)
+    regions.must("link", "verify")
+    regions.must("link", "pause", "japan->global")
+    for cluster in "seoul", *REGIONS, "global":
+        regions.must("topic", "trim", "trips", "--offset=end", f"--cluster={cluster}", "--yes")
+    regions.write("seoul", "global", *REGIONS)
+    regions.must("link", "resume", "japan->global")
+    regions.must("link", "verify", "japan->global")
+    assert "has deleted" not in regions.status()
+    regions.must("topic", "trim", "trips", "--offset=end", "--cluster=global", "--yes")
+    assert "global has deleted unexpired records that japan has" in regions.status()

@@ -13,6 +13,7 @@
 #include "common/link/record_stream.hpp"
 #include "common/link/rejoin_steps.hpp"
 #include "common/link/restore_signs.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/links/earlier_expiry.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"
@@ -170,6 +171,10 @@ class ShrunkCopies {
                 co_await client::first_committed(source_, copy.status->source, range, time_left())
             );
             if (!lost) co_return Status{};
+            SEALANE_CO_TRY(
+                const bool has_other_copy, co_await is_kept_from_other_path(copy, *lost)
+            );
+            if (has_other_copy) co_return Status{};
             SEALANE_CO_TRY(const bool is_kept, co_await is_inherited(copy, *lost));
             if (!is_kept && cause.empty()) cause = trimmed_text(copy, range.to);
             co_return Status{};
@@ -375,6 +380,34 @@ class ShrunkCopies {
             from,
             same.timestamp == time && same.offset <= most ? std::max(least, same.offset) : least
         };
+    }
+
+    // A record that another path has delivered first is in no run of this link.
+    Task<Result<bool>> is_kept_from_other_path(const Copy& copy, Offset offset) {
+        if (!has_announcements()) co_return false;
+        kafka::MirrorRootsRequest request{copy.target.topic, copy.target.partition, true};
+        request.read_to = {copy.log.from};
+        const auto there = co_await client::request_roots(target_, request, deadline_);
+        if (!there && there.error().code() != ErrorCode::kUnsupportedVersion)
+            co_return fail(there.error());
+        const auto has_paths = [](const kafka::RootState& one) { return one.paths.size() > 1; };
+        if (!there || there->readers.empty() || std::ranges::none_of(there->roots, has_paths))
+            co_return false;
+
+        request = {copy.status->source.topic, copy.status->source.partition};
+        request.ranges_from = offset;
+        request.max_ranges = 1;
+        const auto here = co_await client::request_roots(source_, request, deadline_);
+        if (!here && here.error().code() != ErrorCode::kUnsupportedVersion)
+            co_return fail(here.error());
+        kafka::RootPosition record{origin_of(*copy.status), offset};
+        if (here && !here->ranges.empty() && here->ranges.front().target_base == offset)
+            record = {here->ranges.front().root, here->ranges.front().root_base};
+        const auto root = std::ranges::find(there->roots, record.origin, &kafka::RootState::origin);
+        if (root == there->roots.end() || !has_paths(*root)) co_return false;
+        const auto& deleted = there->readers.front().positions;
+        const auto end = std::ranges::find(deleted, record.origin, &kafka::RootPosition::origin);
+        co_return end == deleted.end() || record.offset >= end->offset;
     }
 
     // A Sealane aggregate has the records of a restored backup under an earlier origin.
