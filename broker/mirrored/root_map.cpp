@@ -32,8 +32,11 @@ void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
     open_target_base_ = target_base;
     open_count_ = 0;
     has_relayed_ = has_relayed_ || run.root.is_set();
-    if (open_.is_set() && run.source_last_offset < run.source_base_offset)
-        begin_root_run(state_of(open_.origin), open_source_, open_, target_base);
+    if (!open_.is_set() || run.source_last_offset >= run.source_base_offset) return;
+    kafka::RootState& root = state_of(open_.origin);
+    begin_root_run(root, open_source_, open_, target_base);
+    // The hole that took this run's records may have taken later announcements too.
+    if (broken == kafka::kHoleCompacted) break_path(root, open_source_, broken);
 }
 
 void RootMap::extend(std::int64_t count, std::int64_t timestamp_ms) {

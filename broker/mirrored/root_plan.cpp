@@ -84,7 +84,9 @@ class RootPlanner {
         if (!plan_.rest) return {};
         asked_ = &run;
         close_run();
-        note_break(path_break_of(run.hole_reason, !run.root.is_set() && !run.origin_chain.empty()));
+        const std::int8_t broken =
+            path_break_of(run.hole_reason, !run.root.is_set() && !run.origin_chain.empty());
+        note_break(broken);
         RootRun root = run.root;
         if (!root.is_set())
             root = {
@@ -103,6 +105,7 @@ class RootPlanner {
         source_hole_ = std::max(source_hole_, run.hole_reason);
         if (!run.records.empty()) return add_batches(std::move(root));
         add_pass(std::move(root));
+        if (broken == kafka::kHoleCompacted) note_break(broken);  // as in RootMap::begin()
         return {};
     }
 

@@ -162,6 +162,9 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
     workspace.path("snapshot").rename(workspace.path("seoul-1"))
     seoul.start()
     regions.wait_arrived("seoul", first)
+    wait_for("a broken link", lambda: "BROKEN" in regions.status(), 60, regions.status, pause=0.5)
+    code, output = workspace.sealane("drill", "run", "--link=japan->korea", f"--topology={regions.topology}")
+    assert code != 0 and "seoul->korea is BROKEN" in output, output
     regions.must("link", "renew", "seoul->korea", "--yes")
     regions.must("link", "resume", "seoul->japan")
     regions.write("seoul", "global", *REGIONS)

@@ -8,6 +8,7 @@
 #include "common/link/sibling_places.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/name_sets.hpp"
 
 #include <algorithm>
 
@@ -280,8 +281,13 @@ class GroupDrill {
 
 Task<std::vector<ReadinessCheck>> drill_groups_link(ClusterPool& pool, const Link& link) {
     using enum ReadinessCheck::Verdict;
-    std::vector<const Link*> one{&link};
-    const auto all = co_await ask_links(pool, std::move(one), pool.world().now() + kGroupDrillStep);
+    std::vector<const Link*> links{&link};
+    for (const Link& other : pool.topology().links)
+        if (other.kind == LinkKind::kAggregate && other.to == link.to.value &&
+            find_name({target_topics(other), NameSet::of(link.topics)}))
+            links.push_back(&other);
+    const auto all =
+        co_await ask_links(pool, std::move(links), pool.world().now() + kGroupDrillStep);
     const auto source = pool.get(link.from.value);
     const auto target = pool.get(link.to.value);
     const bool works = source && target && all.front().verdict == LinkHealth::kOk;
@@ -292,6 +298,14 @@ Task<std::vector<ReadinessCheck>> drill_groups_link(ClusterPool& pool, const Lin
          ""}
     };
     if (!works) co_return checks;
+    for (const auto& feed : all)
+        if (feed.verdict != LinkHealth::kOk)
+            checks.push_back(
+                {"link",
+                 feed.verdict == LinkHealth::kBroken ? kFailed : kWarning,
+                 feed.link + " is " + feed.verdict_and_cause(),
+                 "repair it, so that the groups get its records at " + link.to.value}
+            );
     if (const Status done = co_await GroupDrill(**source, **target, link, checks).run(); !done)
         checks.push_back({"groups", kFailed, done.error().to_string(), ""});
     co_return checks;
