@@ -11,7 +11,11 @@ namespace sealane::broker {
 
 std::int8_t path_break_of(std::int8_t hole_reason, bool lacks_root) {
     if (hole_reason == kafka::kHoleInLedger) return hole_reason;
-    return lacks_root || hole_reason == kafka::kForked ? kafka::kHoleUnknown : kafka::kNoHole;
+    if (lacks_root || hole_reason == kafka::kForked) return kafka::kHoleUnknown;
+    // A hole has only one reason, so a filtered one may include compacted offsets.
+    const bool is_thinned =
+        hole_reason == kafka::kHoleCompacted || hole_reason == kafka::kHoleFiltered;
+    return is_thinned ? kafka::kHoleCompacted : kafka::kNoHole;
 }
 
 void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
@@ -28,8 +32,11 @@ void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
     open_target_base_ = target_base;
     open_count_ = 0;
     has_relayed_ = has_relayed_ || run.root.is_set();
-    if (open_.is_set() && run.source_last_offset < run.source_base_offset)
-        begin_root_run(state_of(open_.origin), open_source_, open_, target_base);
+    if (!open_.is_set() || run.source_last_offset >= run.source_base_offset) return;
+    kafka::RootState& root = state_of(open_.origin);
+    begin_root_run(root, open_source_, open_, target_base);
+    // The hole that took this run's records may have taken later announcements too.
+    if (broken == kafka::kHoleCompacted) break_path(root, open_source_, broken);
 }
 
 void RootMap::extend(std::int64_t count, std::int64_t timestamp_ms) {

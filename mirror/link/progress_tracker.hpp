@@ -2,6 +2,7 @@
 // ProgressTracker: derives a link's progress from the source's watermarks and the target's
 // positions. A site is complete until a watermark's time once the target has reached its ends.
 
+#include "common/base/time.hpp"
 #include "mirror/transport/watermark_frame.hpp"
 
 #include <deque>
@@ -19,6 +20,8 @@ struct TopicAtTarget {
     bool is_pinned = false;
     std::vector<Offset> positions = {};  // by source partition; kNoOffset: not known now
     std::int64_t lost = 0;
+    std::int64_t lost_ms = -1;
+    std::vector<kafka::StoredEnd> ends = {};  // of the partitions whose positions are known
 };
 
 class ProgressTracker {
@@ -47,6 +50,7 @@ class ProgressTracker {
     struct Arrival {
         TopicAtTarget target;
         std::optional<Pending> reached = std::nullopt;
+        bool has_shrunk = false;  // the target has lost records of the earlier progress
     };
     [[nodiscard]] Arrival take_reached(const std::string& topic, TopicAtTarget target);
     static void advance(
