@@ -58,7 +58,8 @@ Task<void> DiskUsagePoll::poll() {
                     used += partition.partition_size;
                 }
             }
-            usage.add_disk(id, used, directory.usable_bytes);
+            const bool is_avoided = directory.is_cordoned && response->results.size() > 1;
+            usage.add_disk(id, used, is_avoided ? -1 : directory.usable_bytes);
         }
     }
     services_.controller_duties.set_disk_usage(std::move(usage));

@@ -123,7 +123,7 @@ void LogCleaner::note_result(const CleaningResult& result) {
 }
 
 void LogCleaner::note_failure(const PartitionPtr& partition, const Error& cause) {
-    if (cause.is_stopped() || partition->closed()) return;
+    if (cause.is_stopped() || partition->closed() || partition->directory().offline_cause()) return;
     const ErrorCode code = cause.code();
     const bool for_good = code == ErrorCode::kCorrupt || code == ErrorCode::kCorruptMessage ||
                           code == ErrorCode::kOutOfBounds || code == ErrorCode::kNotFound;

@@ -1,6 +1,7 @@
 #include "broker/disks/directory_reports.hpp"
 
 #include "broker/api/controller_channel.hpp"
+#include "broker/metadata/replica_sets.hpp"
 
 namespace sealane::broker {
 
@@ -12,13 +13,19 @@ constexpr Duration kDirectoryReportPause = 100ms;
 
 // ReplicaKeeper reports damaged logs, and decides when the mark of a lost log goes.
 std::optional<Uuid> directory_to_report(
-    const Replica& replica, const PartitionState& state, BrokerId self
+    const LogStore& store, const Replica& replica, const PartitionState& state, BrokerId self
 ) {
     if (state.has_lost_log(self)) return std::nullopt;
     if (replica.is_offline())
         return state.replicas.size() > 1 ? std::optional(kLostDirectory) : std::nullopt;
     if (replica.partition() == nullptr || replica.fault() != nullptr ||
         state.directory_of(self) == replica.directory->directory_id())
+        return std::nullopt;
+    // As with one disk, the metadata name the former disk until a copy has caught up. The
+    // replication throttle recognizes the copy by that.
+    const auto assigned = state.directory_of(self);
+    if (assigned && store.with_id(*assigned) == nullptr && state.leader != kNoBroker &&
+        !has(state.isr, self))
         return std::nullopt;
     return replica.directory->directory_id();
 }
@@ -29,7 +36,8 @@ kafka::AssignReplicasToDirsRequest due_assignments(PartitionTable& table) {
     for (const auto& [id, replica] : table.replicas()) {
         const PartitionState* state = table.image()->partition(id);
         if (state == nullptr) continue;
-        const auto directory = directory_to_report(replica, *state, request.broker_id);
+        const auto directory =
+            directory_to_report(table.store(), replica, *state, request.broker_id);
         if (!directory) continue;
         request.directories.push_back(
             {*directory, {{table.image()->topic(id.topic)->id, {{id.partition}}}}}

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/page_cache.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 
@@ -19,6 +20,7 @@ constexpr int kTimeoutsOfOneOperation = 15;
 
 class GuardedFile final : public runtime::File,
                           public runtime::FileTime,
+                          public runtime::CachedPages,
                           public runtime::UrgentSyncs {
  public:
     GuardedFile(std::shared_ptr<DiskGuard> guard, std::unique_ptr<File> file)
@@ -39,6 +41,9 @@ class GuardedFile final : public runtime::File,
         return file_->stretch(at, count);
     }
     runtime::FileStamp stamp() const override { return file_->stamp(); }
+    void drop_cached_pages(std::uint64_t at, std::uint64_t count) override {
+        if (!guard_->failure()) runtime::drop_cached_pages(*file_, at, count);
+    }
     void make_syncs_urgent() override { runtime::make_syncs_urgent(*file_); }
     Result<WallTime> modified() const override { return runtime::time_of(*file_).modified(); }
     Status set_modified(WallTime at) override {

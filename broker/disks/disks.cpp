@@ -84,17 +84,21 @@ Task<Status> Disks::declare_lost(LogDirectory& directory) {
     co_return saved;
 }
 
-Task<Status> Disks::abandon(std::string path) {
+Task<Status> Disks::abandon(std::string path, Destinations destinations) {
     const auto turn = co_await turns_.take();
     SEALANE_CO_TRY(LogDirectory* const directory, find_offline(path));
     SEALANE_CO_CHECK(co_await declare_lost(*directory));
     log_.info("a data directory is given up", {{"directory", path}});
+    for (const auto& one : offline_replicas(*directory))
+        table_.destinations().insert(
+            destinations.extract(TopicPartition{one.topic, one.partition_index})
+        );
     if (!directory->config().takes_replicas) store_.remove(*directory);
     co_await table_.give_up(*directory);
     co_return Status{};
 }
 
-Task<Status> Disks::replace(std::string path) {
+Task<Status> Disks::replace(std::string path, NewDiskNeeds needs) {
     const auto turn = co_await turns_.take();
     SEALANE_CO_TRY(LogDirectory* const directory, find_offline(path));
     if (!directory->config().takes_replicas)
@@ -118,6 +122,10 @@ Task<Status> Disks::replace(std::string path) {
         );
     // Nothing is given up for a disk that the broker cannot write to.
     SEALANE_CO_CHECK(co_await files.make_directories(path));
+    const std::vector<TopicPartition> replicas = replicas_for_new_disk(*directory);
+    if (const std::size_t listed = offline_replicas(*directory).size(); listed > replicas.size())
+        needs.bytes = needs.bytes / listed * replicas.size();
+    SEALANE_CO_CHECK(co_await check_new_disk(files, store_, path, needs));
     SEALANE_CO_CHECK(co_await guard_of(path).write_test_file());
     SEALANE_CO_CHECK(co_await declare_lost(*directory));
     LogDirectoryConfig config = directory->config();
@@ -129,10 +137,25 @@ Task<Status> Disks::replace(std::string path) {
     store_.set_lost(*directory, false);
     Status saved = co_await save_list();
     log_.info("a data directory has a new disk", {{"directory", path}});
-    for (const auto& one : offline_replicas(*directory))
-        table_.destinations()[{one.topic, one.partition_index}] = directory;
+    for (const TopicPartition& id : replicas) table_.destinations()[id] = directory;
     co_await table_.give_up(*directory);
     co_return saved;
+}
+
+// After a restart, a replica may have been on any of the offline disks. Each takes an equal share.
+std::vector<TopicPartition> Disks::replicas_for_new_disk(const LogDirectory& directory) const {
+    const auto disks = std::ranges::count_if(store_.all(), [&](const LogDirectory* one) {
+        return one == &directory || (one->offline_cause() && !store_.is_lost(*one));
+    });
+    std::vector<TopicPartition> found;
+    std::ptrdiff_t unplaced = 0;
+    for (const auto& [id, replica] : table_.replicas()) {
+        if (!replica.is_offline()) continue;
+        if (replica.directory == &directory) found.push_back(id);
+        if (replica.directory != nullptr || table_.destinations().contains(id)) continue;
+        if (unplaced++ % disks == 0) found.push_back(id);
+    }
+    return found;
 }
 
 // The wait doubles with each stall, so that a dying disk does not keep taking leaderships.
@@ -184,7 +207,7 @@ Task<Status> Disks::reopen(LogDirectory& directory) {
 Task<void> Disks::forget_emptied() {
     for (const LogDirectory* one : store_.all()) {
         if (one->offline_cause() && !one->config().takes_replicas && offline_replicas(*one).empty())
-            (void)co_await abandon(one->path());  // health reports it if this fails
+            (void)co_await abandon(one->path(), {});  // health reports it if this fails
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/disks/disk_guard.hpp"
+#include "broker/disks/new_disk.hpp"
 #include "broker/log/directory_plan.hpp"
 #include "broker/replication/replica_moves.hpp"
 
@@ -12,6 +13,7 @@ namespace sealane::broker {
 class Disks {
  public:
     using Condition = kafka::DescribeLogDirsResponse::Condition;
+    using Destinations = std::map<TopicPartition, LogDirectory*>;
     struct Ports {
         runtime::World& unguarded;
         DiskGuards& guards;  // Services::world sends each file operation to the guard of its path
@@ -38,8 +40,8 @@ class Disks {
     [[nodiscard]] Result<LogDirectory*> find(const std::string& path) const;
     // Both copy the replicas of an offline directory again: to the other disks, or to a new, empty
     // disk at the same path.
-    [[nodiscard]] runtime::Task<Status> abandon(std::string path);
-    [[nodiscard]] runtime::Task<Status> replace(std::string path);
+    [[nodiscard]] runtime::Task<Status> abandon(std::string path, Destinations destinations);
+    [[nodiscard]] runtime::Task<Status> replace(std::string path, NewDiskNeeds needs);
     [[nodiscard]] ReplicaMoves& moves() { return moves_; }
     void add_conditions(std::vector<Condition>& conditions) const;
     void collect(runtime::MetricSink& sink) const;
@@ -60,6 +62,8 @@ class Disks {
     [[nodiscard]] runtime::Task<void> forget_emptied();
     [[nodiscard]] runtime::Task<void> reopen_after_stalls(LogDirectory& directory);
     [[nodiscard]] runtime::Task<Status> reopen(LogDirectory& directory);
+    [[nodiscard]] std::vector<TopicPartition> replicas_for_new_disk(const LogDirectory& directory
+    ) const;
     void watch(LogDirectory& directory);
     [[nodiscard]] std::vector<Condition::Partition> offline_replicas(const LogDirectory& directory
     ) const;

@@ -192,6 +192,7 @@ Task<Status> Disks::save_list() {
 }
 
 Task<void> Disks::close(BrokerEpoch epoch) {
+    if (store_.has_several() && store_.all().size() == 1) store_.directory().note_others_removed();
     for (LogDirectory* directory : store_.all()) {
         if (epoch != kNoBrokerEpoch) directory->set_broker_epoch(epoch);
         const Status closed = co_await directory->close();

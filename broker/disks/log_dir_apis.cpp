@@ -125,6 +125,21 @@ Task<Status> request_move(Disks& disks, TopicPartition id, std::string path) {
     co_return co_await disks.moves().request(std::move(id), *to);
 }
 
+Task<Status> give_up_directory(Disks& disks, const AlterReplicaLogDirsRequest& request) {
+    if (request.is_replaced) {
+        const auto bytes =
+            static_cast<std::uint64_t>(std::max<std::int64_t>(request.lost_bytes, 0));
+        co_return co_await disks.replace(request.lost_dir, {bytes, request.may_share_disk});
+    }
+    Disks::Destinations destinations;
+    for (const auto& directory : request.dirs) {
+        SEALANE_CO_TRY(LogDirectory* const to, disks.find(directory.path));
+        for (const auto& topic : directory.topics)
+            for (const PartitionId index : topic.partitions) destinations[{topic.name, index}] = to;
+    }
+    co_return co_await disks.abandon(request.lost_dir, std::move(destinations));
+}
+
 ErrorCode note_outcome(AlterReplicaLogDirsResponse& response, const Status& done) {
     if (done) return ErrorCode::kNone;
     if (response.reason.empty()) response.reason = done.error().detail();
@@ -144,9 +159,8 @@ Task<Reply<AlterReplicaLogDirsResponse>> alter_replica_log_dirs(
 ) {
     AlterReplicaLogDirsResponse response;
     if (!request.lost_dir.empty()) {
-        auto action =
-            request.is_replaced ? disks.replace(request.lost_dir) : disks.abandon(request.lost_dir);
-        response.error_code = note_outcome(response, co_await std::move(action));
+        response.error_code = note_outcome(response, co_await give_up_directory(disks, request));
+        co_return response;
     }
     for (const auto& directory : request.dirs) {
         for (const auto& topic : directory.topics) {

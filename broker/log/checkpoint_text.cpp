@@ -178,11 +178,12 @@ Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& ow
 }
 
 std::string encode_directory_identity(const DirectoryIdentity& identity) {
-    const std::string version =
-        identity.has_journal
-            ? "# Do not edit: version=2 means that some records may be only in journal/.\n"
-              "# A clean stop of Sealane 0.4.0 or later restores version=1.\nversion=2"
-            : "version=1";
+    const std::string version = identity.has_journal
+                                    ? "# Do not edit: version=2 means that some records may be "
+                                      "only in journal/, or in other data directories.\n"
+                                      "# A clean stop of Sealane 0.4.0 or later with one data "
+                                      "directory restores version=1.\nversion=2"
+                                    : "version=1";
     return version + "\ncluster.id=" + identity.cluster_id.to_string() +
            "\nnode.id=" + std::to_string(identity.node_id.value) +
            "\ndirectory.id=" + identity.directory_id.to_string() + "\n";

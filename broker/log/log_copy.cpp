@@ -1,8 +1,11 @@
 #include "broker/log/log_copy.hpp"
 
-#include "broker/log/copy_bytes.hpp"
 #include "broker/log/segment_name.hpp"
+#include "common/base/crc32c.hpp"
+#include "common/base/text.hpp"
+#include "common/runtime/damaged_file.hpp"
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/page_cache.hpp"
 
 namespace sealane::broker {
 
@@ -56,21 +59,52 @@ Task<Status> LogCopy::remove_outdated(const Versions& source) {
     co_return Status{};
 }
 
-Task<Status> LogCopy::copy_file(std::string name, Version version, Pace pace) {
+// The bytes are read back from the disk itself, because the original is deleted after the move.
+Task<Result<bool>> LogCopy::copy_range(
+    runtime::File& from, ByteRange range, runtime::File& to, const Pace& pace
+) {
     constexpr std::uint64_t kPiece = 1U << 20U;
+    std::uint32_t written = 0;
+    for (std::uint64_t at = range.begin; at < range.end; at += kPiece) {
+        const std::uint64_t size = std::min(kPiece, range.end - at);
+        if (pace) SEALANE_CO_CHECK(co_await pace(size));
+        auto piece = co_await from.read_at(at, size);
+        if (!piece && runtime::is_file_damage(piece.error())) source_damage_ = piece.error();
+        if (!piece) co_return fail(piece.error());
+        if (piece->size() < size)
+            co_return fail(
+                ErrorCode::kNotFound, "a file of " + from_ + " was truncated during its copy"
+            );
+        written = crc32c(piece->view(), written);
+        SEALANE_CO_CHECK(co_await to.write_at(at, *std::move(piece)));
+    }
+    SEALANE_CO_CHECK(co_await to.sync());
+    runtime::drop_cached_pages(to, range.begin, range.end - range.begin);
+    std::uint32_t stored = 0;
+    for (std::uint64_t at = range.begin; at < range.end; at += kPiece) {
+        SEALANE_CO_TRY(const auto piece, co_await to.read_at(at, std::min(kPiece, range.end - at)));
+        stored = crc32c(piece.view(), stored);
+    }
+    co_return stored == written;
+}
+
+Task<Status> LogCopy::copy_file(std::string name, Version version, Pace pace) {
     // The commits of the disk's other logs wait behind at most this much.
-    constexpr std::uint64_t kSyncEvery = 8 * kPiece;
+    constexpr std::uint64_t kSyncEvery = 8U << 20U;
     if (has(name, version)) co_return Status{};
     auto& fs = world_.files();
     SEALANE_CO_TRY(const auto from, co_await fs.open(from_ + "/" + name, runtime::OpenMode::kRead));
     SEALANE_CO_TRY(
         const auto to, co_await fs.open(to_ + "/" + name, runtime::OpenMode::kCreateExclusive)
     );
-    for (std::uint64_t at = 0; at < version.stamp.size; at += kPiece) {
-        const std::uint64_t end = std::min(at + kPiece, version.stamp.size);
-        if (pace) SEALANE_CO_CHECK(co_await pace(end - at));
-        SEALANE_CO_CHECK(co_await copy_bytes(*from, {at, end}, *to, at));
-        if (end % kSyncEvery == 0) SEALANE_CO_CHECK(co_await to->sync());
+    for (std::uint64_t at = 0; at < version.stamp.size; at += kSyncEvery) {
+        const ByteRange range{at, std::min(at + kSyncEvery, version.stamp.size)};
+        SEALANE_CO_TRY(const bool is_intact, co_await copy_range(*from, range, *to, pace));
+        if (!is_intact)
+            co_return fail(
+                ErrorCode::kCorrupt,
+                concat(to_, "/", name, " does not read back as it was written, so check its disk")
+            );
     }
     // Retention uses this time for records without a timestamp.
     SEALANE_CO_CHECK(runtime::time_of(*to).set_modified(version.modified));

@@ -1,12 +1,14 @@
 #pragma once
 // LogCopy: copies the files of a log to another disk, in passes. Each pass copies the files that
 // have changed since the one before, so the log may roll, be truncated or lose segments in between.
-// The digests are copied too, so damage stays detectable.
+// Every byte is read back. The digests are copied too, so older damage stays detectable.
 
+#include "broker/log/copy_bytes.hpp"
 #include "common/runtime/world.hpp"
 
 #include <functional>
 #include <map>
+#include <optional>
 
 namespace sealane::broker {
 
@@ -23,6 +25,8 @@ class LogCopy {
     [[nodiscard]] runtime::Task<Status> advance(Pace pace);
     // Makes the copy of a closed log complete and durable.
     [[nodiscard]] runtime::Task<Status> finish();
+    // Set if a pass has failed because the original could not be read.
+    [[nodiscard]] const std::optional<Error>& source_damage() const { return source_damage_; }
 
  private:
     struct Version {
@@ -34,12 +38,17 @@ class LogCopy {
     [[nodiscard]] runtime::Task<Result<Versions>> list_source();
     [[nodiscard]] bool has(const std::string& name, const Version& version) const;
     [[nodiscard]] runtime::Task<Status> remove_outdated(const Versions& source);
+    // Returns whether the copy is intact.
+    [[nodiscard]] runtime::Task<Result<bool>> copy_range(
+        runtime::File& from, ByteRange range, runtime::File& to, const Pace& pace
+    );
     [[nodiscard]] runtime::Task<Status> copy_file(std::string name, Version version, Pace pace);
 
     runtime::World& world_;
     std::string from_;
     std::string to_;
     Versions copied_;
+    std::optional<Error> source_damage_;
 };
 
 }  // namespace sealane::broker

@@ -30,6 +30,9 @@ Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
     SEALANE_CO_CHECK(co_await in.take_lock());
     co_await in.free_spare_file();
     SEALANE_CO_CHECK(co_await in.check_identity());
+    // A version that knows one directory would begin the replicas of the others anew.
+    if (in.config.directory_count > 1 && !in.identity.has_journal)
+        SEALANE_CO_CHECK(co_await in.note_journal(true));
     SEALANE_CO_CHECK(co_await in.read_checkpoint());
     SEALANE_CO_CHECK(co_await in.open_all(std::move(settings_of)));
     in.journal.start();
@@ -204,11 +207,16 @@ void LogDirectory::bring_online() {
     inner_->offline_cause.reset();
 }
 
+void LogDirectory::note_others_removed() {
+    inner_->config.directory_count = 1;
+}
+
 void LogDirectory::reset(LogDirectoryConfig config) {
     Inner& old = *former_.emplace_back(std::move(inner_));
     SEALANE_ASSERT(old.closed || !old.opened);
     inner_ = std::make_unique<Inner>(old.world, std::move(config), old.file_cache, old.tail_cache);
     inner_->current_high_watermarks = std::move(old.current_high_watermarks);
+    if (path() != old.config.path || inner_->config.last_id.is_zero()) upkeep_->start_over(path());
     fullness_ = {};
 }
 

@@ -138,6 +138,8 @@ class LogDirectory : public runtime::MetricSource {
     void take_offline(Error cause);
     void bring_online();
     [[nodiscard]] const std::optional<Error>& offline_cause() const;
+    // The broker has no other directory left, so close() lets older versions open this one.
+    void note_others_removed();
     // Makes a closed or unopened directory a new one, which open() can open.
     void reset(LogDirectoryConfig config);
     [[nodiscard]] const LogDirectoryConfig& config() const;

@@ -242,7 +242,8 @@ Task<Status> LogDirectory::Inner::close_all() {
         if (closing.result) closing.result = fail(cause);
     }
     Status emptied = co_await journal.close();
-    if (emptied && identity.has_journal) emptied = co_await note_journal(false);
+    if (emptied && identity.has_journal && config.directory_count == 1)
+        emptied = co_await note_journal(false);
     if (closing.result) closing.result = emptied;
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(closing.points)));
     if (const auto kept = co_await write_high_watermarks(); !kept && closing.result) {

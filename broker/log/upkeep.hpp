@@ -33,6 +33,11 @@ class Upkeep {
         : world_(world), directory_(std::move(directory)) {
         completed_.fill(world.now());
     }
+    // The ages begin again, because the directory is on another disk now.
+    void start_over(std::string directory) {
+        directory_ = std::move(directory);
+        completed_.fill(world_.now());
+    }
     [[nodiscard]] runtime::Task<void> load();
     [[nodiscard]] runtime::Task<Status> save();
 

@@ -271,7 +271,16 @@ Result<Records> assign_directory(
     if (broker->log_dirs.size() > 1 && state->leader == asked.broker && is_real_directory(known))
         change.raise_leader_epoch();
     auto record = change.build(asked.topic, asked.partition);
-    return record ? Records{*std::move(record)} : Records{};
+    Records records = record ? Records{*std::move(record)} : Records{};
+    // A disk that was replaced without a restart is not in the registration yet.
+    if (broker->log_dirs.size() > 1 && is_real_directory(asked.directory) &&
+        !contains(broker->log_dirs, asked.directory)) {
+        auto registration = change_of(*broker);
+        registration.log_dirs = broker->log_dirs;
+        registration.log_dirs.push_back(asked.directory);
+        records.emplace_back(std::move(registration));
+    }
+    return records;
 }
 
 bool leads_any(const Image& image, BrokerId broker) {

@@ -2,6 +2,7 @@
 
 #include "broker/log/disk_space.hpp"
 #include "broker/log/log_copy.hpp"
+#include "broker/log/upkeep.hpp"
 #include "broker/metadata/alter_partition.hpp"
 #include "common/base/text.hpp"
 
@@ -21,6 +22,13 @@ constexpr Duration kMoveHandoverTimeout = 2s;
 
 std::string parent_path(const std::string& path) {
     return path.substr(0, path.rfind('/'));
+}
+
+// Bad sectors would block the move until the scrub finds them. An only replica has no repair.
+void repair_if_unreadable(const PartitionPtr& partition, const LogCopy* copy) {
+    if (partition == nullptr || copy == nullptr || !copy->source_damage()) return;
+    if (partition->replica_count() > 1 && !partition->directory().offline_cause())
+        partition->note_damage(*copy->source_damage());
 }
 
 }  // namespace
@@ -139,6 +147,7 @@ Task<void> ReplicaMoves::run() {
                 move->obstacle = done.error();
                 move->retry_at = world_.now() + kFailedMovePause;
                 if (done.error().code() == ErrorCode::kBusy) continue;
+                repair_if_unreadable(table_.find(id), move->copy.get());
                 // The copy gives its space back.
                 move->copy.reset();
                 move->copied_bytes = 0;
@@ -173,9 +182,13 @@ Task<Status> ReplicaMoves::attempt(TopicPartition id, Move& move) {
         const auto turn = co_await turns_.take();
         if (!is_ready()) co_return fail(ErrorCode::kReplicaNotAvailable);
         Status moved = co_await table_.switch_directory(partition, *move.to, *move.copy);
-        if (!moved) move.retry_at = world_.now() + kMoveHandoverTimeout;
-        if (moved)
+        if (moved) {
             log_.info("replica moved", {{"partition", id.to_string()}, {"to", move.to->path()}});
+            // Otherwise the passes of both disks could miss the log.
+            move.to->upkeep().scrub().unfinished.try_emplace(id);
+        } else {
+            move.retry_at = world_.now() + kMoveHandoverTimeout;
+        }
         co_return moved;
     }
     co_return fail(

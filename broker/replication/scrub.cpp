@@ -55,7 +55,7 @@ Task<void> Scrub::keep_progress(Walk& walk) {
     Instant saved = world_.now();
     for (bool is_running = true; is_running;) {
         is_running = co_await tasks_.sleep(kScrubSaveInterval);
-        if (std::ranges::count(table_.store().online(), &walk.directory) == 0) continue;
+        if (walk.directory.offline_cause()) continue;
         const Duration interval = is_running ? kIdleSaveInterval : kScrubSaveInterval;
         if (!std::exchange(walk.has_moved, false) && world_.now() - saved < interval) continue;
         walk.size = walk.directory.size_bytes();
@@ -71,12 +71,13 @@ Task<void> Scrub::run(Walk& walk) {
     const Duration step = std::clamp<Duration>(config_.scrub_interval / 10, 1s, kScrubSaveInterval);
     Duration pause = progress.began ? step : std::min(kFirstPause, config_.scrub_interval);
     while (co_await tasks_.sleep(std::exchange(pause, step))) {
+        if (walk.directory.offline_cause()) continue;
         const bool is_due =
             !progress.began || world_.now() - *progress.began >= config_.scrub_interval;
         if (is_due && !progress.after) progress = {world_.now(), TopicPartition{}, {}};
-        if (progress.after) walk.size = walk.directory.size_bytes();
+        if (progress.after || !progress.unfinished.empty()) walk.size = walk.directory.size_bytes();
         co_await scrub_unfinished(walk);
-        while (progress.after && !tasks_.stopping()) {
+        while (progress.after && !tasks_.stopping() && !walk.directory.offline_cause()) {
             walk.has_moved = true;
             const auto next = table_.replicas().upper_bound(*progress.after);
             if (next == table_.replicas().end()) {
@@ -108,7 +109,8 @@ Task<void> Scrub::check_files() {
 }
 
 void Scrub::report(Partition& partition, const Error& damage, Partition::Fault fault) {
-    if (partition.damage()) return;
+    // Every read fails on an offline disk, which says nothing about its records.
+    if (partition.damage() || partition.directory().offline_cause()) return;
     ++found_;
     log_.error(
         "stored records are damaged", {{"partition", partition.id().to_string()}, {"cause", damage}}

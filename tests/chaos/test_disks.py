@@ -50,7 +50,8 @@ def test_disks_are_added_replaced_and_removed(cluster):
     assert "cluster disk replace 1" in run(cluster, "health", code=10)
     assert f'sealane_disk_offline{{log_dir="{second}"}} 1' in cluster.nodes[1].page("/metrics")[1]
     assert "is online" in run(cluster, "disk", "replace", 1, third, "--yes", code=1)
-    run(cluster, "disk", "replace", 1, f"{second}/", "--yes")
+    assert "Mount the new disk" in run(cluster, "disk", "replace", 1, second, "--yes", code=1)
+    run(cluster, "disk", "replace", 1, f"{second}/", "--yes", "--allow-shared-disk")
     wait_for("the new disk has its records", lambda: records_in(second) == RECORDS // 3, 60)
 
     run(cluster, "disk", "drain", 1, third)
@@ -58,6 +59,34 @@ def test_disks_are_added_replaced_and_removed(cluster):
     cluster.wait_whole()
     assert replica_counts(cluster) == [3, 3]
     assert records_in(first, second) == RECORDS
+
+    plan = cluster.directory / "plan.json"
+
+    def reassign(replicas, log_dirs, code=0):
+        entry = {"topic": "orders", "partition": 0, "replicas": replicas, "log_dirs": list(map(str, log_dirs))}
+        plan.write_text(json.dumps({"partitions": [entry]}))
+        return run(cluster, "reassign", "apply", plan, code=code)
+
+    def holders():
+        return [disk for disk in (first, second) if (disk / "orders-0").exists()]
+
+    [other] = {first, second} - set(holders())
+    [former] = holders()
+    reassign([2, 3], ["any", "any"])
+    assert "has no data directory" in reassign([2, 3, 1], ["any", "any", third], code=1)
+    reassign([2, 3, 1], ["any", "any", other])
+    assert holders() == [other]
+    reassign([2, 3, 1], ["any", "any", former])
+    assert holders() == [former]
+    run(cluster, "reassign", "apply", f"{plan}.before")
+    assert holders() == [other]
+
+    run(cluster, "config", "set", "--broker=1", "replica.alter.log.dirs.io.max.bytes.per.second=1")
+    assert "still moving between disks" in cluster.sealane("cluster", "reassign", "apply", str(plan), "--timeout=3s")[1]
+    assert "between the disks of broker 1" in run(cluster, "reassign", "status")
+    run(cluster, "reassign", "cancel")
+    assert "no reassignment" in run(cluster, "reassign", "status")
+    assert holders() == [other]
 
 
 def test_a_single_broker_serves_its_groups_after_a_drain(start_cluster):

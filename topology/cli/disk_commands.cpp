@@ -5,13 +5,13 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/kafka/messages/log_dirs.hpp"
 #include "topology/cli/cluster_command.hpp"
+#include "topology/cli/disk_requests.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/cli/reassignment_run.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/disk_moves.hpp"
 
 #include <algorithm>
-#include <filesystem>
 
 namespace sealane::topology {
 
@@ -19,25 +19,11 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kDiskRequestTimeout = 60s;
-
 struct DisksOfBroker {
     BrokerId broker = kNoBroker;
     std::vector<client::LogDirDescription> directories;
     std::string named = {};  // the directory of the command line, as the broker spells it
 };
-
-std::map<TopicPartition, std::int64_t> replicas_in_directory(
-    const client::LogDirDescription& directory, bool is_future = false
-) {
-    std::map<TopicPartition, std::int64_t> sizes;
-    for (const auto& topic : directory.topics) {
-        for (const auto& one : topic.partitions)
-            if (one.is_future_key == is_future)
-                sizes[{topic.name, one.partition_index}] = one.partition_size;
-    }
-    return sizes;
-}
 
 std::string state_of_directory(const client::LogDirDescription& directory) {
     if (directory.error_code != ErrorCode::kNone) return "offline";
@@ -72,61 +58,10 @@ Task<Result<DisksOfBroker>> read_named_disks(ClusterSession& session, Instant de
         );
     SEALANE_CO_TRY(disks.directories, co_await admin.log_dirs(disks.broker, deadline));
     if (arguments.size() == 1) co_return disks;
-    const auto normal = [](const std::filesystem::path& path) {
-        return (path / "").lexically_normal();
-    };
-    std::string known;
-    for (const auto& one : disks.directories) {
-        if (normal(one.log_dir) == normal(arguments.back())) disks.named = one.log_dir;
-        known += (known.empty() ? "" : ", ") + one.log_dir;
-    }
-    if (!disks.named.empty()) co_return disks;
-    co_return fail(
-        ErrorCode::kNotFound,
-        concat(
-            "broker ",
-            arguments.front(),
-            " has no data directory ",
-            arguments.back(),
-            "; it has ",
-            known
-        )
-    );
-}
-
-Task<Status> alter_log_dirs(
-    ClusterSession& session, BrokerId broker, kafka::AlterReplicaLogDirsRequest request
-) {
     SEALANE_CO_TRY(
-        const auto response,
-        co_await session.cluster.send_to(
-            broker,
-            client::Lane::kControl,
-            std::move(request),
-            session.context.world.now() + kDiskRequestTimeout
-        )
+        disks.named, spelling_of_directory(disks.broker, disks.directories, arguments.back())
     );
-    if (response.error_code != ErrorCode::kNone)
-        co_return fail(response.error_code, response.reason);
-    for (const auto& topic : response.results) {
-        for (const auto& one : topic.partitions) {
-            // A replica that has left the broker needs no move.
-            if (one.error_code == ErrorCode::kNone ||
-                one.error_code == ErrorCode::kReplicaNotAvailable)
-                continue;
-            co_return fail(
-                one.error_code,
-                concat(
-                    topic.topic_name,
-                    "-",
-                    one.partition_index.value,
-                    " is not moved: ",
-                    response.reason
-                )
-            );
-        }
-    }
-    co_return Status{};
+    co_return disks;
 }
 
 Task<Status> set_cordoned(ClusterSession& session, const DisksOfBroker& disks, bool is_cordoned) {
@@ -148,11 +83,8 @@ Task<Result<DisksOfBroker>> move_between_disks(
     ClusterSession& session, BrokerId broker, DiskMoves moves, Instant deadline
 ) {
     runtime::World& world = session.context.world;
-    kafka::AlterReplicaLogDirsRequest request;
-    for (const auto& [id, path] : moves)
-        request.dirs.push_back({path, {{id.topic, {id.partition}}}});
     if (!moves.empty())
-        SEALANE_CO_CHECK(co_await alter_log_dirs(session, broker, std::move(request)));
+        SEALANE_CO_CHECK(co_await alter_log_dirs(session, broker, request_for_moves(moves)));
     Progress progress(session.context.invocation.enabled("quiet"));
     for (;; co_await world.sleep(500ms)) {
         auto disks = co_await read_named_disks(session, world.now() + kDiskRequestTimeout);
@@ -328,6 +260,17 @@ Task<Result<OfflineReplicas>> read_offline_replicas(
             if (partition == nullptr) continue;
             if (partition->leader == kNoBroker || partition->leader == disks.broker) {
                 found.last_copies.push_back(partition->id);
+            } else if (!others.contains(partition->leader)) {
+                co_return fail(
+                    ErrorCode::kBrokerNotAvailable,
+                    concat(
+                        "broker ",
+                        partition->leader.value,
+                        " did not report its copy of ",
+                        partition->id.to_string(),
+                        ", so nothing was changed; rerun the command"
+                    )
+                );
             } else {
                 found.sizes[partition->id] = others[partition->leader].sizes[partition->id];
             }
@@ -360,13 +303,19 @@ Task<Result<ExitCode>> give_up_disk(ClusterSession& session, bool is_replaced) {
             )
         );
     }
-    if (!is_replaced) SEALANE_CO_CHECK(plan_disk_drain(offline.sizes, target_disks(disks)));
-    double bytes = 0;
-    for (const auto& [id, size] : offline.sizes) bytes += static_cast<double>(size);
+    kafka::AlterReplicaLogDirsRequest request;
+    if (!is_replaced) {
+        SEALANE_CO_TRY(const DiskMoves places, plan_disk_drain(offline.sizes, target_disks(disks)));
+        request = request_for_moves(places);
+    }
+    request.lost_dir = disks.named;
+    request.is_replaced = is_replaced;
+    request.may_share_disk = is_replaced && session.context.invocation.enabled("allow-shared-disk");
+    for (const auto& [id, size] : offline.sizes) request.lost_bytes += size;
     const std::string work = concat(
         offline.sizes.size(),
         " replica(s) with ",
-        bytes_text(bytes),
+        bytes_text(static_cast<double>(request.lost_bytes)),
         " from other brokers to ",
         is_replaced ? "the disk that is now mounted at " + disks.named
                     : std::string("the broker's other disks")
@@ -374,8 +323,7 @@ Task<Result<ExitCode>> give_up_disk(ClusterSession& session, bool is_replaced) {
     if (const auto refused =
             co_await confirm(session.context, "Give up the old disk, and copy " + work + "?"))
         co_return *refused;
-    SEALANE_CO_CHECK(co_await alter_log_dirs(session, disks.broker, {{}, disks.named, is_replaced})
-    );
+    SEALANE_CO_CHECK(co_await alter_log_dirs(session, disks.broker, std::move(request)));
     if (is_replaced && named_directory(disks).is_cordoned)
         SEALANE_CO_CHECK(co_await set_cordoned(session, disks, false));
     note("copying " + work + "; watch it with: " + session.line_of({"cluster health"}));
@@ -416,7 +364,7 @@ std::vector<CommandSpec> disk_commands() {
             .summary = "Rebuild an offline data directory on the empty disk that is mounted there",
             .details = "With --force, partitions whose only current copy was on the old disk lose "
                        "records.",
-            .flags = {"yes", "force"},
+            .flags = {"yes", "force", "allow-shared-disk"},
             .arguments_min = 2,
             .arguments_max = 2,
             .body = [](ClusterSession& session) { return give_up_disk(session, true); },

@@ -120,6 +120,11 @@ DEFINE_bool(
     false,
     "first delete the target's copies of topics that the source has deleted or recreated"
 );
+DEFINE_bool(
+    allow_shared_disk,
+    false,
+    "accept a directory on the root file system, or on the disk of another data directory"
+);
 DEFINE_bool(force, false, "proceed even though records may be lost or duplicated");
 DEFINE_bool(
     other_side_is_off,
@@ -291,6 +296,7 @@ constexpr std::array kNames = {
     "purge",
     "yes",
     "force",
+    "allow_shared_disk",
     "down",
     "other_side_is_off",
     "was_waived",

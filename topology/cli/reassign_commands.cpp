@@ -1,8 +1,10 @@
 // sealane cluster reassign plan, apply, status, cancel; sealane cluster drain.
 
+#include "common/base/text.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/reassignment_disks.hpp"
 #include "topology/cli/reassignment_file.hpp"
 #include "topology/cli/reassignment_run.hpp"
 #include "topology/cli/topology_source.hpp"
@@ -125,32 +127,44 @@ Task<Result<ExitCode>> apply(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& file = invocation.arguments.front();
     SEALANE_CO_TRY(const std::string text, read_text_file(file));
-    SEALANE_CO_TRY(const Assignment assignment, parse_reassignment(text, file));
+    SEALANE_CO_TRY(const ReassignmentDocument wanted, parse_reassignment(text, file));
     SEALANE_CO_TRY(
         const ClusterState state,
         co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
-    SEALANE_CO_TRY(const ReassignmentPlan moves, check_assignment(state, assignment));
+    SEALANE_CO_TRY(const ReassignmentPlan moves, check_assignment(state, wanted.replicas));
+    SEALANE_CO_TRY(
+        const DirectoryChanges disks, co_await read_directory_changes(session, wanted.directories)
+    );
     Progress progress(invocation.enabled("quiet"));
-    const std::set<TopicPartition> moving = being_reassigned(state, assignment);
-    if (moves.empty() && moving.empty()) {
+    const Instant deadline = patient_deadline(session);
+    const std::set<TopicPartition> moving = being_reassigned(state, wanted.replicas);
+    std::set<TopicPartition> changed = disks.partitions();
+    for (const ReplicaMove& move : moves) changed.insert(move.partition);
+    if (changed.empty() && moving.empty()) {
         progress.done(session.name + " already matches the plan: nothing to move");
         co_return ExitCode::kOk;
     }
-    if (moves.empty()) {
-        SEALANE_CO_CHECK(co_await await_moves(session, moving, progress, patient_deadline(session))
-        );
-        progress.done(
-            "moved " + std::to_string(moving.size()) + " partition(s) of " + session.name
-        );
-        co_return ExitCode::kOk;
+    // The way back is written before the first step. A rerun that only watches keeps it.
+    if (!moves.empty() || (moving.empty() && disks.unrequested == disks.to)) {
+        ReassignmentPlan back = moves;
+        std::set<TopicPartition> staying = changed;
+        for (const ReplicaMove& move : moves) staying.erase(move.partition);
+        for (const auto& [id, replicas] : wanted.replicas)
+            if (staying.contains(id)) back.push_back({id, replicas, replicas});
+        const std::string before = file + ".before";
+        SEALANE_CO_CHECK(write_file(before, reassignment_json(back, PlanSide::kFrom, disks.from)));
+        progress.done("the current assignment is saved in " + before);
     }
-    // The way back, written before the first step.
-    const std::string before = file + ".before";
-    SEALANE_CO_CHECK(write_file(before, reassignment_json(moves, PlanSide::kFrom)));
-    progress.done("the current assignment is saved in " + before);
-    SEALANE_CO_CHECK(co_await carry_out(session, moves, progress, patient_deadline(session)));
-    progress.done("moved " + std::to_string(moves.size()) + " partition(s) of " + session.name);
+    SEALANE_CO_CHECK(co_await request_directories(session, disks.unrequested));
+    if (moves.empty()) {
+        changed.insert(moving.begin(), moving.end());
+        SEALANE_CO_CHECK(co_await await_moves(session, moving, progress, deadline));
+    } else {
+        SEALANE_CO_CHECK(co_await carry_out(session, moves, progress, deadline));
+    }
+    SEALANE_CO_CHECK(co_await await_directories(session, disks.to, progress, deadline));
+    progress.done("moved " + std::to_string(changed.size()) + " partition(s) of " + session.name);
     co_return ExitCode::kOk;
 }
 
@@ -212,12 +226,17 @@ Task<Result<ExitCode>> reassign_status(ClusterSession& session) {
             {"percent", percent.value_or(-1)}
         });
     }
+    SEALANE_CO_TRY(const ReplicaDirectories on_disks, co_await read_moving_replicas(session));
+    for (const auto& [broker, moves] : on_disks)
+        note(concat(
+            moves.size(), " replica(s) are moving between the disks of broker ", broker.value
+        ));
     if (session.context.invocation.json()) {
         print_json(
             boost::json::object{{"cluster", session.name}, {"reassignments", std::move(rows)}}
         );
     } else if (table.empty()) {
-        note("no reassignment is in progress in " + session.name);
+        if (on_disks.empty()) note("no reassignment is in progress in " + session.name);
     } else {
         print(table.text());
     }
@@ -229,8 +248,14 @@ Task<Result<ExitCode>> cancel(ClusterSession& session) {
     SEALANE_CO_TRY(const auto ongoing, co_await admin.reassignments(session.deadline));
     std::vector<client::PartitionTarget> targets;
     for (const auto& one : ongoing) targets.push_back({one.partition, std::nullopt});
+    SEALANE_CO_TRY(const ReplicaDirectories on_disks, co_await read_moving_replicas(session));
+    SEALANE_CO_CHECK(co_await request_directories(session, on_disks));
+    for (const auto& [broker, moves] : on_disks)
+        note(concat(
+            "cancelled ", moves.size(), " move(s) between the disks of broker ", broker.value
+        ));
     if (targets.empty()) {
-        note("no reassignment is in progress in " + session.name);
+        if (on_disks.empty()) note("no reassignment is in progress in " + session.name);
         co_return ExitCode::kOk;
     }
     SEALANE_CO_TRY(
@@ -327,7 +352,8 @@ std::vector<CommandSpec> reassign_commands() {
             .summary = "Run a reassignment plan and show its progress",
             .details = "The current assignment is saved in FILE.before; apply that file to roll "
                        "back. The reassignment\n"
-                       "continues if this command is interrupted. Rerun the command to watch it.",
+                       "continues if this command is interrupted. Rerun the command to watch it.\n"
+                       "log_dirs in the plan chooses each replica's disk.",
             .arguments_min = 1,
             .arguments_max = 1,
             .body = apply,
@@ -340,6 +366,7 @@ std::vector<CommandSpec> reassign_commands() {
         cluster_command({
             .words = "reassign cancel",
             .summary = "Cancel all reassignments in progress, restoring the previous replicas",
+            .details = "This also cancels the moves between the disks of each running broker.",
             .body = cancel,
         }),
         cluster_command({

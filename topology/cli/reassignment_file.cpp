@@ -4,6 +4,8 @@
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
@@ -42,24 +44,58 @@ Result<std::pair<TopicPartition, std::vector<BrokerId>>> parse_entry(
     return read;
 }
 
+Status parse_log_dirs(
+    const json::value* listed,
+    const Assignment::value_type& entry,
+    const std::string& where,
+    ReplicaDirectories& directories
+) {
+    if (listed == nullptr || listed->is_null()) return {};
+    const auto& [id, replicas] = entry;
+    const json::array* paths = listed->if_array();
+    if (paths == nullptr || paths->size() != replicas.size() ||
+        !std::ranges::all_of(*paths, &json::value::is_string)) {
+        // Editing the replicas of a generated plan often leaves too few or too many "any".
+        if (paths != nullptr &&
+            std::ranges::all_of(*paths, [](const json::value& one) { return one == "any"; }))
+            return {};
+        return fail(
+            ErrorCode::kBadConfig,
+            where + ": 'log_dirs' must list a path or \"any\" for each replica"
+        );
+    }
+    for (std::size_t i = 0; i < replicas.size(); ++i)
+        if ((*paths)[i] != "any")
+            directories[replicas[i]][id] = std::string((*paths)[i].get_string());
+    return {};
+}
+
 }  // namespace
 
-json::value reassignment_json(const ReassignmentPlan& plan, PlanSide side) {
+json::value reassignment_json(
+    const ReassignmentPlan& plan, PlanSide side, const ReplicaDirectories& directories
+) {
     json::array partitions;
     for (const ReplicaMove& move : plan) {
         json::array replicas;
-        for (const BrokerId id : side == PlanSide::kTo ? move.to : move.from)
+        json::array paths;
+        for (const BrokerId id : side == PlanSide::kTo ? move.to : move.from) {
             replicas.push_back(id.value);
+            const bool is_named =
+                directories.contains(id) && directories.at(id).contains(move.partition);
+            paths.emplace_back(is_named ? directories.at(id).at(move.partition) : "any");
+        }
         partitions.push_back(json::object{
             {"topic", move.partition.topic},
             {"partition", move.partition.partition.value},
             {"replicas", std::move(replicas)}
         });
+        if (!directories.empty()) partitions.back().get_object()["log_dirs"] = std::move(paths);
     }
     return json::object{{"version", 1}, {"partitions", std::move(partitions)}};
 }
 
-Result<Assignment> parse_reassignment(const std::string& text, const std::string& file) {
+Result<ReassignmentDocument> parse_reassignment(const std::string& text, const std::string& file) {
     boost::system::error_code broken;
     const json::value document = json::parse(text, broken);
     if (broken)
@@ -76,13 +112,17 @@ Result<Assignment> parse_reassignment(const std::string& text, const std::string
         version != nullptr && *version != 1) {
         return fail(ErrorCode::kBadConfig, file + ": only version 1 is known");
     }
-    Assignment assignment;
+    ReassignmentDocument plan;
     for (const json::value& entry : partitions->get_array()) {
-        const std::string where = file + ", partition entry " + std::to_string(assignment.size());
+        const std::string where =
+            file + ", partition entry " + std::to_string(plan.replicas.size());
         SEALANE_TRY(auto read, parse_entry(entry, where));
-        assignment.push_back(std::move(read));
+        SEALANE_CHECK(parse_log_dirs(
+            entry.get_object().if_contains("log_dirs"), read, where, plan.directories
+        ));
+        plan.replicas.push_back(std::move(read));
     }
-    return assignment;
+    return plan;
 }
 
 }  // namespace sealane::topology

@@ -291,7 +291,8 @@ Task<std::map<BrokerId, BrokerDisk>> read_disks(
         if (!directories) continue;
         BrokerDisk& disk = disks[broker.id];
         for (const auto& directory : *directories) {
-            if (directory.usable_bytes >= 0)
+            const bool is_avoided = directory.is_cordoned && directories->size() > 1;
+            if (directory.usable_bytes >= 0 && !is_avoided)
                 disk.free_bytes =
                     std::max<std::int64_t>(0, disk.free_bytes) + directory.usable_bytes;
             for (const auto& topic : directory.topics) {

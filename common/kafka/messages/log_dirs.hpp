@@ -43,14 +43,21 @@ struct AlterReplicaLogDirsRequest {
 
     std::vector<AlterReplicaLogDir> dirs;
     // Sealane's own: an offline directory whose replicas are given up and copied again.
+    // Unless it is replaced, `dirs` then says where they are created.
     std::string lost_dir = {};
     // That directory is on a new, empty disk now.
     bool is_replaced = false;
+    // The size of its replicas on the other brokers, for which the new disk must have space.
+    std::int64_t lost_bytes = 0;
+    // The new disk may be the root file system, or that of another data directory.
+    bool may_share_disk = false;
 
     static void fields(auto& io, auto& m) {
         io.field("Dirs", m.dirs, Since{0});
         io.field("LostDir", m.lost_dir, Since{2}, Tagged{kPrivateTag + 110});
         io.field("IsReplaced", m.is_replaced, Since{2}, Tagged{kPrivateTag + 111});
+        io.field("LostBytes", m.lost_bytes, Since{2}, Tagged{kPrivateTag + 112});
+        io.field("MayShareDisk", m.may_share_disk, Since{2}, Tagged{kPrivateTag + 113});
     }
     friend bool operator==(const AlterReplicaLogDirsRequest&, const AlterReplicaLogDirsRequest&) =
         default;

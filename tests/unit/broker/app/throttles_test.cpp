@@ -1,5 +1,7 @@
 // Throttles and quotas slow down what they are set for, and stop nothing.
 
+#include "broker/replication/catch_up_throttle.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 #include "tests/unit/broker/app/operated_cluster.hpp"
@@ -89,6 +91,36 @@ TEST_P(Throttles, WithoutAListTheRateBoundsAReplacedBroker) {
     wait_serving(2);
     expect_rate_for("orders", 10);
     EXPECT_TRUE(run_until([&] { return in_sync("orders") == 3; }));
+}
+
+TEST_P(Throttles, TheRateBoundsTheRebuildOfOneDiskOrOfAll) {
+    make(3);
+    nodes_[2]->config.disks.log_dirs = {"/data", "/a"};
+    nodes_[2]->config.disks.cordoned = {"/data"};
+    simulation::Disk& second = nodes_[2]->disk.mount("/a");
+    start_nodes();
+    create("orders", {{1, 2, 3}});
+    write("orders", kBacklog, kBatchBytes);
+    set_rate(kThrottleRate);
+    for (const bool loses_all : {true, false}) {
+        SCOPED_TRACE(loses_all);
+        kill(2);
+        second.wipe();
+        if (loses_all) nodes_[2]->disk.wipe();
+        start(2);
+        wait_serving(2);
+        if (!loses_all) {
+            pass(1s);
+            ASSERT_EQ(ask(2, kafka::AlterReplicaLogDirsRequest{{}, "/a", true}).reason, "");
+        }
+        expect_rate_for("orders", 10);
+        ASSERT_TRUE(run_until([&] { return in_sync("orders") == 3; }));
+        pass(1s);
+        const auto image = services(0).metadata.image();
+        EXPECT_FALSE(
+            is_follower_throttled(*image, *image->topic("orders"), PartitionId(0), BrokerId(3))
+        );
+    }
 }
 
 INSTANTIATE_TEST_SUITE_P(EitherSide, Throttles, testing::Values("leader", "follower"));

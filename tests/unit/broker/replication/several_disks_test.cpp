@@ -1,5 +1,6 @@
 // Brokers with three disks. The first one also has the metadata.
 
+#include "broker/log/upkeep.hpp"
 #include "common/kafka/messages/log_dirs.hpp"
 #include "tests/unit/broker/replication/one_topic_cluster.hpp"
 
@@ -66,6 +67,11 @@ class SeveralDisks : public OneTopicCluster {
         start(0);
         wait_serving(0);
     }
+    std::shared_ptr<simulation::Inode> first_segment(const std::string& path) {
+        return disk(path)
+            .open(path + "/orders-0/00000000000000000000.log", runtime::OpenMode::kRead)
+            .value_or(nullptr);
+    }
     DisksConfig& config() { return nodes_[0]->config.disks; }
 };
 
@@ -109,6 +115,108 @@ TEST_F(SeveralDisks, TheOnlyReplicaSurvivesAPowerCutAtEveryStepOfAMove) {
     EXPECT_EQ(produce(0), ErrorCode::kNone);
 }
 
+TEST_F(SeveralDisks, AMoveKeepsItsOriginalIfTheCopyReadsBackDifferently) {
+    start_with_disks(1);
+    const auto intact = first_segment("/a")->bytes();
+    ASSERT_EQ(move_to("/b"), ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] {
+        const auto copy = first_segment("/b/future");
+        return copy != nullptr && !copy->bytes().empty();
+    }));
+    first_segment("/b/future")->flip_bit(intact.size() - 1);
+    simulator_.run_for(5s);
+    EXPECT_THAT(reported(), HasSubstr("does not read back"));
+    ASSERT_TRUE(run_until([&] { return is_only_in("/b"); }));
+    EXPECT_TRUE(first_segment("/b")->bytes() == intact);
+}
+
+TEST_F(SeveralDisks, AReplicaWithBadSectorsIsRepairedAndMoved) {
+    start_with_disks(3);
+    const auto intact = first_segment("/a")->bytes();
+    first_segment("/a")->make_unreadable();
+    ASSERT_EQ(move_to("/b"), ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] { return is_only_in("/b") && in_sync() == 3; })) << reported();
+    EXPECT_TRUE(first_segment("/b")->bytes() == intact);
+}
+
+TEST_F(SeveralDisks, TheScrubCompletesNoPassOnAnOfflineDiskAndResumesAfterwards) {
+    start_with_disks(3);
+    stop(0);
+    nodes_[0]->config.cluster.scrub_interval = 5s;
+    start_first();
+    const auto intact = first_segment("/a")->bytes();
+    disk("/a").faults.hangs = true;
+    simulator_.run_for(40s);
+    const auto& directories = services(0).partitions.store().all();
+    EXPECT_GE(directories[1]->upkeep().age(UpkeepTask::kScrub), 40s);
+    EXPECT_LT(directories[2]->upkeep().age(UpkeepTask::kScrub), 10s);
+    first_segment("/a")->flip_bit(intact.size() - 1);
+    disk("/a").faults.hangs = false;
+    EXPECT_TRUE(run_until([&] {
+        return first_segment("/a") && first_segment("/a")->bytes() == intact && in_sync() == 3;
+    }));
+}
+
+TEST_F(SeveralDisks, OlderVersionsAreLockedOutUntilOneDirectoryIsLeft) {
+    const auto admits_older = [&](const std::string& path) {
+        return BufferSlice::copy_of(ByteView(disk(path).find(path + "/meta.properties")->bytes()))
+            .text()
+            .starts_with("version=1\n");
+    };
+    start_with_disks(1);
+    stop(0);
+    for (const char* path : {"/data", "/a", "/b"}) EXPECT_FALSE(admits_older(path)) << path;
+    for (const bool is_drained : {false, true}) {
+        config().log_dirs = {"/data", "/a"};
+        start_first();
+        if (is_drained) {
+            ASSERT_EQ(move_to("/data"), ErrorCode::kNone);
+        }
+        simulator_.run_for(5s);
+        stop(0);
+        config().log_dirs = {"/data"};
+        start_first();
+        simulator_.run_for(1s);
+        stop(0);
+        EXPECT_EQ(admits_older("/data"), is_drained);
+    }
+}
+
+TEST_F(SeveralDisks, TwoNewDisksShareTheReplicasOfTwoLostOnes) {
+    start_with_disks(3);
+    administer([](client::Admin& admin, Instant deadline) {
+        client::NewTopic topic;
+        topic.name = "more";
+        topic.partitions = 6;
+        topic.replication = 3;
+        return admin.create_topic(topic, deadline);
+    });
+    // At the second start, the metadata no longer say which disk had a replica.
+    for (int starts = 0; starts < 2; ++starts) {
+        simulator_.run_for(2s);
+        stop(0);
+        for (const char* path : {"/a", "/b"}) disk(path).wipe();
+        start_first();
+    }
+    for (const char* path : {"/a", "/b"}) ASSERT_EQ(give_up(path, true), "");
+    EXPECT_EQ(services(0).partitions.store().all()[1]->log_count(), 3U);
+    EXPECT_EQ(services(0).partitions.store().all()[2]->log_count(), 2U);
+}
+
+TEST_F(SeveralDisks, AnAbandonedReplicaIsRebuiltWhereItsSpaceWasChecked) {
+    start_with_disks(3);
+    disk("/a").faults.write_fails = true;
+    ASSERT_TRUE(run_until([&] { return in_sync() == 2; }));
+    ASSERT_EQ(
+        ask_first(kafka::AlterReplicaLogDirsRequest{{{"/data", {{kTopic, {PartitionId(0)}}}}}, "/a"}
+        )
+            .reason,
+        ""
+    );
+    ASSERT_TRUE(run_until([&] { return in_sync() == 3; }));
+    EXPECT_TRUE(exists("/data/orders-0"));
+}
+
 TEST_F(SeveralDisks, AThrottledMoveIsListedAndCanBeCancelled) {
     start_with_disks(1);
     stop(0);
@@ -140,7 +248,14 @@ TEST_F(SeveralDisks, AHungDiskGoesOfflineAndIsReplacedWithoutARestart) {
     disk("/a").faults = {};
     simulator_.run_for(200ms);
     disk("/a").wipe();
-    EXPECT_EQ(give_up("/a", true), "");
+    disk("/a").faults.capacity = 1U << 30U;
+    EXPECT_THAT(
+        ask_first(kafka::AlterReplicaLogDirsRequest{{}, "/a", true, 2'000'000'000}).reason,
+        HasSubstr("Mount a larger disk")
+    );
+    EXPECT_EQ(
+        ask_first(kafka::AlterReplicaLogDirsRequest{{}, "/a", true, 1'000'000'000}).reason, ""
+    );
     EXPECT_TRUE(run_until([&] { return in_sync() == 3 && is_only_in("/a"); }));
     EXPECT_EQ(reported(), "");
 }
@@ -229,6 +344,7 @@ TEST_F(SeveralDisks, ABrokerWithOneDirectoryKeepsItsMetadataWhenItGetsMore) {
     config().metadata_log_dir = "/meta";
     start_first();
     EXPECT_FALSE(exists("/meta"));
+    EXPECT_EQ(services(0).partitions.directory().upkeep().directory(), "/data");
     ASSERT_EQ(move_to("/a"), ErrorCode::kNone);
     ASSERT_TRUE(run_until([&] { return is_only_in("/a"); }));
     EXPECT_EQ(replica(0)->high_watermark(), Offset(1));

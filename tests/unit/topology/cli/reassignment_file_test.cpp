@@ -24,19 +24,25 @@ TEST(ReassignmentFile, IsWhatKafkasToolReads) {
     const auto back =
         parse_reassignment(boost::json::serialize(reassignment_json(plan, PlanSide::kFrom)), "p");
     ASSERT_TRUE(back);
-    ASSERT_EQ(back->size(), 2U);
-    EXPECT_EQ(back->at(0).first, plan[0].partition);
-    EXPECT_EQ(back->at(0).second, plan[0].from);
+    ASSERT_EQ(back->replicas.size(), 2U);
+    EXPECT_EQ(back->replicas.at(0).first, plan[0].partition);
+    EXPECT_EQ(back->replicas.at(0).second, plan[0].from);
 }
 
 TEST(ReassignmentFile, ReadsWhatKafkasToolWrites) {
     const auto read = parse_reassignment(
         R"({"version":1,"partitions":[{"topic":"foo","partition":2,"replicas":[5,6],)"
-        R"("log_dirs":["any","any"]}]})",
+        R"("log_dirs":["any","/b"]}]})",
         "plan.json"
     );
     ASSERT_TRUE(read) << read.error().to_string();
-    EXPECT_EQ(read->front().second, (std::vector{BrokerId(5), BrokerId(6)}));
+    EXPECT_EQ(read->replicas.front().second, (std::vector{BrokerId(5), BrokerId(6)}));
+    ReplicaDirectories expected;
+    expected[BrokerId(6)][{"foo", PartitionId(2)}] = "/b";
+    EXPECT_TRUE(read->directories == expected);
+    const std::string entry = R"({"partitions":[{"topic":"t","partition":0,"replicas":[1,2],)";
+    EXPECT_EQ(refusal(entry + R"("log_dirs":["any"]}]})"), "accepted");
+    EXPECT_TRUE(refusal(entry + R"("log_dirs":["/b"]}]})").contains("for each replica"));
 }
 
 TEST(ReassignmentFile, SaysWhatIsWrongAndWhere) {
