@@ -93,6 +93,16 @@ Status check_writable(LogDirectory& directory) {
     );
 }
 
+// With one directory, a condition concerns the whole broker.
+void name_replicas(
+    NodeHealth::Condition& condition, const LogDirectory& directory, PartitionTable& table
+) {
+    if (!table.store().has_several()) return;
+    for (const auto& [id, replica] : table.replicas())
+        if (replica.directory == &directory)
+            condition.partitions.push_back({id.topic, id.partition});
+}
+
 // A recovery leaves one voter, and the quorum does not miss the others.
 void add_few_voters(std::vector<NodeHealth::Condition>& conditions, const Services& services) {
     const auto& cluster = services.config.cluster;
@@ -204,7 +214,8 @@ Status NodeHealth::check_replicas() const {
 
 Status NodeHealth::check_disk() const {
     for (LogDirectory* directory : services_.partitions.store().online())
-        SEALANE_CHECK(check_writable(*directory));
+        if (services_.partitions.store().is_in_use(*directory))
+            SEALANE_CHECK(check_writable(*directory));
     return {};
 }
 
@@ -290,15 +301,18 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
 void NodeHealth::add_disk_conditions(std::vector<Condition>& conditions) const {
     for (LogDirectory* directory : services_.partitions.store().online()) {
         const DiskSpace& disk = directory->disk();
-        if (const Status writable = check_writable(*directory); !writable) {
+        const Status writable = check_writable(*directory);
+        if (writable && !disk.budget().is_filling()) continue;
+        if (!writable && services_.partitions.store().is_in_use(*directory)) {
             const bool read_only = disk.budget().state() == DiskState::kReadOnly;
             conditions.push_back(condition_of(
                 read_only ? kafka::condition::kDiskReadOnly : kafka::condition::kDiskFull,
                 writable.error().detail()
             ));
-        } else if (disk.budget().is_filling()) {
+        } else {
             conditions.push_back(condition_of(kafka::condition::kDiskFilling, disk.describe()));
         }
+        name_replicas(conditions.back(), *directory, services_.partitions);
     }
 }
 

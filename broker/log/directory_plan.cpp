@@ -56,11 +56,15 @@ void note_absent_directory(FoundDirectories& found, const KnownDirectory& known)
                 "it is empty, so its disk is not mounted or is a new one"
             );
     } else if (!known.id.is_zero()) {
+        const char* const cause = place == found.end()
+                                      ? "its disk is no longer in log.dirs"
+                                      : "another disk of this broker is mounted in its place, such "
+                                        "as the one that it replaced";
         found.push_back(
             {.path = known.path,
              .takes_replicas = false,
              .id = known.id,
-             .failure = Error(ErrorCode::kLogDirNotFound, "its disk is no longer in log.dirs")}
+             .failure = Error(ErrorCode::kLogDirNotFound, cause)}
         );
     }
 }

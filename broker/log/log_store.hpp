@@ -32,6 +32,10 @@ class LogStore : public runtime::MetricSource {
     [[nodiscard]] std::vector<LogDirectory*> online() const;
     // Whether the broker has had more than one directory since its start.
     [[nodiscard]] bool has_several() const { return owned_.size() > 1; }
+    // Whether it has replicas or the metadata. If it has neither, a full disk refuses nothing.
+    [[nodiscard]] bool is_in_use(const LogDirectory& directory) const {
+        return index_of(directory) == 0 || directory.log_count() > 0 || !directory.failed().empty();
+    }
     // A number that stays the same while the broker runs.
     [[nodiscard]] std::size_t index_of(const LogDirectory& directory) const;
     // These two return null if no online directory matches.

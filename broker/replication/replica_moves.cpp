@@ -162,9 +162,14 @@ Task<Status> ReplicaMoves::attempt(TopicPartition id, Move& move) {
     const auto is_ready = [&] {
         return partition != nullptr && table_.is_settled(*partition) && is_wanted(id, move);
     };
+    if (const Error* fault = table_.fault(id))
+        co_return fail(
+            ErrorCode::kKafkaStorageError, "its log needs a repair first: " + fault->detail()
+        );
     if (!is_ready()) co_return fail(ErrorCode::kReplicaNotAvailable);
     if (move.copy == nullptr) {
         if (move.obstacle) SEALANE_CO_CHECK(check_space(*partition, *move.to));
+        move.obstacle.reset();
         move.copy = std::make_shared<LogCopy>(
             world_, partition->log().directory(), move.to->future_path(id)
         );

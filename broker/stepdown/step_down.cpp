@@ -184,8 +184,8 @@ kafka::NodeStatus StepDown::own_status() const {
     status.disk_latency_ms = to_ms(disk_.latency(now));
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);
     status.disk_full =
-        std::ranges::any_of(services_.partitions.store().online(), [](LogDirectory* one) {
-            return one->fullness().is_full;
+        std::ranges::any_of(services_.partitions.store().online(), [this](LogDirectory* one) {
+            return one->fullness().is_full && services_.partitions.store().is_in_use(*one);
         });
     status.offline_logs = offline_logs_;
     status.clock_ms = world_.wall().ms;

@@ -111,6 +111,9 @@ def test_the_last_copies_are_given_up_only_by_force(start_cluster):
     cluster.nodes[1].stop()
     shutil.rmtree(second)
     cluster.nodes[1].start()
+    assert "unavailable: 3 partitions" in run(cluster, "health", code=10)
+    code, described = cluster.sealane("topic", "describe", "orders", "--timeout=4s")
+    assert code != 0 and described.count("?") == 2 * 3, described
     assert "only current copy of 3 partition(s)" in run(cluster, "disk", "abandon", 1, second, "--yes", code=1)
     run(cluster, "disk", "abandon", 1, second, "--yes", "--force")
     assert replica_counts(cluster) == [PARTITIONS, None]

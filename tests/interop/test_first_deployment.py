@@ -44,6 +44,22 @@ def test_only_a_packaged_broker_without_topics_is_replaced(reader):
     assert len(list(in_place.directory.parent.glob("broker.unused-*/meta.properties"))) == 1
 
 
+def test_a_disk_leaves_the_file_only_after_its_drain(reader):
+    first = reader.install_package("a").directory
+    second = first.parent / "second"
+    cluster, apply = cluster_on("east", "a"), "sealane topology apply --yes"
+
+    def save_with(*disks):
+        cluster["brokers"][0]["data_dir"] = list(map(str, disks))
+        save_topology(reader, cluster)
+
+    save_with(first, second)
+    reader.do(f"{apply} && sealane topic create orders --partitions=2 --cluster=east && seq 100 | sealane topic produce orders --cluster=east")
+    save_with(first)
+    reader.do(re.search(r"First run: (.*--cluster=east)", expect_exit(reader, apply, 78, "still has replicas"))[1])
+    reader.do(f"{apply} && sealane topic consume orders --cluster=east --exit | sort -n | cmp - <(seq 100)")
+
+
 def test_the_advice_for_keeping_a_packaged_brokers_topics_works(reader):
     used = reader.install_package("b")
     reader.do(f"sealane topic create trial -b {used.address} && seq 100 | sealane topic produce trial -b {used.address}")

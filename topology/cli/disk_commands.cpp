@@ -98,7 +98,9 @@ Task<Result<DisksOfBroker>> move_between_disks(
             if (!moves.empty()) progress.done("no replica is moving");
             co_return disks;
         }
-        const std::string text = concat(left, " replica(s) are still moving");
+        const std::string text = concat(
+            left, " replica(s) are still moving", co_await obstacle_of_moves(session, broker)
+        );
         const bool is_interrupted = session.context.interrupted();
         if (is_interrupted || world.now() >= deadline) {
             co_return fail(

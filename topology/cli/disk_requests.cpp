@@ -1,6 +1,7 @@
 #include "topology/cli/disk_requests.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 
 #include <filesystem>
 
@@ -79,6 +80,15 @@ Task<Status> alter_log_dirs(
         }
     }
     co_return Status{};
+}
+
+Task<std::string> obstacle_of_moves(ClusterSession& session, BrokerId broker) {
+    client::ClusterAdmin admin(session.cluster);
+    const auto conditions = co_await admin.conditions(broker, session.context.world.now() + 3s);
+    if (!conditions) co_return "";
+    for (const client::BrokerCondition& one : *conditions)
+        if (one.kind == kafka::condition::kDiskMoveBlocked) co_return " (" + one.message + ")";
+    co_return "";
 }
 
 }  // namespace sealane::topology

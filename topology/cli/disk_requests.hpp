@@ -25,5 +25,9 @@ inline constexpr Duration kDiskRequestTimeout = 60s;
 [[nodiscard]] runtime::Task<Status> alter_log_dirs(
     ClusterSession& session, BrokerId broker, kafka::AlterReplicaLogDirsRequest request
 );
+// Returns " (REASON)" if the broker reports a move that is blocked, and is empty otherwise.
+[[nodiscard]] runtime::Task<std::string> obstacle_of_moves(
+    ClusterSession& session, BrokerId broker
+);
 
 }  // namespace sealane::topology

@@ -120,8 +120,11 @@ Task<Status> await_directories(
         }
         // A broker that has restarted has forgotten the directories of the replicas that it lacked.
         SEALANE_CO_CHECK(co_await request_directories(session, left.unrequested));
-        const std::string text =
-            concat(left.partitions().size(), " partition(s) are still moving between disks");
+        const std::string text = concat(
+            left.partitions().size(),
+            " partition(s) are still moving between disks",
+            co_await obstacle_of_moves(session, left.to.begin()->first)
+        );
         const bool is_interrupted = session.context.interrupted();
         if (is_interrupted || world.now() >= deadline)
             co_return fail(

@@ -96,8 +96,11 @@ Task<std::map<TopicPartition, Result<Extent>>> extents(
         first.emplace(partition, client::StartAt::earliest());
         last.emplace(partition, client::StartAt::latest());
     }
-    const auto starts =
-        co_await client::list_offsets(session.cluster, first, false, session.deadline);
+    // An unavailable partition must leave time for the ends of the others.
+    const Instant now = session.context.world.now();
+    const auto starts = co_await client::list_offsets(
+        session.cluster, first, false, now + (session.deadline - now) * 3 / 4
+    );
     const auto ends = co_await client::list_offsets(session.cluster, last, false, session.deadline);
     std::map<TopicPartition, Result<Extent>> all;
     for (const auto& [partition, start] : starts) {
@@ -179,25 +182,32 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
     client::Admin admin(session.cluster);
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(name, session.deadline));
-    const auto ranges = co_await extents(session, partitions_of({topic}));
     SEALANE_CO_TRY(
         const auto configs,
         co_await admin.describe_configs(
             {client::ConfigResource::Type::kTopic, name}, session.deadline
         )
     );
+    // An unavailable partition uses up the timeout, so the offsets are read last.
+    const auto ranges = co_await extents(session, partitions_of({topic}));
+    std::string unknown;
+    std::optional<Error> cause;
     Table table({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC", "START", "END"});
     boost::json::array rows;
     for (const auto& partition : topic.partitions) {
-        SEALANE_CO_TRY(const Extent range, Result<Extent>(ranges.at({name, partition.id})));
+        const Result<Extent>& range = ranges.at({name, partition.id});
+        if (!range) {
+            unknown += (cause ? ", " : "") + std::to_string(partition.id.value);
+            cause = range.error();
+        }
         table.row(
             {std::to_string(partition.id.value),
              std::to_string(partition.leader.value),
              std::to_string(partition.leader_epoch.value),
              id_list(partition.replicas),
              id_list(partition.in_sync),
-             count_text(range.start.value),
-             count_text(range.end.value)}
+             range ? count_text(range->start.value) : "?",
+             range ? count_text(range->end.value) : "?"}
         );
         rows.push_back(boost::json::object{
             {"partition", partition.id.value},
@@ -205,8 +215,8 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
             {"leader_epoch", partition.leader_epoch.value},
             {"replicas", broker_ids_json(partition.replicas)},
             {"in_sync", broker_ids_json(partition.in_sync)},
-            {"start", range.start.value},
-            {"end", range.end.value},
+            {"start", range ? boost::json::value(range->start.value) : boost::json::value()},
+            {"end", range ? boost::json::value(range->end.value) : boost::json::value()},
         });
     }
     boost::json::object changed;
@@ -228,6 +238,11 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
         print(name + "  id " + topic.id.to_string() + "  in " + session.name + "\n" + table.text());
         if (!config_lines.empty()) print("configs\n" + config_lines);
     }
+    if (cause)
+        co_return fail(
+            cause->code(),
+            "the offsets of partition(s) " + unknown + " are unknown; see sealane cluster health"
+        );
     co_return ExitCode::kOk;
 }
 

@@ -100,7 +100,10 @@ std::string next_step(const ClusterSession& session, const Upgrade& upgrade) {
         return who(behind) + " run an older version; restart them with the new one\n";
     }
     if (to_raise(upgrade).empty())
-        return "All brokers support the same feature levels, and the upgrade is finalized.\n";
+        return "All brokers support the same feature levels, and all are in use: there is nothing "
+               "to finalize.\n"
+               "The brokers may still run different versions, which the metric sealane_build_info "
+               "shows.\n";
     return "All brokers support the same feature levels. A downgrade is possible until you run:\n"
            "  sealane cluster upgrade finish " +
            session.access + "\n";

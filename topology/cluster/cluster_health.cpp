@@ -186,7 +186,13 @@ class Judge {
         find(ClusterVerdict::kDegraded, reported.kind, reported.message, advice);
     }
 
-    [[nodiscard]] std::string free_space_advice() const {
+    [[nodiscard]] std::string free_space_advice(BrokerId broker, const ReportedCondition& reported)
+        const {
+        // Only a broker with several disks names partitions.
+        if (!reported.partitions.empty())
+            return "move replicas to the broker's other disks: " +
+                   line_of({"cluster disk balance", {std::to_string(broker.value)}}) + "; or " +
+                   free_space_advice(broker, {});
         if (!state_.standby_of.empty())
             return "enlarge the disk, or delete a topic or lower its retention at the primary of "
                    "pair " +
@@ -204,13 +210,19 @@ class Judge {
         if (has_replicas)
             text += "; offline: " + count_of(reported.partitions.size(), "replica") + " (" +
                     first_names(reported.partitions) + ")";
+        std::vector<TopicPartition> down = reported.partitions;
+        std::erase_if(down, [&](const TopicPartition& one) {
+            return !refuses_clients(broker, {one});
+        });
+        if (!down.empty())
+            text += "; unavailable: " + count_of(down.size(), "partition") + " (" +
+                    first_names(down) + ")";
         find(
-            has_replicas && refuses_clients(broker, reported.partitions)
-                ? ClusterVerdict::kUnavailable
-                : ClusterVerdict::kDegraded,
+            down.empty() ? ClusterVerdict::kDegraded : ClusterVerdict::kUnavailable,
             reported.kind,
             text,
-            "a disk that only hung returns by itself. After a repair, restart the broker. "
+            "a disk that only hung returns by itself. If you can repair it, mount it or put it "
+            "back into log.dirs, do so and restart the broker. "
             "Otherwise mount an empty one, and run: " +
                 line_of({"cluster disk replace", {id, "DIRECTORY"}}) +
                 "; or use the other disks with sealane cluster disk abandon"
@@ -223,7 +235,7 @@ class Judge {
         if (reported.kind == kind::kCleanupPaused || reported.kind == kind::kFewVoters)
             return judge_cluster_condition(reported);
         if (reported.kind == kind::kDiskOffline) return judge_offline_disk(broker, reported);
-        const std::string free_space = free_space_advice();
+        const std::string free_space = free_space_advice(broker, reported);
         const auto blocking = refuses_clients(broker, reported.partitions)
                                   ? ClusterVerdict::kUnavailable
                                   : ClusterVerdict::kDegraded;

@@ -4,6 +4,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/dropped_disks.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/retired_sites.hpp"
@@ -387,6 +388,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await read_cluster_states(context.world, planned);
     co_await read_departures(context.world, planned, sites);
     co_await check_departed_links(context.world, planned);
+    co_await check_dropped_disks(context.world, planned);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
     planned.work.needs_second_round |= is_interim;

@@ -112,6 +112,13 @@ class ProcessChange {
         return paths;
     }
 
+    [[nodiscard]] std::vector<std::string> dropped() const {
+        if (one_.process.cluster.empty() || one_.is_retired || moves()) return {};
+        std::vector<std::string> paths = before_.all_directories;
+        for (const std::string& kept : after_.all_directories) std::erase(paths, kept);
+        return paths;
+    }
+
     [[nodiscard]] std::string refusal() const {
         for (const std::string& text :
              {other_node_id(), other_cluster_id(), moved_data(), other_authority()})
@@ -212,7 +219,8 @@ class ProcessChange {
             ". Stop ",
             one_.process.unit,
             " there, move the directory without leaving a copy, and apply again. To move one "
-            "process at a time, set its `data_dir`"
+            "process at a time, set its `data_dir`",
+            is_broker ? ". To add disks, keep " + before_.directory + " first in that list" : ""
         );
     }
 
@@ -253,6 +261,10 @@ class ProcessChange {
 
 std::vector<std::string> files_to_compare(const PlannedProcess& one) {
     return ProcessChange(one).files();
+}
+
+std::vector<std::string> dropped_directories(const PlannedProcess& one) {
+    return ProcessChange(one).dropped();
 }
 
 std::string packaged_directory(const PlannedProcess& one) {

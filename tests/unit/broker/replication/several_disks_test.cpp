@@ -217,6 +217,22 @@ TEST_F(SeveralDisks, AnAbandonedReplicaIsRebuiltWhereItsSpaceWasChecked) {
     EXPECT_TRUE(exists("/data/orders-0"));
 }
 
+TEST_F(SeveralDisks, AFullDiskConcernsOnlyItsReplicas) {
+    start_with_disks(1);
+    disk("/a").faults.capacity = disk("/a").used() + 100;
+    (void)ask_first(kafka::DescribeLogDirsRequest{std::nullopt});
+    EXPECT_NE(produce(0, 3000), ErrorCode::kNone);
+    ASSERT_EQ(conditions(0), "disk-full");
+    EXPECT_EQ(health(0).conditions().at(0).partitions.size(), 1U);
+    ASSERT_EQ(move_to("/b"), ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] { return is_only_in("/b"); })) << reported();
+    disk("/a").faults.capacity = 1;
+    simulator_.run_for(10s);
+    EXPECT_EQ(conditions(0), "disk-filling");
+    EXPECT_TRUE(health(0).is_ready());
+    EXPECT_EQ(produce(0), ErrorCode::kNone);
+}
+
 TEST_F(SeveralDisks, AThrottledMoveIsListedAndCanBeCancelled) {
     start_with_disks(1);
     stop(0);

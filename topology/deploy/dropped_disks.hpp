@@ -1,0 +1,13 @@
+#pragma once
+// Refuses a file that takes a data directory from a running broker that still needs it.
+
+#include "topology/deploy/deployment.hpp"
+
+namespace sealane::topology {
+
+// Adds conflicts to the plan's situation, and a warning for each broker that cannot be asked.
+[[nodiscard]] runtime::Task<void> check_dropped_disks(
+    runtime::World& world, DeploymentPlan& planned
+);
+
+}  // namespace sealane::topology
