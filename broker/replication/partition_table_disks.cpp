@@ -20,9 +20,14 @@ Error offline_error(const LogDirectory& directory) {
 }
 
 // The greater of two copies counts. The controller may not have heard of the latest move, so the
-// contents come first. Equal copies are those of a move, whose target is not assigned yet.
+// contents come first. Exact copies are those of a move, whose target is not assigned yet.
+// Otherwise the assigned one was rebuilt, and the other is on a disk that was given up.
 auto rank_of_copy(
-    LogDirectory& directory, const TopicPartition& id, const Image& image, BrokerId node
+    LogDirectory& directory,
+    const TopicPartition& id,
+    const Image& image,
+    BrokerId node,
+    bool is_move
 ) {
     const PartitionState* state = image.partition(id);
     const bool is_assigned =
@@ -35,7 +40,9 @@ auto rank_of_copy(
         );
     }
     const bool is_current = state != nullptr && image.topic(id.topic)->id == log->topic_id();
-    return std::tuple(is_current, log->epochs().latest(), log->end_offset(), !is_assigned);
+    return std::tuple(
+        is_current, log->epochs().latest(), log->end_offset(), is_assigned != is_move
+    );
 }
 
 bool is_exact_copy(const PartitionLog* one, const PartitionLog* other) {
@@ -153,8 +160,9 @@ Task<void> PartitionTable::drop_duplicates(std::shared_ptr<const Image> image) {
     }
     for (const auto& [id, holders] : copies) {
         if (holders.size() < 2 || id.topic == kMetadataTopic) continue;
+        const bool is_move = is_exact_copy(holders.front()->find(id), holders.back()->find(id));
         LogDirectory* const best = std::ranges::max(holders, {}, [&](LogDirectory* one) {
-            return rank_of_copy(*one, id, *image, node_);
+            return rank_of_copy(*one, id, *image, node_, is_move);
         });
         const PartitionState* state = image->partition(id);
         if (state != nullptr && is_here(*state)) replicas_[id].directory = best;

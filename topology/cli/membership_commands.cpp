@@ -120,15 +120,28 @@ Task<Result<ExitCode>> remove_voter(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
+// After a controller has lost its vote, the quorum needs a moment to list it as an observer.
+Task<Result<ClusterState>> state_with_follower(ClusterSession& session, BrokerId broker) {
+    runtime::World& world = session.context.world;
+    const Instant limit =
+        world.now() + std::min<Duration>(10s, (session.deadline - world.now()) / 2);
+    for (;; co_await world.sleep(200ms)) {
+        auto state = co_await read_cluster_state(session.cluster, session.access, session.deadline);
+        if (!state || !state->quorum || world.now() >= limit) co_return state;
+        const ClusterBroker* registered = state->broker(broker);
+        if (registered == nullptr || registered->fenced ||
+            state->quorum->voter(broker) != nullptr ||
+            std::ranges::count(state->quorum->observers, broker, &QuorumNode::id) > 0)
+            co_return state;
+    }
+}
+
 Task<Result<ExitCode>> add_voter(ClusterSession& session) {
     SEALANE_CO_TRY(
         const BrokerId broker, parse_broker(session.context.invocation.arguments.front())
     );
     const std::string name = "broker " + std::to_string(broker.value);
-    SEALANE_CO_TRY(
-        const ClusterState state,
-        co_await read_cluster_state(session.cluster, session.access, session.deadline)
-    );
+    SEALANE_CO_TRY(const ClusterState state, co_await state_with_follower(session, broker));
     SEALANE_CO_TRY(const QuorumState quorum, known_quorum(state));
     if (quorum.voter(broker) != nullptr) {
         note(name + " is already a voter");

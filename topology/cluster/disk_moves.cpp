@@ -76,7 +76,8 @@ Result<DiskMoves> plan_disk_drain(
                 concat(
                     "the broker's other disks would be over 90 % full with ",
                     replica.id.to_string(),
-                    "; add a disk, or reassign partitions to other brokers"
+                    "; add a disk, unset cordoned.log.dirs if it excludes one, or reassign "
+                    "partitions to other brokers"
                 )
             );
         }

@@ -1,6 +1,7 @@
 #include "topology/deploy/step_safety.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 
 #include <algorithm>
 
@@ -34,6 +35,13 @@ std::string metadata_obstacle(const ClusterState& state, BrokerId broker) {
         for (const QuorumNode& node : *nodes)
             if (node.id == broker && node.log_end >= quorum.high_watermark) return {};
     return concat("broker ", broker.value, " has not caught up with the metadata log");
+}
+
+std::string offline_disk_remark(const ClusterBroker& broker) {
+    for (const ReportedCondition& one : broker.conditions)
+        if (one.kind == kafka::condition::kDiskOffline)
+            return " (" + one.message + "; see sealane cluster health)";
+    return {};
 }
 
 constexpr const char* kMajorityLost = "the metadata quorum would lose its majority";
@@ -136,7 +144,8 @@ std::string join_obstacle(const ClusterState& state, BrokerId broker) {
         if (partition.leader == kNoBroker && (is_in_sync || contains(partition.eligible, broker)))
             return partition.id.to_string() + " has no leader";
         if (partition.leader != kNoBroker && !is_in_sync)
-            return name + " has not caught up with " + partition.id.to_string();
+            return name + " has not caught up with " + partition.id.to_string() +
+                   offline_disk_remark(*state.broker(broker));
     }
     return metadata_obstacle(state, broker);
 }

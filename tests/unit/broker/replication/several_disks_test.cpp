@@ -215,6 +215,11 @@ TEST_F(SeveralDisks, AnAbandonedReplicaIsRebuiltWhereItsSpaceWasChecked) {
     );
     ASSERT_TRUE(run_until([&] { return in_sync() == 3; }));
     EXPECT_TRUE(exists("/data/orders-0"));
+    simulator_.run_for(1s);
+    stop(0);
+    disk("/a").faults = {};
+    start_first();
+    EXPECT_TRUE(is_only_in("/data")) << "the disk has returned, and must not take its replica back";
 }
 
 TEST_F(SeveralDisks, AFullDiskConcernsOnlyItsReplicas) {
