@@ -43,9 +43,9 @@ bool OriginIndex::continues(const kafka::MirrorOrigin& origin, Offset expected) 
     return position ? position->next == expected : expected == kNoOffset || expected == Offset(0);
 }
 
-void OriginIndex::extend(std::int64_t count, std::int64_t timestamp_ms) {
+void OriginIndex::extend(std::int64_t count, std::int64_t records, std::int64_t timestamp_ms) {
     map_.extend(count, roots_.open_relay());
-    roots_.extend(count, timestamp_ms);
+    roots_.extend(count, records, timestamp_ms);
 }
 
 Result<std::optional<DuplicateAppend>> OriginIndex::admit(
@@ -93,7 +93,11 @@ void OriginIndex::extend_complete(const kafka::RecordBatchView& batch) {
     const Offset to =
         std::min(awaited_->complete_to, belongs ? batch.next_offset() : batch.base_offset());
     if (to > awaited_->next_target)
-        extend(to - awaited_->next_target, belongs ? batch.max_timestamp().ms : -1);
+        extend(
+            to - awaited_->next_target,
+            belongs ? batch.record_count() : 0,
+            belongs ? batch.max_timestamp().ms : -1
+        );
     awaited_->next_target = std::max(awaited_->next_target, to);
     if (awaited_->next_target == awaited_->complete_to) awaited_.reset();
 }
@@ -122,7 +126,9 @@ void OriginIndex::apply(const kafka::RecordBatchView& batch, AppendOrigin) {
         map_.note_others(batch.base_offset(), batch.next_offset());
         return;
     }
-    extend(std::int64_t{batch.last_offset_delta()} + 1, batch.max_timestamp().ms);
+    extend(
+        std::int64_t{batch.last_offset_delta()} + 1, batch.record_count(), batch.max_timestamp().ms
+    );
     awaited_->next_target = batch.next_offset();
     if (++awaited_->at == awaited_->crcs.size()) awaited_.reset();
 }

@@ -58,7 +58,7 @@ class OriginIndex final : public LogState {
     // Returns the position of the map in the snapshot.
     [[nodiscard]] Result<std::size_t> load_awaited(const BufferSlice& bytes);
     [[nodiscard]] Status load_maps(const BufferSlice& bytes);
-    void extend(std::int64_t count, std::int64_t timestamp_ms);
+    void extend(std::int64_t count, std::int64_t records, std::int64_t timestamp_ms);
     void extend_complete(const kafka::RecordBatchView& batch);
     void begin(const kafka::MirrorRunRecord& run, Offset target_base);
     [[nodiscard]] bool fits(const kafka::MirrorRunRecord& run) const;

@@ -32,7 +32,7 @@ void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
         begin_root_run(state_of(open_.origin), open_source_, open_, target_base);
 }
 
-void RootMap::extend(std::int64_t count, std::int64_t timestamp_ms) {
+void RootMap::extend(std::int64_t count, std::int64_t records, std::int64_t timestamp_ms) {
     if (!open_.is_set()) return;
     kafka::RootState& root = state_of(open_.origin);
     if (open_count_ == 0) begin_root_run(root, open_source_, open_, open_target_base_);
@@ -40,6 +40,8 @@ void RootMap::extend(std::int64_t count, std::int64_t timestamp_ms) {
     open_count_ += count;
     const RootBatch batch{base, base + count, open_.epoch, timestamp_ms};
     add_root_batch(root, open_source_, batch, open_target_base_ + open_count_);
+    root.arrived += records;
+    root.filtered += count - records;
 }
 
 void RootMap::adopt_run(const kafka::MirrorOrigin& origin, const OriginRun& run) {
@@ -50,6 +52,7 @@ void RootMap::adopt_run(const kafka::MirrorOrigin& origin, const OriginRun& run)
     const Offset expected = run.hole_reason == kafka::kNoHole ? base : run.hole_base;
     begin_root_run(root, origin, {{}, expected, base, run.hole_reason}, run.target_base);
     add_root_batch(root, origin, {base, run.source_end()}, run.target_end());
+    root.arrived += run.count;
 }
 
 void RootMap::adopt_positions(const OriginMap& map) {

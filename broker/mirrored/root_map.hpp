@@ -19,7 +19,8 @@ class RootMap {
     // A run with records changes its root only when extend() is called.
     void begin(const kafka::MirrorRunRecord& run, Offset target_base);
     // `count` more offsets belong to the run begun last.
-    void extend(std::int64_t count, std::int64_t timestamp_ms);
+    // Adds `count` offsets, of which `records` have a record.
+    void extend(std::int64_t count, std::int64_t records, std::int64_t timestamp_ms);
 
     // A snapshot of an earlier version has no roots, so each origin counts as its own. It may list
     // the runs, which are adopted first.

@@ -150,7 +150,6 @@ void add_root_batch(
     if (batch.base < root.next) root.target_ordered_from = target_end;
     close_gaps(root, batch.base, batch.end);
     root.next = std::max(root.next, batch.end);
-    root.arrived += batch.end - batch.base;
     root.max_timestamp_ms = std::max(root.max_timestamp_ms, batch.timestamp_ms);
     note_root_epoch(root, batch);
     kafka::RootPath& path = path_from(root, source);

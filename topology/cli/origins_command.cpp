@@ -145,7 +145,7 @@ CommandSpec origins_command() {
             "--timeout=6h\n"
             "A site is complete until a time when all records that it had acknowledged by then "
             "have arrived,\n"
-            "or are known to be lost or filtered. The figures count offsets. --wait-until waits "
+            "or are known to be lost or filtered. ARRIVED counts records. --wait-until waits "
             "for every site,\n"
             "without limit unless --timeout is given, and then exits with 4. A cluster on the way "
             "is a site too;\n"

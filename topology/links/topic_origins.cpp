@@ -46,8 +46,49 @@ Task<void> add_upstream_progress(
     co_await requests.join();
 }
 
+// The offsets of the root that are neither stored nor lost. The maps do not tell filtered records
+// from transaction markers, compacted records and those before the first one that arrived.
+std::int64_t most_filtered(const kafka::RootState& root) {
+    std::int64_t passed = root.next.value;
+    for (const kafka::RootFork& fork : root.forks) passed += fork.end - fork.from;
+    return std::max(root.filtered, passed - root.arrived - root.missing(kafka::kHoleInLedger));
+}
+
+// Whether the test holds for the rules of a link on the route.
+bool has_rule(const SiteRoute& route, bool (*test)(const config::RecordRule&)) {
+    return std::ranges::any_of(route.links, [test](const Link* link) {
+        return std::ranges::any_of(link->records, test);
+    });
+}
+
+bool has_filter(const SiteRoute& route) {
+    return has_rule(route, [](const config::RecordRule& rule) { return !rule.where.empty(); });
+}
+
+// An undecodable record leaves no gap in the origin maps. Only a link's ledger has it, and that
+// knows its site only at the first link.
+void add_undecodable(const std::vector<SiteRoute>& routes, TopicOrigins& origins) {
+    std::set<std::string> decoded;
+    for (const SiteRoute& route : routes)
+        if (has_rule(route, [](const config::RecordRule& rule) {
+                return rule.format != config::ValueFormat::kBytes;
+            }))
+            decoded.insert(route.links.front()->from.value);
+    for (const SiteProgress& site : origins.sites) {
+        if (!origins.counts || !decoded.contains(site.site)) continue;
+        RootCounts& counts = (*origins.counts)[site.cluster_id];
+        const RouteStanding& route = site.routes[site.deciding];
+        const std::int64_t certain =
+            std::max(counts.lost, site.routes.size() == 1 ? route.lost_first : 0);
+        counts.unknown = std::max(counts.unknown, route.lost - certain);
+    }
+}
+
 Task<Result<std::map<std::string, RootCounts>>> count_roots(
-    client::ClusterClient& cluster, const client::TopicInfo& topic, Instant deadline
+    client::ClusterClient& cluster,
+    const client::TopicInfo& topic,
+    bool is_filtered,
+    Instant deadline
 ) {
     std::map<std::string, RootCounts> counts;
     const auto add = [&](std::size_t i) -> Task<Status> {
@@ -58,7 +99,7 @@ Task<Result<std::map<std::string, RootCounts>>> count_roots(
         for (const kafka::RootState& root : response.roots) {
             RootCounts& sum = counts[cluster_id_of_root(root.origin)];
             sum.arrived += root.arrived;
-            sum.filtered += root.filtered;
+            if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
         }
@@ -110,7 +151,7 @@ std::vector<std::string> root_count_cells(
         name,
         count_text(counts->arrived),
         count_text(counts->lost) + most,
-        count_text(counts->filtered)
+        (counts->filtered > 0 ? "up to " : "") + count_text(counts->filtered)
     };
 }
 
@@ -127,7 +168,7 @@ boost::json::object root_counts_json(
         {"arrived", null_if_negative(counts.arrived)},
         {"lost", null_if_negative(counts.lost)},
         {"possibly_lost", null_if_negative(counts.unknown)},
-        {"filtered", null_if_negative(counts.filtered)}
+        {"filtered_at_most", null_if_negative(counts.filtered)}
     };
 }
 
@@ -173,7 +214,8 @@ Task<Result<TopicOrigins>> read_topic_origins(
     SEALANE_CO_TRY(auto stored, co_await client::read_progress(*target, last_links, deadline));
     TopicOrigins origins{cluster, topic};
     if (detail == OriginDetail::kAll) {
-        auto counts = co_await count_roots(*target, info, deadline);
+        auto counts =
+            co_await count_roots(*target, info, std::ranges::any_of(routes, has_filter), deadline);
         if (counts) {
             origins.counts = *std::move(counts);
         } else {
@@ -184,6 +226,7 @@ Task<Result<TopicOrigins>> read_topic_origins(
         co_await add_upstream_progress(pool, routes, stored, origins.warnings);
     }
     origins.sites = judge_sites(routes, topic, stored);
+    add_undecodable(routes, origins);
     for (const SiteProgress& site : origins.sites)
         if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
     co_return origins;

@@ -9,12 +9,12 @@
 
 namespace sealane::topology {
 
-// Offsets of one cluster's records, as the origin maps count them.
+// One cluster's records, as the origin maps count them.
 struct RootCounts {
-    std::int64_t arrived = 0;
+    std::int64_t arrived = 0;  // records; the others count offsets
     std::int64_t lost = 0;
-    std::int64_t filtered = 0;
-    std::int64_t unknown = 0;  // they may be lost
+    std::int64_t filtered = 0;  // an upper bound
+    std::int64_t unknown = 0;   // they may be lost
 };
 
 struct TopicOrigins {

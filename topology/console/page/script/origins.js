@@ -11,7 +11,7 @@ const SHORTEST_PART = 3;
 
 function bar(site) {
   const waiting = site.routes.find((route) => route.decides).hops.reduce((sum, hop) => sum + (hop.waiting ?? 0), 0);
-  const parts = [["arrived", site.arrived, "good"], ["filtered", site.filtered, "none"], ["lost", site.lost, "bad"], ["waiting", waiting, "care"]].filter((part) => part[1] > 0);
+  const parts = [["arrived", site.arrived, "good"], ["filtered at most", site.filtered_at_most, "none"], ["lost", site.lost, "bad"], ["waiting", waiting, "care"]].filter((part) => part[1] > 0);
   const scale = (BAR_WIDTH - SHORTEST_PART * parts.length) / parts.reduce((sum, part) => sum + part[1], 0);
   let end = 0;
   const pieces = parts.map(([, number, colour]) => {
@@ -36,8 +36,8 @@ function completeness(site) {
 
 export function originPicture(visit, cluster, name) {
   const words = node("div", "", node("p", "soft", "Reading …"));
-  const sites = table("Offsets, the least complete site first. Green has arrived, grey was filtered, red was lost, and amber was waiting at the last report",
-    "Site", "Delivery", "#Arrived", "#Lost", "#Filtered", "Path (waiting)", "Complete until");
+  const sites = table("The least complete site first. Green has arrived, grey was filtered, red was lost, and amber was waiting at the last report",
+    "Site", "Delivery", "#Arrived", "#Lost", "#Filtered at most", "Path (waiting)", "Complete until");
   sites.hidden = true;
   visit.every(ORIGINS_MS, async () => {
     const origins = await ask("/v1/topic/origins", { cluster, name }).catch((failure) => ({ failure }));
@@ -50,7 +50,7 @@ export function originPicture(visit, cluster, name) {
     const rows = origins.sites.map((site) => ({ ...site, minute: Math.floor(clock() / SILENT_MS) }));
     sites.update(rows, (site) => site.site, (site) => [site.site, bar(site), count(site.arrived),
       node("span", site.lost ? "bad" : "", count(site.lost), site.possibly_lost ? ` to ${count(site.lost + site.possibly_lost)}` : null),
-      count(site.filtered), site.routes.map((route) => path(route, cluster)), completeness(site)]);
+      count(site.filtered_at_most), site.routes.map((route) => path(route, cluster)), completeness(site)]);
   });
   return node("div", "", words, sites);
 }
