@@ -239,6 +239,7 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("other.peer", half.other_peer, config::not_empty());
     reader.optional("other.source", half.other_source, config::not_empty());
     reader.optional("pair.links", half.pair_links, config::not_empty());
+    reader.optional("peer.intermittent", half.has_intermittent_peer);
     reader.optional("origins.relay", half.relays);
     reader.optional("origins.other.paths", half.other_paths, config::not_empty());
     reader.optional("origins.second.of.pair", half.names_first_of_pair);

@@ -228,6 +228,18 @@ class Mirror::Impl final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override {
         for (const LinkStatus& link : status().links) collect_link(link, sink);
         for (const auto& half : producers_) half.side->progress().collect(sink);
+        for (const HalfConfig& half : config().halves)
+            if (half.has_intermittent_peer)
+                sink.gauge(
+                    "sealane_mirror_peer_intermittent",
+                    "1 if the site at the link's other end may be offline.",
+                    1,
+                    {{"link",
+                      half.is_for_second_target() ? half.link + "@" + half.own_target() : half.link
+                     },
+                     {"role", half.role == HalfRole::kProducer ? "producer" : "consumer"},
+                     {"source", half.source}}
+                );
         identity::CertificateWatch(world_, tls_identities_of(config())).collect(sink);
         asio_runtime::collect_tls_problem(tls_.problem(), sink);
         std::size_t unreachable = 0;

@@ -122,6 +122,7 @@ struct HalfConfig : config::LinkOptions {
     std::vector<std::string> target_links = {};  // producer half: the replica links between the two
     // Both halves: the source is an aggregate, and its records keep their first origins.
     bool relays = false;
+    bool has_intermittent_peer = false;  // the other half's site may be offline
     // Producer half: the links that deliver some of the same records to the target.
     std::vector<std::string> other_paths = {};
     // Consumer half at the second cluster of a pair: a new link names the first as its source, so

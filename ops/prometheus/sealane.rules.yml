@@ -23,6 +23,18 @@ groups:
           ) == 0
       - record: sealane:link_end_down
         expr: group by (link) (sealane:link_site_down)
+      # The links to intermittent sites that are not connected, unless the cluster at this end is lost.
+      - record: sealane:link_offline
+        expr: |
+          group by (link) (max by (link, role) (sealane_mirror_link_connected) == 0 and on (link, role) sealane_mirror_peer_intermittent)
+          unless on (link) sealane_mirror_link_verdict{verdict="TARGET_LOST"} == 1
+      # Only the mirror at a link's other end says so, so the loss of a hub still pages.
+      - record: sealane:site_intermittent
+        expr: |
+          group by (site) (
+            label_replace(sealane_mirror_peer_intermittent{source!=""}, "site", "$1", "source", "(.*)")
+            or (sealane:link_site_down and on (link) sealane_mirror_peer_intermittent)
+          )
       # The present time, while the loss of one of the link's sites pages.
       - record: sealane:link_site_paged_seconds
         expr: |
@@ -55,10 +67,10 @@ groups:
       # The links whose interruption another alert explains. After an automatic failover, that holds for an hour at most.
       - record: sealane:link_explained
         expr: |
-          sealane:link_end_down or sealane:idle_link_follows_stall or sealane:link_taken_over
+          sealane:link_end_down or sealane:link_offline or sealane:idle_link_follows_stall or sealane:link_taken_over
           or label_replace(sealane:link_taken_over, "link", "$2->$1", "link", "(.+)->(.+)")
       - alert: SealaneSiteDown
-        expr: sealane:site_down
+        expr: sealane:site_down unless on (site) sealane:site_intermittent
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -290,7 +302,7 @@ groups:
           summary: "{{ $value }} partitions of {{ $labels.link }} are not being replicated"
           description: They stay stopped until an operator acts. `sealane link status` has the causes.
       - alert: SealaneLinkBehind
-        expr: sealane_mirror_lag_seconds > 5 unless sealane_mirror_backup_age_seconds unless on (link) sealane:link_end_down
+        expr: sealane_mirror_lag_seconds > 5 unless sealane_mirror_backup_age_seconds unless on (link) (sealane:link_end_down or sealane:link_offline)
         for: 1m
         labels: {severity: warning}
         annotations:

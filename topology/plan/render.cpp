@@ -13,6 +13,7 @@
 #include "topology/model/name_sets.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/model/tiers.hpp"
 #include "topology/rules/shared_paths.hpp"
@@ -501,6 +502,8 @@ std::string half_block(
     out += "    topics: " + selection(link.topics.include, exclude);
     if (!link.groups.include.empty())
         out += "    groups: " + selection(link.groups.include, link.groups.exclude);
+    if (is_intermittent(topology, (producer ? link.from : link.to).value))
+        out += "    peer.intermittent: true\n";
     const Text& own = producer ? link.to : link.from;
     const bool has_two = topology.mirrors_of(topology.domain_of(own.value)).size() > 1;
     config::LinkOptionLines lines = half_options(topology, link, role, has_two);
@@ -717,9 +720,8 @@ Result<std::string> render_mirror(
     if (owner == nullptr)
         return fail(ErrorCode::kNotFound, "there is no domain '" + std::string(domain) + "'");
     SEALANE_TRY(const Halves halves, halves_of(topology, domain, options));
-    if (halves.clusters.empty()) {
+    if (halves.clusters.empty())
         return fail(ErrorCode::kNotFound, "no link touches domain '" + std::string(domain) + "'");
-    }
     const auto processes = topology.mirrors_of(domain);
     const bool described = index < processes.size();
     const MirrorProcess* const process = described ? processes[index] : nullptr;
@@ -738,8 +740,7 @@ Result<std::string> render_mirror(
         out += tls_block(*owner, links_identity(*owner), "  ", options);
     }
     // A new line here makes `apply` restart the mirror. On a reload, an earlier version would
-    // refuse
-    // the file, and continue without the rules.
+    // refuse the file, and continue without the rules.
     const auto applies_rules = [&](const Link& link) {
         const auto is_here = [&](const Text& one) {
             return topology.domain_of(one.value) == domain;

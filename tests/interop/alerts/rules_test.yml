@@ -413,6 +413,37 @@ tests:
         exp_samples:
           - {labels: '{alertname="SealaneDrillMissing", subject="shop"}', value: 1}
 
+  - name: an intermittent site is offline, and other links have faults
+    interval: 30s
+    input_series:
+      - {series: 'up{job="sealane", cluster="offline", instance="o"}', values: "0x10"}
+      - {series: 'up{job="sealane", cluster="steady", instance="s"}', values: "0x10"}
+      - {series: 'sealane_mirror_lag_seconds{link="offline"}', values: "900x10"}
+      - {series: 'sealane_mirror_link_connected{link="offline", role="producer"}', values: "0x10"}
+      - {series: 'sealane_mirror_link_verdict{link="offline", verdict="STALLED"}', values: "1x10"}
+      - {series: 'sealane_mirror_peer_intermittent{link="offline", role="producer", source="offline"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_connected{link="steady", role="producer"}', values: "0x10"}
+      - {series: 'sealane_mirror_link_verdict{link="steady", verdict="STALLED"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_connected{link="connected", role="producer"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_verdict{link="connected", verdict="STALLED"}', values: "1x10"}
+      - {series: 'sealane_mirror_peer_intermittent{link="connected", role="producer", source="connected"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_connected{link="replaced", role="producer"}', values: "0x10"}
+      - {series: 'sealane_mirror_link_verdict{link="replaced", verdict="BROKEN"}', values: "1x10"}
+      - {series: 'sealane_mirror_peer_intermittent{link="replaced", role="producer", source="replaced"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_connected{link="hub-lost", role="producer"}', values: "0x10"}
+      - {series: 'sealane_mirror_link_verdict{link="hub-lost", verdict="STALLED"}', values: "1x10"}
+      - {series: 'sealane_mirror_link_verdict{link="hub-lost", verdict="TARGET_LOST"}', values: "1x10"}
+      - {series: 'sealane_mirror_peer_intermittent{link="hub-lost", role="producer", source="hub-lost"}', values: "1x10"}
+    promql_expr_test:
+      - expr: 'count by (alertname, link, site) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="SealaneSiteDown", site="steady"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="steady"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="connected"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="replaced"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="hub-lost"}', value: 1}
+
   - name: a pair loses its margins
     interval: 30s
     input_series:
