@@ -10,6 +10,7 @@
 #include "topology/links/cluster_pool.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/kubernetes.hpp"
+#include "topology/model/remote_sites.hpp"
 
 #include <algorithm>
 
@@ -26,6 +27,9 @@ constexpr Duration kRenewLockEvery = 15s;
 constexpr std::size_t kLockGrantors = 5;
 // By default, the sshd of a jump host drops connections when 10 are logging in.
 constexpr std::size_t kHostsAtOnce = 8;
+// A remote site that takes longer is probably offline, so it no longer counts as logging in.
+constexpr Duration kRemoteLoginTime = 500ms;
+constexpr std::size_t kOpenCommandsMax = 200;  // each has three file descriptors
 constexpr std::string_view kRecordAnswer = "sealane-applied 1 ";
 
 // Containers share the boot ID, and clones of a disk share the inode.
@@ -78,13 +82,28 @@ constexpr std::string_view kWriteRoster = R"sh(roster() (
 )
 )sh";
 
+std::set<std::string> hosts_of_remote_sites(const Topology& topology) {
+    std::set<std::string> hosts;
+    for (const Cluster& cluster : topology.clusters) {
+        if (!is_remote_site(topology, cluster.name.value)) continue;
+        for (const Broker& broker : cluster.brokers)
+            if (broker.host) hosts.insert(broker.host->value);
+        for (const MirrorProcess* mirror : topology.mirrors_of(cluster.domain.value))
+            if (mirror->host) hosts.insert(mirror->host->value);
+    }
+    return hosts;
+}
+
+// The hosts in `may_be_offline` come last, and their timeouts overlap.
 Task<HostAnswers> run_on_hosts(
     OperationContext context,
     const Topology& topology,
     std::vector<std::string> hosts,
-    std::function<std::string(const std::string&)> script_for
+    std::function<std::string(const std::string&)> script_for,
+    std::set<std::string> may_be_offline = {}
 ) {
     HostAnswers answers;
+    runtime::Event answered(context.world.waits());
     const std::string head =
         "{\nset -e\nf=/etc/sealane/applied/" + shell_word(topology.name.value) + "\n";
     const auto run = [&](std::string host) -> Task<void> {
@@ -96,10 +115,25 @@ Task<HostAnswers> run_on_hosts(
             context.world.now() + kRecordTimeout
         );
         answers.emplace(std::move(host), std::move(answer));
+        answered.notify_all();
     };
+    runtime::TaskGroup commands(context.world);
+    std::size_t started = 0;
+    const auto log_in = [&](std::string host) -> Task<void> {
+        const bool may_overlap =
+            ++started - answers.size() < kOpenCommandsMax && may_be_offline.contains(host);
+        const Instant end = may_overlap ? context.world.now() + kRemoteLoginTime : Instant::never();
+        commands.spawn([&run, host] { return run(host); });
+        while (!answers.contains(host))
+            if (!co_await answered.wait_until(end)) break;
+    };
+    std::ranges::sort(hosts, {}, [&](const std::string& host) {
+        return may_be_offline.contains(host);
+    });
     co_await runtime::for_each_at_once<std::string>(
-        context.world, std::move(hosts), run, kHostsAtOnce
+        context.world, std::move(hosts), log_in, kHostsAtOnce
     );
+    co_await commands.join();
     co_return answers;
 }
 
@@ -186,7 +220,9 @@ Task<AppliedCopies> read_applied(
     const auto script = [](const std::string&) { return std::string(kReadRecord); };
     std::vector<std::string> unasked(hosts.begin(), hosts.end());
     while (!unasked.empty()) {
-        const HostAnswers answers = co_await run_on_hosts(context, topology, unasked, script);
+        const HostAnswers answers = co_await run_on_hosts(
+            context, topology, unasked, script, hosts_of_remote_sites(topology)
+        );
         for (const auto& [host, answer] : answers) {
             const Status read =
                 answer ? add_host_copy(copies, host, *answer) : fail(answer.error());

@@ -19,6 +19,8 @@ using runtime::Task;
 
 // The command is not the World's; between two looks at it Ctrl-C gets through.
 constexpr Duration kLookAtCommand = 5ms;
+// Hundreds of commands may be waiting for hosts that are offline.
+constexpr Duration kLookAtSlowCommand = 50ms;
 constexpr std::size_t kMostAnswer = std::size_t{16} << 20U;
 
 // A pair of connected sockets: writing to a command that has ended is an error there, not a signal.
@@ -141,6 +143,7 @@ Task<Result<std::string>> run_on_host(
     Running running;
     SEALANE_CO_CHECK(start(running, reach));
     std::string_view left = script;
+    const Instant slow_from = context.world.now() + 1s;
     for (;;) {
         if (running.in.ours() >= 0) write_some(running.in, left);
         int status = 0;
@@ -155,7 +158,9 @@ Task<Result<std::string>> run_on_host(
         if (context.interrupted()) co_return fail(Error::stopped());
         if (context.world.now() >= deadline)
             co_return fail(ErrorCode::kDeadlineExceeded, "it did not answer in time");
-        co_await context.world.sleep(kLookAtCommand);
+        co_await context.world.sleep(
+            context.world.now() < slow_from ? kLookAtCommand : kLookAtSlowCommand
+        );
     }
 }
 
