@@ -11,6 +11,7 @@
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
 #include "mirror/target/position_restater.hpp"
+#include "mirror/target/site_identity.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -366,6 +367,12 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
 Task<Status> ProducerHalf::register_link() {
     if (!board_.is_registered()) co_return co_await join_foreign_target();
     if (foreign_ != nullptr && foreign_->replaced()) co_return co_await join_foreign_target();
+    const auto check_identity = [this]() -> Task<Status> {
+        Status distinct = co_await check_site_identity(board_);
+        if (!distinct) refused_ = distinct.error().code() == ErrorCode::kPolicyViolation;
+        co_return distinct;
+    };
+    SEALANE_CO_CHECK(co_await check_identity());
     kafka::AlterMirrorLinkRequest request;
     request.link_name = board_.context.half.link;
     request.operation = kafka::kLinkUpsert;
@@ -390,6 +397,8 @@ Task<Status> ProducerHalf::register_link() {
     refused_ = answer.error_code != ErrorCode::kNone && !is_retriable(answer.error_code);
     if (answer.error_code != ErrorCode::kNone)
         co_return fail(answer.error_code, answer.error_message.value_or(""));
+    // Two sites may have registered at the same time.
+    SEALANE_CO_CHECK(co_await check_identity());
     board_.mapped_cluster_id = board_.target_cluster_id;
     board_.link_state = answer.link_state;
     board_.link_epoch = answer.link_epoch;

@@ -4,6 +4,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/cloned_site.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/base/text_format.hpp"
@@ -67,6 +68,19 @@ class RenewalPlanner {
                 "source and target are the same cluster; check their addresses in the topology"
             );
         if (link_.or_from) co_return co_await use_ids_of_pair();
+        if (link_.dial == config::Dial::kSource && !plan_.state.kept)
+            co_return co_await refuse_cloned_site();
+        co_return Status{};
+    }
+
+    // Positions belong to cluster IDs, so the renewal would move those of the other site.
+    Task<Status> refuse_cloned_site() {
+        const kafka::MirrorLinksRequest request{std::nullopt, plan_.source_id};
+        SEALANE_CO_TRY(const auto report, co_await target_.send_any(request, deadline()));
+        for (const auto& known : report.links)
+            if (const Link* const other = pool_.topology().find_link(known.name);
+                other != nullptr && !other->or_from && other->from != link_.from.value)
+                co_return fail(client::cloned_site_error(link_.name.value, known.name));
         co_return Status{};
     }
 
