@@ -18,7 +18,7 @@ fleets:
       intermittent: true
       brokers: [{id: 1, host: "127.1.0.{site}", listeners: [{name: tls, address: "127.1.0.{site}:$STORE"}]}]
     mirrors: [{host: "127.1.0.{site}"}]
-    crossings: [{to: hq, topics: ["sales*"], why: reporting}]
+    crossings: [{to: hq, topics: ["sales*"], why: reporting$RECORDS}]
     links: [{to: hub, kind: aggregate, topics: ["sales*"], dial: source, partitions: spread}]
 """
 
@@ -26,10 +26,12 @@ fleets:
 class Fleet:
     """The stores are named 1, 2, and so on, up to 254."""
 
-    def __init__(self, workspace, stores):
+    def __init__(self, workspace, stores, records=None):
         self.workspace, self.sites = workspace, [str(number) for number in range(1, stores + 1)]
         *ports, closed = free_ports(5)
         text = TOPOLOGY.replace("$DATA", str(workspace.path("data"))).replace("$SITES", json.dumps(self.sites))
+        text = text.replace("$RECORDS", f", records: {json.dumps(records)}" if records else "")
+        self.store_port, self.closed_port = ports[3], closed
         for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports):
             text = text.replace(name, str(port))
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"

@@ -1,4 +1,5 @@
 """Stores behind NAT feed a hub, whose operator reaches none of them."""
+import datetime
 import json
 import shutil
 
@@ -27,6 +28,7 @@ def test_the_hub_knows_how_its_stores_stand(workspace):
     assert code == 4 and ": 3; wait longer" in output, output
     never = [line for line in fleet.mirror.admin("/metrics").splitlines() if line.startswith("sealane_mirror_complete_until") and line.endswith(" 0")]
     assert len(never) == 1 and 'site="3"' in never[0]
+    assert fleet.mirror.admin("/metrics").count("sealane_mirror_peer_intermittent{") == 3
 
     lines = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--origin", "--output=json", fleet.outside)
     records = [json.loads(line) for line in lines.splitlines()]
@@ -63,10 +65,85 @@ def test_a_restored_store_stays_in_its_partition(workspace):
     workspace.path("snapshot").rename(workspace.path("data/1-1"))
     broker.start()
     fleet.sell("1", 2)
-    workspace.must("link", "renew", "1->hub", "--yes", fleet.inside)
+    renew = ("link", "renew", "1->hub", "--yes", fleet.outside)
+    flag = f"--address-map=127.1.0.1:{fleet.closed_port}="
+    code, output = workspace.sealane(*renew)
+    assert code == 4 and "ssh -N -R 19093:" in output and flag in output, output
+    workspace.must(*renew, f"{flag}127.1.0.1:{fleet.store_port}")
     workspace.must(*complete)
     partitions = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%p ", fleet.outside).split()
     assert partitions == partitions[:1] * 17 and partitions[0] != "0"
+
+
+@pytest.mark.long
+def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(workspace):
+    fleet = Fleet(workspace, 2)
+    complete = ("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", fleet.outside)
+    renew = ("link", "renew", "2->hub", "--yes", fleet.inside)
+
+    def wait_broken(cause):
+        def status():
+            return workspace.sealane("link", "status", "--link=2->hub", fleet.outside)[1]
+        wait_for(cause, lambda: "BROKEN" in (text := status()) and cause in text, why=status)
+
+    def replace_disk(broker, records):
+        broker.end()
+        shutil.rmtree(workspace.path("data/2-1"))
+        broker.start()
+        workspace.must("topic", "create", "sales", "--partitions=1", "--cluster=2", fleet.inside)
+        fleet.sell("2", records)
+
+    workspace.must("topic", "create", "sales", "--partitions=1", "--cluster=hub", fleet.outside)
+    first, _ = fleet.open_store("1", 2)
+    workspace.must(*complete, "--skip=2")
+    first.end()
+    for copy in ("data/2-1", "image"):
+        shutil.copytree(workspace.path("data/1-1"), workspace.path(copy))
+    first.start()
+    second = fleet.start_broker("2")
+    fleet.sell("2", 10)
+    fleet.start_mirror("2")
+    wait_broken("have the same cluster ID")
+    replace_disk(second, 1)
+    workspace.must(*complete)
+
+    second.end()
+    shutil.rmtree(workspace.path("data/2-1"))
+    workspace.path("image").rename(workspace.path("data/2-1"))
+    second.start()
+    code, output = workspace.sealane(*renew)
+    assert code != 0 and "have the same cluster ID" in output, output
+    replace_disk(second, 3)
+    wait_broken("link renew")
+    workspace.must(*renew)
+    fleet.sell("1", 1)
+    workspace.must(*complete)
+    assert "".join(workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%s", fleet.outside).split()) == "1122221"
+
+
+def test_filtered_records_of_a_spread_store_do_not_count_as_arrived(workspace):
+    fleet = Fleet(workspace, 1, records=[{"where": {"part": "value", "in": ["kept"]}}])
+    workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
+    fleet.open_store("1", 3)
+    since = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds")
+    workspace.must("topic", "produce", "sales", "--cluster=1", fleet.inside, stdin="no\nkept\nno\nkept\nno\n")
+    fleet.sell("1", 4)
+    site, = json.loads(workspace.must("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", "--output=json", fleet.outside))["sites"]
+    assert (site["arrived"], site["lost"], site["filtered_at_most"]) == (2, 0, 10)
+    verdict, = json.loads(workspace.must("link", "verify", f"--since={since}", "--output=json", fleet.inside))["links"][0]["partitions"]
+    assert (verdict["compared"], verdict["filtered"], verdict["behind"]) == (2, 7, 0)
+
+
+def test_plan_waits_for_offline_sites_together(workspace):
+    """Each login hangs until all twelve have begun."""
+    workspace.path("logins").mkdir()
+    login = f"cd {workspace.path('logins')}; touch $0; until [ $(ls | wc -l) = 12 ]; do sleep 0.5; done; echo >>../overlapped; exit 1"
+    file = workspace.write("ships.yaml", json.dumps({
+        "version": 1, "name": "sea", "reach": ["sh", "-c", login, "{host}"],
+        "fleets": [{"sites": [str(number) for number in range(1, 13)], "cluster": {"intermittent": True, "hosts": ["127.1.0.{site}"]}}]}))
+    workspace.must("domain", "init", f"--topology={file}")
+    assert "Skipped, because they are offline" in workspace.must("topology", "plan", f"--topology={file}")
+    assert workspace.path("overlapped").read_text() == "\n" * 12
 
 
 def test_apply_skips_only_an_intermittent_site(reader):

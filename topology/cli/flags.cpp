@@ -219,6 +219,7 @@ DEFINE_string(since, "", "TIME: leave out what precedes TIME, or a duration ago,
 DEFINE_string(
     skip, "", "NAME: continue without this cluster or host, which may be off; repeatable"
 );
+DEFINE_string(address_map, "", "HOST:PORT=HOST:PORT: reach a broker through a tunnel; repeatable");
 DEFINE_string(
     forget, "", "HOST: stop looking for this retired host, which is gone for good; repeatable"
 );
@@ -363,6 +364,7 @@ constexpr std::array kNames = {
     "plaintext_kafka",
     "since",
     "skip",
+    "address_map",
     "forget",
     "diff",
     "if_not_exists",

@@ -430,7 +430,7 @@ std::vector<CommandSpec> link_commands() {
                     "at the target, with its\n"
                     "group offsets, and without --yes only shows what would be deleted.\n"
                     "The command fails unless the link replicates within --timeout, or is paused.",
-         .flags = {"topology", "yes"},
+         .flags = {"topology", "yes", "address-map"},
          .arguments_min = 1,
          .arguments_max = 2,
          .body = renew_command},

@@ -6,6 +6,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/cli/tunnels.hpp"
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/group_kinds_check.hpp"
@@ -114,6 +115,8 @@ Task<ExitCode> on_link(
         !link && or_reverse && reversed != nullptr)
         link = reversed;
     if (!link) co_return refused(link.error());
+    if (const Status added = add_tunnels(*topology, context.invocation.list("address-map")); !added)
+        co_return refused(added.error());
     ClusterPool pool = open_pool(context, *topology);
     const Duration timeout = *deadline - context.world.now();
     co_await orient_far_link(pool, *topology, **link, *deadline);
@@ -545,6 +548,10 @@ bool is_same_renewal(const SourceRenewal& confirmed, const SourceRenewal& now) {
 Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
     const auto& arguments = session.context.invocation.arguments;
     const auto topic = arguments.size() > 1 ? std::optional(arguments[1]) : std::nullopt;
+    if (!session.context.invocation.has("address-map"))
+        SEALANE_CO_CHECK(co_await check_source_behind_nat(
+            session.pool, session.link, {"link renew", arguments}, session.deadline()
+        ));
     const auto make_plan = [&] {
         return plan_source_renewal(session.pool, session.link, topic, session.timeout);
     };
