@@ -125,11 +125,16 @@ def test_filtered_records_of_a_spread_store_do_not_count_as_arrived(workspace):
     fleet = Fleet(workspace, 1, records=[{"where": {"part": "value", "in": ["kept"]}}])
     workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
     fleet.open_store("1", 3)
+
+    def figures():
+        site, = json.loads(workspace.must("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", "--output=json", fleet.outside))["sites"]
+        return site["arrived"], site["lost"], site["filtered_at_most"]
+
+    assert figures() == (0, 0, 3)
     since = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds")
     workspace.must("topic", "produce", "sales", "--cluster=1", fleet.inside, stdin="no\nkept\nno\nkept\nno\n")
     fleet.sell("1", 4)
-    site, = json.loads(workspace.must("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", "--output=json", fleet.outside))["sites"]
-    assert (site["arrived"], site["lost"], site["filtered_at_most"]) == (2, 0, 10)
+    assert figures() == (2, 0, 10)
     verdict, = json.loads(workspace.must("link", "verify", f"--since={since}", "--output=json", fleet.inside))["links"][0]["partitions"]
     assert (verdict["compared"], verdict["filtered"], verdict["behind"]) == (2, 7, 0)
 

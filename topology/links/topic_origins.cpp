@@ -65,22 +65,36 @@ bool has_filter(const SiteRoute& route) {
     return has_rule(route, [](const config::RecordRule& rule) { return !rule.where.empty(); });
 }
 
-// An undecodable record leaves no gap in the origin maps. Only a link's ledger has it, and that
-// knows its site only at the first link.
-void add_undecodable(const std::vector<SiteRoute>& routes, TopicOrigins& origins) {
-    std::set<std::string> decoded;
-    for (const SiteRoute& route : routes)
-        if (has_rule(route, [](const config::RecordRule& rule) {
-                return rule.format != config::ValueFormat::kBytes;
-            }))
-            decoded.insert(route.links.front()->from.value);
-    for (const SiteProgress& site : origins.sites) {
-        if (!origins.counts || !decoded.contains(site.site)) continue;
-        RootCounts& counts = (*origins.counts)[site.cluster_id];
-        const RouteStanding& route = site.routes[site.deciding];
-        const std::int64_t certain =
-            std::max(counts.lost, site.routes.size() == 1 ? route.lost_first : 0);
-        counts.unknown = std::max(counts.unknown, route.lost - certain);
+bool decodes_values(const SiteRoute& route) {
+    return has_rule(route, [](const config::RecordRule& rule) {
+        return rule.format != config::ValueFormat::kBytes;
+    });
+}
+
+// The origin maps lack two results of record rules, for which the links' reports give bounds: the
+// undecodable records, and the filtered ones after the last record that has arrived.
+void add_reported_bounds(
+    const SiteRoute& route, const client::StoredProgress& stored, TopicOrigins& origins
+) {
+    const auto name_of_link = [](const Link* link) { return link->name.value; };
+    const auto last = stored.find(route.links.back()->name.value);
+    if (!origins.counts || last == stored.end()) return;
+    for (const kafka::RouteProgress& report : last->second.routes) {
+        if (!std::ranges::equal(
+                report.hops, route.links, {}, &kafka::RouteProgress::Hop::link, name_of_link
+            ))
+            continue;
+        std::int64_t passed = 0;
+        std::int64_t lost = 0;
+        for (const kafka::TopicProgress& one : report.topics) {
+            if (one.target_topic != origins.topic || one.hops.empty()) continue;
+            passed += one.hops.back().passed;
+            for (const auto& hop : one.hops) lost += hop.lost;
+        }
+        RootCounts& counts = (*origins.counts)[report.hops.front().cluster_id];
+        if (has_filter(route))
+            counts.filtered = std::max(counts.filtered, passed - counts.arrived - counts.lost);
+        if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
     }
 }
 
@@ -226,7 +240,10 @@ Task<Result<TopicOrigins>> read_topic_origins(
         co_await add_upstream_progress(pool, routes, stored, origins.warnings);
     }
     origins.sites = judge_sites(routes, topic, stored);
-    add_undecodable(routes, origins);
+    for (const SiteProgress& site : origins.sites)
+        if (const auto counts = counts_of_site(origins, site))
+            (*origins.counts)[site.cluster_id] = *counts;
+    for (const SiteRoute& route : routes) add_reported_bounds(route, stored, origins);
     for (const SiteProgress& site : origins.sites)
         if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
     co_return origins;
