@@ -32,7 +32,7 @@ class Fleet:
         text = TOPOLOGY.replace("$DATA", str(workspace.path("data"))).replace("$SITES", json.dumps(self.sites))
         text = text.replace("$RECORDS", f", records: {json.dumps(records)}" if records else "")
         self.store_port, self.closed_port = ports[3], closed
-        for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports):
+        for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports[:3], strict=True):
             text = text.replace(name, str(port))
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"
         # With this file no store can be reached, as from outside its NAT.
