@@ -22,7 +22,8 @@ Status RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
         return fail(
             ErrorCode::kBadConfig,
             "the source's mirror does not apply the link's record rules, so nothing is replicated; "
-            "upgrade it, and give both mirrors the same `records`"
+            "give it the same `records` with sealane topology apply or render, and version 0.4.0 "
+            "or later"
         );
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;

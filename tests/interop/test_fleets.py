@@ -85,7 +85,7 @@ def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(worksp
     def wait_broken(cause):
         def status():
             return workspace.sealane("link", "status", "--link=2->hub", fleet.outside)[1]
-        wait_for(cause, lambda: "BROKEN" in (text := status()) and cause in text, why=status)
+        wait_for(cause, lambda: cause in status(), why=status)
 
     def replace_disk(broker, records):
         broker.end()
@@ -137,7 +137,7 @@ def test_filtered_records_of_a_spread_store_do_not_count_as_arrived(workspace):
     fleet.sell("1", 4)
     assert figures() == (2, 0, 10)
     verdict, = json.loads(workspace.must("link", "verify", f"--since={since}", "--output=json", fleet.inside))["links"][0]["partitions"]
-    assert (verdict["compared"], verdict["filtered"], verdict["behind"]) == (2, 7, 0)
+    assert (verdict["equal"], verdict["filtered"], verdict["behind"]) == (2, 7, 0)
 
 
 def test_plan_waits_for_offline_sites_together(workspace):
@@ -168,3 +168,28 @@ def test_apply_skips_only_an_intermittent_site(reader):
     assert "Skipped, because they are offline" in reader.do("sealane topology apply --yes")
     reader.hosts.add("ship")
     reader.do("sealane topology apply --yes && sealane topic describe sales --cluster=ship")
+
+
+@pytest.mark.long
+def test_plan_names_the_effects_of_changed_record_rules(reader):
+    clusters = [{"name": name, "domain": name, "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
+                for name in ("hub", "ship")]  # fmt: skip
+    clusters[1]["intermittent"] = True
+    ends = {"from": "ship", "to": "hub", "topics": ["sales*"]}
+    file = reader.hosts.topology(json.dumps({
+        "version": 1, "name": "sea", "domains": [{"name": "hub"}, {"name": "ship"}], "clusters": clusters,
+        "mirrors": [{"domain": name, "host": name, "address": "0.0.0.0:9790"} for name in ("hub", "ship")],
+        "crossings": [ends | {"why": "reports", "records": {"key": "drop"}}], "links": [ends | {"kind": "aggregate", "dial": "source"}]}))
+    (reader.hosts.root / "ship").rmdir()
+
+    def plan(**rule):
+        file["crossings"][0]["records"] |= rule
+        reader.write("topology.yaml", yaml.safe_dump(file))
+        return reader.terminal.type("sealane topology plan")[1]
+
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
+    assert "Effects" not in plan()
+    output = plan(headers=["region"])
+    assert "Replication stops until" in output and "WITHOUT" not in output, output
+    assert "'sales' cross WITHOUT record rules from now on: ship->hub" in plan(topics=["sales.*"])

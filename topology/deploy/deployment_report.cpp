@@ -5,6 +5,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/rule_changes.hpp"
 #include "topology/deploy/skipped_sites.hpp"
 
 #include <algorithm>
@@ -84,6 +85,12 @@ PlanLines record_lines(const DeploymentPlan& planned) {
                 one.process.cluster + " changes " + change +
                 ", and deletes the records that are then not retained"
             );
+    std::vector<std::string_view> mirrors;
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (one.process.cluster.empty()) mirrors.push_back(one.configuration_there());
+    for (std::string& effect :
+         record_rule_effects(planned.topology, mirrors, skipped_sites(planned)))
+        lines.insert(std::move(effect));
     return {lines.begin(), lines.end()};
 }
 

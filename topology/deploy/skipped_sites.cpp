@@ -13,7 +13,7 @@ std::set<std::string> skipped_sites(const DeploymentPlan& planned) {
     for (const ProcessFacts& one : planned.situation.processes) {
         if (!one.is_wanted()) continue;
         if (one.is_reachable()) sites.erase(one.cluster);
-        if (!one.is_reachable() && one.cluster.empty()) silent_domains.insert(one.domain);
+        if (!one.is_reachable()) silent_domains.insert(one.domain);
     }
     // A cluster that responds is online, so its hosts should respond too.
     std::erase_if(sites, [&](const std::string& name) {
