@@ -182,6 +182,9 @@ def test_rules_are_added_and_removed_later(crossing):
     crossing.declare(RULE)
     code, out = crossing.sealane("link", "verify")
     assert code == 65 and "the mirror uses other record rules" in out and "the record rules withhold" in out, out
+    assert "check its spelling" not in out
+    crossing.declare(RULE | {"hash": ["emial"]})
+    assert "has the field emial" in crossing.sealane("link", "verify")[1]
     crossing.apply(RULE)
     crossing.mirrors[0].stop()
     crossing.produce(("KR", 3))
@@ -191,6 +194,7 @@ def test_rules_are_added_and_removed_later(crossing):
     crossing.apply(RULE)
     crossing.wait_verified(1)
     assert crossing.verdict("under_earlier_rules") == [2]
+    assert "before the record rules changed" not in crossing.sealane("link", "verify", "--until=2020-01-01T00:00Z")[1]
     crossing.apply(None)
     crossing.produce(("EU", 4), ("EU", 5))
     crossing.wait_verified(2)

@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -58,6 +59,7 @@ struct LinkVerdict {
     std::vector<PartitionVerdict> partitions;
     Result<std::vector<LedgeredGap>> gaps = {};
     VerifiedTimes times = {};
+    std::set<std::string> missing_fields = {};  // see FieldSurvey
     [[nodiscard]] std::int64_t compared() const;
     [[nodiscard]] std::int64_t by_digest() const;
     [[nodiscard]] std::int64_t behind() const;

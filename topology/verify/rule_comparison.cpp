@@ -91,7 +91,9 @@ struct RuleComparison::Tally {
 };
 
 RuleComparison::RuleComparison(runtime::World& world, const Topology& topology, const Link& link)
-    : link_(link), transforms_(world, transform_settings(topology, link)) {}
+    : link_(link),
+      transforms_(world, transform_settings(topology, link)),
+      fields_(world, transform_settings(topology, link)) {}
 
 Task<Status> RuleComparison::load(client::ClusterClient& target, Instant deadline) {
     if (link_.kind != LinkKind::kAggregate || link_.into_kafka) co_return Status{};
@@ -111,7 +113,10 @@ Task<Result<kafka::RecordBatch>> RuleComparison::transformed(
 ) {
     if (batch->is_control() || batch->next_offset() <= from) co_return batch;
     SEALANE_CO_TRY(const auto kept, co_await transforms_.apply(transform, batch, from));
-    if (tally) SEALANE_CO_CHECK(tally->at_source(batch, kept));
+    if (tally) {
+        SEALANE_CO_CHECK(tally->at_source(batch, kept));
+        SEALANE_CO_CHECK(co_await fields_.add(tally->verdict.source.topic, batch));
+    }
     if (kept.is_unchanged) co_return batch;
     co_return masking::rebuild_batch(
         batch, batch->base_offset(), batch->last_offset(), kept.records, kafka::Codec::kNone
@@ -143,15 +148,17 @@ Status RuleComparison::prepare(
     LogExtent& extent = sides.source_extent;
     const Offset from =
         std::max(extent.start, std::min(has_begun ? rules.from : Offset(0), extent.end));
-    verdict.under_earlier_rules = from - std::exchange(extent.start, from);
+    verdict.under_earlier_rules =
+        sides.window.overlap({std::exchange(extent.start, from), from}).count();
     sides.rules_from = rules.from;
     sides.rule_filter = rules.filter;
     if (!rules.filter) return {};
     SEALANE_TRY(
         const masking::RecordTransform* const transform, transforms_.of(verdict.source.topic)
     );
-    const auto tally =
-        std::make_shared<Tally>(Tally{verdict, extent, by_contents || sides.compacted});
+    const auto tally = std::make_shared<Tally>(
+        Tally{verdict, sides.source_window(), by_contents || sides.compacted}
+    );
     const BatchFilter at_source = [this, transform, from, tally](kafka::RecordBatch batch) {
         return transformed(*transform, from, std::move(batch), tally);
     };

@@ -5,6 +5,7 @@
 #include "common/kafka/records/link_note.hpp"
 #include "common/masking/link_transforms.hpp"
 #include "topology/verify/compare_replica.hpp"
+#include "topology/verify/field_survey.hpp"
 
 namespace sealane::topology {
 
@@ -29,6 +30,7 @@ class RuleComparison {
     [[nodiscard]] Status prepare(
         ComparedSides& sides, PartitionVerdict& verdict, bool has_begun, bool by_contents
     );
+    [[nodiscard]] const FieldSurvey& fields() const { return fields_; }
 
  private:
     struct Tally;
@@ -42,6 +44,7 @@ class RuleComparison {
     const Link& link_;
     masking::LinkTransforms transforms_;
     std::map<std::string, kafka::LinkRules> noted_;
+    FieldSurvey fields_;
 };
 
 }  // namespace sealane::topology

@@ -242,6 +242,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
             count_text(verdict->different()) + " different"
         );
+        verdict->missing_fields = rules.fields().missing_fields();
         verdicts.push_back(*std::move(verdict));
     }
     co_return verdicts;
@@ -303,6 +304,14 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                          "knows their target offsets\n";
         }
         notes += ledgered_gaps_text(verdict);
+        for (const std::string& field : verdict.missing_fields)
+            notes += concat(
+                "warning: no record that was read has the field ",
+                field,
+                ", which the record rules of ",
+                verdict.link,
+                " hash or test; check its spelling\n"
+            );
         if (verdict.by_digest() > 0)
             notes += verdict.link + ": " + count_text(verdict.by_digest()) +
                      " offsets, including any transaction markers, have equal digests and were "
@@ -345,6 +354,8 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
             {"different", verdict.different()},
             {"behind", verdict.behind()},
             {"gaps", ledgered_gaps_json(verdict)},
+            {"missing_fields",
+             boost::json::array(verdict.missing_fields.begin(), verdict.missing_fields.end())},
             {"partitions", std::move(partitions)}
         });
         if (verdict.times.since) rows.back().as_object()["since_ms"] = verdict.times.since->ms;

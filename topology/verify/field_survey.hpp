@@ -1,0 +1,31 @@
+#pragma once
+// FieldSurvey: finds the fields that record rules hash or test, and that no record has. A rule with
+// a misspelled field compares as equal, although the real field may cross unchanged.
+
+#include "common/masking/link_transforms.hpp"
+
+#include <set>
+
+namespace sealane::topology {
+
+class FieldSurvey {
+ public:
+    FieldSurvey(runtime::World& world, masking::LinkTransforms::Settings settings);
+
+    // Takes a data batch as the source has it.
+    [[nodiscard]] runtime::Task<Status> add(std::string topic, kafka::RecordBatch batch);
+    [[nodiscard]] std::set<std::string> missing_fields() const;
+
+ private:
+    struct Field {
+        enum class State : std::uint8_t { kUnread, kMissing, kFound };
+        config::RecordRule rule;
+        std::string path;
+        State state = State::kUnread;
+    };
+    std::vector<Field> fields_;
+    // For each field, a filter that passes the records with it. Its topic is the field's index.
+    std::optional<masking::LinkTransforms> filters_;
+};
+
+}  // namespace sealane::topology
