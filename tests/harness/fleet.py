@@ -14,6 +14,7 @@ clusters:
 mirrors: [{domain: hq, host: 127.0.0.1, address: "127.0.0.1:$LINKS", admin: "127.0.0.1:$ADMIN"}]
 fleets:
   - sites: $SITES
+    domain: {hash_key: hash.key}
     cluster:
       intermittent: true
       brokers: [{id: 1, host: "127.1.0.{site}", listeners: [{name: tls, address: "127.1.0.{site}:$STORE"}]}]
@@ -37,6 +38,7 @@ class Fleet:
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"
         # With this file no store can be reached, as from outside its NAT.
         self.outside = f"--topology={workspace.write('outside.yaml', text.replace('$STORE', str(closed)))}"
+        workspace.write("hash.key", "a" * 32).chmod(0o600)
         workspace.must("domain", "init", self.inside, timeout=600)
         workspace.must("topology", "render", self.inside, f"--to={workspace.path('hosts')}")
         workspace.path("data").mkdir()

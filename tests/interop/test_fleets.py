@@ -67,10 +67,10 @@ def test_a_restored_store_stays_in_its_partition(workspace):
     broker.start()
     fleet.sell("1", 2)
     renew = ("link", "renew", "1->hub", "--yes", fleet.outside)
-    flag = f"--address-map=127.1.0.1:{fleet.closed_port}="
+    mapped = f"127.1.0.1:{fleet.closed_port}="
     code, output = workspace.sealane(*renew)
-    assert code == 4 and "ssh -N -R 19093:" in output and flag in output, output
-    workspace.must(*renew, f"{flag}127.1.0.1:{fleet.store_port}")
+    assert code == 4 and "ssh -N -R 19093:" in output and mapped in output, output
+    workspace.must(*renew, f"--address-map={mapped}127.1.0.1:{fleet.store_port}")
     workspace.must(*complete)
     partitions = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%p ", fleet.outside).split()
     assert partitions == partitions[:1] * 17 and partitions[0] != "0"
@@ -122,8 +122,8 @@ def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(worksp
     assert "".join(workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%s", fleet.outside).split()) == "1122221"
 
 
-def test_filtered_records_of_a_spread_store_do_not_count_as_arrived(workspace):
-    fleet = Fleet(workspace, 1, records=[{"where": {"part": "value", "in": ["kept"]}}])
+def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(workspace):
+    fleet = Fleet(workspace, 1, records=[{"where": {"part": "value", "in": ["kept"]}, "key": "hash"}])
     workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
     fleet.open_store("1", 3)
 
@@ -138,6 +138,12 @@ def test_filtered_records_of_a_spread_store_do_not_count_as_arrived(workspace):
     assert figures() == (2, 0, 10)
     verdict, = json.loads(workspace.must("link", "verify", f"--since={since}", "--output=json", fleet.inside))["links"][0]["partitions"]
     assert (verdict["equal"], verdict["filtered"], verdict["behind"]) == (2, 7, 0)
+
+    assert "than the topology" not in workspace.must("link", "status", fleet.outside)
+    workspace.write("hash.key", "b" * 32)
+    workspace.write("outside.yaml", workspace.path("outside.yaml").read_text().replace('"sales*"', '"sales*", returns'))
+    output = workspace.sealane("link", "status", fleet.outside)[1]
+    assert "1 replicates other topics" in output and "1 uses another hash key" in output, output
 
 
 def test_plan_waits_for_offline_sites_together(workspace):

@@ -86,8 +86,16 @@ PlanLines record_lines(const DeploymentPlan& planned) {
                 ", and deletes the records that are then not retained"
             );
     std::vector<std::string_view> mirrors;
-    for (const PlannedProcess& one : planned.hosts.processes)
-        if (one.process.cluster.empty()) mirrors.push_back(one.configuration_there());
+    for (const PlannedProcess& one : planned.hosts.processes) {
+        if (!one.process.cluster.empty() || one.trouble) continue;
+        mirrors.push_back(one.configuration_there());
+        for (const WantedFile* file : one.changed())
+            if (file->path.ends_with(".hash-key") && one.file_there(*file) != nullptr)
+                lines.insert(
+                    "A hash key changes, so new hashes match neither the earlier ones nor those of "
+                    "skipped sites"
+                );
+    }
     for (std::string& effect :
          record_rule_effects(planned.topology, mirrors, skipped_sites(planned)))
         lines.insert(std::move(effect));

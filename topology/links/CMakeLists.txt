@@ -6,4 +6,4 @@ sealane_client_library(sealane_topology_links
             pair_access.cpp pair_histories.cpp pair_hold.cpp pair_loss.cpp pair_report.cpp backup_status.cpp
             record_origins.cpp remote_status.cpp site_progress.cpp topic_origins.cpp
             dropped_copies.cpp link_release.cpp shrunk_copies.cpp answer_report.cpp lost_records.cpp status_overview.cpp
-    DEPS sealane_topology_judge sealane_topology_base sealane_topology_model sealane_link_client sealane_config_values sealane_identity sealane_login sealane_telemetry Boost::json)
+    DEPS sealane_topology_judge sealane_topology_base sealane_topology_model sealane_link_client sealane_config_values sealane_identity sealane_login sealane_masking sealane_telemetry Boost::json)

@@ -2,9 +2,12 @@
 
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/link/stored_progress.hpp"
+#include "common/masking/link_transforms.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/model/remote_sites.hpp"
 
 namespace sealane::topology {
@@ -39,6 +42,55 @@ std::string certificate_end_text(const Domain* domain) {
                  : "";
 }
 
+// Returns false if it cannot tell, as on a machine that lacks the key.
+runtime::Task<bool> hashes_differently(
+    ClusterPool& pool,
+    const Link& link,
+    const LinkStatus& status,
+    const kafka::RouteProgress& route,
+    Instant deadline
+) {
+    if (!config::needs_hash_key(link.records)) co_return false;
+    const Cluster& site = *pool.topology().find_cluster(status.from);
+    masking::LinkTransforms transforms(
+        pool.world(), {link.records, site.hash_key_file, site.schema_registry, {}}
+    );
+    client::LinkNotebook notebook(**pool.get(status.to), status.link);
+    if (!co_await notebook.read(deadline)) co_return false;
+    const auto& noted = notebook.notes().rules;
+    co_return std::ranges::any_of(route.topics, [&](const kafka::TopicProgress& topic) {
+        const masking::RecordTransform* const wanted =
+            transforms.of(topic.site_topic).value_or(nullptr);
+        const auto applied =
+            noted.find(kafka::rules_subject({topic.site_topic, PartitionId(0)}, topic.target_topic)
+            );
+        return wanted != nullptr && applied != noted.end() &&
+               applied->second.digest != wanted->digest();
+    });
+}
+
+// A deployment skips such a site, so its mirror may run with the files of an earlier one.
+runtime::Task<void> warn_of_outdated_site(
+    ClusterPool& pool, LinkStatus& status, const kafka::RouteProgress& route, Instant deadline
+) {
+    const Link* const link = pool.topology().find_link(status.link);
+    if (link == nullptr || route.hops.empty()) co_return;
+    const auto warn = [&status](const char* what) {
+        status.add(
+            {FindingKind::kOtherWarning,
+             status.from,
+             status.from + what +
+                 " than the topology; update its files with sealane topology apply or render"}
+        );
+    };
+    const NameSet selected = NameSet::of(link->topics);
+    if (route.hops.back().selection !=
+        client::selection_digest(selected.include, selected.exclude, link->naming()))
+        warn(" replicates other topics");
+    if (co_await hashes_differently(pool, *link, status, route, deadline))
+        warn(" uses another hash key or other record rules");
+}
+
 }  // namespace
 
 bool lacks_remote_site(
@@ -71,6 +123,7 @@ runtime::Task<void> describe_remote_source(
             one.text = "no report since " + identity::to_utc_text({route.heard_ms}) +
                        hold_end_text(site, until) +
                        certificate_end_text(topology.find_domain(site.domain.value));
+    co_await warn_of_outdated_site(pool, status, route, deadline);
     status.conclude();
 }
 
