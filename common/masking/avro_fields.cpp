@@ -87,11 +87,13 @@ class AvroRewriter : schemas::AvroInput {
                     write_sized(key);
                 }
                 const bool is_removed = entry->is_all(FieldAction::kMask);
+                const std::size_t visits = visits_;
                 SEALANE_CHECK(value(
                     types_[type.children.front()],
                     is_removed ? FieldTree::all(FieldAction::kKeep) : *entry,
                     depth
                 ));
+                if (visits == visits_ && entry->is_on_path()) visit_(std::nullopt);
                 if (is_removed) out_.resize(before);
                 if (!is_removed) ++kept;
             }
@@ -108,6 +110,7 @@ class AvroRewriter : schemas::AvroInput {
         if (!is_text && !(is_comparable && field.action == FieldAction::kRead))
             return wrong_field_type(field);
         SEALANE_TRY(const std::string_view text, take_scalar(type));
+        ++visits_;
         write_sized(visit_(text));
         return {};
     }
@@ -182,6 +185,7 @@ class AvroRewriter : schemas::AvroInput {
     const std::vector<AvroType>& types_;
     const FieldVisitor& visit_;
     std::size_t steps_left_;
+    std::size_t visits_ = 0;  // with text
     std::string digits_;
     std::string out_;
 };

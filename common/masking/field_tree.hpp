@@ -4,6 +4,7 @@
 #include "common/schemas/avro.hpp"
 
 #include <functional>
+#include <optional>
 
 namespace sealane::masking {
 
@@ -23,11 +24,14 @@ struct FieldTree {
     [[nodiscard]] const FieldTree& child(std::string_view field) const;
     [[nodiscard]] bool is_all(FieldAction one) const { return action == one && children.empty(); }
     [[nodiscard]] bool is_visited() const { return action >= FieldAction::kHash; }
+    // Whether a path ends here with kHash or kRead, or continues below.
+    [[nodiscard]] bool is_on_path() const { return is_visited() || !children.empty(); }
     [[nodiscard]] static const FieldTree& all(FieldAction action);
 };
 
 // It gets the text of each non-null field under kHash or kRead, and returns its replacement.
-using FieldVisitor = std::function<std::string(std::string_view)>;
+// It is also called without text where one of several occurrences is null or missing.
+using FieldVisitor = std::function<std::string(std::optional<std::string_view>)>;
 
 // Masked members are removed, because their names may be data too. Both fail with kMalformed.
 [[nodiscard]] Result<std::string> rewrite_json(

@@ -44,9 +44,11 @@ class JsonRewriter {
                         : take("null") || take("true") || take("false") || take_number()))
             return invalid();
         const std::string_view raw(start, rest_.data());
+        if (raw == "null" && field.is_on_path()) visit_(std::nullopt);
         if (raw == "null" || field.is_all(FieldAction::kKeep)) {
             out_ += raw;
         } else if (field.is_visited()) {
+            ++visits_;
             out_ += '"' + visit_(is_string ? std::string_view(text_) : raw) + '"';
         } else if (field.action == FieldAction::kMask && depth > 0) {
             out_ += "null";
@@ -84,7 +86,9 @@ class JsonRewriter {
         for (bool is_first = true; !take_token("]"); is_first = false) {
             if (!is_first && !take(",")) return invalid();
             if (!is_first) out_ += ',';
+            const std::size_t visits = visits_;
             SEALANE_CHECK(value(array, depth));
+            if (visits == visits_ && array.is_on_path()) visit_(std::nullopt);
             if (array.is_all(FieldAction::kMask)) out_.resize(empty_size);
         }
         out_ += ']';
@@ -168,6 +172,7 @@ class JsonRewriter {
 
     std::string_view rest_;
     const FieldVisitor& visit_;
+    std::size_t visits_ = 0;  // with text
     std::string text_;
     std::string out_;
 };

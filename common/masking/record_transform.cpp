@@ -127,8 +127,12 @@ Result<bool> RecordTransform::meets(
         } else if (record.value && !record.value->empty()) {
             FieldTree tree;
             tree.set(condition.name, FieldAction::kRead);
-            const auto read = [&tally](std::string_view text) {
-                tally.add(text);
+            const auto read = [&tally](std::optional<std::string_view> text) {
+                if (text) {
+                    tally.add(text);
+                } else {
+                    tally.all_pass = false;
+                }
                 return std::string();
             };
             SEALANE_CHECK(rewrite(format, record, tree, read));
@@ -141,7 +145,9 @@ Result<bool> RecordTransform::meets(
 Status RecordTransform::mask(const Step& step, kafka::Record& record) const {
     const config::RecordRule& rule = step.rule;
     if (record.value && !record.value->empty() && !step.fields.is_all(FieldAction::kKeep)) {
-        const auto hashed = [this](std::string_view text) { return hash(text); };
+        const auto hashed = [this](std::optional<std::string_view> text) {
+            return text ? hash(*text) : std::string();
+        };
         SEALANE_TRY(const std::string value, rewrite(rule.format, record, step.fields, hashed));
         record.value = BufferSlice::copy_of(value);
     }

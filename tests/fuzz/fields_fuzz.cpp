@@ -11,7 +11,7 @@ using namespace sealane;
 using masking::FieldAction;
 using masking::FieldTree;
 
-std::string constant_hash(std::string_view) {
+std::string constant_hash(std::optional<std::string_view>) {
     return "hash";
 }
 

@@ -79,6 +79,24 @@ TEST_F(RecordRulesTest, AMissingOrContradictoryHeaderDoesNotPass) {
     EXPECT_EQ(outcome(record), "filtered");
 }
 
+TEST_F(RecordRulesTest, EveryElementOfAnArrayNeedsTheTestedField) {
+    using std::string_literals::operator""s;
+    use("format: json, where: {field: ok, in: [y]}");
+    const std::string good = R"([{"ok":"y","x":[null,{}]},{"ok":["y"]}])";
+    EXPECT_EQ(outcome(good), good);
+    for (const char* bad :
+         {R"({"ok":["y",null]})", R"([{"ok":"y"},{}])", R"({"ok":"y","ok":null})"})
+        EXPECT_EQ(outcome(bad), "filtered") << bad;
+    use("format: json, where: {field: ok, exists: false}");
+    EXPECT_EQ(outcome("[{},null]"), "[{},null]");
+    avro.emplace(1, schemas::parse_avro_schema({R"({"type": "array", "items": {"type": "record",
+        "name": "R", "fields": [{"name": "ok", "type": ["null", "string"]}]}})"}));
+    use("format: avro, where: {field: ok, in: [y]}");
+    const std::string both = "\0\0\0\0\1\4\2\2y\2\2y\0"s;
+    EXPECT_EQ(outcome(both), both);
+    EXPECT_EQ(outcome("\0\0\0\0\1\4\2\2y\0\0"s), "filtered");
+}
+
 TEST_F(RecordRulesTest, JsonKeepsOnlyWhatIsListed) {
     using std::string_literals::operator""s;
     use("format: json, keep: [id, items.n, user], hash: [user.mail], key: keep");
