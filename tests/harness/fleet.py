@@ -14,11 +14,12 @@ clusters:
 mirrors: [{domain: hq, host: 127.0.0.1, address: "127.0.0.1:$LINKS", admin: "127.0.0.1:$ADMIN"}]
 fleets:
   - sites: $SITES
+    domain: {hash_key: hash.key}
     cluster:
       intermittent: true
       brokers: [{id: 1, host: "127.1.0.{site}", listeners: [{name: tls, address: "127.1.0.{site}:$STORE"}]}]
     mirrors: [{host: "127.1.0.{site}"}]
-    crossings: [{to: hq, topics: ["sales*"], why: reporting}]
+    crossings: [{to: hq, topics: ["sales*"], why: reporting$RECORDS}]
     links: [{to: hub, kind: aggregate, topics: ["sales*"], dial: source, partitions: spread}]
 """
 
@@ -26,15 +27,18 @@ fleets:
 class Fleet:
     """The stores are named 1, 2, and so on, up to 254."""
 
-    def __init__(self, workspace, stores):
+    def __init__(self, workspace, stores, records=None):
         self.workspace, self.sites = workspace, [str(number) for number in range(1, stores + 1)]
         *ports, closed = free_ports(5)
         text = TOPOLOGY.replace("$DATA", str(workspace.path("data"))).replace("$SITES", json.dumps(self.sites))
+        text = text.replace("$RECORDS", f", records: {json.dumps(records)}" if records else "")
+        self.store_port, self.closed_port = ports[3], closed
         for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports[:3], strict=True):
             text = text.replace(name, str(port))
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"
         # With this file no store can be reached, as from outside its NAT.
         self.outside = f"--topology={workspace.write('outside.yaml', text.replace('$STORE', str(closed)))}"
+        workspace.write("hash.key", "a" * 32).chmod(0o600)
         workspace.must("domain", "init", self.inside, timeout=600)
         workspace.must("topology", "render", self.inside, f"--to={workspace.path('hosts')}")
         workspace.path("data").mkdir()

@@ -46,8 +46,63 @@ Task<void> add_upstream_progress(
     co_await requests.join();
 }
 
+// The offsets of the root that are neither stored nor lost. The maps do not tell filtered records
+// from transaction markers, compacted records and those before the first one that arrived.
+std::int64_t most_filtered(const kafka::RootState& root) {
+    std::int64_t passed = root.next.value;
+    for (const kafka::RootFork& fork : root.forks) passed += fork.end - fork.from;
+    return std::max(root.filtered, passed - root.arrived - root.missing(kafka::kHoleInLedger));
+}
+
+// Whether the test holds for the rules of a link on the route.
+bool has_rule(const SiteRoute& route, bool (*test)(const config::RecordRule&)) {
+    return std::ranges::any_of(route.links, [test](const Link* link) {
+        return std::ranges::any_of(link->records, test);
+    });
+}
+
+bool has_filter(const SiteRoute& route) {
+    return has_rule(route, [](const config::RecordRule& rule) { return !rule.where.empty(); });
+}
+
+bool decodes_values(const SiteRoute& route) {
+    return has_rule(route, [](const config::RecordRule& rule) {
+        return rule.format != config::ValueFormat::kBytes;
+    });
+}
+
+// The origin maps lack two results of record rules, for which the links' reports give bounds: the
+// undecodable records, and the filtered ones after the last record that has arrived.
+void add_reported_bounds(
+    const SiteRoute& route, const client::StoredProgress& stored, TopicOrigins& origins
+) {
+    const auto name_of_link = [](const Link* link) { return link->name.value; };
+    const auto last = stored.find(route.links.back()->name.value);
+    if (!origins.counts || last == stored.end()) return;
+    for (const kafka::RouteProgress& report : last->second.routes) {
+        if (!std::ranges::equal(
+                report.hops, route.links, {}, &kafka::RouteProgress::Hop::link, name_of_link
+            ))
+            continue;
+        std::int64_t passed = 0;
+        std::int64_t lost = 0;
+        for (const kafka::TopicProgress& one : report.topics) {
+            if (one.target_topic != origins.topic || one.hops.empty()) continue;
+            passed += one.hops.back().passed;
+            for (const auto& hop : one.hops) lost += hop.lost;
+        }
+        RootCounts& counts = (*origins.counts)[report.hops.front().cluster_id];
+        if (has_filter(route))
+            counts.filtered = std::max(counts.filtered, passed - counts.arrived - counts.lost);
+        if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
+    }
+}
+
 Task<Result<std::map<std::string, RootCounts>>> count_roots(
-    client::ClusterClient& cluster, const client::TopicInfo& topic, Instant deadline
+    client::ClusterClient& cluster,
+    const client::TopicInfo& topic,
+    bool is_filtered,
+    Instant deadline
 ) {
     std::map<std::string, RootCounts> counts;
     const auto add = [&](std::size_t i) -> Task<Status> {
@@ -58,7 +113,7 @@ Task<Result<std::map<std::string, RootCounts>>> count_roots(
         for (const kafka::RootState& root : response.roots) {
             RootCounts& sum = counts[cluster_id_of_root(root.origin)];
             sum.arrived += root.arrived;
-            sum.filtered += root.filtered;
+            if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
         }
@@ -113,7 +168,7 @@ std::vector<std::string> root_count_cells(
         name,
         count_text(counts->arrived),
         count_text(counts->lost) + most,
-        count_text(counts->filtered)
+        (counts->filtered > 0 ? "up to " : "") + count_text(counts->filtered)
     };
 }
 
@@ -139,7 +194,7 @@ boost::json::object root_counts_json(
         {"arrived", null_if_negative(counts.arrived)},
         {"lost", null_if_negative(counts.lost)},
         {"possibly_lost", null_if_negative(counts.unknown)},
-        {"filtered", null_if_negative(counts.filtered)}
+        {"filtered_at_most", null_if_negative(counts.filtered)}
     };
 }
 
@@ -188,7 +243,8 @@ Task<Result<TopicOrigins>> read_topic_origins(
     );
     TopicOrigins origins{cluster, topic};
     if (detail == OriginDetail::kAll) {
-        auto counts = co_await count_roots(*target, info, deadline);
+        auto counts =
+            co_await count_roots(*target, info, std::ranges::any_of(routes, has_filter), deadline);
         if (counts) {
             origins.counts = *std::move(counts);
         } else {
@@ -199,6 +255,10 @@ Task<Result<TopicOrigins>> read_topic_origins(
         co_await add_upstream_progress(pool, routes, stored, origins.warnings);
     }
     origins.sites = judge_sites(routes, topic, stored);
+    for (const SiteProgress& site : origins.sites)
+        if (const auto counts = counts_of_site(origins, site))
+            (*origins.counts)[site.cluster_id] = *counts;
+    for (const SiteRoute& route : routes) add_reported_bounds(route, stored, origins);
     for (const SiteProgress& site : origins.sites)
         if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
     co_return origins;
