@@ -24,10 +24,9 @@ bool shares_explicit_settings(const Topics::Topic& source) {
 }  // namespace
 
 std::vector<std::string> with_pair_settings(std::vector<std::string> names, std::string_view pair) {
-    if (!pair.empty())
-        names.insert(
-            names.end(), config::kPairTopicSettings.begin(), config::kPairTopicSettings.end()
-        );
+    if (pair.empty()) return names;
+    for (const std::string_view name : config::kPairTopicSettings)
+        if (std::ranges::count(names, name) == 0) names.emplace_back(name);
     return names;
 }
 

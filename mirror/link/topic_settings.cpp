@@ -11,6 +11,13 @@ namespace {
 // No policy applies to this setting, because a failover must not open an incomplete topic.
 constexpr config::ReplicatedSetting kRestoreMark{kafka::kUnfinishedRestore};
 
+constexpr auto kStandbyProducerSettings = std::to_array<std::string_view>({
+    "compression.gzip.level",
+    "compression.lz4.level",
+    "compression.zstd.level",
+    "max.decompressed.message.bytes",
+});
+
 const config::ReplicatedSetting* replicated_setting(std::string_view name) {
     if (name == kRestoreMark.name) return &kRestoreMark;
     const auto& all = config::kReplicatedSettings;
@@ -45,6 +52,8 @@ std::vector<std::string> carried_setting_names(bool with_other_settings) {
     for (const auto& one : config::kReplicatedSettings) names.emplace_back(one.name);
     if (with_other_settings)
         names.insert(names.end(), kOtherTopicSettings.begin(), kOtherTopicSettings.end());
+    else
+        names.insert(names.end(), kStandbyProducerSettings.begin(), kStandbyProducerSettings.end());
     return names;
 }
 
@@ -97,11 +106,13 @@ std::vector<Topics::Config> local_settings(
 ) {
     const std::vector<Topics::Config> original = original_settings(source);
     std::vector<Topics::Config> local;
-    for (const config::ReplicatedSetting& setting : config::kReplicatedSettings) {
-        if (policy_for(source, policy).follows(setting.name)) continue;
-        const std::string* value = value_in(original, setting.name);
-        local.push_back({std::string(setting.name), value == nullptr ? "" : *value});
-    }
+    const auto add_unless_followed = [&](std::string_view name) {
+        if (policy_for(source, policy).follows(name)) return;
+        const std::string* value = value_in(original, name);
+        local.push_back({std::string(name), value == nullptr ? "" : *value});
+    };
+    for (const auto& setting : config::kReplicatedSettings) add_unless_followed(setting.name);
+    for (const std::string_view name : kStandbyProducerSettings) add_unless_followed(name);
     return local;
 }
 
@@ -204,6 +215,21 @@ TargetSettings with_changes(TargetSettings there, const std::vector<SettingChang
         if (change.value) there[change.name] = {*change.value, true};
     }
     return there;
+}
+
+std::vector<SettingChange> to_match_producer_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy, const TargetSettings& there
+) {
+    std::vector<SettingChange> changes;
+    for (const std::string_view setting : kStandbyProducerSettings) {
+        const std::string name(setting);
+        if (const std::string* value = value_in(source.configs, name))
+            changes.push_back({name, *value});
+        else if (there.contains(name))
+            changes.push_back({name, std::nullopt});
+    }
+    keep_following(changes, source, policy, there);
+    return changes;
 }
 
 std::vector<SettingChange> to_override(

@@ -66,6 +66,7 @@ inline constexpr auto kOtherTopicSettings = std::to_array<std::string_view>({
     "leader.replication.throttled.replicas",
     "local.retention.bytes",
     "local.retention.ms",
+    "max.decompressed.message.bytes",
     "message.timestamp.before.max.ms",
     "min.insync.replicas",
     "preallocate",
@@ -134,6 +135,12 @@ void avoid_resets(
 // What the target has after the changes. Settings that were reset are not known.
 [[nodiscard]] TargetSettings with_changes(
     TargetSettings there, const std::vector<SettingChange>& changes
+);
+// The changes of a standby's compression levels and max.decompressed.message.bytes. They are meant
+// for its producers after a failover, and an older cluster does not know them, so a copy is created
+// without them.
+[[nodiscard]] std::vector<SettingChange> to_match_producer_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy, const TargetSettings& there
 );
 // Sets the overrides that the target lacks, whoever changed them.
 [[nodiscard]] std::vector<SettingChange> to_override(

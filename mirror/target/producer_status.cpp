@@ -119,6 +119,15 @@ std::string cause_of_slowness(const LinkStatus& status) {
     return name_of(*stalled) + ": no progress; check the network between the mirrors";
 }
 
+std::string unreplicated_acls_text(const RightsStatus& acls, const std::string& target) {
+    const auto& error = acls.failure.error;
+    return "ACLs are not replicated: " + acls.trouble + "; " + target +
+           (error && error->code() == ErrorCode::kInvalidRequest
+                ? " refuses an ACL, so replace it at the source"
+                : " needs an authorizer that grants the mirror Alter on the cluster") +
+           ", or remove acls from the link";
+}
+
 }  // namespace
 
 LinkFacts ProducerHalf::facts(Instant now) const {
@@ -280,11 +289,7 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
             omissions.back() += "; grant the mirror Read on the group and its topics at " + target;
     }
     if (const RightsStatus& acls = status.rights; acls.failure.stalls(now, limit))
-        omissions.push_back(
-            "ACLs are not replicated: " + acls.trouble + "; " + target +
-            " needs an authorizer that grants the mirror Alter on the cluster, or remove acls from "
-            "the link"
-        );
+        omissions.push_back(unreplicated_acls_text(acls, target));
     for (std::string& omission : omissions) {
         if (worse(status.verdict, Verdict::kStalled) != status.verdict) {
             status.verdict = Verdict::kStalled;

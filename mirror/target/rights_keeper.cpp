@@ -31,6 +31,15 @@ void spare_moved_topics(
     std::erase_if(wanted, is_of_moved);
 }
 
+std::vector<AclEntry> unreplaced_allows(const RightsPlan& plan) {
+    std::set<std::string_view> waiting;
+    for (const AclEntry& entry : plan.add_allow) waiting.insert(entry.principal);
+    std::vector<AclEntry> revoked;
+    for (const AclEntry& entry : plan.remove_allow)
+        if (!waiting.contains(entry.principal)) revoked.push_back(entry);
+    return revoked;
+}
+
 }  // namespace
 
 RightsKeeper::RightsKeeper(LinkBoard& board)
@@ -146,9 +155,13 @@ Task<Status> RightsKeeper::carry_out(RightsPlan plan, Instant deadline) {
     const bool is_kafka = board_.context.half.into_kafka;
     if (is_kafka)
         SEALANE_CO_CHECK(co_await client::keep_beyond_fence(cluster, plan.add_deny, deadline));
-    SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_deny), deadline));
+    Status added = co_await client::add_acls(cluster, std::move(plan.add_deny), deadline);
     // Clients keep their access while a prefixed entry replaces literal ones.
-    SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_allow), deadline));
+    if (added) added = co_await client::add_acls(cluster, plan.add_allow, deadline);
+    // An entry that the target refuses must not keep revoked permissions alive.
+    if (!added && added.error().code() == ErrorCode::kInvalidRequest)
+        SEALANE_CO_CHECK(co_await client::remove_acls(cluster, unreplaced_allows(plan), deadline));
+    if (!added) co_return added;
     SEALANE_CO_CHECK(co_await client::remove_acls(cluster, std::move(plan.remove_allow), deadline));
     SEALANE_CO_CHECK(co_await client::remove_acls(cluster, std::move(plan.remove_deny), deadline));
     if (is_kafka) SEALANE_CO_CHECK(co_await client::apply_fence(cluster, deadline));

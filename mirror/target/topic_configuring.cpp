@@ -169,7 +169,8 @@ Task<Result<std::string>> TopicKeeper::fit_settings(
     // the target's. Its next report has the new roles.
     if (topic.is_copy && half.kind == LinkKind::kReplica) co_return "";
     if (there != now.settings.end() && !topic.settings_unknown && !topic.settings_forbidden) {
-        if (!half.pair.empty()) co_return co_await replicate_pair_settings(topic, there->second);
+        if (half.kind == LinkKind::kReplica)
+            co_return co_await replicate_standby_settings(topic, there->second);
         co_return co_await carry_settings(topic, there->second, now.shared.contains(target));
     }
     const config::TopicPolicy& policy = policy_for(topic, half.topic_policy);
@@ -197,10 +198,13 @@ Task<Result<std::string>> TopicKeeper::fit_settings(
     co_return "";
 }
 
-Task<Result<std::string>> TopicKeeper::replicate_pair_settings(
+Task<Result<std::string>> TopicKeeper::replicate_standby_settings(
     const Topics::Topic& topic, TargetSettings there
 ) {
-    const std::vector<SettingChange> changes = to_match_explicit(topic, policy_of(topic), there);
+    const std::vector<SettingChange> changes =
+        board_.context.half.pair.empty()
+            ? to_match_producer_settings(topic, policy_of(topic), there)
+            : to_match_explicit(topic, policy_of(topic), there);
     SEALANE_CO_TRY(
         const Refusals refused, co_await change_settings(target_of(topic.name), changes)
     );

@@ -139,8 +139,8 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<Result<std::string>> carry_settings(
         const Topics::Topic& topic, const TargetSettings& there, bool shared
     );
-    // carry_settings() for the link of a pair.
-    [[nodiscard]] runtime::Task<Result<std::string>> replicate_pair_settings(
+    // carry_settings() for a replica link, plus the settings whose refusal is only a warning.
+    [[nodiscard]] runtime::Task<Result<std::string>> replicate_standby_settings(
         const Topics::Topic& topic, TargetSettings there
     );
     [[nodiscard]] Status take_made(const Topics::Topic& topic, const Status& made);

@@ -160,7 +160,7 @@ ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups
             ? ""
             : fmt::format("; groups outside the link that may not be read: {}", groups.forbidden);
     if (groups.at_primary == 0) {
-        check.what = "no group has offsets in the link's topics" + unchecked;
+        check.what = "no consumer group has offsets in the link's topics" + unchecked;
         return check;
     }
     check.what = fmt::format(

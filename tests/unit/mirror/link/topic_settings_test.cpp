@@ -34,6 +34,20 @@ TEST(TopicSettings, CarriesWhatAReaderSees) {
     EXPECT_EQ(carried_settings(source, TargetKind::kSealane).size(), 3U);
 }
 
+TEST(TopicSettings, AnExcludedCompressionLevelSurvivesAFailback) {
+    const std::string level = "compression.zstd.level";
+    const config::TopicPolicy excluding{.exclude = {level}};
+    Topics::Topic original;
+    original.configs = {{level, "9"}};
+    EXPECT_EQ(to_match_producer_settings(original, {}, {}), (Changes{{level, "9"}}));
+    EXPECT_TRUE(to_match_producer_settings(original, excluding, {}).empty());
+    Topics::Topic copy;
+    const TargetSettings there{{level, {"9", true}}};
+    EXPECT_EQ(to_match_producer_settings(copy, {}, there), (Changes{{level, std::nullopt}}));
+    copy.local_configs = local_settings(original, excluding);
+    EXPECT_TRUE(to_match_producer_settings(copy, {}, there).empty());
+}
+
 TEST(TopicSettings, APairsOverridesSpareItsCoordinatorLogs) {
     config::TopicPolicy policy;
     policy.overrides["cleanup.policy"] = "delete";
