@@ -12,6 +12,7 @@
 #include "broker/errors/error_map.hpp"
 #include "broker/metadata/topic_limits.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/runtime/task_group.hpp"
 
@@ -137,7 +138,11 @@ Task<Status> create_one(
     bool validate_only,
     TopicResult* result
 ) {
-    const TopicLimits limits = limits_for(services, context, topic.name, validate_only);
+    // A restore through a link may already have set aside the topic that it replaces.
+    const bool is_restored =
+        context.private_apis && topic.configs.contains(std::string(kafka::kUnfinishedRestore));
+    const TopicLimits limits =
+        is_restored ? TopicLimits{} : limits_for(services, context, topic.name, validate_only);
     const auto decide = [&services, topic, result, limits](const Image& image) -> Result<Records> {
         NewTopic created = topic;
         created.id = services.id_of_copy(image, topic.name).value_or(topic.id);

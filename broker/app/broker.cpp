@@ -243,6 +243,8 @@ class Broker::Impl {
             all.push_back(
                 {std::string(kafka::condition::kTlsFiles), "the certificate " + problem, {}}
             );
+        for (std::string& problem : sasl_.keytab_problems())
+            all.push_back({"keytab", std::move(problem), {}});
         if (auto delayed = audit_.condition()) all.push_back(*std::move(delayed));
         return all;
     }

@@ -2,6 +2,7 @@
 
 #include "broker/api/security/fake_salt.hpp"
 #include "broker/server/kerberos_exchange.hpp"
+#include "common/runtime_asio/mit_kerberos.hpp"
 
 namespace sealane::broker {
 
@@ -92,6 +93,19 @@ Status SaslMechanisms::check() {
         }
     }
     return {};
+}
+
+std::vector<std::string> SaslMechanisms::keytab_problems() const {
+    std::vector<std::string> problems;
+    for (const auto& [name, files] : listeners_) {
+        const auto& kerberos = files.config->kerberos;
+        if (!kerberos) continue;
+        if (const Status usable = asio_runtime::check_keytab(kerberos->keytab); !usable)
+            problems.push_back(
+                "listener " + name + " refuses all Kerberos logins: " + usable.error().detail()
+            );
+    }
+    return problems;
 }
 
 runtime::Task<void> SaslMechanisms::start(runtime::TaskGroup& tasks) {

@@ -25,6 +25,8 @@ class SaslMechanisms {
     );
     // Reads every file that listeners name: one that cannot be used keeps the broker from starting.
     [[nodiscard]] Status check();
+    // Names each listener whose keytab has become unusable. It asks no KDC.
+    [[nodiscard]] std::vector<std::string> keytab_problems() const;
     // Fetches the keys at JWKS URLs. An unreachable one does not keep the broker from starting.
     [[nodiscard]] runtime::Task<void> start(runtime::TaskGroup& tasks);
     // For ServerPorts::sasl; the answer outlives no more than this.

@@ -122,7 +122,10 @@ constexpr std::string_view kJava = "it names a Java class, which cannot run here
 constexpr auto kPromises = std::to_array<Promise>({
     {"alter.config.policy.class.name", "", kJava},
     {"client.quota.callback.class", "", kJava},
-    {"create.topic.policy.class.name", "", kJava},
+    {"create.topic.policy.class.name",
+     "",
+     "it names a Java class, which cannot run here; use sealane.topic.max.partitions and the other "
+     "limits on topics"},
     {"listener.name.",
      "",
      "listeners with settings of their own are written in YAML, as a list below 'listeners'"},

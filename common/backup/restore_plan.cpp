@@ -340,6 +340,8 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         };
         if (is_restore_group(name) && std::ranges::any_of(saved.offsets, is_claim)) continue;
         SavedGroup group{name, {}, saved.type, saved.settings};
+        // A copy under another name must not change how the group reads its live topics.
+        if (choice.rename != "{topic}") group.settings.clear();
         for (const SavedOffset& offset : saved.offsets)
             if (const auto renamed = names.find(offset.topic); renamed != names.end())
                 group.offsets.push_back(

@@ -77,7 +77,14 @@ Task<Result<Duration>> by_kerberos(
         const auto answer = co_await send_token(connection, std::move(step->token), deadline);
         if (!answer) {
             login->on_refused();
-            co_return fail(answer.error());
+            const Error& error = answer.error();
+            if (error.code() != ErrorCode::kSaslAuthenticationFailed || step->is_last)
+                co_return fail(error);
+            co_return fail(
+                error.code(),
+                error.detail() + "; the broker's keytab may lack the ticket's key, so " +
+                    (options.secret_file.empty() ? "run kinit, or " : "") + "see the broker's log"
+            );
         }
         if (step->is_last) co_return std::chrono::milliseconds(answer->session_lifetime_ms);
         challenge = answer->auth_bytes.text();

@@ -61,7 +61,12 @@ Result<KerberosTickets::Credential> KerberosTickets::from_keytab() const {
         GSS_C_INITIATE,
         {{"client_keytab", keytab.c_str()}, {"ccache", cached->cache.c_str()}}
     );
-    if (!acquired) return fail(acquired.error().in("with the keytab " + keytab_));
+    if (!acquired) {
+        // For a client, the library reports a missing key as a missing ticket cache.
+        const auto keys =
+            acquire_gss_credential(principal_, GSS_C_ACCEPT, {{"keytab", keytab.c_str()}});
+        return fail((keys ? acquired.error() : keys.error()).in("with the keytab " + keytab_));
+    }
     static_cast<GssCredential&>(*cached) = *std::move(acquired);
     return cached;
 }

@@ -24,8 +24,11 @@ std::optional<std::string> prefix_of(const AclEntry& entry) {
 // Who the principal is at the target; nothing: nobody there. Who is denied as one of all stays so.
 std::optional<std::string> principal_at_target(const AclEntry& entry, const RightsRules& rules) {
     const bool everybody = entry.principal == identity::kEveryPrincipal;
-    if (everybody && entry.permission == AclPermission::kDeny) return entry.principal;
-    if (!entry.principal.starts_with(kUser)) return std::nullopt;
+    // The source may enforce a DENY for Group:NAME with a plug-in. Without that entry, the
+    // replicated grants would admit more clients, so the target must store it or refuse it.
+    const bool is_user = entry.principal.starts_with(kUser);
+    if ((everybody || !is_user) && entry.permission == AclPermission::kDeny) return entry.principal;
+    if (!is_user) return std::nullopt;
     const auto name = rules.principals.name(entry.principal.substr(kUser.size()));
     if (!name) return std::nullopt;
     return std::string(kUser) + *name;

@@ -82,6 +82,11 @@ def test_every_topic_and_group_setting_is_applied_or_reported(stage, defaults, a
     assert "did you mean" in sealane("group", "config", "g", "--unset=consumer.sesion.timeout.ms")
 
 
+def test_a_quota_may_be_a_fraction(workspace, address):
+    workspace.must("quota", "set", "--user=ann", "controller_mutation_rate=0.5", "-b", address)
+    assert "0.5" in workspace.must("quota", "list", "-b", address)
+
+
 @pytest.mark.long
 def test_share_and_streams_groups_are_refused(stage, address):
     jars = maven("java4", *JAVA4_SOURCES) / "jars" / "*"

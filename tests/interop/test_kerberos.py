@@ -5,7 +5,9 @@ import pytest
 import yaml
 from harness import kafka_jars, kcat
 from harness.kdc import REALM, Kdc
+from harness.network import address
 from harness.processes import free_ports
+from harness.sites import PAIR, Sites
 from harness.waiting import wait_for
 from support.estate import Estate
 
@@ -49,6 +51,7 @@ def test_clients_log_in_as_the_users_that_the_rules_give(workspace, kdc):
     assert "other/127.0.0.1" in topics("--sasl-service-name=other")[1]
     code, listed = topics(f"--sasl-secret-file={kdc.keytab('bob', 'bob')}")
     assert code == 0 and "orders" not in listed
+    assert f"found for eve@{REALM}" in topics("--sasl-user=eve", f"--sasl-secret-file={kdc.directory / 'bob.keytab'}")[1]
     assert "Authentication failed" in topics(f"--sasl-secret-file={kdc.keytab('admin', 'ann/admin')}")[1]
     wait_for("the broker logs the cause", lambda: f"ann/admin@{REALM}: no rule" in broker.logged(), 10)
 
@@ -61,15 +64,19 @@ def test_clients_log_in_as_the_users_that_the_rules_give(workspace, kdc):
     assert kcat.kcat_read(login, "orders", *KCAT_LOGIN)[1] == ["from kcat", "from Java"], printed
 
 
-def test_check_config_names_an_unusable_keytab(workspace, kdc):
+def test_check_config_and_health_name_an_unusable_keytab(workspace, kdc):
     keytab = kdc.keytab("broker", *BROKER_NAMES)
     broker = workspace.broker("one", listeners=listeners(keytab))
     check = broker.program, f"--config={broker.config}", "--check_config"
     assert workspace.run(*check)[0] == 0
+    health = "cluster", "health", "-b", broker.start().address()
+    assert "Kerberos" not in workspace.must(*health)
     for spoil in (lambda: keytab.write_text("a password"), keytab.unlink):
         spoil()
         code, printed = workspace.run(*check)
         assert code != 0 and str(keytab) in printed
+        printed = workspace.sealane(*health)[1]
+        assert "DEGRADED" in printed and "refuses all Kerberos logins" in printed
 
 
 def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
@@ -81,6 +88,33 @@ def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
     reader.write("topology.yaml", yaml.safe_dump(reader.hosts.topology(json.dumps(file))))
     reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
     assert [copy.read_bytes() for copy in reader.hosts.root.glob("a/etc/**/*.keytab")] == [keytab.read_bytes()]
+    keytab.write_text("a password")
+    assert "is not a keytab" in reader.terminal.type("sealane topology apply --yes")[1]
+
+
+@pytest.mark.long
+@pytest.mark.root
+def test_a_switchover_needs_a_current_keytab_at_the_standby(sandboxed, kdc, reader):
+    sites = Sites(reader, brokers=1)
+
+    def new_key(site):
+        kdc.keytab(site, f"kafka/{address(sites.brokers[site][0])}")
+
+    new_key("korea")
+    new_key("tokyo")
+    sites.topology["domains"].append({"name": "shop"})
+    sites.save()
+    reader.do("sealane domain ca shop")
+    sasl = {"mechanisms": ["GSSAPI"], "kerberos": {"keytab": str(kdc.directory / "{cluster}.keytab")}}
+    sites.become_a_pair({"domain": "shop", "sasl": sasl})
+    new_key("tokyo")
+    kdc.kinit("operator")
+    switchover = "pair", "switchover", PAIR, "tokyo", "--yes"
+    for command in ("pair", "status", "--exit-code"), switchover:
+        code, printed = sites.sealane(*command)
+        assert code != 0 and "refuses Kerberos tickets" in " ".join(printed.split()), printed
+    sites.apply()
+    sites.must(*switchover)
 
 
 def start_apache_kafka(stage, keytab):

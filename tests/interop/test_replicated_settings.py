@@ -37,10 +37,10 @@ def fill_with_mixed_codecs(workspace, address):
 
 @pytest.mark.parametrize(("kind", "copy"), [("replica", "orders"), ("aggregate", "all.orders")])
 def test_a_link_copies_a_recompressed_topic(workspace, kind, copy):
-    pair = Pair(workspace, [Link("link", kind, "orders")], domain="here")
+    pair = Pair(workspace, [Link("link", kind, "orders")])
     pair.create("orders")
     values = fill_with_mixed_codecs(workspace, pair.source.address())
-    pair.start().wait_copied("link", copy, len(values))
+    pair.start().wait_copied("link", "orders", len(values))
     assert pair.values("target", copy) == values
     pair.link("verify", "link")
     wait_settings(pair.target.address(), copy, COMPRESSED if kind == "replica" else {"compression.type": "zstd"})
@@ -48,10 +48,12 @@ def test_a_link_copies_a_recompressed_topic(workspace, kind, copy):
     wait_settings(pair.target.address(), copy, {})
 
 
-def test_a_restore_returns_a_recompressed_topic(workspace):
+def test_restores_with_compression_limits_and_group_settings(workspace):
     estate = Estate(workspace)
     east = estate.broker("east").address()
     values = fill_with_mixed_codecs(workspace, east)
+    estate.at(east, "group", "reset", "readers", "--topic=orders", "--offset=end", "--yes")
+    estate.at(east, "group", "config", "readers", "consumer.session.timeout.ms=51000")
     workspace.write("topology.yaml", json.dumps({
         "version": 1, "name": "test", "paths": {"data": str(workspace.directory)}, "domains": [{"name": "here"}],
         "clusters": [{"name": "east", "domain": "here", "kind": "kafka", "tls": "none", "bootstrap": east}],
@@ -63,12 +65,20 @@ def test_a_restore_returns_a_recompressed_topic(workspace):
     mirror.cwd = workspace.path("hosts/mirror-here")
     mirror.start()
     wait_for("a restore point", lambda: mirror.links()["east->vault"]["verdict"] == "OK", 60, mirror.links)
+    restore = "backup", "restore", workspace.path("backups/vault"), f"--key-file={workspace.path('vault.key')}", "--yes"
     for name, flags in ("same", []), ("new", ["--new-offsets"]):
         target = workspace.broker(name).start().address()
-        workspace.must("backup", "restore", workspace.path("backups/vault"), f"--key-file={workspace.path('vault.key')}", "--yes",
-                       "-b", target, *flags)
+        workspace.must(*restore, "-b", target, *flags)
         assert kcat.values(target, "orders") == values
         wait_settings(target, "orders", COMPRESSED)
+
+    estate.at(target, "cluster", "config", "set", "sealane.topic.min.replication.factor=2")
+    assert "POLICY_VIOLATION" in workspace.sealane("topic", "create", "other", "-b", target)[1]
+    estate.at(target, *restore, "--replace")
+    assert kcat.values(target, "orders") == values
+    estate.at(target, "group", "config", "readers", "consumer.session.timeout.ms=52000")
+    estate.at(target, *restore, "--topics=orders", "--as=copy")
+    assert "52000" in estate.at(target, "group", "config", "readers")
 
 
 def test_a_refused_deny_is_named_and_delays_no_revocation(workspace):
@@ -92,7 +102,7 @@ def test_a_refused_deny_is_named_and_delays_no_revocation(workspace):
     next(iter(client.create_acls([admin.AclBinding(*deny)]).values())).result()
     change(east, "add", "bob")
     change(east, "remove", "ann")
-    print(estate.wait_status("STALLED", "Group:interns", "replace it at the source"))
+    estate.wait_status("STALLED", "Group:interns", "replace it at the source")
     wait_access("ann", False)
     assert "User:bob" not in estate.at(west, "acl", "list")
     next(iter(client.delete_acls([admin.AclBindingFilter(*deny)]).values())).result()

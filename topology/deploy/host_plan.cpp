@@ -180,6 +180,16 @@ Status check_role_subjects(const Topology& topology, const Cluster& cluster) {
     return {};
 }
 
+// A broker reads its keytab at each login, so another file would lock out its clients at once.
+Status check_shipped_keytab(const CopiedFile& file, std::string_view content) {
+    constexpr std::string_view kFormat = "\5\2";
+    if (content.starts_with(kFormat) && content != kFormat) return {};
+    return fail(
+        ErrorCode::kBadConfig,
+        file.from.front() + " is not a keytab, or has no key; export one with kadmin's ktadd"
+    );
+}
+
 // A process with a certificate that its peers refuse would drop out of its cluster or link.
 Status check_shipped_chains(const Topology& topology, const HostFolder& folder) {
     for (const CopiedFile& file : folder.keys) {
@@ -327,6 +337,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
                         SuggestedCommand{"domain issue", {domain}}.text()
                 );
             }
+            if (key.to.ends_with(".keytab")) SEALANE_CHECK(check_shipped_keytab(key, *content));
             one.wanted.push_back({key.to, *std::move(content), true, key.secret});
         }
     }

@@ -1,5 +1,5 @@
 sealane_client_library(sealane_topology_links
-    SOURCES pair_risks.cpp pair_settings.cpp kafka_logs.cpp kafka_standby.cpp far_status.cpp
+    SOURCES kerberos_trial.cpp pair_risks.cpp pair_settings.cpp kafka_logs.cpp kafka_standby.cpp far_status.cpp
             cluster_access.cpp cluster_pool.cpp link_fence.cpp link_lag.cpp link_lease.cpp link_mirrors.cpp
             link_report.cpp link_rpo.cpp stranded_groups.cpp link_state.cpp link_status.cpp link_topics.cpp mirror_page.cpp mirror_warnings.cpp mirror_word.cpp
             current_primary.cpp pair_status.cpp refetched_records.cpp who_asks.cpp written_side.cpp pair_identities.cpp

@@ -9,6 +9,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/judge/reported_texts.hpp"
+#include "topology/links/kerberos_trial.hpp"
 #include "topology/links/pair_access.hpp"
 
 #include <filesystem>
@@ -174,6 +175,17 @@ Task<std::string> pair_listener_problem(
     ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
 ) {
     const client::ClientOptions options = pair_client_options(pool.topology(), pair, {}, side);
+    if (pair.sasl && pair.sasl->keytab) {
+        const auto refusing = co_await brokers_refusing_tickets(
+            pool.world(), options, std::min(deadline, pool.world().now() + 2s)
+        );
+        if (!refusing.empty())
+            co_return "the pair listener of " + pair.clusters.at(side).value + " at " +
+                refusing.front() +
+                " refuses Kerberos tickets; if that remains after kinit, put the host's current "
+                "key into its keytab, and run: " +
+                SuggestedCommand{"topology apply"}.text();
+    }
     if (!options.tls) co_return "";
     const runtime::TlsIdentity& tls = *options.tls;
     for (const std::string& file : {tls.ca_file, tls.certificate_file, tls.key_file})

@@ -6,8 +6,8 @@
 
 namespace sealane::topology {
 
-// Tries a TLS handshake with each broker of one side, as a client of the pair. Returns the failure
-// and its remedy. Empty if there is none, or if this machine lacks the client's files.
+// Tries a TLS handshake and a Kerberos ticket at each broker of one side, as a client of the pair.
+// Returns the failure and its remedy. Empty if there is none, or if this machine lacks credentials.
 [[nodiscard]] runtime::Task<std::string> pair_listener_problem(
     ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
 );

@@ -1,6 +1,7 @@
 #include "topology/model/parse_contents.hpp"
 
 #include "common/config/name_scope.hpp"
+#include "topology/model/quota_value.hpp"
 #include "topology/model/text_codec.hpp"
 
 #include <algorithm>
@@ -103,8 +104,7 @@ std::vector<WantedQuota> read_quotas(ObjectReader& cluster) {
         read_entity(r, quota);
         if (r.peek("limits") == nullptr) r.wrong("limits", "no limit is named");
         read_values(r, "limits", [&](const std::string& name, const std::string& value) -> Status {
-            SEALANE_TRY(const std::int64_t limit, config::parse_bytes(value));
-            quota.limits[name] = static_cast<double>(limit);
+            SEALANE_TRY(quota.limits[name], parse_quota_value(value));
             return {};
         });
         const auto is_it = [&quota](const WantedQuota& other) {

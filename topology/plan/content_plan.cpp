@@ -13,7 +13,11 @@ std::string counted(std::int64_t count, const std::string& thing) {
 }
 
 std::string number_text(const std::optional<double>& value) {
-    return value ? std::to_string(static_cast<std::int64_t>(*value)) : "none";
+    if (!value) return "none";
+    std::string text = std::to_string(*value);
+    text.erase(text.find_last_not_of('0') + 1);
+    if (text.ends_with('.')) text.pop_back();
+    return text;
 }
 
 std::string creation_text(const WantedTopic& topic) {

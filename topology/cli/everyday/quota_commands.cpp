@@ -1,12 +1,12 @@
 // sealane quota list, set: what clients may use up.
 
 #include "common/client/client_quotas.hpp"
-#include "common/config/scalar.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/name_value.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/model/quota_value.hpp"
 #include "topology/plan/content_plan.hpp"
 
 #include <boost/json/array.hpp>
@@ -77,10 +77,9 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
     std::map<std::string, std::optional<double>> limits;
     for (const std::string& word : invocation.arguments) {
         SEALANE_CO_TRY(const auto limit, parse_name_value(word));
-        // 10MB for rates in bytes; plain numbers for all.
-        const auto number = config::parse_bytes(limit.second);
+        const auto number = parse_quota_value(limit.second);
         if (!number) co_return fail(number.error().in(limit.first));
-        limits[limit.first] = static_cast<double>(*number);
+        limits[limit.first] = *number;
     }
     for (const std::string& name : invocation.list("unset")) limits[name] = std::nullopt;
     if (limits.empty())
