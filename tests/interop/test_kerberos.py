@@ -88,6 +88,8 @@ def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
     reader.write("topology.yaml", yaml.safe_dump(reader.hosts.topology(json.dumps(file))))
     reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
     assert [copy.read_bytes() for copy in reader.hosts.root.glob("a/etc/**/*.keytab")] == [keytab.read_bytes()]
+    rehearsal = "sealane drill run --rehearse --yes"
+    assert reader.terminal.type(f"{rehearsal} --sasl-mechanism=GSSAPI") == reader.terminal.type(rehearsal)
     keytab.write_text("a password")
     assert "is not a keytab" in reader.terminal.type("sealane topology apply --yes")[1]
 

@@ -94,7 +94,8 @@ def test_a_refused_deny_is_named_and_delays_no_revocation(workspace):
     kcat.kcat_produce(east, "orders", range(10))
     for address, user in (east, "ANONYMOUS"), (west, "ANONYMOUS"), (east, "ann"):
         change(address, "add", user)
-    estate.deploy({"east": {"bootstrap": east}, "west": {"bootstrap": west}}, [{"from": "east", "to": "west", "acls": True}])
+    estate.deploy({"east": {"bootstrap": east}, "west": {"bootstrap": west}}, [{"from": "east", "to": "west", "acls": True}],
+                  "stalled.after.ms: 1000\n")
     wait_access("ann", True)
     # With the client ID of a restore, east accepts the entry as Apache Kafka does.
     client = admin.AdminClient({"bootstrap.servers": east, "client.id": "sealane"})

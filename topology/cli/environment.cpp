@@ -52,7 +52,8 @@ void add_missing_flags(const CommandSpec& command, const Profile& more, Invocati
         });
     };
     const bool only_topology = typed(true) || invocation.has("pair");
-    const bool only_addresses = typed(false);
+    // A drill takes the SASL flags for the listeners of its topology's pair.
+    const bool only_addresses = typed(false) && command.takes("bootstrap");
     const bool takes_pair = inherits_pair(command, invocation) && !more.contains("bootstrap");
     for (const auto& [flag, value] : more) {
         if (flag == "pair" && !takes_pair) continue;

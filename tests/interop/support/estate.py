@@ -19,7 +19,7 @@ class Estate:
         self.space.write(name, text).chmod(0o600)
         return name
 
-    def deploy(self, clusters, links):
+    def deploy(self, clusters, links, mirror_settings=""):
         """`clusters` has the keys of each cluster by its name."""
         self.space.write("topology.yaml", json.dumps({
             "version": 1, "name": "estate", "domains": [{"name": "here"}], "mirrors": [{"domain": "here", "admin": self.admin}],
@@ -31,7 +31,7 @@ class Estate:
         code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")
         assert code == 0, out
         host = self.space.path("hosts/mirror-here")
-        self.mirror = self.space.mirror("mirror", (host / "mirror/here.yaml").read_text() + "topic.interval.ms: 300\n")
+        self.mirror = self.space.mirror("mirror", (host / "mirror/here.yaml").read_text() + "topic.interval.ms: 300\n" + mirror_settings)
         self.mirror.wrapper = ["env", "-C", host]
         self.mirror.start()
 
