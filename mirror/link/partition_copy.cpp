@@ -63,7 +63,9 @@ Cause cause_of(ErrorCode error) {
 std::string refusal_text(const PartitionCopy::Answer& answer) {
     std::string_view cure;
     if (cause_of(answer.error) == Cause::kTooLarge)
-        cure = "raise max.message.bytes at the source, or in the link's topic_config.override";
+        cure =
+            "raise max.message.bytes at the source, or in the link's topic_config.override; Apache "
+            "Kafka measures a batch after it has applied compression.type";
     if (answer.error == ErrorCode::kInvalidRecord)
         cure =
             "if records without a key precede the topic's compaction, set cleanup.policy to delete "

@@ -103,7 +103,13 @@ Task<ReadinessCheck> try_pair_side(
     co_await application.stop();
     if (problem.empty()) co_return ReadinessCheck{name, kOk, where + " leads to " + primary, ""};
     co_return ReadinessCheck{
-        name, kFailed, where + ": " + problem, "check its port and certificate, and the mirrors"
+        name,
+        kFailed,
+        where + ": " + problem,
+        std::string("check its port and certificate, and the mirrors") +
+            (pair.sasl ? "; if the login fails, the broker's log names the cause, such as an "
+                         "outdated keytab"
+                       : "")
     };
 }
 

@@ -21,7 +21,9 @@ Task<bool> refuses_ticket(client::Connection& connection, std::string token, Ins
     kafka::SaslAuthenticateRequest request;
     request.auth_bytes = BufferSlice::copy_of(token);
     const auto response = co_await connection.send(std::move(request), deadline);
-    co_return response && response->error_code == ErrorCode::kSaslAuthenticationFailed;
+    // A standby closes the connection instead, so that clients go on to the primary.
+    if (!response) co_return response.error().code() == ErrorCode::kConnectionReset;
+    co_return response->error_code == ErrorCode::kSaslAuthenticationFailed;
 }
 
 }  // namespace
