@@ -1,6 +1,6 @@
 #pragma once
 // Every kind of finding about a link or a pair. Codes are stable: JSON, the alerts and the
-// troubleshooting page share them.
+// manual share them.
 
 #include "common/link/link_health.hpp"
 

@@ -117,8 +117,8 @@ struct RootState {
     MirrorOrigin origin;
     Offset next{0};                  // everything below it has arrived, except the gaps
     std::vector<RootGap> gaps = {};  // ascending
-    std::int64_t arrived = 0;        // offsets of the stored batches
-    std::int64_t filtered = 0;       // offsets in holes with kHoleFiltered
+    std::int64_t arrived = 0;        // records in the stored batches
+    std::int64_t filtered = 0;       // offsets in holes with kHoleFiltered, or unused in batches
     std::int64_t written_off = 0;    // offsets of old gaps that are not listed any more
     std::int64_t max_timestamp_ms = -1;
     Offset target_begin = kNoOffset;  // one past the root's first announcement
