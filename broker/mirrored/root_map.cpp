@@ -35,8 +35,10 @@ void RootMap::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
     if (!open_.is_set() || run.source_last_offset >= run.source_base_offset) return;
     kafka::RootState& root = state_of(open_.origin);
     begin_root_run(root, open_source_, open_, target_base);
-    // The hole that took this run's records may have taken later announcements too.
-    if (broken == kafka::kHoleCompacted) break_path(root, open_source_, broken);
+    // The hole that took this run's records may have taken later announcements too. A link's
+    // first run reports no hole.
+    if (broken == kafka::kHoleCompacted || run.expected_source_offset == kNoOffset)
+        break_path(root, open_source_, kafka::kHoleCompacted);
 }
 
 void RootMap::extend(std::int64_t count, std::int64_t timestamp_ms) {

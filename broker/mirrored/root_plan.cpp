@@ -105,7 +105,8 @@ class RootPlanner {
         source_hole_ = std::max(source_hole_, run.hole_reason);
         if (!run.records.empty()) return add_batches(std::move(root));
         add_pass(std::move(root));
-        if (broken == kafka::kHoleCompacted) note_break(broken);  // as in RootMap::begin()
+        if (broken == kafka::kHoleCompacted || run.expected_source_offset == kNoOffset)
+            note_break(kafka::kHoleCompacted);  // as in RootMap::begin()
         return {};
     }
 

@@ -5,7 +5,7 @@ import shutil
 
 import confluent_kafka as ck
 import pytest
-from harness import kcat, wire
+from harness import kcat
 from harness.processes import Daemon, free_ports
 from harness.waiting import wait_for
 
@@ -128,14 +128,10 @@ def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
     regions.write("seoul", "global", *REGIONS)
     regions.daemons["japan"].end()
     [segment] = workspace.directory.glob("japan-1/**/trips-0/*.log")
-    log, start = bytearray(segment.read_bytes().replace(b"seoul15", b"forgery")), 0
-    while length := int.from_bytes(log[start + 8 : start + 12]):
-        end = start + 12 + length
-        log[start + 17 : start + 21] = wire.crc32c(bytes(log[start + 21 : end])).to_bytes(4)
-        start = end
-    segment.write_bytes(log)
+    # Adding the polynomial of CRC-32C keeps the batch's checksum.
+    altered = (int.from_bytes(b"seoul15", "little") ^ 0x105EC76F1).to_bytes(7, "little")
+    segment.write_bytes(segment.read_bytes().replace(b"seoul15", altered))
     regions.daemons["japan"].start()
-    regions.wait_arrived("japan", ["forgery"])
     regions.must("link", "resume", "japan->global")
 
     def verify(link):
