@@ -35,7 +35,8 @@ Status put_metadata_first(FoundDirectories& found) {
                     "keep it in log.dirs. If it is lost, create the file " +
                     first.path +
                     "/accept-loss: the node then copies the metadata and that disk's replicas from "
-                    "the other nodes"
+                    "the other nodes. If " +
+                    one.path + " is left from another node, empty it instead"
             );
         }
         first.list = DirectoryList(one.list.begin() + 1, one.list.end());

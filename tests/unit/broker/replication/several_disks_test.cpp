@@ -230,6 +230,9 @@ TEST_F(SeveralDisks, AFullDiskConcernsOnlyItsReplicas) {
     ASSERT_EQ(conditions(0), "disk-full");
     EXPECT_EQ(health(0).conditions().at(0).partitions.size(), 1U);
     ASSERT_EQ(move_to("/b"), ErrorCode::kNone);
+    simulator_.run_for(5s);
+    EXPECT_THAT(reported(), HasSubstr("cannot move to /b yet")) << "closing a log needs some space";
+    disk("/a").faults.capacity += 1U << 20U;
     ASSERT_TRUE(run_until([&] { return is_only_in("/b"); })) << reported();
     disk("/a").faults.capacity = 1;
     simulator_.run_for(10s);
