@@ -138,7 +138,7 @@ def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
         return workspace.sealane("link", "verify", link, f"--topology={regions.topology}")[1]
 
     wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60, lambda: verify("japan->global"), pause=1)
-    assert "20 records equal, 0 different" in verify("korea->global")
+    assert verify("korea->global").split()[-3:] == ["20", "0", "0"]
 
 
 @pytest.mark.long
