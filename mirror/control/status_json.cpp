@@ -43,6 +43,20 @@ void put_warnings(json::object& out, const LinkStatus& link) {
     out["warning_codes"] = std::move(codes);
 }
 
+// One line for each cause that has stopped partitions. The link's own cause names only the first.
+json::array stops_of(const LinkStatus& link) {
+    std::map<Cause, const PartitionStatus*> first;
+    for (const PartitionStatus& one : link.partitions)
+        if (one.cause.cause != Cause::kNone) first.emplace(one.cause.cause, &one);
+    json::array lines;
+    for (const auto& [cause, one] : first)
+        lines.emplace_back(
+            TopicPartition{one->source_topic, one->partition}.to_string() + " has stopped with " +
+            std::string(name_of(cause)) + ": " + one->cause.detail
+        );
+    return lines;
+}
+
 json::object head_of(const LinkStatus& link) {
     json::object out{
         {"link", link.link},
@@ -79,6 +93,7 @@ json::object head_of(const LinkStatus& link) {
     out["copied_bytes"] = link.copied_bytes;
     out["queued_bytes"] = link.queued_bytes;
     out["gaps"] = link.gaps;
+    out["stops"] = stops_of(link);
     out["bandwidth_limit"] =
         link.bandwidth_limit > 0 ? json::value(link.bandwidth_limit) : json::value(nullptr);
     out["throttled"] = link.throttled;

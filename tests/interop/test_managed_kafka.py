@@ -301,3 +301,21 @@ def test_a_link_that_may_have_missed_a_tombstone_stops(workspace):
     estate.wait_status("BROKEN", "COMPACTED_AHEAD", "delete.retention.ms")
     estate.at(west, "topic", "delete", "orders", "--yes")
     wait_for("the copy is whole", lambda: estate.sealane("link", "status", "--exit-code")[0] == 0 and keys(west) == {"kept"}, 60, pause=0.5)
+
+
+def test_the_status_names_every_cause_that_stops_a_link(workspace):
+    estate = Estate(workspace)
+    east, west = estate.broker("east").address(), estate.broker("west").address()
+    for topic in ("orders1", "orders2"):
+        kcat.kcat_produce(east, topic, range(10))
+    estate.deploy({"east": {"bootstrap": east}, "west": {"bootstrap": west}}, [LINK])
+    estate.wait_verified(20)
+    estate.mirror.stop()
+    kcat.kcat_produce(east, "orders1", range(10))
+    estate.at(east, "topic", "trim", "orders1", "--offset=end", "--yes")
+    kcat.kcat_produce(east, "orders2", ["x" * 5000])
+    for cluster in (east, west):
+        estate.at(cluster, "topic", "set", "orders2", "max.message.bytes=1000")
+    estate.mirror.start()
+    estate.wait_status("orders1-0", "EXPIRED")
+    estate.wait_status("orders2-0", "TOO_LARGE")

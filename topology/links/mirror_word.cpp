@@ -109,6 +109,14 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
     }
 }
 
+// One remedy, such as on_gap: ledger, can accept the losses of several causes at once.
+void warn_of_all_stops(const json::object& entry, LinkStatus& status) {
+    const json::value* const stops = entry.if_contains("stops");
+    if (stops == nullptr || !stops->is_array() || stops->get_array().size() < 2) return;
+    for (const json::value& line : stops->get_array())
+        if (line.is_string()) status.warnings.emplace_back(line.get_string());
+}
+
 void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
     // A fault that the clusters show has a finding already, with a remedy that fits the topology.
     const LinkHealth known = status.verdict;
@@ -117,6 +125,7 @@ void judge_entry(const json::object& entry, std::string_view role, LinkStatus& s
     if (!is_stopped) take_lag(entry, status);
     if (!is_stopped && role == "producer") take_limit_and_warnings(entry, status);
     if (!is_stopped && role == "consumer") add_mirror_warnings(entry, status);
+    warn_of_all_stops(entry, status);
     judge_hidden_topics(entry, status);
     const json::value* rights = entry.if_contains("acls");
     if (rights != nullptr && rights->is_object())

@@ -116,6 +116,10 @@ Task<Result<std::map<std::string, RootCounts>>> count_roots(
             if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
+            // A rebuilt region begins later than its sibling, which may still deliver the rest.
+            const auto is_relay = [&root](const auto& path) { return path.source != root.origin; };
+            if (std::ranges::any_of(root.paths, is_relay))
+                sum.unknown += root.missing(kafka::kHoleBeforeFirst);
         }
         co_return Status{};
     };
