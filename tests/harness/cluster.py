@@ -112,6 +112,10 @@ class Cluster:
         return next(filter(None, codes), 0)
 
     def kill(self):
+        """Freezes all brokers first, so that none of them notices the end of another."""
+        for node in self.places.values():
+            if node.running():
+                node.send(signal.SIGSTOP)
         self.end(signal.SIGKILL)
 
     def exited(self):
