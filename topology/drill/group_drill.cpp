@@ -185,15 +185,15 @@ class GroupDrill {
                  ),
                  ""}
             );
-        } else {
-            checks_.push_back(
-                {"groups",
-                 kFailed,
-                 concat(name, " has no offset in ", move.missing, " at ", link_.to.value),
-                 "check the link's status; if the group was deleted there, delete it at both "
-                 "clusters"}
-            );
+            co_return Status{};
         }
+        checks_.push_back(
+            {"groups",
+             kFailed,
+             concat(name, " has no offset in ", move.missing, " at ", link_.to.value),
+             "check the link's status; if the group was deleted there, delete it at both "
+             "clusters"}
+        );
         co_return Status{};
     }
 

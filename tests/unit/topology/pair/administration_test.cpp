@@ -106,6 +106,7 @@ TEST(PairAdministration, EveryApiOfClientsIsServedOrBelongsToOneCluster) {
         EXPECT_THAT(
             missing,
             ElementsAre(
+                "AlterReplicaLogDirs",
                 "DescribeQuorum",
                 "UpdateFeatures",
                 "UnregisterBroker",
