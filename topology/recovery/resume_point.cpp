@@ -8,10 +8,147 @@
 #include "common/link/source_mark.hpp"
 #include "topology/links/record_origins.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
 using runtime::Task;
+
+// Reads a partition's root ranges, for ascending offsets.
+class RootRangeCursor {
+ public:
+    RootRangeCursor(client::ClusterClient& cluster, TopicPartition partition, Duration timeout)
+        : cluster_(cluster), partition_(std::move(partition)), timeout_(timeout) {}
+
+    // The first range that ends after the offset, or null. It is valid until the next call.
+    Task<Result<const kafka::RootRange*>> seek(Offset offset) {
+        constexpr std::int32_t kRangesInPage = 5000;
+        while (next_ < page_.size() && page_[next_].target_base + page_[next_].count <= offset)
+            ++next_;
+        if (next_ == page_.size() && !has_ended_) {
+            kafka::MirrorRootsRequest request{partition_.topic, partition_.partition};
+            request.ranges_from = offset;
+            request.max_ranges = kRangesInPage;
+            const Instant deadline = cluster_.world().now() + timeout_;
+            SEALANE_CO_TRY(auto map, co_await client::request_roots(cluster_, request, deadline));
+            page_ = std::move(map.ranges);
+            next_ = 0;
+            has_ended_ = page_.empty();
+        }
+        co_return has_ended_ ? nullptr : &page_[next_];
+    }
+
+ private:
+    client::ClusterClient& cluster_;
+    TopicPartition partition_;
+    Duration timeout_;
+    std::vector<kafka::RootRange> page_;
+    std::size_t next_ = 0;
+    bool has_ended_ = false;
+};
+
+// A restored region gets its sites' records again in a new order. Equal records can then follow
+// different ones, and the duplicates that the target has dropped have no copy to compare. This
+// compares the root maps of both clusters instead, and reads no records.
+class ReorderSearch {
+ public:
+    ReorderSearch(const ComparedSides& sides, const CopiedLog& own)
+        : sides_(sides), own_(own), source_{own.origin.topic_name, own.origin.partition_index} {}
+
+    // The first source offset below the link's position that the maps show to have changed.
+    Task<Result<std::optional<Offset>>> run() {
+        const Offset end = std::min(own_.position.next, sides_.source_extent.end);
+        // Compaction thins out the maps, and such a log is compared from its start anyway.
+        if (own_.has_ranges || sides_.compacted || end <= sides_.source_extent.start)
+            co_return std::nullopt;
+        SEALANE_CO_TRY(
+            roots_, co_await client::read_root_states(sides_.target, own_.target(), deadline())
+        );
+        if (!client::has_relayed(roots_, own_.origin)) co_return std::nullopt;
+        const auto missing = co_await first_missing(end);
+        if (!missing && missing.error().code() == ErrorCode::kUnsupportedVersion)
+            co_return std::nullopt;
+        if (!missing) co_return fail(missing.error());
+        SEALANE_CO_TRY(const Offset first, co_await first_moved(*missing));
+        co_return first < end ? std::optional(first) : std::nullopt;
+    }
+
+ private:
+    [[nodiscard]] Instant deadline() const { return sides_.target.world().now() + sides_.timeout; }
+
+    // The first record that is beyond all that the target has had of its root, or `end`.
+    Task<Result<Offset>> first_missing(Offset end) {
+        RootRangeCursor source(sides_.source, source_, sides_.timeout);
+        for (Offset at = sides_.source_extent.start; at < end;) {
+            SEALANE_CO_TRY(const auto* const range, co_await source.seek(at));
+            if (range == nullptr) break;
+            at = range->target_base + range->count;
+            const auto root = std::ranges::find(roots_, range->root, &kafka::RootState::origin);
+            if (range->is_lost || root == roots_.end() ||
+                std::ranges::count(root->paths, own_.origin, &kafka::RootPath::source) == 0)
+                continue;
+            Offset reached = std::max(root->next, range->root_base);
+            for (const kafka::RootFork& fork : root->forks) reached = std::max(reached, fork.end);
+            const Offset first = range->target_base + (reached - range->root_base);
+            if (first < at) co_return std::min(first, end);
+        }
+        co_return end;
+    }
+
+    // The first source offset whose copy has another place in a root than it has itself, or `end`.
+    Task<Result<Offset>> first_moved(Offset end) {
+        RootRangeCursor source(sides_.source, source_, sides_.timeout);
+        RootRangeCursor target(sides_.target, own_.target(), sides_.timeout);
+        for (Offset at = sides_.source_extent.start; at < end;) {
+            SEALANE_CO_TRY(
+                const auto copies,
+                co_await client::read_copied_ranges(sides_.target, own_, at, deadline())
+            );
+            if (copies.empty()) break;
+            for (const kafka::CarriedRange& copy : copies) {
+                const std::int64_t shift = copy.target - copy.source;
+                const Offset to = std::min(end, copy.source + copy.count);
+                for (at = std::max({at, copy.source, sides_.target_extent.start - shift});
+                     at < to;) {
+                    SEALANE_CO_TRY(const auto* const ours, co_await target.seek(at + shift));
+                    SEALANE_CO_TRY(const auto* const theirs, co_await source.seek(at));
+                    if (!is_relayed(ours, at + shift)) break;
+                    if (theirs == nullptr || theirs->target_base > at ||
+                        !is_same_place(*theirs, *ours, shift))
+                        co_return at;
+                    at = std::min(
+                        {to,
+                         theirs->target_base + theirs->count,
+                         ours->target_base + (ours->count - shift)}
+                    );
+                }
+                at = copy.source + copy.count;
+            }
+        }
+        co_return end;
+    }
+
+    [[nodiscard]] bool is_relayed(const kafka::RootRange* range, Offset offset) const {
+        return range != nullptr && range->target_base <= offset &&
+               cluster_id_of_root(range->root) != own_.origin.cluster_id;
+    }
+
+    static bool is_same_place(
+        const kafka::RootRange& original, const kafka::RootRange& copy, std::int64_t shift
+    ) {
+        return cluster_id_of_root(original.root) == cluster_id_of_root(copy.root) &&
+               original.root.topic_id == copy.root.topic_id &&
+               original.root.partition_index == copy.root.partition_index &&
+               original.root_base - original.target_base ==
+                   copy.root_base - copy.target_base + shift;
+    }
+
+    const ComparedSides& sides_;
+    const CopiedLog& own_;
+    TopicPartition source_;
+    std::vector<kafka::RootState> roots_;  // at the target
+};
 
 class ResumeSearch {
  public:
@@ -34,10 +171,7 @@ class ResumeSearch {
         point.after.target_topic = history_.target_topic;
         point.after.next = sides_.source_extent.start;
         if (const std::optional<CopiedLog>& own = history_.own) {
-            SEALANE_CO_TRY(
-                CommonRecords common,
-                co_await find_common_records(sides_, *own, history_.has_schema_ids)
-            );
+            SEALANE_CO_TRY(CommonRecords common, co_await compare_own_copy(*own));
             SEALANE_CO_TRY(const bool has_lost_tail, co_await target_has_lost_tail());
             SEALANE_CO_TRY(const bool has_diverged, co_await source_has_diverged(common));
             if (!has_diverged && !has_lost_tail) co_return co_await pass_restored_records(common);
@@ -63,6 +197,17 @@ class ResumeSearch {
         Offset end = kNoOffset;    // if there are any
         Offset uncompared_end{0};  // up to here, the target may have compacted more of them away
     };
+
+    Task<Result<CommonRecords>> compare_own_copy(CopiedLog own) {
+        ReorderSearch search(sides_, own);
+        SEALANE_CO_TRY(const auto reordered, co_await search.run());
+        own.position.next = reordered.value_or(own.position.next);
+        SEALANE_CO_TRY(
+            CommonRecords common, co_await find_common_records(sides_, own, history_.has_schema_ids)
+        );
+        if (!common.first_different) common.first_different = reordered;
+        co_return common;
+    }
 
     Task<Result<PartitionFinding>> resume_after(EarlierCopies earlier, ResumePoint point) {
         point.target_partition = target_.partition;

@@ -86,7 +86,7 @@ Task<Status> renew_link(topology::ClusterPool& pool, const topology::Link& link)
     SEALANE_CO_TRY(
         const auto plan, co_await topology::plan_source_renewal(pool, link, std::nullopt, 5s)
     );
-    if (!plan.changes_primary()) co_return Status{};
+    // As in `link renew`, a plan without changes runs too: it restarts the stopped partitions.
     co_return co_await topology::run_source_renewal(pool, plan, 5s);
 }
 
