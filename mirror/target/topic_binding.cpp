@@ -23,6 +23,20 @@ std::string made_again(const std::string& what_differs, const HalfConfig& half) 
     return what_differs + rest;
 }
 
+// The source topics that need no pin request. A target that was restored from a snapshot can lose
+// an aggregate link's pin, and yet keep the link's epoch and the topic, which other links share.
+std::set<std::string> settled_pins(const LinkBoard& board) {
+    std::set<std::string_view> listed;
+    for (const kafka::MirrorLinkTopic& pin : board.registered.topics)
+        listed.insert(pin.source_topic);
+    std::set<std::string> settled;
+    for (const auto& [name, topic] : board.topics)
+        if (topic.ready &&
+            (board.context.half.kind != LinkKind::kAggregate || listed.contains(name)))
+            settled.insert(name);
+    return settled;
+}
+
 }  // namespace
 
 bool TopicKeeper::is_bound(const std::string& source) const {
@@ -89,9 +103,9 @@ Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
     const bool is_fenced = board_.registered.switching_over &&
                            board_.fenced_epoch == board_.registered.authority_epoch;
     if (is_fenced) request.authority_epoch = board_.fenced_epoch;
+    const std::set<std::string> settled = settled_pins(board_);
     for (const Topics::Topic& topic : wanted) {
-        const auto carried = board_.topics.find(topic.name);
-        if (carried != board_.topics.end() && carried->second.ready) continue;
+        if (settled.contains(topic.name)) continue;
         if (is_fenced && !board_.fenced_topics.contains(topic.name)) continue;
         kafka::MirrorLinkTopic bound;
         bound.source_topic = topic.name;
