@@ -55,6 +55,12 @@ if(NOT SEALANE_SANITIZE)
             COMMAND sealane-simulation --scenario accidents --seeds ${seed}-${seed} --twice --shrink_seconds 0)
         sealane_time_limit(simulation_accidents_${seed} 120)
     endforeach()
+    # Restored regions: records in a new order, a position that no longer fits, and a lost pin.
+    foreach(seed 50074 50081 50117)
+        add_test(NAME simulation_regions_${seed}
+            COMMAND sealane-simulation --scenario regions --seeds ${seed}-${seed} --shrink_seconds 0)
+        sealane_time_limit(simulation_regions_${seed} 120)
+    endforeach()
     add_test(NAME simulation_disks COMMAND sealane-simulation --scenario accidents
         --accidents failed-disk,full-disk,unmounted-disk,killed-move --seeds 1-4 --shrink_seconds 0)
     sealane_time_limit(simulation_disks 120)

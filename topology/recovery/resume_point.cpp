@@ -312,12 +312,25 @@ class ResumeSearch {
         co_return tail == client::CopyTail::kLost;
     }
 
+    // A position with an epoch was the end of a batch, and the mirror stops if it no longer is.
+    Task<Result<bool>> is_inside_batch(const kafka::LinkPosition& position) {
+        if (history_.own->has_ranges || position.last_epoch == kNoLeaderEpoch) co_return false;
+        const auto read = co_await source_batch(position.next - 1);
+        if (!read && client::is_unreadable_batch(read.error().code())) co_return false;
+        if (!read) co_return fail(read.error());
+        const std::optional<kafka::RecordBatch>& batch = *read;
+        co_return batch.has_value() &&
+            batch->view().base_offset()<position.next && batch->view().next_offset()> position.next;
+    }
+
     Task<Result<bool>> source_has_diverged(CommonRecords common) {
         const kafka::LinkPosition& position = history_.own->position;
         if (history_.is_reported_truncated || common.first_different ||
             position.next > sides_.source_extent.end ||
             client::epochs_contradict(position.next, position.last_epoch, source_log_))
             co_return true;
+        SEALANE_CO_TRY(const bool is_inside, co_await is_inside_batch(position));
+        if (is_inside) co_return true;
         SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
         if (marked && client::is_comparable(position.mark, *marked))
             co_return client::contradicts(position.mark, *marked);
