@@ -12,8 +12,9 @@ namespace {
 
 constexpr Duration kDiskCheckInterval = 1s;
 constexpr Duration kDiskWarningInterval = std::chrono::minutes(10);
-// With less, another program has used up the reserve.
-constexpr std::uint64_t kBytesToWorkWith = 64U << 10U;
+// With less, another program has used up the reserve. It is more than what DiskBudget withholds
+// from internal topics, so that groups never stop while the metadata's reserve file exists.
+constexpr std::uint64_t kBytesToWorkWith = 320U << 10U;
 
 }  // namespace
 
