@@ -114,6 +114,8 @@ class ProcessChange {
 
     [[nodiscard]] std::vector<std::string> dropped() const {
         if (one_.process.cluster.empty() || one_.is_retired || moves()) return {};
+        // A single directory is moved, or belongs to the package's broker that is replaced.
+        if (before_.all_directories.size() < 2) return {};
         std::vector<std::string> paths = before_.all_directories;
         for (const std::string& kept : after_.all_directories) std::erase(paths, kept);
         return paths;

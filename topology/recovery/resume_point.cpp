@@ -319,8 +319,8 @@ class ResumeSearch {
         if (!read && client::is_unreadable_batch(read.error().code())) co_return false;
         if (!read) co_return fail(read.error());
         const std::optional<kafka::RecordBatch>& batch = *read;
-        co_return batch.has_value() &&
-            batch->view().base_offset()<position.next && batch->view().next_offset()> position.next;
+        if (!batch || batch->view().base_offset() >= position.next) co_return false;
+        co_return position.next < batch->view().next_offset();
     }
 
     Task<Result<bool>> source_has_diverged(CommonRecords common) {
