@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace sealane::mirror {
 
@@ -21,6 +22,7 @@ namespace {
 
 constexpr int kAllEvery = 5;  // rounds
 constexpr std::size_t kGroupsAtOnce = 100;
+constexpr Duration kShortestBrokerRestart = 50ms;
 
 bool is_final_refusal(const Error& error) {
     return is_wire_code(error.code()) && !is_retriable(error.code());
@@ -34,6 +36,28 @@ void forget_error(GroupStatus& status) {
 
 GroupSync::Upstream upstream_in(const Groups::Upstream& told) {
     return {told.topic_id, told.committed, told.offset};
+}
+
+std::vector<std::string> groups_with_commits(const auto& compared) {
+    std::vector<std::string> groups;
+    for (const auto& [group, offsets] : compared)
+        if (std::ranges::any_of(offsets, [](const auto& one) { return one.commit.has_value(); }))
+            groups.push_back(group);
+    return groups;
+}
+
+// Drops a group's commits unless a later comparison confirms them all. The next round decides
+// again.
+void drop_outdated_commits(auto& decided, const auto& later) {
+    const auto holds = [](const auto& one, const auto& now) {
+        if (!one.commit) return true;
+        const Offset before = one.there ? one.there->offset : kNoOffset;
+        return now.source.which.source == one.source.which.source && now.place &&
+               *one.commit <= now.place->offset &&
+               (now.there ? now.there->offset : kNoOffset) == before;
+    };
+    if (std::equal(decided.begin(), decided.end(), later.begin(), later.end(), holds)) return;
+    for (auto& one : decided) one.commit.reset();
 }
 
 // Whether all brokers keep the offsets of the standby's own consumers when a mirror deletes them.
@@ -343,6 +367,7 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
     compared_.clear();
     unplaced_.clear();
     round_status_ = {};
+    const Instant began = board_.world().now();
     co_await read_target(std::move(groups));
     co_await (is_sibling() ? find_sibling_places() : find_places());
     if (!board_.running()) co_return;
@@ -352,6 +377,17 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
         for (Compared& one : offsets) decide(one);
     }
     co_await journal_.flush();
+    if (is_sibling() && board_.world().now() >= began + kShortestBrokerRestart) {
+        // Retries outlast a restart of the target. If it was restored from a snapshot, the
+        // decided offsets now belong to other records.
+        auto decided = std::exchange(compared_, {});
+        if (auto moving = groups_with_commits(decided); !moving.empty()) {
+            co_await read_target(std::move(moving));
+            co_await find_sibling_places();
+        }
+        for (auto& [group, offsets] : decided) drop_outdated_commits(offsets, compared_[group]);
+        compared_ = std::move(decided);
+    }
     co_await runtime::for_each_at_once<std::string>(
         board_.world(),
         read,
