@@ -267,6 +267,9 @@ class Run {
 
     void rebuild(const std::string& cluster) {
         sites_.say("REBUILD " + cluster);
+        // The end of an earlier fault may have restarted the broker, whose log is now lost again.
+        if (sites_.server(cluster).running())
+            for (const auto& check : checks_) check->on_lost(cluster);
         sites_.rebuild(hosts_of(cluster));
         if (is_among(kSites, cluster)) open_site(cluster);
         wait_up_to(4'000);
