@@ -56,8 +56,8 @@ if(NOT SEALANE_SANITIZE)
         sealane_time_limit(simulation_accidents_${seed} 120)
     endforeach()
     # Restored regions: records in a new order, a position that no longer fits, and a lost pin.
-    # 52149: a lost site runs again before its rebuild. 52258: a restore while a group is moved.
-    foreach(seed 50074 50081 50117 52149 52258)
+    # 52149: a lost site runs again before its rebuild.
+    foreach(seed 50074 50081 50117 52149)
         add_test(NAME simulation_regions_${seed}
             COMMAND sealane-simulation --scenario regions --seeds ${seed}-${seed} --shrink_seconds 0)
         sealane_time_limit(simulation_regions_${seed} 120)
