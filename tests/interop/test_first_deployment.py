@@ -54,7 +54,8 @@ def test_a_disk_leaves_the_file_only_after_its_drain(reader):
         save_topology(reader, cluster)
 
     save_with(first, second)
-    reader.do(f"{apply} && sealane topic create orders --partitions=2 --cluster=east && seq 100 | sealane topic produce orders --cluster=east")
+    reader.do(f"{apply} && sealane topic create orders --partitions=2 --cluster=east")
+    reader.do("seq 100 | sealane topic produce orders --cluster=east")
     save_with(first)
     reader.do(re.search(r"First run: (.*--cluster=east)", expect_exit(reader, apply, 78, "still has replicas"))[1])
     reader.do(f"{apply} && sealane topic consume orders --cluster=east --exit | sort -n | cmp - <(seq 100)")

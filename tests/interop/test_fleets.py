@@ -119,7 +119,8 @@ def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(worksp
     workspace.must(*renew)
     fleet.sell("1", 1)
     workspace.must(*complete)
-    assert "".join(workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%s", fleet.outside).split()) == "1122221"
+    assert "".join(workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%s",
+                                  fleet.outside).split()) == "1122221"
 
 
 def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(workspace):
@@ -128,11 +129,12 @@ def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(wo
     fleet.open_store("1", 3)
 
     def figures():
-        site, = json.loads(workspace.must("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", "--output=json", fleet.outside))["sites"]
+        site, = json.loads(workspace.must("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s",
+                                          "--output=json", fleet.outside))["sites"]
         return site["arrived"], site["lost"], site["filtered_at_most"]
 
     assert figures() == (0, 0, 3)
-    since = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds")
+    since = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
     workspace.must("topic", "produce", "sales", "--cluster=1", fleet.inside, stdin="no\nkept\nno\nkept\nno\n")
     fleet.sell("1", 4)
     assert figures() == (2, 0, 10)
@@ -178,7 +180,8 @@ def test_apply_skips_only_an_intermittent_site(reader):
 
 @pytest.mark.long
 def test_plan_names_the_effects_of_changed_record_rules(reader):
-    clusters = [{"name": name, "domain": name, "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
+    clusters = [{"name": name, "domain": name,
+                 "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
                 for name in ("hub", "ship")]  # fmt: skip
     clusters[1]["intermittent"] = True
     ends = {"from": "ship", "to": "hub", "topics": ["sales*"]}

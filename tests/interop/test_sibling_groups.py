@@ -137,7 +137,8 @@ def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
     def verify(link):
         return workspace.sealane("link", "verify", link, f"--topology={regions.topology}")[1]
 
-    wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60, lambda: verify("japan->global"), pause=1)
+    wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60,
+             lambda: verify("japan->global"), pause=1)
     assert verify("korea->global").split()[-3:] == ["20", "0", "0"]
 
 
