@@ -5,7 +5,7 @@
 #include "common/base/words.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/at_once.hpp"
-#include "common/runtime/shards.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 #include <array>
@@ -22,7 +22,6 @@ namespace {
 constexpr std::size_t kObjectsAtOnce = 32;
 constexpr std::uint64_t kLargeManifestBytes = 4U << 20U;
 constexpr int kClosingAttempts = 100;
-constexpr std::size_t kLargePackBytes = 64U << 10U;
 constexpr std::size_t kLastManifestsTriedInTurn = 16;
 
 // -1 if it is none.
@@ -395,7 +394,7 @@ Task<Status> Archive::write_checkpoint(
     if (content.size() > kLargestEnvelopeContent) co_return Status{};
     const Uuid salt = world_.random_uuid();
     Result<BufferSlice> envelope;
-    co_await store::run_on_spare_shard(world_, 16 * content.size(), [&] {
+    co_await runtime::on_spare_shard(world_, 16 * content.size(), [&] {
         envelope = seal_envelope(content.view(), key, keys_, salt, true);
     });
     SEALANE_CO_CHECK(envelope);
@@ -463,12 +462,8 @@ Task<void> Archive::read_version(
             rest.slice(0, std::min(static_cast<std::size_t>(entry.size), rest.size())), entry, keys_
         );
     };
-    // The owner must stay free to send the records of earlier packs, however idle it is.
-    const runtime::ShardId helpers = world_.shards().loops().count() - 1;
-    const bool is_large = bytes && bytes->size() >= kLargePackBytes && helpers > 0;
-    const auto shard = is_large ? static_cast<runtime::ShardId>(1 + world_.rng().below(helpers))
-                                : runtime::kOwnerShard;
-    co_await world_.shards().run(shard, [&] {
+    // This shard must stay free to send the records of earlier packs.
+    co_await runtime::on_spare_shard(world_, bytes ? bytes->size() : 0, [&] {
         for (std::size_t i = 0; i < entries.size(); ++i)
             if (!sections[i]) sections[i] = open(entries[i]);
     });

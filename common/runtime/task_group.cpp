@@ -1,7 +1,9 @@
 #include "common/runtime/task_group.hpp"
 
+#include <boost/asio/bind_executor.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/system_executor.hpp>
 
 #include <memory>
 
@@ -10,22 +12,26 @@ namespace sealane::runtime {
 TaskGroup::TaskGroup(World& world)
     : world_(world), changed_(world.waits()), stop_event_(world.waits()) {}
 
-void TaskGroup::spawn(std::function<Task<void>()> body) {
+void TaskGroup::spawn_on(ShardId shard, std::function<Task<void>()> body) {
     if (stopping_) return;
     ++running_;
     // The frame of this wrapper owns the closure until the task has ended.
-    auto wrapper = [](TaskGroup* group, std::function<Task<void>()> run) -> Task<void> {
+    auto wrapper = [](TaskGroup* group, ShardId on, std::function<Task<void>()> run) -> Task<void> {
+        WaitQueue& waits = group->world_.waits();
+        if (!waits.is_on(on)) co_await waits.move_to(on);
         co_await run();
         --group->running_;
         group->changed_.notify_all();
     };
+    // Tasks return Results; an exception that gets here is a bug.
+    const auto check = [](const std::exception_ptr& failure) {
+        SEALANE_ASSERT(failure == nullptr);
+    };
+    // The system executor runs the check inline, so the thread that started the task is not woken.
     boost::asio::co_spawn(
         world_.executor(),
-        wrapper(this, std::move(body)),
-        [](const std::exception_ptr& failure) {
-            // Tasks return Results; an exception that gets here is a bug.
-            SEALANE_ASSERT(failure == nullptr);
-        }
+        wrapper(this, shard, std::move(body)),
+        boost::asio::bind_executor(boost::asio::system_executor(), check)
     );
 }
 

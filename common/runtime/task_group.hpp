@@ -3,10 +3,13 @@
 // The owner co_awaits stop_and_join() before it dies. Stopping is a level: tasks test stopping()
 // in their loops, and every object whose waits must end early notifies its events or closes its
 // streams in an on_stop callback.
+//
+// Any shard may spawn and sleep. For the other calls, the caller must hold the shards of all tasks.
 
 #include "common/runtime/event.hpp"
 #include "common/runtime/world.hpp"
 
+#include <atomic>
 #include <functional>
 #include <string_view>
 #include <vector>
@@ -21,7 +24,8 @@ class TaskGroup {
 
     // Starts a task. The callable (a lambda coroutine may capture: it is kept alive until its task
     // ends) may run inside this call, up to its first suspension. After stop(): does nothing.
-    void spawn(std::function<Task<void>()> body);
+    void spawn(std::function<Task<void>()> body) { spawn_on(this_shard(), std::move(body)); }
+    void spawn_on(ShardId shard, std::function<Task<void>()> body);
 
     [[nodiscard]] bool stopping() const { return stopping_; }
     [[nodiscard]] std::size_t running() const { return running_; }
@@ -36,7 +40,7 @@ class TaskGroup {
  private:
     World& world_;
     bool stopping_ = false;
-    std::size_t running_ = 0;
+    std::atomic<std::size_t> running_ = 0;
     Event changed_;
     Event stop_event_;
     std::vector<std::function<void()>> on_stop_;

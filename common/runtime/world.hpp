@@ -28,6 +28,7 @@ class World {
     [[nodiscard]] virtual LogSink& log_sink() = 0;
     [[nodiscard]] virtual Shards& shards() = 0;
 
+    [[nodiscard]] ShardId shard_count() { return waits().shard_count(); }
     [[nodiscard]] Log log(std::string_view module) { return {log_sink(), module}; }
     [[nodiscard]] Task<void> sleep_until(Instant at);
     [[nodiscard]] Task<void> sleep(Duration delay);

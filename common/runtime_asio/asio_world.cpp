@@ -1,12 +1,11 @@
 #include "common/runtime_asio/asio_world.hpp"
 
-#include "common/runtime/roaming_network.hpp"
 #include "common/runtime_asio/asio_network.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/linux_files.hpp"
 #include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/steady_clock.hpp"
-#include "common/runtime_asio/thread_loops.hpp"
+#include "common/runtime_asio/thread_shards.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -58,73 +57,63 @@ std::uint64_t random_seed() {
     return seed;
 }
 
-std::optional<Rng> restlessness(const AsioWorldOptions& options) {
-    if (!options.restless && ::secure_getenv("SEALANE_RESTLESS_SHARDS") == nullptr)
-        return std::nullopt;
-    return Rng(random_seed());
+ShardThreads shard_threads_for(const AsioWorldOptions& options) {
+    const bool is_fixed =
+        options.hands_over_all || ::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr;
+    return is_fixed ? ShardThreads::kOwnThread : ShardThreads::kAnyThread;
 }
 
 }  // namespace
 
 // In the order of construction; ~AsioWorld says how they go.
 struct AsioWorld::Parts {
-    Parts(AsioWorld& world, runtime::LogSink& log_sink, const Options& options)
+    Parts(runtime::LogSink& log_sink, const Options& options)
         : sink(log_sink),
-          loops(owner, options.shards),
-          shards(world, loops, restlessness(options)),
-          rng(random_seed()),
-          pool(owner.waits(), pool_threads_for(options, loops.count())),
-          resolver(owner.waits(), kResolverThreads),
-          handshakes(owner.waits(), has_separate_pools(options) ? kHandshakeThreads : 0),
-          reads(
-              owner.waits(),
-              has_separate_pools(options) ? pool_threads_for(options, loops.count()) : 0
-          ),
-          syncs(
-              owner.waits(),
-              has_separate_pools(options) ? pool_threads_for(options, loops.count()) : 0
-          ),
-          urgent_syncs(owner.waits(), has_separate_pools(options) ? kUrgentSyncThreads : 0),
+          shards(options.shards, shard_threads_for(options)),
+          pool(waits, pool_threads_for(options, shards.count())),
+          resolver(waits, kResolverThreads),
+          handshakes(waits, has_separate_pools(options) ? kHandshakeThreads : 0),
+          reads(waits, has_separate_pools(options) ? pool_threads_for(options, shards.count()) : 0),
+          syncs(waits, has_separate_pools(options) ? pool_threads_for(options, shards.count()) : 0),
+          urgent_syncs(waits, has_separate_pools(options) ? kUrgentSyncThreads : 0),
           network(
-              owner.waits(),
+              waits,
               has_separate_pools(options) ? handshakes : pool,
               resolver,
               log_sink,
               options.tls
           ),
-          roaming(shards, network, network, network),
+
           files(
               has_separate_pools(options) ? FilePools{reads, syncs, urgent_syncs, pool}
-                                          : FilePools{pool, pool, pool, pool},
-              shards
+                                          : FilePools{pool, pool, pool, pool}
           ) {
-        if (::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr) shards.hand_over_all();
+        while (rngs.size() < shards.count()) rngs.emplace_back(random_seed());
     }
 
     runtime::LogSink& sink;
-    EventLoop owner;
-    ThreadLoops loops;
-    runtime::Shards shards;
-    Rng rng;
+    ThreadShards shards;
+    runtime::WaitQueue& waits = shards.waits(runtime::kEveryShard);
+    std::vector<Rng> rngs;  // one for each shard
     BlockingPool pool;
     BlockingPool resolver;
     BlockingPool handshakes;
     BlockingPool reads;
     BlockingPool syncs;
     BlockingPool urgent_syncs;
+    std::mutex kerberos_mutex;
     std::unique_ptr<MitKerberos> kerberos;  // null until the first login
     AsioNetwork network;
-    runtime::RoamingNetwork roaming;
     LinuxFileSystem files;
     std::function<runtime::Task<int>(StopSignal&)> main_task;
 };
 
 AsioWorld::AsioWorld(runtime::LogSink& sink, Options options)
-    : parts_(std::make_unique<Parts>(*this, sink, options)) {}
+    : parts_(std::make_unique<Parts>(sink, options)) {}
 
 AsioWorld::~AsioWorld() {
-    // Threads first, for they post to the owner; then its tasks, while network and files still
-    // exist.
+    // Threads first, and then the tasks, while network and files still exist.
+    parts_->shards.stop_threads();
     parts_->pool.stop();
     parts_->resolver.stop();
     if (parts_->kerberos) parts_->kerberos->stop();
@@ -133,39 +122,37 @@ AsioWorld::~AsioWorld() {
     parts_->syncs.stop();
     parts_->urgent_syncs.stop();
     parts_->files.stop();
-    parts_->loops.stop();
-    parts_->owner.end();
+    parts_->shards.drop_tasks();
 }
 
 int AsioWorld::run(std::function<runtime::Task<int>(StopSignal&)> main_task) {
     (void)std::signal(SIGPIPE, SIG_IGN);
     allow_all_open_files();
     parts_->main_task = std::move(main_task);
-    StopSignal stop(parts_->owner.waits());
-    boost::asio::signal_set signals(parts_->owner.io(), SIGINT, SIGTERM);
+    const auto stop = std::make_shared<StopSignal>(waits());
+    bool was_signalled = false;
+    boost::asio::signal_set signals(executor(), SIGINT, SIGTERM);
     std::function<void()> await_signal = [&] {
         signals.async_wait([&](const boost::system::error_code& error, int signal) {
             if (error) return;
-            if (stop.requested()) ::_exit(128 + signal);
-            stop.request();
+            if (std::exchange(was_signalled, true)) ::_exit(128 + signal);
+            waits().post(runtime::kEveryShard, [stop] { stop->request(); });
             await_signal();
         });
     };
     await_signal();
     int exit_code = 1;
     std::exception_ptr thrown;
-    boost::asio::co_spawn(
-        parts_->owner.io(),
-        parts_->main_task(stop),
-        [&](const std::exception_ptr& failure, int value) {
-            thrown = failure;
-            exit_code = value;
-            signals.cancel();
-            parts_->owner.io().stop();
-        }
-    );
-    parts_->owner.io().restart();
-    parts_->owner.io().run();
+    const auto finish = [&](const std::exception_ptr& failure, int value) {
+        thrown = failure;
+        exit_code = value;
+        signals.cancel();
+        parts_->shards.leave();
+    };
+    waits().post(runtime::kEveryShard, [&] {
+        boost::asio::co_spawn(executor(), parts_->main_task(*stop), finish);
+    });
+    parts_->shards.run();
     if (thrown) std::rethrow_exception(thrown);
     return exit_code;
 }
@@ -180,7 +167,7 @@ WallTime AsioWorld::wall() const {
 }
 
 Rng& AsioWorld::rng() {
-    return parts_->rng;
+    return parts_->rngs[runtime::local_shard()];
 }
 
 Uuid AsioWorld::random_uuid() {
@@ -196,8 +183,7 @@ Uuid AsioWorld::random_uuid() {
 }
 
 runtime::Network& AsioWorld::network() {
-    if (parts_->loops.count() == 1) return parts_->network;
-    return parts_->roaming;
+    return parts_->network;
 }
 
 runtime::FileSystem& AsioWorld::files() {
@@ -205,11 +191,11 @@ runtime::FileSystem& AsioWorld::files() {
 }
 
 runtime::WaitQueue& AsioWorld::waits() {
-    return parts_->owner.waits();
+    return parts_->waits;
 }
 
 runtime::Executor AsioWorld::executor() {
-    return parts_->owner.io().get_executor();
+    return parts_->shards.executor();
 }
 
 runtime::LogSink& AsioWorld::log_sink() {
@@ -221,6 +207,7 @@ runtime::Shards& AsioWorld::shards() {
 }
 
 Result<runtime::Kerberos*> AsioWorld::kerberos() {
+    const std::lock_guard guard(parts_->kerberos_mutex);
     if (!parts_->kerberos) {
         SEALANE_TRY(parts_->kerberos, MitKerberos::start(*this));
     }

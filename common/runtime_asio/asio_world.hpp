@@ -1,5 +1,5 @@
 #pragma once
-// The real World: a Boost.Asio event loop on the calling thread and helpers for it, Linux sockets
+// The real World: a Boost.Asio event loop for each shard, Linux sockets
 // and files, OpenSSL TLS, a small pool for calls that block. main() makes it, calls run(), and
 // returns what run() returned.
 //
@@ -22,10 +22,9 @@ namespace sealane::asio_runtime {
 struct AsioWorldOptions {
     std::size_t pool_threads = 4;  // for fsync, cold reads and other calls that block
     TlsVersions tls = {};
-    std::uint32_t shards = 1;  // event loops at most; 0: one for each processor
-    // For tests: work changes shards by chance. SEALANE_RESTLESS_SHARDS in the environment says so
-    // too.
-    bool restless = false;
+    std::uint32_t shards = 1;  // 0: one for each processor
+    // For tests: each shard runs only on its own thread, as with SEALANE_HAND_OVER_ALL.
+    bool hands_over_all = false;
 };
 
 class AsioWorld final : public runtime::World,

@@ -1,7 +1,5 @@
 #include "common/runtime_asio/blocking_pool.hpp"
 
-#include <boost/asio/post.hpp>
-
 namespace sealane::asio_runtime {
 
 BlockingPool::BlockingPool(runtime::WaitQueue& waits, std::size_t threads) : waits_(waits) {
@@ -33,7 +31,7 @@ runtime::Task<bool> BlockingPool::run_erased(std::function<void()> work, Instant
     auto ticket = std::make_shared<Ticket>();
     {
         const std::lock_guard guard(mutex_);
-        queue_.push_back({std::move(work), ticket});
+        queue_.push_back({std::move(work), ticket, runtime::this_shard()});
     }
     changed_.notify_one();
     while (!ticket->done) {
@@ -56,9 +54,13 @@ void BlockingPool::serve() {
         }
         item.work();
         item.work = nullptr;  // what it captured dies here, not on the shard
-        boost::asio::post(waits_.executor(), [this, ticket = std::move(item.ticket)] {
+        waits_.post(item.shard, [this, ticket = std::move(item.ticket)] {
             ticket->done = true;
-            waits_.resume(ticket->waiter);
+            if (waits_.shard_count() == 1) {
+                waits_.resume(ticket->waiter);
+            } else {
+                waits_.signal(ticket->waiter);  // it runs in the turn that delivers this message
+            }
         });
     }
 }

@@ -1,6 +1,6 @@
 #pragma once
 // Threads for calls that block (fdatasync, cold reads, directory work, name look-ups). Work is
-// handed over whole and its result comes back to the shard through the executor. The work must
+// handed over whole and its result comes back to the shard as a message. The work must
 // touch nothing that the shard touches meanwhile.
 
 #include "common/runtime/wait_queue.hpp"
@@ -59,6 +59,7 @@ class BlockingPool {
     struct Item {
         std::function<void()> work;
         std::shared_ptr<Ticket> ticket;
+        runtime::ShardId shard = runtime::kEveryShard;
     };
     [[nodiscard]] runtime::Task<bool> run_erased(
         std::function<void()> work, Instant deadline = Instant::never()

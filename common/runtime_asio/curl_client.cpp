@@ -7,8 +7,6 @@
 #include "common/runtime/event.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 
-#include <boost/asio/post.hpp>
-
 #include <array>
 #include <cstdlib>
 #include <cstring>
@@ -208,7 +206,7 @@ class CurlTransfer {
 
 class CurlClient final : public runtime::HttpClient {
  public:
-    explicit CurlClient(runtime::World& world) : world_(world), executor_(world.executor()) {
+    explicit CurlClient(runtime::World& world) : world_(world), waits_(world.waits()) {
         static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
         SEALANE_ASSERT(initialized == CURLE_OK);
     }
@@ -241,7 +239,7 @@ class CurlClient final : public runtime::HttpClient {
     }
 
  private:
-    // Only the World's own thread touches it.
+    // Only the caller's shard touches it.
     struct Outcome {
         explicit Outcome(runtime::WaitQueue& waits) : arrived(waits) {}
         runtime::Event arrived;
@@ -250,6 +248,7 @@ class CurlClient final : public runtime::HttpClient {
     struct Job {
         std::unique_ptr<CurlTransfer> transfer;
         std::weak_ptr<Outcome> outcome;
+        runtime::ShardId shard = runtime::this_shard();
     };
 
     [[nodiscard]] Status start() {
@@ -297,10 +296,11 @@ class CurlClient final : public runtime::HttpClient {
 
     void end(CURL* handle, Result<HttpReply> reply) {
         curl_multi_remove_handle(multi_, handle);
-        auto waiting = running_.extract(handle).mapped().outcome;
-        boost::asio::post(
-            executor_,
-            [waiting = std::move(waiting), reply = std::move(reply)]() mutable {
+        Job job = std::move(running_.extract(handle).mapped());
+        job.transfer.reset();
+        waits_.post(
+            job.shard,
+            [waiting = std::move(job.outcome), reply = std::move(reply)]() mutable {
                 const auto outcome = waiting.lock();
                 if (outcome == nullptr) return;
                 outcome->reply = std::move(reply);
@@ -310,7 +310,7 @@ class CurlClient final : public runtime::HttpClient {
     }
 
     runtime::World& world_;
-    runtime::Executor executor_;
+    runtime::WaitQueue& waits_;
     CURLM* multi_ = nullptr;
     std::mutex mutex_;  // for the next two
     std::vector<Job> queued_;

@@ -11,11 +11,21 @@ Descriptor::Descriptor(runtime::WaitQueue& waits, int fd)
     if (refused) ::close(fd);
 }
 
-void Descriptor::arm(Way way) {
+// Releasing the socket aborts the reactor's handlers, so their waiters try again.
+void Descriptor::follow_caller() {
+    shard_ = runtime::local_shard();
+    const int fd = descriptor_.release();
+    descriptor_ = boost::asio::posix::stream_descriptor(waits_.executor());
+    boost::system::error_code refused;
+    descriptor_.assign(fd, refused);
+    if (refused) ::close(fd);
+}
+
+void Descriptor::arm(Way way, runtime::WaitQueue::WaitId waiter) {
     using Base = boost::asio::posix::stream_descriptor;
     Direction& direction = directions_[static_cast<std::size_t>(way)];
-    if (direction.armed) return;
-    direction.armed = true;
+    direction.waiter = waiter;
+    if (direction.armed.exchange(true)) return;
     descriptor_.async_wait(
         way == Way::kRead ? Base::wait_read : Base::wait_write,
         [self = shared_from_this(), way](const boost::system::error_code&) {
@@ -29,12 +39,10 @@ void Descriptor::arm(Way way) {
 }
 
 runtime::Task<Outcome> Descriptor::wait(Way way, Instant deadline) {
+    if (is_open() && shard_ != runtime::local_shard()) follow_caller();
     if (!is_open()) co_return Outcome::kStopped;
     const auto self = shared_from_this();
-    arm(way);
-    const Outcome outcome = co_await waits_.wait(deadline, [this, way](auto id) {
-        directions_[static_cast<std::size_t>(way)].waiter = id;
-    });
+    const Outcome outcome = co_await waits_.wait(deadline, [this, way](auto id) { arm(way, id); });
     co_return self->is_open() ? outcome : Outcome::kStopped;
 }
 

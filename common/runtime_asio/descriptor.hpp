@@ -9,6 +9,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 
 #include <array>
+#include <atomic>
 #include <memory>
 
 namespace sealane::asio_runtime {
@@ -35,16 +36,18 @@ class Descriptor final : public std::enable_shared_from_this<Descriptor> {
     void close();
     // Closes the socket only; for destructors, when nobody waits any more.
     void abandon();
-    // Gives the socket away, open; when nobody waits. -1: it was closed.
-    [[nodiscard]] int release() { return is_open() ? descriptor_.release() : -1; }
 
  private:
+    // The reactor's thread need not be the one that runs the waiter's shard.
     struct Direction {
-        bool armed = false;  // the reactor has a handler of ours
-        runtime::WaitQueue::WaitId waiter = 0;
+        std::atomic<bool> armed = false;  // the reactor has a handler of ours
+        std::atomic<runtime::WaitQueue::WaitId> waiter = 0;
     };
-    void arm(Way way);
+    void arm(Way way, runtime::WaitQueue::WaitId waiter);
+    // Moves the socket to the event loop of the caller's shard.
+    void follow_caller();
 
+    runtime::ShardId shard_ = runtime::local_shard();
     runtime::WaitQueue& waits_;
     boost::asio::posix::stream_descriptor descriptor_;
     std::array<Direction, 2> directions_;

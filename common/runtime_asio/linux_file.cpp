@@ -162,12 +162,6 @@ Task<Status> LinuxFile::write_at(std::uint64_t at, BufferChain bytes) {
         });
         co_return status_of(failure, "write ", file->path);
     }
-    if (const auto helper = shards_.helper_for(bytes.size()); helper != runtime::kOwnerShard) {
-        const auto file = file_;
-        int failure = 0;
-        co_await shards_.run(helper, [&] { failure = write_all(file->fd, at, bytes); });
-        co_return status_of(failure, "write ", file->path);
-    }
     co_return status_of(write_all(file_->fd, at, bytes), "write ", file_->path);
 }
 

@@ -3,7 +3,6 @@
 
 #include "common/runtime/file_time.hpp"
 #include "common/runtime/page_cache.hpp"
-#include "common/runtime/shards.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 #include "common/runtime_asio/file_pools.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
@@ -43,13 +42,8 @@ class LinuxFile final : public runtime::File,
                         public runtime::UrgentSyncs,
                         public runtime::CachedPages {
  public:
-    LinuxFile(
-        std::shared_ptr<OpenFile> file,
-        const FilePools& pools,
-        SyncQueue& syncs,
-        runtime::Shards& shards
-    )
-        : file_(std::move(file)), pools_(pools), syncs_(syncs), shards_(shards) {}
+    LinuxFile(std::shared_ptr<OpenFile> file, const FilePools& pools, SyncQueue& syncs)
+        : file_(std::move(file)), pools_(pools), syncs_(syncs) {}
 
     [[nodiscard]] runtime::Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count)
         override;
@@ -69,7 +63,6 @@ class LinuxFile final : public runtime::File,
     std::shared_ptr<OpenFile> file_;
     const FilePools& pools_;
     SyncQueue& syncs_;
-    runtime::Shards& shards_;
     bool can_read_inline_ = true;  // false: the file system knows no RWF_NOWAIT
     std::uint64_t cold_reads_ = 0;
 };

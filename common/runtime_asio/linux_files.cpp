@@ -71,13 +71,13 @@ Result<std::uint64_t> space_now(const std::string& path, fsblkcnt_t SpaceStatus:
 
 struct LinuxFileSystem::Disk {
     static constexpr std::size_t kThreads = 4;
-    Disk(runtime::WaitQueue& waits, runtime::Shards& shards)
+    explicit Disk(runtime::WaitQueue& waits)
         : reads(waits, kThreads),
           syncs(waits, kThreads),
           urgent_syncs(waits, kThreads),
           other(waits, kThreads),
           writes(waits, kThreads),
-          files({reads, syncs, urgent_syncs, other, &writes}, shards) {}
+          files({reads, syncs, urgent_syncs, other, &writes}) {}
     BlockingPool reads;
     BlockingPool syncs;
     BlockingPool urgent_syncs;
@@ -88,7 +88,7 @@ struct LinuxFileSystem::Disk {
 
 Result<runtime::FileSystem*> LinuxFileSystem::add_disk() {
     try {
-        disks_.push_back(std::make_shared<Disk>(pools_.other.waits(), shards_));
+        disks_.push_back(std::make_shared<Disk>(pools_.other.waits()));
     } catch (const std::system_error& error) {
         return fail(
             ErrorCode::kBusy,
@@ -122,7 +122,7 @@ Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
             return open_file(path, mode);
         }));
     }
-    co_return std::make_unique<LinuxFile>(std::move(file), pools_, syncs_, shards_);
+    co_return std::make_unique<LinuxFile>(std::move(file), pools_, syncs_);
 }
 
 Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {

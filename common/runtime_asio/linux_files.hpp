@@ -6,7 +6,6 @@
 #include "common/runtime/files.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/separate_disks.hpp"
-#include "common/runtime/shards.hpp"
 #include "common/runtime_asio/file_lock.hpp"
 #include "common/runtime_asio/file_pools.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
@@ -17,8 +16,7 @@ class LinuxFileSystem final : public runtime::FileSystem,
                               public runtime::Resources,
                               public runtime::SeparateDisks {
  public:
-    LinuxFileSystem(FilePools pools, runtime::Shards& shards)
-        : pools_(pools), shards_(shards), syncs_(pools) {}
+    explicit LinuxFileSystem(FilePools pools) : pools_(pools), syncs_(pools) {}
 
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::File>>> open(
         std::string path, runtime::OpenMode mode
@@ -49,7 +47,6 @@ class LinuxFileSystem final : public runtime::FileSystem,
     [[nodiscard]] Status check_may_change(const std::string& path) const;
 
     FilePools pools_;
-    runtime::Shards& shards_;
     SyncQueue syncs_;
     std::weak_ptr<const LockedDirectory> locked_;  // a disk has one data directory
     std::vector<std::shared_ptr<Disk>> disks_;

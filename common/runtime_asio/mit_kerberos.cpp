@@ -219,6 +219,7 @@ Result<std::unique_ptr<MitKerberos>> MitKerberos::start(runtime::World& world) {
 }
 
 std::unique_ptr<runtime::KerberosLogin> MitKerberos::initiate(runtime::KerberosClient client) {
+    const std::lock_guard guard(mutex_);
     auto& tickets = tickets_[{client.principal, client.keytab}];
     if (!tickets) tickets = std::make_shared<KerberosTickets>(client.principal, client.keytab);
     return std::make_unique<PooledLogin>(

@@ -27,6 +27,7 @@ class MitKerberos final : public runtime::Kerberos {
 
     runtime::World& world_;
     BlockingPool pool_;
+    std::mutex mutex_;  // for tickets_
     // By principal and keytab.
     std::map<std::pair<std::string, std::string>, std::shared_ptr<KerberosTickets>> tickets_;
 };

@@ -124,16 +124,7 @@ SocketStream::SocketStream(std::shared_ptr<Descriptor> connected, runtime::Peer 
     : descriptor_(std::move(connected)), peer_(std::move(peer)) {}
 
 SocketStream::~SocketStream() {
-    if (descriptor_) descriptor_->abandon();
-    if (travelling_ >= 0) ::close(travelling_);
-}
-
-void SocketStream::leave_loop() {
-    travelling_ = std::exchange(descriptor_, nullptr)->release();
-}
-
-void SocketStream::enter_loop(runtime::WaitQueue& waits) {
-    descriptor_ = std::make_shared<Descriptor>(waits, std::exchange(travelling_, -1));
+    descriptor_->abandon();
 }
 
 void SocketStream::close() {

@@ -42,9 +42,6 @@ class SocketStream final : public runtime::Stream {
     // No more writes: the peer sees the end of the stream behind what was written.
     void finish_writing();
     [[nodiscard]] bool is_open() const { return descriptor_->is_open(); }
-    // Each on its loop's thread; in between the stream may only be destroyed.
-    void leave_loop();
-    void enter_loop(runtime::WaitQueue& waits);
 
  private:
     // `flags`: of send(2).
@@ -57,8 +54,7 @@ class SocketStream final : public runtime::Stream {
     // After `outcome` ended a wait: go on, or why not.
     [[nodiscard]] Status check(Outcome outcome, std::string_view what) const;
 
-    std::shared_ptr<Descriptor> descriptor_;  // null between two loops
-    int travelling_ = -1;                     // the socket meanwhile
+    std::shared_ptr<Descriptor> descriptor_;
     runtime::Peer peer_;
     bool expect_nothing_ = false;  // the last read took all there was
     unsigned reads_in_a_row_ = 0;  // without waiting

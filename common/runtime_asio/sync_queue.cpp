@@ -80,6 +80,8 @@ runtime::Task<int> SyncQueue::write_back(std::shared_ptr<OpenFile> file) {
 runtime::Task<int> SyncQueue::sync(std::shared_ptr<OpenFile> file, Of what) {
     if (const int failure = co_await write_back(file); failure != 0) co_return failure;
     if (gathers_) {
+        const runtime::ShardId home = runtime::this_shard();
+        co_await pool_.waits().move_to(runtime::kEveryShard);
         const std::shared_ptr<Round> round = next_;
         const std::size_t mine = round->requests.size();
         round->requests.push_back({file, what});
@@ -94,6 +96,7 @@ runtime::Task<int> SyncQueue::sync(std::shared_ptr<OpenFile> file, Of what) {
             serving_ = false;
             served_.notify_all();
         }
+        co_await pool_.waits().move_to(home);
         if (const auto failure = round->requests[mine].failure) co_return *failure;
     }
     BlockingPool& pool = file->has_urgent_syncs ? urgent_pool_ : pool_;

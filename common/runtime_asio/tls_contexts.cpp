@@ -296,11 +296,13 @@ TlsContexts::Stamps TlsContexts::stamps_of(const TlsIdentity& identity) {
 }
 
 Result<TlsContext> TlsContexts::get(const TlsIdentity& identity, TlsRole role) {
+    const std::lock_guard guard(mutex_);
     SEALANE_TRY(const Entry* const entry, find(identity, role));
     return entry->context;
 }
 
 std::uint64_t TlsContexts::version(const TlsIdentity& identity, TlsRole role) {
+    const std::lock_guard guard(mutex_);
     const auto entry = find(identity, role);
     return entry ? (*entry)->version : 0;
 }

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 
 namespace sealane::asio_runtime {
@@ -50,6 +51,7 @@ class TlsContexts {
 
     runtime::Log log_;
     TlsVersions versions_;
+    std::mutex mutex_;
     std::map<std::string, Entry> entries_;  // bounded by the identities in the configuration
 };
 

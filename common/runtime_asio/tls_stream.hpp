@@ -49,7 +49,6 @@ class TlsStream final : public runtime::Stream {
     }
     [[nodiscard]] bool peer_has_spoken() const { return peer_has_spoken_; }
     [[nodiscard]] bool is_established() const { return established_; }
-    [[nodiscard]] SocketStream& socket() { return *plain_; }
 
  private:
     [[nodiscard]] runtime::Task<Status> exchange_flights(TlsRole role, Instant deadline);

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/backoff.hpp"
 #include "common/config/scalar.hpp"
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/store/bucket_protocol.hpp"
 #include "common/store/credential_source.hpp"
@@ -57,7 +58,7 @@ class BucketStore final : public Store {
 
     Task<Status> create(std::string key, BufferSlice bytes) override {
         BucketRequest request;
-        co_await run_on_spare_shard(world_, 16 * bytes.size(), [&] {
+        co_await runtime::on_spare_shard(world_, 16 * bytes.size(), [&] {
             request = protocol_->create(prefix_ + key, bytes);
         });
         const auto put = co_await call(std::move(request));

@@ -1,6 +1,5 @@
 #include "common/store/store.hpp"
 
-#include "common/runtime/shards.hpp"
 #include "common/store/bucket_store.hpp"
 #include "common/store/folder_store.hpp"
 
@@ -58,12 +57,6 @@ Task<Status> probe_conditional_writes(runtime::World& world, Store& store) {
         "other; use a store that supports them. For Google Cloud Storage, write gs:// instead of "
         "s3://"
     );
-}
-
-Task<void> run_on_spare_shard(
-    runtime::World& world, std::size_t bytes, std::function<void()> work
-) {
-    return world.shards().run(world.shards().helper_for(bytes), std::move(work));
 }
 
 }  // namespace sealane::store

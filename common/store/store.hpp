@@ -86,9 +86,4 @@ inline constexpr std::string_view kStoreProbeKey = "probe";
 // kUnsupported: the store lets one writer replace another's object, so it cannot fence.
 [[nodiscard]] runtime::Task<Status> probe_conditional_writes(runtime::World& world, Store& store);
 
-// Runs `work`, which costs as much as copying `bytes`, on another shard if the owner is busy.
-[[nodiscard]] runtime::Task<void> run_on_spare_shard(
-    runtime::World& world, std::size_t bytes, std::function<void()> work
-);
-
 }  // namespace sealane::store

@@ -4,6 +4,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include <chrono>
+#include <mutex>
 
 namespace sealane::telemetry {
 
@@ -34,7 +35,8 @@ struct SpdlogSink::Allowance {
 };
 
 struct SpdlogSink::Output {
-    // stderr is locked per line by spdlog and flushed at once: a line written is a line seen.
+    std::mutex mutex;  // also for the allowances
+    // Each line is flushed at once: a line written is a line seen.
     spdlog::logger logger{"sealane", std::make_shared<spdlog::sinks::stderr_sink_st>()};
 };
 
@@ -64,6 +66,7 @@ void SpdlogSink::write(
     std::string_view event,
     std::span<const runtime::LogField> fields
 ) {
+    const std::lock_guard guard(output_->mutex);
     const std::int64_t now = options_.wall_ns();
     Allowance& allowance = allowance_of(module, event);
     const std::int64_t second = now / kSecondNs;

@@ -5,6 +5,7 @@
 #include "common/identity/sha256.hpp"
 #include "common/kafka/records/purge_offset.hpp"
 #include "common/runtime/at_once.hpp"
+#include "common/runtime/on_shard.hpp"
 #include "mirror/backup/log_tails.hpp"
 
 #include <algorithm>
@@ -400,7 +401,7 @@ Task<Status> LogCopier::upload(Pack& pack) {
         std::size_t bytes = 0;
         for (const backup::LogRun& run : section.runs) bytes += run.batches.size();
         Result<BufferSlice> envelope;
-        co_await store::run_on_spare_shard(context_.world, 16 * bytes, [&] {
+        co_await runtime::on_spare_shard(context_.world, 16 * bytes, [&] {
             envelope = kafka::encode(section, 0);
             const bool compress = std::ranges::any_of(section.runs, begins_uncompressed);
             if (envelope)

@@ -1,5 +1,5 @@
 sealane_library(sealane_simulation_world
-    SOURCES world/disk.cpp world/network.cpp world/sim_files.cpp world/sim_loops.cpp world/sim_world.cpp
+    SOURCES world/disk.cpp world/network.cpp world/sim_files.cpp world/sim_shards.cpp world/sim_world.cpp
             world/simulator.cpp world/trace.cpp world/sim_http.cpp
     DEPS sealane_runtime)
 sealane_test(simulation_world_test SOURCES faults_test.cpp world_test.cpp DEPS sealane_simulation_world)

@@ -1,5 +1,6 @@
 // sealane: parse the command line, make the real World, run one command.
 
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/log_sink.hpp"
 #include "topology/cli/build_commit.hpp"
@@ -58,7 +59,9 @@ ExitCode run_command(const ParsedLine& line) {
     return static_cast<ExitCode>(world.run([&](asio_runtime::StopSignal&) -> runtime::Task<int> {
         limit_time_after_interruption();
         const CommandContext context{world, line.invocation, was_interrupted, build_commit()};
-        const ExitCode code = co_await line.command->body(context);
+        const ExitCode code = co_await runtime::on_shard(world, runtime::kFirstShard, [&] {
+            return line.command->body(context);
+        });
         co_return static_cast<int>(was_interrupted() ? ExitCode::kInterrupted : code);
     }));
 }

@@ -21,10 +21,7 @@ SimWorld::SimWorld(
       name_(std::move(name)),
       clock_(clock),
       rng_(simulator.rng().fork()),
-      waits_(simulator.executor(), [this](Instant at) { arm(at); }),
-      loops_(simulator, waits_),
-      shards_(*this, loops_, loops_.count() > 1 ? std::optional(rng_.fork()) : std::nullopt),
-      roaming_(shards_, *this, *this, *this) {}
+      shards_(simulator, [this](Instant at) { arm(at); }) {}
 
 // One event is under way at a time for the earliest wait. A later one may be all that is left when
 // it comes, so expire() always looks and arms again.
@@ -35,20 +32,20 @@ void SimWorld::arm(Instant at) {
         if (alive.expired() || armed_ != at) return;
         armed_ = Instant::never();
         if (paused_) return;
-        if (waits_.next_deadline() <= at)
-            simulator_.trace().event(simulator_.now(), "wake", name_, waits_.size());
-        waits_.expire(at);
+        if (shards_.next_deadline() <= at)
+            simulator_.trace().event(simulator_.now(), "wake", name_, shards_.size());
+        shards_.expire(at);
     });
 }
 
 void SimWorld::resume() {
     paused_ = false;
-    loops_.resume();
-    waits_.expire(simulator_.now());
+    shards_.resume();
+    shards_.expire(simulator_.now());
 }
 
 SimWorld::~SimWorld() {
-    waits_.drop_all();
+    shards_.drop_all();
 }
 
 WallTime SimWorld::wall() const {

@@ -4,12 +4,12 @@
 // what the disk had not synced.
 
 #include "common/runtime/http_client.hpp"
+#include "common/runtime/peer_checks.hpp"
 #include "common/runtime/resolver.hpp"
-#include "common/runtime/roaming_network.hpp"
 #include "common/runtime/world.hpp"
 #include "tests/simulation/world/disk.hpp"
 #include "tests/simulation/world/network.hpp"
-#include "tests/simulation/world/sim_loops.hpp"
+#include "tests/simulation/world/sim_shards.hpp"
 #include "tests/simulation/world/simulator.hpp"
 
 #include <memory>
@@ -58,10 +58,7 @@ class SimWorld final : public runtime::World,
     [[nodiscard]] WallTime wall() const override;
     [[nodiscard]] Rng& rng() override { return rng_; }
     [[nodiscard]] Uuid random_uuid() override;
-    [[nodiscard]] runtime::Network& network() override {
-        if (loops_.count() == 1) return *this;
-        return roaming_;
-    }
+    [[nodiscard]] runtime::Network& network() override { return *this; }
     [[nodiscard]] runtime::FileSystem& files() override { return *this; }
     [[nodiscard]] runtime::WaitQueue& waits() override { return waits_; }
     [[nodiscard]] runtime::Executor executor() override { return simulator_.executor(); }
@@ -78,14 +75,14 @@ class SimWorld final : public runtime::World,
     // then. The scenario pauses the host's network with it. From an event of the simulator only.
     void pause() {
         paused_ = true;
-        loops_.pause();
+        shards_.pause();
     }
     void resume();
     // Destroys every pending continuation. Call before the program is destroyed, from an event
     // (never from a coroutine): Asio unwinds dropped frames through the executor.
     void drop_everything() {
-        while (waits_.size() != 0) {
-            waits_.drop_all();
+        while (shards_.size() != 0) {
+            shards_.drop_all();
             simulator_.settle();
         }
     }
@@ -158,10 +155,8 @@ class SimWorld final : public runtime::World,
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
     // Every open file holds a copy, so that the use count tells how many there are.
     std::shared_ptr<bool> open_files_ = std::make_shared<bool>();
-    runtime::WaitQueue waits_;
-    SimLoops loops_;
-    runtime::Shards shards_;
-    runtime::RoamingNetwork roaming_;
+    SimShards shards_;
+    runtime::WaitQueue& waits_ = shards_.waits(runtime::kEveryShard);
 };
 
 }  // namespace sealane::simulation
