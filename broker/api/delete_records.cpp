@@ -120,8 +120,6 @@ class DeleteCall {
 
     // Followers' fetches say where their logs start; the image says who is alive.
     Task<Status> wait(const Trimmed& one) {
-        runtime::Event moved(services_.world.waits());
-        one.partition->watch(moved);
         Status result;
         for (;;) {
             if (!one.partition->leads() || one.partition->reign() != one.reign) {
@@ -133,9 +131,8 @@ class DeleteCall {
                 result = fail(ErrorCode::kRequestTimedOut, "not every replica has followed");
                 break;
             }
-            (void)co_await moved.wait_until(deadline_);
+            (void)co_await one.partition->changed().wait_until(deadline_);
         }
-        one.partition->unwatch(moved);
         co_return result;
     }
 

@@ -5,14 +5,16 @@
 
 #include "common/kafka/messages/fetch.hpp"
 
+#include "broker/api/fetch_collection.hpp"
 #include "broker/api/fetch_read.hpp"
 #include "broker/api/fetch_session.hpp"
-#include "broker/api/fetch_watch.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/replica_polls.hpp"
 #include "broker/api/rights.hpp"
 #include "broker/api/security/request_quotas.hpp"
 #include "broker/errors/error_map.hpp"
+#include "common/runtime/on_shard.hpp"
+#include "common/runtime/per_shard.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -96,48 +98,32 @@ Duration replica_round_of(const ClusterConfig& cluster) {
 
 // What all fetches of a broker share.
 struct FetchShared {
-    FetchSessions sessions;
-    ReplicaPolls polls;
-    CatchUpThrottle throttle = {};
+    explicit FetchShared(Services& services)
+        : sessions(
+              services.world,
+              static_cast<std::size_t>(services.config.fetch_session_slots),
+              services.world.rng().next(),
+              kConsumerRound,
+              replica_round_of(services.config.cluster)
+          ),
+          polls(services.world) {
+        const runtime::ShardId count = services.world.shard_count();
+        for (runtime::ShardId shard = 0; shard < count; ++shard)
+            sessions.at(shard).set_shard(shard, count);
+    }
+
+    runtime::PerShard<FetchSessions> sessions;
+    runtime::PerShard<ReplicaPolls> polls;
+    runtime::Locked<CatchUpThrottle> throttle;
 };
 
-struct Collected {
-    struct Source {
-        PartitionPtr partition;
-        Offset next;  // after the records
-        // Of the partition by then, if nothing was left to read.
-        std::optional<std::uint64_t> changes;
-    };
-    std::vector<PartitionData> data;  // one for each target, same order
-    std::vector<Source> from;
-    std::size_t bytes = 0;
-    bool urgent = false;  // an error or a divergence: answer at once
-
-    // Empties it, and keeps the memory of an earlier read.
-    void begin(std::size_t targets) {
-        const auto empty = [targets](auto& list) {
-            list.clear();
-            list.reserve(targets);
-        };
-        empty(data);
-        empty(from);
-        bytes = 0;
-        urgent = false;
-    }
-    // Forgets those behind so many.
-    void keep(std::size_t targets) {
-        if (targets >= data.size()) return;
-        data.resize(targets);
-        from.resize(targets);
-    }
-};
-
+// It belongs to the shard of its session.
 class FetchCall {
  public:
     FetchCall(Services& services, FetchShared& shared, RequestContext context, FetchRequest request)
         : services_(services),
-          sessions_(shared.sessions),
-          polls_(shared.polls),
+          sessions_(shared.sessions.local()),
+          polls_(shared.polls.local()),
           context_(std::move(context)),
           request_(std::move(request)),
           reader_(services, shared.throttle, asker_of(context_, request_)) {
@@ -162,69 +148,36 @@ class FetchCall {
             return false;
         }
         plan_ = *std::move(opened);
-        if (reader_.by_replica() && plan_.is_of_nothing()) polls_.end(reader_.asker().replica);
         return true;
     }
 
+    // The replica whose long polls this fetch ends, if it is one of nothing.
+    [[nodiscard]] BrokerId ends_polls_of() const {
+        return reader_.by_replica() && plan_.is_of_nothing() ? reader_.asker().replica : kNoBroker;
+    }
+
     Task<void> collect() {
-        collected_.begin(plan_.targets.size());
-        const std::size_t limit = max_bytes();
-        for (const FetchTarget& target : plan_.targets) {
-            const std::size_t left = limit > collected_.bytes ? limit - collected_.bytes : 0;
-            const bool at_least_one = collected_.bytes == 0;
-            auto found = reader_.find(target);
-            auto answer = found ? reader_.nothing_new(target, *found) : std::nullopt;
-            if (!answer)
-                answer = co_await reader_.read(target, std::move(found), left, at_least_one);
-            collected_.data.push_back(*std::move(answer));
-            const PartitionPtr& partition = reader_.partition();
-            auto& source = collected_.from.emplace_back(partition, reader_.next_offset());
-            if (reader_.has_all(target)) source.changes = partition->next_change().changes();
-            PartitionData& data = collected_.data.back();
-            collected_.bytes += data.records->size();
-            if (is_urgent(data)) collected_.urgent = true;
-        }
+        co_await collected_.read(plan_.targets, max_bytes());
         reader_.counted();
         // The replica fetches again when the throttle allows it, not after a whole long poll.
         deadline_ = std::min(deadline_, reader_.throttled_until());
     }
 
     [[nodiscard]] bool enough() const {
-        return collected_.urgent || plan_.is_of_nothing() || services_.world.now() >= deadline_ ||
-               collected_.bytes >= min_bytes();
+        return collected_.is_urgent() || plan_.is_of_nothing() ||
+               services_.world.now() >= deadline_ || collected_.bytes() >= min_bytes();
     }
 
     Task<Result<FetchResponse>> wait_for_data() {
         runtime::Event event(services_.world.waits());
         std::optional<ReplicaPolls::Waiting> poll;
         if (reader_.by_replica()) poll.emplace(polls_, reader_.asker().replica, event);
+        if (poll && has_news()) tell_soon();
         do {
-            SessionWatch session(event);
-            const bool more_targets = sessions_.renew(plan_, session);
-            collected_.keep(plan_.targets.size());
-            const FetchWatch watch(reader_, plan_, event);
-            std::uint64_t seen = watch.appended();
-            // Those bytes will come without another append.
-            const bool some_hidden = !watch.all_visible();
-            // What arrived between the last read and now.
-            if (more_targets || !watch.is_as_read(collected_.data)) co_await collect();
-            if (poll && (more_targets || has_news())) tell_soon();
-            while (!enough() && !session.told()) {
-                const bool told = co_await event.wait_until(deadline_);
-                const Instant now = services_.world.now();
-                if (poll && poll->ended()) deadline_ = now;
-                if (session.told()) break;
-                const std::uint64_t more = watch.appended() - seen;
-                if (poll && told && more == 0) tell_soon();
-                const bool worth = !told || now >= deadline_ || watch.any_changed() ||
-                                   collected_.bytes + more >= min_bytes() ||
-                                   (some_hidden && collected_.bytes == 0);
-                if (!worth) continue;
-                if (now >= deadline_ && watch.is_as_read(collected_.data)) break;
-                // What is not visible yet still counts as more to come.
-                if (watch.all_visible()) seen = watch.appended();
-                co_await collect();
-            }
+            const bool needs_read = co_await wait_for_change(event, poll ? &*poll : nullptr);
+            if (!needs_read) break;
+            co_await collect();
+            if (poll && has_news()) tell_soon();
         } while (!enough());
         co_return respond();
     }
@@ -239,7 +192,7 @@ class FetchCall {
         if (session_error_ != ErrorCode::kNone) return response;
         response.session_id = plan_.session_id;
         if (throttled(response)) return response;
-        const std::vector<bool> told = sessions_.close(plan_, news());
+        const std::vector<bool> told = sessions_.close(plan_, collected_.news());
         std::set<BrokerId> leaders;
         for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
             if (!told[i]) continue;
@@ -250,11 +203,10 @@ class FetchCall {
                 answer.topic = topic.name;
                 answer.topic_id = topic.id;
             }
-            if (!reader_.by_replica() && collected_.from[i].partition)
-                collected_.from[i].partition->note_sent(collected_.data[i].records->size());
-            const BrokerId leader = collected_.data[i].current_leader.leader_id;
+            const auto& data =
+                response.responses.back().partitions.emplace_back(collected_.take(i));
+            const BrokerId leader = data.current_leader.leader_id;
             if (leader != kNoBroker) leaders.insert(leader);
-            response.responses.back().partitions.push_back(std::move(collected_.data[i]));
         }
         if (!leaders.empty()) {
             add_endpoints(services_, context_.listener, leaders, response.node_endpoints);
@@ -263,6 +215,28 @@ class FetchCall {
     }
 
  private:
+    // Waits for the deadline, or until another read is worth its cost. Returns whether to read.
+    Task<bool> wait_for_change(runtime::Event& event, const ReplicaPolls::Waiting* poll) {
+        // The last one hears of the session's partitions that rest.
+        std::vector<FetchWatcher> watchers(plan_.targets.size() + 1);
+        for (FetchWatcher& watcher : watchers) watcher.event = &event;
+        for (;;) {
+            if (poll != nullptr && poll->ended()) deadline_ = services_.world.now();
+            collected_.keep(plan_.targets.size() - plan_.visited);
+            if (sessions_.renew(plan_, watchers.back())) {
+                if (poll != nullptr) tell_soon();
+                co_return true;
+            }
+            const FetchCollection::Changes changes = collected_.watch(watchers);
+            // A throttle may have held a replica's records back.
+            if (services_.world.now() >= deadline_) co_return changes.any || poll != nullptr;
+            if (changes.need_read || collected_.bytes() + changes.appended >= min_bytes())
+                co_return true;
+            if (poll != nullptr && changes.any) tell_soon();
+            (void)co_await event.wait_until(deadline_);
+        }
+    }
+
     [[nodiscard]] bool is_node() const { return rights_of(services_.config, context_).node; }
     [[nodiscard]] std::size_t min_bytes() const {
         return static_cast<std::size_t>(std::max(request_.min_bytes, 0));
@@ -280,7 +254,7 @@ class FetchCall {
     // is.
     [[nodiscard]] bool throttled(FetchResponse& response) {
         if (!has_quotas()) return false;
-        const auto charge = services_.quotas.charge_fetch(context_, collected_.bytes);
+        const auto charge = services_.quotas.charge_fetch(context_, collected_.bytes());
         const auto rest = std::chrono::ceil<std::chrono::milliseconds>(charge.rest);
         response.throttle_time_ms = static_cast<std::int32_t>(rest.count());
         return charge.withheld;
@@ -317,38 +291,11 @@ class FetchCall {
     // unless no records come to carry it.
     void tell_soon() { deadline_ = std::min(deadline_, services_.world.now() + kNewsDelay); }
     [[nodiscard]] bool has_news() const {
-        const std::vector<TargetNews> all = news();
+        const std::vector<TargetNews> all = collected_.news();
         for (std::size_t i = 0; i < all.size(); ++i) {
             if (sessions_.is_news(plan_.session_id, plan_.targets[i], all[i])) return true;
         }
         return false;
-    }
-
-    // To be answered at once, and told whatever else is the same.
-    [[nodiscard]] static bool is_urgent(const PartitionData& data) {
-        return data.error_code != ErrorCode::kNone ||
-               data.diverging_epoch.end_offset != kNoOffset ||
-               data.preferred_read_replica != kNoBroker;
-    }
-
-    [[nodiscard]] std::vector<TargetNews> news() const {
-        std::vector<TargetNews> all;
-        all.reserve(collected_.data.size());
-        for (std::size_t i = 0; i < collected_.data.size(); ++i) {
-            const PartitionData& data = collected_.data[i];
-            const Collected::Source& source = collected_.from[i];
-            const bool unchanged =
-                source.changes && *source.changes == source.partition->next_change().changes();
-            all.push_back(TargetNews{
-                .has_records = !data.records->empty(),
-                .must_tell = is_urgent(data),
-                .high_watermark = data.high_watermark,
-                .log_start = data.log_start_offset,
-                .next_offset = source.next,
-                .next_change = unchanged ? &source.partition->next_change() : nullptr,
-            });
-        }
-        return all;
     }
 
     Services& services_;
@@ -360,7 +307,7 @@ class FetchCall {
     FetchPlan plan_;
     ErrorCode session_error_ = ErrorCode::kNone;
     Instant deadline_;
-    Collected collected_;
+    FetchCollection collected_{services_, reader_};
 };
 
 // The quorum's own replication: a long poll beside later requests like any other.
@@ -372,42 +319,72 @@ Reply<FetchResponse> fetch_metadata_log(
         std::move(context), std::move(request)
     );
     return Reply<FetchResponse>::later([&services, asked]() -> Task<Result<FetchResponse>> {
-        return services.fetch_metadata_log(std::move(asked->first), std::move(asked->second));
+        return runtime::on_every_shard(services.world, [&services, asked] {
+            return services.fetch_metadata_log(std::move(asked->first), std::move(asked->second));
+        });
     });
+}
+
+Task<Reply<FetchResponse>> fetch_records(
+    Services& services, FetchShared& shared, RequestContext context, FetchRequest request
+) {
+    auto call =
+        std::make_shared<FetchCall>(services, shared, std::move(context), std::move(request));
+    if (!call->plan()) co_return call->respond();
+    if (const BrokerId replica = call->ends_polls_of(); replica != kNoBroker) {
+        co_await runtime::on_every_shard(services.world, [&]() -> Task<void> {
+            for (ReplicaPolls& polls : shared.polls.all()) polls.end(replica);
+            co_return;
+        });
+    }
+    co_await call->collect();
+    if (call->enough()) co_return call->respond();
+    co_return Reply<FetchResponse>::later([&services, call, shard = runtime::this_shard()] {
+        return runtime::on_shard(services.world, shard, [call] { return call->wait_for_data(); });
+    });
+}
+
+// A follower has a connection for each of its shards. If this broker has as many, all partitions of
+// a connection have the same owner.
+std::optional<ConnectionPlace> place_of_fetch(
+    const Services& services, const RequestContext& context, BufferSlice body
+) {
+    const auto request = kafka::decode_prefix<FetchRequest>(body, context.api_version);
+    if (!request || request->topics.empty() || request->topics.front().partitions.empty())
+        return std::nullopt;
+    if (asks_metadata_log(*request)) return ConnectionPlace{runtime::kFirstShard};
+    if (replica_of(*request, context.api_version).value < 0) return ConnectionPlace{};
+    const auto& topic = request->topics.front();
+    const runtime::ShardId owner =
+        owner_of(services, {topic.topic, topic.topic_id}, topic.partitions.front().partition);
+    if (owner == runtime::kEveryShard) return std::nullopt;
+    return ConnectionPlace{owner};
 }
 
 }  // namespace
 
 void add_fetch(ApiRegistry& registry, Services& services) {
-    auto shared = std::make_shared<FetchShared>(FetchShared{
-        FetchSessions(
-            static_cast<std::size_t>(services.config.fetch_session_slots),
-            services.world.rng().next(),
-            kConsumerRound,
-            replica_round_of(services.config.cluster)
-        ),
-        ReplicaPolls{},
-    });
     registry.add<FetchRequest>(
         {4, 18},
-        [&services,
-         shared](RequestContext context, FetchRequest request) -> Task<Reply<FetchResponse>> {
+        [&services, shared = std::make_shared<FetchShared>(services)](
+            RequestContext context, FetchRequest request
+        ) -> Task<Reply<FetchResponse>> {
             if (services.fetch_metadata_log && asks_metadata_log(request)) {
                 co_return fetch_metadata_log(services, std::move(context), std::move(request));
             }
             if (services.config.is_controller_listener(context.listener)) {
                 co_return Error(ErrorCode::kUnsupported, "a controller listener serves no records");
             }
-            auto call = std::make_shared<FetchCall>(
-                services, *shared, std::move(context), std::move(request)
-            );
-            if (!call->plan()) co_return call->respond();
-            co_await call->collect();
-            if (call->enough()) co_return call->respond();
-            co_return Reply<FetchResponse>::later([call, shared]() -> Task<Result<FetchResponse>> {
-                return call->wait_for_data();
+            const auto session = static_cast<std::uint32_t>(request.session_id);
+            const runtime::ShardId shard =
+                session == 0 ? runtime::local_shard() : session % services.world.shard_count();
+            co_return co_await runtime::on_shard(services.world, shard, [&] {
+                return fetch_records(services, *shared, std::move(context), std::move(request));
             });
         }
+    );
+    registry.run_on(
+        kFetchApi, RunsOn::kAnyShard, std::bind_front(place_of_fetch, std::cref(services))
     );
 }
 

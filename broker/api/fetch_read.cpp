@@ -129,8 +129,8 @@ Status FetchReader::check(bool cluster_action) const {
     if (!cluster_action) {
         return fail(ErrorCode::kClusterAuthorizationFailed, "replicas are brokers");
     }
-    const auto image = services_.metadata.image();
-    const BrokerState* broker = image->broker(asker_.replica);
+    const Image& image = services_.metadata.current();
+    const BrokerState* broker = image.broker(asker_.replica);
     if (broker != nullptr && asker_.replica_epoch >= 0 && asker_.replica_epoch < broker->epoch) {
         return fail(ErrorCode::kStaleBrokerEpoch, std::to_string(asker_.replica_epoch));
     }
@@ -140,7 +140,7 @@ Status FetchReader::check(bool cluster_action) const {
 Status FetchReader::may_read(const TopicName& topic) const {
     const bool is_restricted = services_.access.restricts() || asker_.context->pair != nullptr;
     if (by_replica() || !is_restricted) return {};
-    const auto known = topic.id.is_zero() ? nullptr : services_.metadata.image()->topic(topic.id);
+    const auto known = topic.id.is_zero() ? nullptr : services_.metadata.current().topic(topic.id);
     if (!topic.id.is_zero() && known == nullptr) return {};  // the look-up says so
     const std::string_view name = known != nullptr ? known->name : topic.name;
     const bool may =
@@ -228,8 +228,8 @@ Task<PartitionData> FetchReader::read(
             co_return failure(target, taken.error());
         }
         const Instant now = throttled ? services_.world.now() : Instant{};
-        if (throttled && now < throttle_.free_at(now, rate)) {
-            throttled_until_ = throttle_.free_at(now, rate);
+        if (throttled && now < throttle_.lock()->free_at(now, rate)) {
+            throttled_until_ = throttle_.lock()->free_at(now, rate);
             add_bounds(*partition, asker_, data);
             co_return data;
         }
@@ -261,7 +261,7 @@ Task<PartitionData> FetchReader::read(
     data.log_start_offset = read->log_start;
     data.records = std::move(read->records);
     if (asker_.copies_log) add_compaction(*partition, from, data);
-    if (throttled) throttle_.spend(services_.world.now(), data.records->size(), rate);
+    if (throttled) throttle_.lock()->spend(services_.world.now(), data.records->size(), rate);
     co_return data;
 }
 
@@ -277,7 +277,7 @@ bool FetchReader::has_all(const FetchTarget& target) const {
 // The throttle never holds back an in-sync replica.
 bool FetchReader::is_throttled(const Partition& partition) const {
     if (!partition.leads() || partition.leadership().is_insync(asker_.replica)) return false;
-    const auto topic = services_.metadata.image()->topic(partition.topic_id());
+    const auto topic = services_.metadata.current().topic(partition.topic_id());
     const BrokerId self = services_.config.node_id;
     return topic != nullptr &&
            is_leader_throttled(
@@ -289,8 +289,8 @@ bool FetchReader::is_throttled(const Partition& partition) const {
 Status FetchReader::take_position(Partition& partition, const FetchTarget& target) const {
     if (counted_) return {};
     if (target.offset < partition.log_start()) return {};  // the read says so
-    const auto image = services_.metadata.image();
-    const BrokerState* broker = image->broker(asker_.replica);
+    const Image& image = services_.metadata.current();
+    const BrokerState* broker = image.broker(asker_.replica);
     FollowerFetch fetch;
     fetch.replica = asker_.replica;
     fetch.broker_epoch = asker_.replica_epoch;
@@ -309,11 +309,11 @@ BrokerId FetchReader::preferred(const Partition& partition, Offset offset) const
     if (partition.standby().policy().is_synchronous) return kNoBroker;
     const ClusterConfig& cluster = services_.config.cluster;
     if (!cluster.selects_near_replicas || cluster.rack == asker_.rack) return kNoBroker;
-    const auto image = services_.metadata.image();
+    const Image& image = services_.metadata.current();
     BrokerId best = kNoBroker;
     Offset most = kNoOffset;
     for (const auto& follower : partition.leadership().followers()) {
-        const BrokerState* broker = image->broker(follower.id);
+        const BrokerState* broker = image.broker(follower.id);
         if (!follower.insync || !may_serve(broker) || broker->rack != asker_.rack) continue;
         const bool has = follower.log_start != kNoOffset && follower.log_start <= offset &&
                          follower.log_end >= offset;

@@ -8,6 +8,7 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/replication/catch_up_throttle.hpp"
 #include "common/kafka/messages/fetch.hpp"
+#include "common/runtime/locked.hpp"
 
 namespace sealane::broker {
 
@@ -43,7 +44,7 @@ inline Offset visible_end(const Partition& partition, const FetchAsker& consumer
 class FetchReader {
  public:
     // `throttle`: what replicas that are not in sync may copy from this node.
-    FetchReader(Services& services, CatchUpThrottle& throttle, FetchAsker asker)
+    FetchReader(Services& services, runtime::Locked<CatchUpThrottle>& throttle, FetchAsker asker)
         : services_(services), throttle_(throttle), asker_(std::move(asker)) {}
 
     [[nodiscard]] bool by_replica() const { return asker_.replica.value >= 0; }
@@ -51,13 +52,17 @@ class FetchReader {
     // kClusterAuthorizationFailed: no broker may be a replica without CLUSTER_ACTION.
     // kStaleBrokerEpoch: it has registered again since.
     [[nodiscard]] Status check(bool cluster_action) const;
-    // Where the asker may read it.
+    // Where the asker may read it. From here on, the caller holds the partition's shard.
     [[nodiscard]] Result<PartitionPtr> find(const FetchTarget& target) const;
     // Of a consumer that has read all there is for it, and gets its answer without reading;
     // nothing: read().
     [[nodiscard]] std::optional<kafka::FetchResponse::PartitionData> nothing_new(
         const FetchTarget& target, const PartitionPtr& partition
     );
+    [[nodiscard]] bool has_records(const FetchTarget& target, const Partition& partition) const {
+        const Offset end = by_replica() ? partition.log_end() : visible_end(partition, asker_);
+        return std::max(target.offset, target.read_from) < end;
+    }
     // `found`: by find(), just now. Errors are in the answer. `target` outlives the task.
     [[nodiscard]] runtime::Task<kafka::FetchResponse::PartitionData> read(
         const FetchTarget& target, Result<PartitionPtr> found, std::size_t limit, bool at_least_one
@@ -84,7 +89,7 @@ class FetchReader {
     [[nodiscard]] bool is_throttled(const Partition& partition) const;
 
     Services& services_;
-    CatchUpThrottle& throttle_;
+    runtime::Locked<CatchUpThrottle>& throttle_;
     FetchAsker asker_;
     bool counted_ = false;
     Instant throttled_until_ = Instant::never();

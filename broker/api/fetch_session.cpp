@@ -33,7 +33,8 @@ Result<FetchPlan> FetchSessions::open(SessionRequest request, Instant now) {
 std::int32_t FetchSessions::create(const SessionRequest& request, Instant now) {
     if (!make_room(now, request.by_replica)) return 0;
     std::int32_t id = 0;
-    while (id == 0 || sessions_.contains(id)) id = static_cast<std::int32_t>(rng_.below(INT32_MAX));
+    while (id == 0 || sessions_.contains(id))
+        id = static_cast<std::int32_t>(rng_.below(INT32_MAX / shards_) * shards_ + shard_);
     Session& session = sessions_[id];
     session.by_topic_id = request.by_topic_id;
     session.by_replica = request.by_replica;

@@ -82,6 +82,13 @@ class FetchSessions {
           consumer_round_(consumer_round),
           replica_round_(replica_round) {}
 
+    // Each shard keeps sessions of its own. The remainder of an ID names the shard.
+    void set_shard(std::uint32_t shard, std::uint32_t shards) {
+        shard_ = shard;
+        shards_ = shards;
+        slots_ = (slots_ + shards - 1 - shard) / shards;
+    }
+
     // kFetchSessionIdNotFound, kInvalidFetchSessionEpoch, kFetchSessionTopicIdError: answered at
     // the top of the response.
     [[nodiscard]] Result<FetchPlan> open(SessionRequest request, Instant now);
@@ -143,6 +150,8 @@ class FetchSessions {
     static void note_quiet(Entry& entry, ChangeWatchers& next_change);
 
     std::size_t slots_;
+    std::uint32_t shard_ = 0;
+    std::uint32_t shards_ = 1;
     Rng rng_;
     Duration consumer_round_;
     Duration replica_round_;

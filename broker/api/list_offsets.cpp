@@ -9,7 +9,6 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "common/base/mutants.hpp"
 
 namespace sealane::broker {
@@ -218,9 +217,7 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
                 };
                 query.reader.committed_only = request.isolation_level == kReadCommitted;
                 query.reader.sees_unconfirmed = is_pair_link(context);
-                answer = co_await on_owner(
-                    services, topic.name, partition.partition_index, answer_query, std::move(query)
-                );
+                answer = co_await answer_query(services, std::move(query));
             } else {
                 answer.error_code =
                     wire_code(ErrorCode::kInvalidRequest, kListOffsetsApi, context.api_version);
@@ -252,15 +249,8 @@ Task<Reply<OffsetForLeaderEpochResponse>> epoch_ends(
             auto& answer = topic_answer.partitions.emplace_back();
             answer.partition = asked.partition;
             const TopicPartition id{topic.topic, asked.partition};
-            const auto end = co_await on_owner(
-                services,
-                id.topic,
-                id.partition,
-                epoch_end_of,
-                id,
-                asked.current_leader_epoch,
-                asked.leader_epoch
-            );
+            const auto end =
+                co_await epoch_end_of(services, id, asked.current_leader_epoch, asked.leader_epoch);
             if (!end) {
                 answer.error_code = wire_code(end.error());
                 continue;

@@ -1,5 +1,7 @@
 #include "broker/api/partition_lookup.hpp"
 
+#include "broker/log/log_owner.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
@@ -42,11 +44,18 @@ std::unexpected<Error> absent(
 }  // namespace
 
 Result<Image::TopicPtr> find_topic(const Services& services, const TopicName& topic) {
-    const MetadataStore::ImagePtr image = services.metadata.image();
-    Image::TopicPtr found = topic.id.is_zero() ? image->topic(topic.name) : image->topic(topic.id);
+    const Image& image = services.metadata.current();
+    Image::TopicPtr found = topic.id.is_zero() ? image.topic(topic.name) : image.topic(topic.id);
     if (found != nullptr) return found;
     if (topic.id.is_zero()) return fail(ErrorCode::kUnknownTopicOrPartition, topic.name);
     return fail(ErrorCode::kUnknownTopicId, topic.id.to_string());
+}
+
+runtime::ShardId owner_of(const Services& services, const TopicName& topic, PartitionId partition) {
+    const runtime::ShardId count = services.world.shard_count();
+    if (count == 1 || topic.id.is_zero()) return log_owner(topic.name, partition, count);
+    const Image::TopicPtr known = services.metadata.current().topic(topic.id);
+    return known == nullptr ? runtime::kEveryShard : log_owner(known->name, partition, count);
 }
 
 Result<PartitionPtr> find_replica(
@@ -58,6 +67,7 @@ Result<PartitionPtr> find_replica(
     if (found == nullptr || found->topic_id() != known->id) {
         return absent(services, *known, partition);
     }
+    SEALANE_ASSERT(runtime::holds_shard(found->owner()));
     if (epoch != kNoLeaderEpoch && epoch != found->leader_epoch()) {
         const bool fenced = epoch < found->leader_epoch();
         return fail(

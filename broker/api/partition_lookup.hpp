@@ -13,6 +13,12 @@ namespace sealane::broker {
 // kUnknownTopicOrPartition or, by id, kUnknownTopicId.
 [[nodiscard]] Result<Image::TopicPtr> find_topic(const Services& services, const TopicName& topic);
 
+// The shard that the callers of the next two functions must hold. For an unknown topic ID that is
+// kEveryShard, because the topic may appear meanwhile.
+[[nodiscard]] runtime::ShardId owner_of(
+    const Services& services, const TopicName& topic, PartitionId partition
+);
+
 // The partition that this node leads. Also kNotLeaderOrFollower (another node does, or nobody, or
 // it is only being made), kKafkaStorageError (its log could not be opened), kFencedLeaderEpoch,
 // kUnknownLeaderEpoch (`epoch` is -1 when the client did not say).

@@ -1,7 +1,7 @@
 // Produce: validates the one batch of each partition in place, records too, appends it, and answers
 // as acks asks: 0 nothing, 1 after the write, all when the high watermark has passed it. Requests
 // of one connection append in their order; only the wait for durability happens beside later
-// requests.
+// requests. The shards that own the partitions append in parallel.
 
 #include "common/kafka/messages/produce.hpp"
 
@@ -20,6 +20,7 @@
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "common/kafka/records/produce_validation.hpp"
+#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 
@@ -36,14 +37,21 @@ constexpr std::int16_t kLeaderHintsSince = 10;
 constexpr std::int16_t kTopicIdsSince = 13;
 constexpr std::string_view kAdminClient = "__admin_client";  // may write internal topics
 
-// A partition whose batch is written but not visible yet.
-struct Waiting {
-    PartitionPtr partition;
-    Offset end;
-    std::uint64_t reign = 0;  // in which it was written
-    std::size_t topic = 0;    // where its answer stands
-    std::size_t index = 0;
-    Commit commit = Commit::kRecords;
+// One partition of a request. While the shards work in parallel, only its owner touches it.
+struct ProducedPart {
+    // The batch is written, but not visible yet.
+    struct Pending {
+        Offset end;
+        std::uint64_t reign = 0;  // in which it was written
+        Commit commit = Commit::kRecords;
+    };
+
+    const TopicName& topic;
+    ProduceRequest::PartitionProduceData& data;
+    PartitionAnswer& answer;
+    runtime::ShardId owner = runtime::kFirstShard;
+    Result<PartitionPtr> written = nullptr;
+    std::optional<Pending> pending = std::nullopt;
 };
 
 void set_error(PartitionAnswer& answer, const Error& error, std::int16_t version) {
@@ -101,59 +109,62 @@ class ProduceCall {
           inspector_(inspector),
           context_(std::move(context)),
           request_(std::move(request)),
-          gate_(services, context_) {}
+          gate_(services, context_) {
+        list_parts();
+    }
 
-    // Appends everything, in the order of the request.
+    // Appends everything. Each shard keeps the order of the request.
     Task<void> append_all() {
-        co_await gate_.ask(request_);
-        for (auto& topic : request_.topic_data) {
-            auto& topic_answer = response_.responses.emplace_back();
-            topic_answer.name = topic.name;
-            topic_answer.topic_id = topic.topic_id;
-            const TopicName name{topic.name, topic.topic_id};
-            for (auto& partition : topic.partition_data) {
-                auto& answer = topic_answer.partition_responses.emplace_back();
-                answer.index = partition.index;
-                answer.log_append_time_ms = -1;
-                Status done = co_await append_one(name, partition);
-                if (!done) {
-                    failed_ = true;
-                    report(done.error(), name, partition.index);
-                    refuse(current(), name, done.error());
-                }
-            }
-        }
+        if (request_.transactional_id) co_await ask_gate();
+        co_await runtime::on_each_shard(services_.world, owners_, [this](runtime::ShardId shard) {
+            return append_on(shard);
+        });
     }
 
     // Waits until every append is visible; the rest of acks=all.
     Task<Result<ProduceResponse>> wait_visible() {
         const Instant deadline =
             context_.received + std::chrono::milliseconds(std::max(request_.timeout_ms, 0));
-        for (const Waiting& waiting : waiting_) {
-            Status seen = co_await waiting.partition->wait_visible(
-                waiting.end, deadline, waiting.reign, waiting.commit
-            );
-            if (seen) seen = may_acknowledge(*waiting.partition);
-            if (seen) continue;
-            auto& topic = response_.responses[waiting.topic];
-            const TopicName name{topic.name, topic.topic_id};
-            refuse(topic.partition_responses[waiting.index], name, seen.error());
+        runtime::WaitQueue& waits = services_.world.waits();
+        const runtime::ShardId home = runtime::this_shard();
+        for (const runtime::ShardId shard : owners_) {
+            for (ProducedPart& part : parts_) {
+                if (part.owner != shard || !part.pending) continue;
+                if (!waits.is_on(shard)) co_await waits.move_to(shard);
+                const auto [end, reign, commit] = *part.pending;
+                const Status seen =
+                    co_await (*part.written)->wait_visible(end, deadline, reign, commit);
+                if (!seen) part.written = fail(seen.error());
+            }
         }
+        co_await waits.move_to(home);
         co_return take_response();
     }
 
     [[nodiscard]] bool must_wait() const {
         if (SEALANE_MUTANT("early-acks")) return false;
-        for (const Waiting& waiting : waiting_) {
-            const Partition& partition = *waiting.partition;
-            if (partition.reign() != waiting.reign) return true;
-            if (partition.acknowledged_end(waiting.commit) < waiting.end) return true;
-        }
-        return false;
+        return std::ranges::any_of(parts_, [](const auto& part) {
+            return part.pending.has_value();
+        });
     }
-    [[nodiscard]] bool failed() const { return failed_; }
+    [[nodiscard]] bool failed() const {
+        return std::ranges::any_of(parts_, [](const auto& part) { return !part.written; });
+    }
     [[nodiscard]] std::int16_t acks() const { return request_.acks; }
+
+    // A topic may have been fenced while the request was on another shard, so this asks once more.
     [[nodiscard]] ProduceResponse take_response() {
+        const TopicName* checked = nullptr;
+        Status allowed;
+        for (const ProducedPart& part : parts_) {
+            if (!part.written) {
+                refuse(part.answer, part.topic, part.written.error());
+                continue;
+            }
+            if (std::exchange(checked, &part.topic) != &part.topic)
+                allowed = may_acknowledge(**part.written);
+            if (!allowed) refuse(part.answer, part.topic, allowed.error());
+        }
         if (!leaders_.empty()) {
             add_endpoints(services_, context_.listener, leaders_, response_.node_endpoints);
         }
@@ -161,7 +172,54 @@ class ProduceCall {
     }
 
  private:
-    PartitionAnswer& current() { return response_.responses.back().partition_responses.back(); }
+    // The parts refer to the elements of these lists, so each gets its whole size at once.
+    void list_parts() {
+        names_.reserve(request_.topic_data.size());
+        response_.responses.reserve(request_.topic_data.size());
+        std::size_t count = 0;
+        for (const auto& topic : request_.topic_data) count += topic.partition_data.size();
+        parts_.reserve(count);
+        for (auto& topic : request_.topic_data) {
+            const TopicName& name = names_.emplace_back(topic.name, topic.topic_id);
+            auto& topic_answer = response_.responses.emplace_back();
+            topic_answer.name = topic.name;
+            topic_answer.topic_id = topic.topic_id;
+            topic_answer.partition_responses.reserve(topic.partition_data.size());
+            for (auto& data : topic.partition_data) {
+                auto& answer = topic_answer.partition_responses.emplace_back();
+                answer.index = data.index;
+                answer.log_append_time_ms = -1;
+                const runtime::ShardId owner = owner_of(services_, name, data.index);
+                parts_.push_back({name, data, answer, owner});
+                if (std::ranges::count(owners_, owner) == 0) owners_.push_back(owner);
+            }
+        }
+    }
+
+    // What is not found here is refused by its append.
+    Task<void> ask_gate() {
+        const runtime::ShardId home = runtime::this_shard();
+        for (const runtime::ShardId shard : owners_) {
+            co_await services_.world.waits().move_to(shard);
+            for (const ProducedPart& part : parts_) {
+                if (part.owner != shard || !part.data.records) continue;
+                const auto led =
+                    find_partition(services_, part.topic, part.data.index, kNoLeaderEpoch);
+                if (led) gate_.look(**led, *part.data.records);
+            }
+        }
+        co_await gate_.ask(*request_.transactional_id);
+        co_await services_.world.waits().move_to(home);
+    }
+
+    Task<void> append_on(runtime::ShardId shard) {
+        FirstWrites first_writes;
+        for (ProducedPart& part : parts_) {
+            if (part.owner != shard) continue;
+            part.written = co_await append_one(part, first_writes);
+            if (!part.written) report(part.written.error(), part.topic, part.data.index);
+        }
+    }
 
     void refuse(PartitionAnswer& answer, const TopicName& name, const Error& error) {
         set_error(answer, error, context_.api_version);
@@ -175,9 +233,11 @@ class ProduceCall {
     }
 
     // Java producers retry UNKNOWN_PRODUCER_ID until it comes with the log start offset.
-    Status refuse_producer(const Partition& partition, const Error& error) {
+    static std::unexpected<Error> refuse_producer(
+        PartitionAnswer& answer, const Partition& partition, const Error& error
+    ) {
         if (error.code() == ErrorCode::kUnknownProducerId)
-            current().log_start_offset = partition.log_start();
+            answer.log_start_offset = partition.log_start();
         return fail(error);
     }
 
@@ -197,7 +257,7 @@ class ProduceCall {
 
     // Links and DeleteRecords share the checks of Services, but not this one.
     [[nodiscard]] Status check_not_relay(const Partition& partition) const {
-        const auto topic = services_.metadata.image()->topic(partition.id().topic);
+        const auto topic = services_.metadata.current().topic(partition.id().topic);
         if (topic == nullptr) return {};
         const auto setting = topic->configs.find(config::kRelayOnly);
         if (setting == topic->configs.end() || setting->second != "true") return {};
@@ -209,12 +269,12 @@ class ProduceCall {
     }
     [[nodiscard]] Status may_produce(const Partition& partition) const {
         SEALANE_CHECK(check_not_relay(partition));
-        return services_.may_produce(*services_.metadata.image(), partition.id().topic);
+        return services_.may_produce(services_.metadata.current(), partition.id().topic);
     }
     // Before an answer: another cluster may have taken the topic over meanwhile.
     [[nodiscard]] Status may_acknowledge(const Partition& partition) const {
         SEALANE_CHECK(check_not_relay(partition));
-        return services_.may_acknowledge(*services_.metadata.image(), partition.id().topic);
+        return services_.may_acknowledge(services_.metadata.current(), partition.id().topic);
     }
 
     [[nodiscard]] bool may_write_internal(const std::string& topic) const {
@@ -241,28 +301,33 @@ class ProduceCall {
         return partition;
     }
 
-    Task<void> prepare_logs() {
-        const auto written = [this](const auto& topic, const auto& data) {
-            return admit({topic.name, topic.topic_id}, data.index).value_or(nullptr);
-        };
-        constexpr auto kEntries = &ProduceRequest::TopicProduceData::partition_data;
-        return first_writes_.prepare(services_.world, request_.topic_data, kEntries, written);
+    Task<void> prepare_logs(runtime::ShardId shard, FirstWrites& first_writes) {
+        std::vector<PartitionPtr> written;
+        for (const ProducedPart& part : parts_) {
+            if (part.owner != shard) continue;
+            if (auto admitted = admit(part.topic, part.data.index))
+                written.push_back(*std::move(admitted));
+        }
+        return first_writes.prepare(services_.world, std::move(written));
     }
 
-    Task<Status> append_one(const TopicName& name, ProduceRequest::PartitionProduceData& data) {
-        SEALANE_CO_TRY(const PartitionPtr partition, admit(name, data.index));
+    Task<Result<PartitionPtr>> append_one(ProducedPart& part, FirstWrites& first_writes) {
+        const ProduceRequest::PartitionProduceData& data = part.data;
+        PartitionAnswer& answer = part.answer;
+        SEALANE_CO_TRY(PartitionPtr partition, admit(part.topic, data.index));
         if (!data.records) co_return fail(ErrorCode::kInvalidRecord, "no records");
-        if (first_writes_.is_due(*partition)) co_await prepare_logs();
+        if (first_writes.is_due(*partition)) co_await prepare_logs(part.owner, first_writes);
         const auto rules =
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
         SEALANE_CO_TRY(
             const kafka::RecordBatch batch,
             accept(
+                answer,
                 co_await inspector_.inspect(*data.records, rules, stored_form(*partition, context_))
             )
         );
         if (const Status verified = gate_.check(*partition, batch.view()); !verified)
-            co_return refuse_producer(*partition, verified.error());
+            co_return refuse_producer(answer, *partition, verified.error());
         const Commit commit = batch->is_transactional() ? Commit::kTransaction : Commit::kRecords;
         if (request_.acks == kAcksAll) SEALANE_CO_CHECK(partition->check_standby(commit));
         const std::uint64_t reign = partition->reign();
@@ -270,32 +335,25 @@ class ProduceCall {
         // of a topic that was closed meanwhile hears of this append.
         SEALANE_CO_CHECK(may_produce(*partition));
         const auto outcome = co_await partition->append(batch.bytes(), AppendOrigin::kClient);
-        if (!outcome) co_return refuse_producer(*partition, outcome.error());
+        if (!outcome) co_return refuse_producer(answer, *partition, outcome.error());
         SEALANE_CO_CHECK(may_acknowledge(*partition));
         ++partition->requests().produced;
         if (partition->id().topic == kDrillTopic)
             services_.on_drill_records(context_, batch.bytes());
-        PartitionAnswer& answer = current();
         answer.base_offset = outcome->base_offset;
         answer.log_append_time_ms = outcome->append_time.ms;
         answer.log_start_offset = outcome->log_start_offset;
-        if (request_.acks == kAcksAll) {
-            waiting_.push_back(Waiting{
-                .partition = partition,
-                .end = outcome->last_offset + 1,
-                .reign = reign,
-                .topic = response_.responses.size() - 1,
-                .index = response_.responses.back().partition_responses.size() - 1,
-                .commit = commit,
-            });
-        }
-        co_return Status{};
+        const Offset end = outcome->last_offset + 1;
+        const bool is_visible =
+            partition->reign() == reign && partition->acknowledged_end(commit) >= end;
+        if (request_.acks == kAcksAll && !is_visible) part.pending = {end, reign, commit};
+        co_return partition;
     }
 
     // The batch, with the largest time of its records in the header: not every client says it.
-    Result<kafka::RecordBatch> accept(Inspection found) {
+    static Result<kafka::RecordBatch> accept(PartitionAnswer& answer, Inspection found) {
         for (kafka::RecordFault& fault : found.faults) {
-            auto& told = current().record_errors.emplace_back();
+            auto& told = answer.record_errors.emplace_back();
             told.batch_index = fault.index;
             told.batch_index_error_message = std::move(fault.why);
         }
@@ -312,10 +370,10 @@ class ProduceCall {
     ProduceRequest request_;
     TransactionGate gate_;
     ProduceResponse response_;
-    std::vector<Waiting> waiting_;
+    std::vector<TopicName> names_;
+    std::vector<ProducedPart> parts_;
+    std::vector<runtime::ShardId> owners_;
     std::set<BrokerId> leaders_;  // of partitions that are led elsewhere
-    bool failed_ = false;
-    FirstWrites first_writes_;
 };
 
 }  // namespace
@@ -343,6 +401,7 @@ void add_produce(ApiRegistry& registry, Services& services) {
             });
         }
     );
+    registry.run_on(kApi, RunsOn::kAnyShard, ApiRegistry::anywhere);
 }
 
 }  // namespace sealane::broker

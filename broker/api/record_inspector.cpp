@@ -1,7 +1,5 @@
 #include "broker/api/record_inspector.hpp"
 
-#include "common/runtime/shards.hpp"
-
 #include <algorithm>
 #include <utility>
 
@@ -10,9 +8,6 @@ namespace sealane::broker {
 namespace {
 // Between two turns of the event loop: a quarter of a millisecond with zstd, one with gzip.
 constexpr std::size_t kStepBytes = 256U << 10U;
-// Decompressing a byte takes as long as copying so many.
-constexpr std::size_t kDecompressing = 4;
-constexpr std::size_t kCompressing = 32;
 // Plain records are stepped over, not read: a batch up to this size needs no steps.
 constexpr std::size_t kPlainAtOnce = 1U << 20U;
 
@@ -54,6 +49,7 @@ class RecordInspector::Lease {
     Lease(const Lease&) = delete;
     Lease& operator=(const Lease&) = delete;
     ~Lease() {
+        const std::lock_guard guard(owner_.mutex_);
         owner_.idle_.push_back(std::move(check_));
         owner_.returned_.notify_all();
     }
@@ -67,36 +63,34 @@ class RecordInspector::Lease {
 runtime::Task<Inspection> RecordInspector::inspect(
     BufferSlice records, kafka::ProduceRules rules, std::optional<StoredForm> form
 ) {
-    runtime::Shards& shards = world_.shards();
-    Inspection found{fail(Error::stopped())};
-    const auto look = [&] { found = inspect_at_once(records, rules, form); };
-    co_await shards.run(shards.helper_for(records.size()), std::cref(look));
+    Inspection found = inspect_at_once(records, rules, form);
     if (!found.batch || !needs_steps(*found.batch, form)) co_return found;
     co_return co_await inspect_in_steps(*found.batch, rules, form);
+}
+
+RecordInspector::CheckPtr RecordInspector::take_check() {
+    const std::lock_guard guard(mutex_);
+    if (idle_.empty()) {
+        if (made_ == std::clamp<std::size_t>(world_.shard_count(), kLeastAtOnce, kMostAtOnce))
+            return nullptr;
+        ++made_;
+        return std::make_unique<kafka::RecordCheck>();
+    }
+    CheckPtr check = std::move(idle_.back());
+    idle_.pop_back();
+    return check;
 }
 
 runtime::Task<Inspection> RecordInspector::inspect_in_steps(
     kafka::RecordBatch batch, kafka::ProduceRules rules, std::optional<StoredForm> form
 ) {
-    runtime::Shards& shards = world_.shards();
-    while (idle_.empty()) {
-        if (made_ < std::clamp<std::size_t>(shards.in_use(), kLeastAtOnce, kMostAtOnce)) {
-            idle_.push_back(std::make_unique<kafka::RecordCheck>());
-            ++made_;
-        } else {
-            (void)co_await returned_.wait_until(Instant::never());
-        }
-    }
-    CheckPtr free = std::move(idle_.back());
-    idle_.pop_back();
+    CheckPtr free = take_check();
+    const auto has_taken = [this, &free] { return (free = take_check()) != nullptr; };
+    while (free == nullptr) (void)co_await returned_.wait_unless(has_taken, Instant::never());
     const Lease lease(*this, std::move(free));
     kafka::RecordCheck& check = *lease;
     check.begin(batch.view(), rules.records);
-    const runtime::ShardId helper = shards.helper_for(batch.size() * kDecompressing);
-    for (bool ended = false; !ended;) {
-        co_await shards.run(helper, [&] { ended = check.go_on(kStepBytes); });
-        if (!ended && helper == runtime::kOwnerShard) co_await world_.waits().give_way();
-    }
+    while (!check.go_on(kStepBytes)) co_await world_.waits().give_way();
     Inspection found = found_by(check, std::move(batch));
     if (found.batch && changes_codec(*found.batch, form))
         found.batch =
@@ -107,15 +101,13 @@ runtime::Task<Inspection> RecordInspector::inspect_in_steps(
 runtime::Task<Result<kafka::RecordBatch>> RecordInspector::recompress(
     kafka::RecordBatch batch, std::size_t plain_bytes, StoredForm form, std::size_t max_bytes
 ) {
-    runtime::Shards& shards = world_.shards();
     kafka::Recompression work(batch, plain_bytes, form.compression, max_bytes);
-    const runtime::ShardId helper = shards.helper_for(plain_bytes * kCompressing);
     Result<std::optional<kafka::RecordBatch>> stepped;
     for (;;) {
-        co_await shards.run(helper, [&] { stepped = work.step(); });
+        stepped = work.step();
         if (!stepped) break;
         if (*stepped) co_return **stepped;
-        if (helper == runtime::kOwnerShard) co_await world_.waits().give_way();
+        co_await world_.waits().give_way();
     }
     if (form.keeps_oversized && stepped.error().code() == ErrorCode::kMessageTooLarge)
         co_return batch;

@@ -1,7 +1,7 @@
 #pragma once
 // RecordInspector: looks at the records of produced batches before they are stored. Most take a
 // fraction of a millisecond; while a large one is decompressed, other tasks of the shard have their
-// turns. A helper does the work when the owner is full.
+// turns. All shards share one inspector.
 
 #include "common/kafka/records/produce_validation.hpp"
 #include "common/kafka/records/recompression.hpp"
@@ -9,6 +9,7 @@
 #include "common/runtime/world.hpp"
 
 #include <memory>
+#include <mutex>
 #include <vector>
 
 namespace sealane::broker {
@@ -39,12 +40,13 @@ class RecordInspector {
 
  private:
     // Further batches wait: that bounds the memory that decompressing takes (its window, up to
-    // 128 MiB for what was made with zstd's highest levels). Between the two: one for each shard in
-    // use.
+    // 128 MiB for what was made with zstd's highest levels). Between the two: one for each shard.
     static constexpr std::size_t kLeastAtOnce = 2;
     static constexpr std::size_t kMostAtOnce = 8;
     using CheckPtr = std::unique_ptr<kafka::RecordCheck>;
     class Lease;
+    // Returns null if as many are in use as may be.
+    [[nodiscard]] CheckPtr take_check();
     [[nodiscard]] runtime::Task<Inspection> inspect_in_steps(
         kafka::RecordBatch batch, kafka::ProduceRules rules, std::optional<StoredForm> form
     );
@@ -54,6 +56,7 @@ class RecordInspector {
 
     runtime::World& world_;
     runtime::Event returned_;
+    std::mutex mutex_;  // for the next two
     std::vector<CheckPtr> idle_;
     std::size_t made_ = 0;
 };

@@ -10,6 +10,7 @@
 #include "broker/api/request_meter.hpp"
 #include "common/base/buffer.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/runtime/shard_id.hpp"
 #include "common/runtime/task.hpp"
 
 #include <functional>
@@ -46,6 +47,18 @@ using RawHandler = std::function<runtime::Task<RawReply>(RequestContext, BufferS
 // A handler of decoded requests.
 using AnyHandler = std::function<runtime::Task<ReplyOf<AnyMessage>>(RequestContext, AnyMessage)>;
 
+// Where a handler runs, together with its detours, its access rule and its `later` part.
+enum class RunsOn : std::uint8_t {
+    kEveryShard,  // it may touch everything, and pauses the broker meanwhile
+    kFirstShard,  // with the coordinators and their logs
+    kAnyShard,    // where its caller is; it goes to the owners of the partitions by itself
+};
+
+// Where a request that has records wants its connection to stay.
+struct ConnectionPlace {
+    std::optional<runtime::ShardId> shard;  // empty: the server chooses
+};
+
 struct ApiEntry {
     ServedVersions versions{0, 0};
     bool is_private = false;     // only for super users and mirrors
@@ -57,6 +70,16 @@ struct ApiEntry {
         if (is_cluster) return cluster_action;
         return !is_private || private_apis || (serves_nodes && cluster_action);
     }
+    RunsOn runs_on = RunsOn::kEveryShard;
+    // The shard to which a caller must go, or its own.
+    [[nodiscard]] runtime::ShardId shard() const {
+        if (runs_on == RunsOn::kAnyShard) return runtime::this_shard();
+        return runs_on == RunsOn::kFirstShard ? runtime::kFirstShard : runtime::kEveryShard;
+    }
+    // A connection is on the first shard until this has returned a place for one of its requests.
+    using Placer = std::function<
+        std::optional<ConnectionPlace>(const RequestContext&, const BufferSlice& body)>;
+    Placer placer;
     RawHandler handler;
     RawHandler here;                   // the handler itself, without detours
     AnyHandler decoded;                // likewise, and without the access rule and quotas
@@ -130,6 +153,16 @@ class ApiRegistry {
     void let_nodes_use(kafka::ApiKey key) {
         entries_.at(static_cast<std::int16_t>(key)).serves_nodes = true;
     }
+    // Frequent requests must not pause the broker. common/runtime/README.md has the rules.
+    void run_on(kafka::ApiKey key, RunsOn where, ApiEntry::Placer placer = nullptr) {
+        ApiEntry& entry = entries_.at(static_cast<std::int16_t>(key));
+        entry.runs_on = where;
+        entry.placer = std::move(placer);
+    }
+    static std::optional<ConnectionPlace> anywhere(const RequestContext&, const BufferSlice&) {
+        return ConnectionPlace{};
+    }
+
     // Requests for which `is_local` holds are not forwarded to the active controller.
     void keep_local(kafka::ApiKey key, decltype(ApiEntry::is_local) is_local) {
         entries_.at(static_cast<std::int16_t>(key)).is_local = std::move(is_local);

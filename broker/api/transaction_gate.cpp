@@ -4,6 +4,7 @@
 #include "broker/errors/error_map.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/kafka/records/record_batch.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -29,28 +30,19 @@ ErrorCode finish_verification(
     return is_confirmed ? ErrorCode::kNone : ErrorCode::kNetworkException;
 }
 
-void TransactionGate::look(const PartitionPtr& partition, const BufferSlice& records) {
+void TransactionGate::look(Partition& partition, const BufferSlice& records) {
     const auto batch = kafka::RecordBatchView::parse(records.view());
     if (!batch || !batch->is_transactional() || !batch->has_producer()) return;
     const TransactionalProducer owner{batch->producer_id(), batch->producer_epoch()};
     if (producer_ && producer_->id != owner.id) mixed_ = true;
     producer_ = owner;
-    ProducerState& producers = partition->producers();
+    ProducerState& producers = partition.producers();
     if (!producers.needs_verification(owner.id, owner.epoch)) return;
-    asked_[partition->id()].token = producers.begin_verification(owner.id, owner.epoch);
+    asked_[partition.id()].token = producers.begin_verification(owner.id, owner.epoch);
 }
 
-Task<void> TransactionGate::ask(const kafka::ProduceRequest& request) {
-    has_id_ = request.transactional_id.has_value();
-    if (!has_id_) co_return;
-    for (const auto& topic : request.topic_data) {
-        for (const auto& data : topic.partition_data) {
-            const auto partition = find_partition(
-                services_, TopicName{topic.name, topic.topic_id}, data.index, kNoLeaderEpoch
-            );
-            if (partition && data.records) look(*partition, *data.records);
-        }
-    }
+Task<void> TransactionGate::ask(std::string transactional_id) {
+    has_id_ = true;
     if (asked_.empty() || mixed_) co_return;
     // A pair's clients must not reach the cluster's own coordinator.
     if (on_pair_listener_ && !is_drawn(producer_->id)) {
@@ -58,12 +50,14 @@ Task<void> TransactionGate::ask(const kafka::ProduceRequest& request) {
         co_return;
     }
     TransactionQuestion question;
-    question.transactional_id = *request.transactional_id;
+    question.transactional_id = std::move(transactional_id);
     question.producer = *producer_;
     question.adds = adds_partitions(kGated, version_);
     question.deadline = services_.world.now() + kPatience;
     for (const auto& [id, asked] : asked_) question.partitions.push_back(id);
-    const auto answer = co_await services_.transactions.ask(std::move(question));
+    const auto answer = co_await runtime::on_every_shard(services_.world, [&] {
+        return services_.transactions.ask(std::move(question));
+    });
     std::size_t at = 0;
     for (auto& [id, asked] : asked_) asked.answer = answer.errors.at(at++);
     coordinator_epoch_ = answer.coordinator_epoch;

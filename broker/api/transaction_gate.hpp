@@ -30,8 +30,11 @@ class TransactionGate {
           version_(context.api_version),
           on_pair_listener_(context.pair != nullptr) {}
 
-    // Asks for what needs to be asked. What is not found here is refused elsewhere.
-    [[nodiscard]] runtime::Task<void> ask(const kafka::ProduceRequest& request);
+    // Shows it a batch of a request with a transactional ID, on the partition's shard. One at a
+    // time.
+    void look(Partition& partition, const BufferSlice& records);
+    // Asks for what needs to be asked about those batches.
+    [[nodiscard]] runtime::Task<void> ask(std::string transactional_id);
     // Right before the batch is appended. kTransactionalIdAuthorizationFailed (no id),
     // kInvalidProducerIdMapping, kInvalidProducerEpoch, kNotEnoughReplicas (the coordinator was not
     // reached: every client tries again), kTransactionAbortable, kInvalidTxnState.
@@ -42,7 +45,6 @@ class TransactionGate {
         std::uint64_t token = 0;
         ErrorCode answer = ErrorCode::kNone;
     };
-    void look(const PartitionPtr& partition, const BufferSlice& records);
 
     Services& services_;
     std::int16_t version_;

@@ -62,7 +62,7 @@ class Broker::Impl {
  public:
     Impl(RetryingWorld& world, BrokerConfig config)
         : limits_(world.process_limits()),
-          config_(fit_to_memory(std::move(config), limits_.memory_bytes)),
+          config_(fit_to_memory(std::move(config), limits_.memory_bytes, world.shard_count())),
           world_(world),
           log_(world.log("broker")),
           log_store_(world, directory_config(config_, config_.log_dir), log_cache_limits(limits_)),

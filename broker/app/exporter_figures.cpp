@@ -1,7 +1,6 @@
 #include "broker/app/exporter_figures.hpp"
 
 #include "broker/peers/peers.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "broker/replication/topic_traffic.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
 
@@ -50,9 +49,7 @@ Task<void> ExporterFigures::refresh() {
     std::map<BrokerId, Committed> elsewhere;
     for (const GroupStanding& group : groups) {
         for (const auto& [partition, offset] : group.committed) {
-            const auto lag = co_await on_owner(
-                services_, partition.topic, partition.partition, lag_at_leader, partition, offset
-            );
+            const auto lag = co_await lag_at_leader(services_, partition, offset);
             if (lag) {
                 if (lag->has_value()) lags[{partition, offset}] = **lag;
                 continue;

@@ -1,7 +1,5 @@
 #include "broker/app/late_transactions.hpp"
 
-#include "broker/replication/shard_calls.hpp"
-
 namespace sealane::broker {
 
 namespace {
@@ -19,20 +17,20 @@ Offset blocked_at(const Services& services, const Partition& partition) {
     return partition.producers().last_stable(partition.high_watermark());
 }
 
-runtime::Task<std::map<TopicPartition, Offset>> blocked_offsets(Services& services) {
+std::map<TopicPartition, Offset> blocked_offsets(Services& services) {
     std::map<TopicPartition, Offset> blocked;
     for (const auto& [id, partition] : services.partitions.all()) {
         const Offset at = blocked_at(services, *partition);
         if (at != kNoOffset) blocked.emplace(id, at);
     }
-    co_return blocked;
+    return blocked;
 }
 
 }  // namespace
 
 void LateTransactions::start() {
     services_.tasks.spawn([this]() -> runtime::Task<void> {
-        while (co_await services_.tasks.sleep(interval())) co_await check();
+        while (co_await services_.tasks.sleep(interval())) check();
     });
 }
 
@@ -41,12 +39,9 @@ Duration LateTransactions::interval() const {
     return std::max<Duration>(timeout / kChecksInATimeout, 500ms);
 }
 
-runtime::Task<void> LateTransactions::check() {
-    auto shards = co_await on_every_shard(services_, blocked_offsets);
-    std::map<TopicPartition, Offset> offsets;
-    for (auto& shard : shards) offsets.merge(shard);
+void LateTransactions::check() {
     const auto before = std::exchange(blocked_, {});
-    for (const auto& [id, at] : offsets) {
+    for (const auto& [id, at] : blocked_offsets(services_)) {
         const auto known = before.find(id);
         const bool is_same = known != before.end() && known->second.at == at;
         blocked_.emplace(id, is_same ? known->second : Blocked{at, services_.world.now()});

@@ -19,7 +19,7 @@ class LateTransactions {
         Instant since;
     };
     [[nodiscard]] Duration interval() const;
-    [[nodiscard]] runtime::Task<void> check();
+    void check();
 
     Services& services_;
     std::map<TopicPartition, Blocked> blocked_;

@@ -42,8 +42,8 @@ void LoadFigures::collect(runtime::MetricSink& sink) const {
     if (!idle_.empty()) {
         sink.gauge(
             "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
-            "Idle share of shard 0, from 0 to 1",
-            idle_.front()
+            "Idle share of the busiest shard, from 0 to 1",
+            std::ranges::min(idle_)
         );
         sink.gauge(
             "kafka_network_socketserver_networkprocessoravgidle_percent",

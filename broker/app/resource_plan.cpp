@@ -42,7 +42,7 @@ Result<DescriptorPlan> plan_descriptors(const runtime::ProcessLimits& limits) {
     return plan;
 }
 
-BrokerConfig fit_to_memory(BrokerConfig config, std::uint64_t memory_bytes) {
+BrokerConfig fit_to_memory(BrokerConfig config, std::uint64_t memory_bytes, std::uint32_t shards) {
     if (memory_bytes == 0) return config;
     const BrokerConfig defaults;
     lower_default(config.limits.in_flight_bytes, defaults.limits.in_flight_bytes, memory_bytes / 8);
@@ -58,7 +58,7 @@ BrokerConfig fit_to_memory(BrokerConfig config, std::uint64_t memory_bytes) {
     lower_default(
         config.cluster.replica_fetch_response_max_bytes,
         defaults.cluster.replica_fetch_response_max_bytes,
-        memory_bytes / 64
+        memory_bytes / 64 / shards  // each shard has its own fetchers
     );
     return config;
 }

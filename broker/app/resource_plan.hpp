@@ -21,7 +21,9 @@ struct DescriptorPlan {
 
 // Lowers the buffer sizes that are at their defaults to shares of `memory_bytes`. Zero, or 4 GiB
 // and more, changes nothing.
-[[nodiscard]] BrokerConfig fit_to_memory(BrokerConfig config, std::uint64_t memory_bytes);
+[[nodiscard]] BrokerConfig fit_to_memory(
+    BrokerConfig config, std::uint64_t memory_bytes, std::uint32_t shards
+);
 [[nodiscard]] std::size_t fit_tail_cache(std::size_t wanted, std::uint64_t memory_bytes);
 
 }  // namespace sealane::broker

@@ -1,6 +1,7 @@
 #include "broker/app/retrying_world.hpp"
 
 #include "broker/stepdown/timed_file.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -43,12 +44,14 @@ Task<Result<T>> RetryingWorld::retry(std::function<Task<Result<T>>()> operation)
         if (result.error().code() != ErrorCode::kBusy ||
             now() >= std::min(deadline, last_deadline_))
             co_return fail(runtime::read_only_as_no_space(std::move(result).error()));
-        if (close_idle_file_()) continue;
-        if (!std::exchange(waited, true)) ++descriptor_waits_;
-        if (!last_wait_ || now() - *last_wait_ > kDescriptorTimeout)
-            log("broker").warning("waiting for a file descriptor", {{"error", result.error()}});
-        last_wait_ = now();
-        co_await sleep(kDescriptorRetryInterval);
+        co_await runtime::on_every_shard(*this, [&]() -> Task<void> {
+            if (close_idle_file_()) co_return;
+            if (!std::exchange(waited, true)) ++descriptor_waits_;
+            if (!last_wait_ || now() - *last_wait_ > kDescriptorTimeout)
+                log("broker").warning("waiting for a file descriptor", {{"error", result.error()}});
+            last_wait_ = now();
+            co_await sleep(kDescriptorRetryInterval);
+        });
     }
 }
 

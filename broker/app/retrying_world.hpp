@@ -12,6 +12,7 @@
 #include "broker/disks/disk_guard.hpp"
 #include "common/runtime/http_client.hpp"
 #include "common/runtime/kerberos.hpp"
+#include "common/runtime/locked.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/world.hpp"
 
@@ -37,7 +38,7 @@ class RetryingWorld final : public runtime::World,
     // How many operations had to wait for a descriptor, and when the last one did.
     [[nodiscard]] std::uint64_t descriptor_waits() const { return descriptor_waits_; }
     [[nodiscard]] std::optional<Instant> last_descriptor_wait() const { return last_wait_; }
-    [[nodiscard]] const DiskTimer& disk_timer() const { return disk_timer_; }
+    [[nodiscard]] const DiskTimer& disk_timer() const { return disk_timer_.while_paused(); }
     [[nodiscard]] DiskGuards& guards() { return guards_; }
     [[nodiscard]] runtime::World& unguarded() { return inner_; }
 
@@ -90,7 +91,7 @@ class RetryingWorld final : public runtime::World,
     );
 
     runtime::World& inner_;
-    DiskTimer disk_timer_;
+    runtime::Locked<DiskTimer> disk_timer_;
     std::function<bool()> close_idle_file_ = [] { return false; };
     Instant last_deadline_ = Instant::never();
     std::uint64_t descriptor_waits_ = 0;

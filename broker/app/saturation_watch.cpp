@@ -19,12 +19,21 @@ void SaturationWatch::start() {
 
 runtime::Task<void> SaturationWatch::run() {
     runtime::World& world = services_.world;
-    const runtime::Loops& loops = world.shards().loops();
+    const runtime::Shards& shards = world.shards();
+    std::vector<Duration> spent(shards.count());
+    const auto busiest = [&] {
+        Duration most{};
+        for (runtime::ShardId shard = 0; shard < spent.size(); ++shard) {
+            const Duration before = std::exchange(spent[shard], shards.cpu_time(shard));
+            most = std::max(most, spent[shard] - before);
+        }
+        return most;
+    };
+    (void)busiest();
     for (;;) {
         const Instant began = world.now();
-        const Duration spent = loops.spent(runtime::kOwnerShard);
         if (!co_await services_.tasks.sleep(kSaturationSampleInterval)) co_return;
-        observe(world.now() - began, loops.spent(runtime::kOwnerShard) - spent);
+        observe(world.now() - began, busiest());
     }
 }
 
@@ -55,11 +64,7 @@ void SaturationWatch::add_conditions(std::vector<Condition>& conditions) const {
     }
     if (shard_.is_set()) {
         add(kafka::condition::kShardSaturated,
-            concat(
-                "shard 0, the thread that owns all partitions, used over ",
-                kSaturatedShardPercent,
-                " % of a core"
-            ));
+            concat("the busiest shard used over ", kSaturatedShardPercent, " % of a core"));
     }
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// SaturationWatch: warns when the disk or shard 0 limits this broker. Requests still succeed then,
+// SaturationWatch: warns when the disk or a shard limits this broker. Requests still succeed then,
 // so it affects neither readiness nor "safe to restart".
 
 #include "broker/api/services.hpp"
@@ -16,7 +16,7 @@ class SaturationWatch {
         : services_(services), timer_(timer), guards_(guards) {}
 
     void start();
-    // Takes the sample of the last `elapsed`, in which shard 0 used `cpu_time`.
+    // Takes the sample of the last `elapsed`, in which the busiest shard used `cpu_time`.
     void observe(Duration elapsed, Duration cpu_time);
     void add_conditions(std::vector<Condition>& conditions) const;
     void collect(runtime::MetricSink& sink) const;

@@ -82,21 +82,25 @@ bool DiskGuard::contains(std::string_view path) const {
 
 Task<void> DiskGuard::await_unless_failed(std::function<Task<void>()> work) {
     if (failure_) co_return;
+    std::unique_lock lock(mutex_);
     if (waiters_.empty()) progress_ = world_.now();
     const auto waiter = std::make_shared<Waiter>(world_.waits());
     const auto place = waiters_.insert(waiters_.end(), waiter);
     const DiskTimer::Ticket ticket = timer_.begin(world_.now());
+    lock.unlock();
     operations_.spawn([self = shared_from_this(), waiter, work = std::move(work)]() -> Task<void> {
         co_await work();
         waiter->is_done = true;
         waiter->woken.notify_all();
     });
     while (!waiter->is_done && !failure_) (void)co_await waiter->woken.wait_until(Instant::never());
+    lock.lock();
     timer_.end(world_.now(), ticket);
     waiters_.erase(place);
 }
 
 void DiskGuard::fail_disk(const std::string& reason) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     if (failure_) return;
     failure_ = Error(ErrorCode::kIo, reason);
     for (const auto& waiter : waiters_) waiter->woken.notify_all();
@@ -104,11 +108,13 @@ void DiskGuard::fail_disk(const std::string& reason) {
 }
 
 void DiskGuard::note_error() {
+    const std::lock_guard lock(mutex_);
     next_test_ = {};
     has_only_stalled_ = false;
 }
 
 void DiskGuard::note_failed_change(const Error& cause) {
+    const std::lock_guard lock(mutex_);
     if (!failed_change_) failed_change_.emplace(world_.now(), cause.detail());
 }
 

@@ -9,6 +9,7 @@
 #include "common/runtime/task_group.hpp"
 
 #include <list>
+#include <mutex>
 
 namespace sealane::broker {
 
@@ -49,7 +50,10 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     void note_failed_change(const Error& cause);
     // Whether the disk failed only by a stall, and has since completed everything without an error.
     [[nodiscard]] bool has_recovered() const { return has_only_stalled_ && !has_operations(); }
-    void note_synced() { progress_ = world_.now(); }
+    void note_synced() {
+        const std::lock_guard lock(mutex_);
+        progress_ = world_.now();
+    }
     void on_failure(std::function<void(const Error&)> callback) {
         on_failure_ = std::move(callback);
     }
@@ -75,6 +79,8 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     runtime::World& world_;
     runtime::FileSystem& files_;
     std::string path_;
+    // Operations change the members under this mutex. All other calls are for kEveryShard.
+    std::mutex mutex_;
     DiskTimer timer_;
     std::list<std::shared_ptr<Waiter>> waiters_;
     std::optional<Error> failure_;

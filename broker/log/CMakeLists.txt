@@ -1,7 +1,7 @@
 # Deciders: formats and policies, without I/O.
 sealane_core_library(sealane_broker_log_core
     SOURCES batch_cleaner.cpp batch_time.cpp checkpoint_plan.cpp checkpoint_text.cpp cleaning_plan.cpp digest_chain.cpp directory_plan.cpp disk_budget.cpp epoch_cache.cpp key_map.cpp
-            offset_index.cpp purge_hold.cpp retention_plan.cpp roll_policy.cpp segment_name.cpp stored_record.cpp time_index.cpp
+            log_owner.cpp offset_index.cpp purge_hold.cpp retention_plan.cpp roll_policy.cpp segment_name.cpp stored_record.cpp time_index.cpp
             transaction_remains.cpp verified_runs.cpp epoch_turns.cpp lost_markers.cpp history.cpp history_block.cpp journal_block.cpp journal_plan.cpp
     DEPS sealane_base sealane_kafka_records PkgConfig::XXHASH)
 

@@ -1,5 +1,6 @@
 #include "broker/log/disk_space.hpp"
 
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/resources.hpp"
 
 #include <array>
@@ -46,13 +47,17 @@ Task<void> DiskSpace::observe() {
     facts.total_bytes = *total;
     facts.free_bytes = *free;
     facts.journal_bytes = journal_bytes_;
-    budget_.observe(world_.now(), facts);
+    co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
+        co_return budget_.observe(world_.now(), facts);
+    });
 }
 
 Task<Status> DiskSpace::admit(std::uint64_t bytes, ReserveAccess access) {
-    if (access != ReserveAccess::kAll) co_await observe();
-    if (budget_.admit(bytes, access)) co_return Status{};
-    co_return fail(ErrorCode::kNoSpace, describe());
+    return runtime::on_every_shard(world_, [this, bytes, access]() -> Task<Status> {
+        if (access != ReserveAccess::kAll) co_await observe();
+        if (budget_.admit(bytes, access)) co_return Status{};
+        co_return fail(ErrorCode::kNoSpace, describe());
+    });
 }
 
 std::string DiskSpace::describe() const {

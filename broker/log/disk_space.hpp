@@ -7,6 +7,8 @@
 #include "common/runtime/metrics.hpp"
 #include "common/runtime/world.hpp"
 
+#include <atomic>
+#include <mutex>
 #include <string>
 
 namespace sealane::broker {
@@ -17,7 +19,10 @@ class DiskSpace {
         : world_(world), path_(std::move(path)), budget_(reserve_bytes) {}
 
     // The fast path of an append. False: admit() decides.
-    [[nodiscard]] bool take_allowance(std::uint64_t bytes) { return budget_.take_allowance(bytes); }
+    [[nodiscard]] bool take_allowance(std::uint64_t bytes) {
+        const std::lock_guard guard(allowance_mutex_);
+        return budget_.take_allowance(bytes);
+    }
     // Observes the disk first. Fails with kNoSpace and the text of describe().
     [[nodiscard]] runtime::Task<Status> admit(std::uint64_t bytes, ReserveAccess access);
     // Keeps the last observation when the file system does not answer.
@@ -36,8 +41,9 @@ class DiskSpace {
  private:
     runtime::World& world_;
     std::string path_;
-    DiskBudget budget_;
-    std::uint64_t durable_changes_ = 0;
+    DiskBudget budget_;  // process-wide, except for its allowance
+    std::mutex allowance_mutex_;
+    std::atomic<std::uint64_t> durable_changes_ = 0;
     std::uint64_t journal_bytes_ = 0;
 };
 

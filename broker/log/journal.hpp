@@ -9,14 +9,15 @@
 
 #include <deque>
 #include <map>
+#include <mutex>
 
 namespace sealane::broker {
 
 // A period in which a log only appends to its segments. The log owns it, and gets no calls after
-// it has dropped it. The calls must not suspend.
+// it has dropped it. The calls run on the log's shard, and must not suspend.
 class JournalGeneration {
  public:
-    explicit JournalGeneration(Uuid id) : id_(id) {}
+    JournalGeneration(Uuid id, runtime::ShardId owner) : id_(id), owner_(owner) {}
     virtual ~JournalGeneration() = default;
 
     // The segments are synced up to this offset, so the journal may reuse those entries' space.
@@ -25,7 +26,7 @@ class JournalGeneration {
 
  private:
     friend class Journal;
-    // The entry that ends at this offset is durable.
+    // The entries up to this offset are durable. These calls can overtake each other.
     virtual void on_journaled(Offset end) = 0;
     // The log must sync its segments.
     virtual void on_write_back() = 0;
@@ -33,6 +34,7 @@ class JournalGeneration {
     virtual void on_journal_failure() = 0;
 
     Uuid id_;
+    runtime::ShardId owner_;
     std::vector<std::pair<JournalHold, Offset>> holds_;  // with the end of the last entry there
     bool awaits_write_back_ = false;
 };
@@ -54,7 +56,7 @@ class Journal {
     [[nodiscard]] runtime::Task<Status> close();
 
     // Whether add() would accept an append of this size from a log without entries.
-    [[nodiscard]] bool has_room(std::size_t bytes);
+    [[nodiscard]] bool has_room(runtime::ShardId owner, std::size_t bytes);
     // Returns false if the append must become durable by a sync of its segment.
     [[nodiscard]] bool add(
         const std::shared_ptr<JournalGeneration>& generation,
@@ -73,12 +75,17 @@ class Journal {
     void collect(runtime::MetricSink& sink) const;
 
  private:
-    using WeakGeneration = std::weak_ptr<JournalGeneration>;
+    // Only its owner may lock the pointer.
+    struct WeakGeneration {
+        std::weak_ptr<JournalGeneration> pointer;
+        runtime::ShardId owner = runtime::kFirstShard;
+    };
+    using Ends = std::vector<std::pair<WeakGeneration, Offset>>;
     struct Block {
         JournalHold file;
         std::uint64_t at = 0;
         JournalBlockWriter writer = {};
-        std::vector<std::pair<WeakGeneration, Offset>> ends = {};
+        Ends ends = {};
     };
     struct Figures {
         std::uint64_t appends = 0;
@@ -87,20 +94,29 @@ class Journal {
         std::uint64_t failures = 0;
     };
 
-    [[nodiscard]] bool find_file_for(std::size_t bytes);
-    [[nodiscard]] Block* block_for(std::size_t bytes);
     [[nodiscard]] runtime::Task<void> keep_writing();
+    // Without a block, it returns how long to wait for one.
+    [[nodiscard]] std::expected<Block, Instant> take_block();
     [[nodiscard]] runtime::Task<Status> write(Block& block);
+    // Returns the earliest time of the next block.
+    [[nodiscard]] Instant finish(Block& block, Instant began);
     void fall_back(const Error& cause);
     [[nodiscard]] runtime::Task<void> keep_writing_back();
+    [[nodiscard]] Instant write_back_due();
+    void ask_for_write_back(const WeakGeneration& weak);
+    // The caller of these holds the mutex.
+    [[nodiscard]] bool find_file_for(std::size_t bytes);
+    [[nodiscard]] Block* block_for(std::size_t bytes);
     [[nodiscard]] WriteBackPace pace() const;
-    void write_back_next();
+    [[nodiscard]] WeakGeneration take_next_unsynced();
 
     runtime::World& world_;
     std::size_t max_logs_;
     JournalFiles files_;
     runtime::TaskGroup tasks_;
 
+    // All shards add to the same block, because a journal for each would multiply the syncs.
+    std::mutex mutex_;     // for the blocks, the write-back and their figures
     JournalHold current_;  // the file of the next block, or null
     std::uint64_t next_block_at_ = 0;
     std::deque<Block> waiting_;
@@ -108,6 +124,7 @@ class Journal {
     std::unique_ptr<runtime::File> open_file_;
 
     std::deque<WeakGeneration> unsynced_;  // in the order of their first unsynced entries
+    std::vector<std::size_t> unsynced_of_shard_;
     runtime::Event has_unsynced_;
     std::size_t logs_in_round_ = 0;
     std::size_t left_in_round_ = 0;

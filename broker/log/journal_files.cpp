@@ -3,6 +3,7 @@
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 
@@ -185,12 +186,16 @@ Task<Status> JournalFiles::create(std::uint64_t size) {
     files_.push_back(std::make_shared<JournalFile>(path, size, world_.now()));
     // Without this file, logs sync their segments, and it would wait behind all of them.
     runtime::make_syncs_urgent(*file);
-    const auto zeros = BufferSlice::copy_of(std::string(std::min(size, kZeroedPiece), '\0'));
-    for (std::uint64_t at = 0; at < size; at += zeros.size()) {
-        if (tasks_.stopping()) co_return Status{};
-        SEALANE_CO_CHECK(co_await file->write_at(at, zeros));
-        SEALANE_CO_CHECK(co_await file->sync());
-    }
+    const auto fill = [&]() -> Task<Status> {
+        const auto zeros = BufferSlice::copy_of(std::string(std::min(size, kZeroedPiece), '\0'));
+        for (std::uint64_t at = 0; at < size && !tasks_.stopping(); at += zeros.size()) {
+            SEALANE_CO_CHECK(co_await file->write_at(at, zeros));
+            SEALANE_CO_CHECK(co_await file->sync());
+        }
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(co_await runtime::on_shard(world_, runtime::kFirstShard, fill));
+    if (tasks_.stopping()) co_return Status{};
     if (!SEALANE_MUTANT("unsynced-journal-name")) {
         SEALANE_CO_CHECK(co_await fs.sync_directory(config_.directory));
         SEALANE_CO_CHECK(co_await fs.open(receipt_of(path), runtime::OpenMode::kCreate));

@@ -26,7 +26,8 @@ using JournalHold = std::shared_ptr<JournalFile>;
 struct JournalConfig {
     std::string directory;
     std::uint64_t max_bytes = 0;
-    std::size_t max_logs = SIZE_MAX;  // each keeps a descriptor until its segment is synced
+    // For each shard. A log keeps a descriptor until its segment is synced.
+    std::size_t max_logs = SIZE_MAX;
     // Must succeed before the first file is created.
     std::function<runtime::Task<Status>()> announce;
 };
@@ -42,7 +43,8 @@ class JournalFiles {
     // The paths for which load() found a receipt but no file.
     [[nodiscard]] const std::vector<std::string>& missing() const { return missing_; }
     void start();
-    // Returns null if no file is free. More files are then created in the background.
+    // Returns null if no file is free. More files are then created in the background. Shards may
+    // call this one at a time. All other changes happen on kEveryShard.
     [[nodiscard]] JournalHold take();
     // Expires all files, and waits some seconds before it creates the next one.
     void give_up();

@@ -17,7 +17,7 @@ void PartitionLog::Inner::start_checking_ahead(const SegmentPtr& segment, const 
     const VerifiedRun::End anywhere{.position = UINT32_MAX, .next = UINT32_MAX};
     if (segment->log_file.verified().find(*begin, anywhere)) return;
     checking_ahead = next.from;
-    tasks.spawn([this, segment, next, begin = *begin]() -> Task<void> {
+    tasks.spawn_on(shared.owner, [this, segment, next, begin = *begin]() -> Task<void> {
         // What is wrong there, the reader's own read finds again and reports.
         (void)co_await check_ahead(segment, next, begin);
         checking_ahead = kNoOffset;

@@ -145,7 +145,7 @@ Task<Status> PartitionLog::Inner::check_files() {
 
 Task<Status> PartitionLog::check_files() {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->check_files();
+    co_return co_await inner_->on_owner(inner_->check_files());
 }
 
 }  // namespace sealane::broker

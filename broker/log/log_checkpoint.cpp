@@ -26,7 +26,7 @@ bool PartitionLog::Inner::has_indexes_to_sync() const {
 void PartitionLog::Inner::kick_saving() {
     if (saving || offline || !(has_indexes_to_sync() || has_snapshot_to_write())) return;
     saving = true;
-    tasks.spawn([this] { return run_saving(); });
+    tasks.spawn_on(shared.owner, [this] { return run_saving(); });
 }
 
 Task<void> PartitionLog::Inner::run_saving() {

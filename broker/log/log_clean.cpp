@@ -317,7 +317,7 @@ Task<Result<CleaningDue>> PartitionLog::cleaning_due(WallTime now, Offset bound)
 
 Task<Result<CleaningResult>> PartitionLog::clean(CleaningOrder order) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->clean(std::move(order));
+    co_return co_await inner_->on_owner(inner_->clean(std::move(order)));
 }
 
 }  // namespace sealane::broker

@@ -3,11 +3,10 @@
 #include "broker/log/log_directory.hpp"
 
 #include "broker/log/checkpoint_text.hpp"
-#include "broker/log/file_cache.hpp"
+#include "broker/log/log_caches.hpp"
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/log_survey.hpp"
 #include "broker/log/segment_name.hpp"
-#include "broker/log/tail_cache.hpp"
 #include "broker/log/upkeep.hpp"
 
 #include <algorithm>
@@ -16,10 +15,8 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-LogDirectory::LogDirectory(
-    runtime::World& world, LogDirectoryConfig config, FileCache& file_cache, TailCache& tail_cache
-)
-    : inner_(std::make_unique<Inner>(world, std::move(config), file_cache, tail_cache)),
+LogDirectory::LogDirectory(runtime::World& world, LogDirectoryConfig config, LogCaches& caches)
+    : inner_(std::make_unique<Inner>(world, std::move(config), caches)),
       upkeep_(std::make_unique<Upkeep>(world, inner_->config.path)) {}
 LogDirectory::~LogDirectory() = default;
 
@@ -85,7 +82,7 @@ Task<Result<PartitionLog*>> LogDirectory::create(
         opening.clean_stop = false;
         opening.recovery_point = opening.promised = Offset(0);
     }
-    auto log = co_await PartitionLog::open(in.shared(), std::move(opening));
+    auto log = co_await in.open_log(std::move(opening));
     Status kept;
     if (log) kept = co_await in.world.files().sync_directory(in.config.path);
     const auto turn = co_await in.turns.take();
@@ -110,7 +107,7 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     if (is_missing(partition)) co_return fail(in.failed.at(partition));
     LogOpening opening = in.opening_of(partition, std::move(settings));
     opening.clean_stop = false;  // the attempt before may have changed something
-    auto log = co_await PartitionLog::open(in.shared(), std::move(opening));
+    auto log = co_await in.open_log(std::move(opening));
     if (!log) {
         in.failed.insert_or_assign(partition, log.error());
         co_return fail(log.error());
@@ -214,7 +211,7 @@ void LogDirectory::note_others_removed() {
 void LogDirectory::reset(LogDirectoryConfig config) {
     Inner& old = *former_.emplace_back(std::move(inner_));
     SEALANE_ASSERT(old.closed || !old.opened);
-    inner_ = std::make_unique<Inner>(old.world, std::move(config), old.file_cache, old.tail_cache);
+    inner_ = std::make_unique<Inner>(old.world, std::move(config), old.caches);
     inner_->current_high_watermarks = std::move(old.current_high_watermarks);
     if (path() != old.config.path || inner_->config.last_id.is_zero()) upkeep_->start_over(path());
     fullness_ = {};

@@ -8,12 +8,14 @@
 #include "broker/log/set_aside.hpp"
 #include "common/runtime/metrics.hpp"
 
+#include <atomic>
 #include <functional>
 #include <map>
 
 namespace sealane::broker {
 
 struct ClosedLog;
+struct LogCaches;
 class Upkeep;
 
 inline constexpr std::string_view kIdentityFile = "meta.properties";
@@ -22,9 +24,9 @@ inline constexpr std::string_view kIdentityFile = "meta.properties";
 // directory's replicas stay out of their ISRs. A leader that is about to hand over refuses all
 // appends, so that every request that a producer has in flight goes to the next leader.
 struct DiskFullness {
-    bool is_full = false;
+    std::atomic<bool> is_full = false;
     // The same for internal topics, which continue in the disk's reserve until then.
-    bool is_reserve_used_up = false;
+    std::atomic<bool> is_reserve_used_up = false;
 };
 
 struct LogDirectoryConfig {
@@ -59,12 +61,7 @@ using LogSettingsOf = std::function<LogSettings(const TopicPartition&, const Uui
 
 class LogDirectory : public runtime::MetricSource {
  public:
-    LogDirectory(
-        runtime::World& world,
-        LogDirectoryConfig config,
-        FileCache& file_cache,
-        TailCache& tail_cache
-    );
+    LogDirectory(runtime::World& world, LogDirectoryConfig config, LogCaches& caches);
     ~LogDirectory() override;
 
     // Locks, checks and opens everything there. kLocked: another process has it. kBadConfig: it

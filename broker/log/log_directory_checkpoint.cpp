@@ -2,6 +2,7 @@
 // ten thousand partitions), and the clean stop note.
 
 #include "broker/log/log_directory_inner.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -22,9 +23,12 @@ Task<Status> LogDirectory::Inner::write_offsets(
     std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known
 ) {
     if (next == known) co_return Status{};
-    SEALANE_CO_CHECK(co_await runtime::write_file_atomically(
-        world.files(), path(name), BufferSlice::copy_of(encode_offset_checkpoint(next))
-    ));
+    const auto write = [&] {
+        return runtime::write_file_atomically(
+            world.files(), path(name), BufferSlice::copy_of(encode_offset_checkpoint(next))
+        );
+    };
+    SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, write));
     known = std::move(next);
     co_return Status{};
 }

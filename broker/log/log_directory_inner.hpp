@@ -4,10 +4,9 @@
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/disk_space.hpp"
-#include "broker/log/file_cache.hpp"
 #include "broker/log/journal.hpp"
+#include "broker/log/log_caches.hpp"
 #include "broker/log/log_directory.hpp"
-#include "broker/log/tail_cache.hpp"
 #include "broker/log/twin_file.hpp"
 #include "common/runtime/turn_lock.hpp"
 
@@ -24,7 +23,7 @@ struct LogDirectory::Inner {
     static constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
     static constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 
-    Inner(runtime::World& with, LogDirectoryConfig how, FileCache& files, TailCache& tails);
+    Inner(runtime::World& with, LogDirectoryConfig how, LogCaches& shared);
 
     runtime::Task<Status> take_lock();
     runtime::Task<void> free_spare_file();
@@ -91,7 +90,7 @@ struct LogDirectory::Inner {
     [[nodiscard]] RecoveryLimits limits() const {
         return {config.snapshot_bytes, config.checkpoint_interval};
     }
-    [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache, &disk, &journal}; }
+    [[nodiscard]] runtime::Task<Result<std::unique_ptr<PartitionLog>>> open_log(LogOpening opening);
     [[nodiscard]] LogOpening opening_of(const TopicPartition& partition, LogSettings settings);
 
     runtime::World& world;
@@ -102,9 +101,8 @@ struct LogDirectory::Inner {
     runtime::TurnLock promise_turns;  // writes of that file
     runtime::TurnLock checkpoint_turns{world.waits()};
     runtime::Event asked{world.waits()};
-    bool is_asked = false;  // for a checkpoint, by a log that has grown fast
-    FileCache& file_cache;
-    TailCache& tail_cache;
+    std::atomic<bool> is_asked = false;  // for a checkpoint, by a log that has grown fast
+    LogCaches& caches;
     DiskSpace disk;
     Journal journal;
     SetAsideStore set_aside{world, config.path};

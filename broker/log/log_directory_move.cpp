@@ -61,7 +61,7 @@ Task<Result<PartitionLog*>> LogDirectory::adopt(
     SEALANE_CO_CHECK(co_await fs.rename(future_path(partition), opening.directory));
     SEALANE_CO_CHECK(co_await fs.sync_directory(in.config.path));
     SEALANE_CO_CHECK(co_await fs.sync_directory(in.path(kFutureDirectory)));
-    SEALANE_CO_TRY(auto log, co_await PartitionLog::open(in.shared(), std::move(opening)));
+    SEALANE_CO_TRY(auto log, co_await in.open_log(std::move(opening)));
     PartitionLog* const opened = log.get();
     in.failed.erase(partition);
     in.logs.emplace(std::move(partition), std::move(log));

@@ -2,6 +2,7 @@
 
 #include "broker/log/journal_marker.hpp"
 #include "broker/log/log_directory_inner.hpp"
+#include "broker/log/log_owner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
 #include "common/base/mutants.hpp"
@@ -27,24 +28,21 @@ Uuid fresh_id(runtime::World& world) {
 }
 }  // namespace
 
-LogDirectory::Inner::Inner(
-    runtime::World& with, LogDirectoryConfig how, FileCache& files, TailCache& tails
-)
+LogDirectory::Inner::Inner(runtime::World& with, LogDirectoryConfig how, LogCaches& shared)
     : world(with),
       config(std::move(how)),
       log(world.log("log")),
       tasks(world),
       turns(world.waits()),
       promise_turns(world.waits()),
-      file_cache(files),
-      tail_cache(tails),
+      caches(shared),
       disk(world, config.path, config.reserve_bytes),
       journal(
           world,
           disk,
           {.directory = path(kJournalDirectory),
            .max_bytes = config.journal_bytes,
-           .max_logs = file_cache.descriptors() / 2 / config.directory_count,
+           .max_logs = caches.descriptors_per_shard() / 2 / config.directory_count,
            .announce = [this] { return note_journal(true); }}
       ),
       promise_file(world.files(), path(kDurableOffsetsFile)) {
@@ -191,6 +189,15 @@ Task<Status> LogDirectory::Inner::read_checkpoint() {
     co_return co_await world.files().sync_directory(config.path);
 }
 
+Task<Result<std::unique_ptr<PartitionLog>>> LogDirectory::Inner::open_log(LogOpening opening) {
+    const TopicPartition& id = opening.topic_partition;
+    const runtime::ShardId owner = log_owner(id.topic, id.partition, world.shard_count());
+    return PartitionLog::open(
+        {world, caches.files.at(owner), caches.tails.at(owner), &disk, &journal, owner},
+        std::move(opening)
+    );
+}
+
 LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogSettings settings) {
     LogOpening opening;
     opening.directory = path(partition.to_string());
@@ -266,7 +273,8 @@ Task<void> LogDirectory::Inner::for_all_logs(
     constexpr std::size_t kFilesPerLog = 4;  // a segment, its two indexes and its digest
     const std::size_t at_once = std::max<std::size_t>(
         std::min(
-            many ? kManyLogs : config.open_parallelism, file_cache.descriptors() / kFilesPerLog
+            many ? kManyLogs : config.open_parallelism,
+            caches.descriptors_per_shard() / kFilesPerLog * world.shard_count()
         ),
         1
     );
@@ -301,7 +309,7 @@ Task<void> LogDirectory::Inner::open_one(
     } else {
         opening.metadata = *metadata;
     }
-    auto opened_log = co_await PartitionLog::open(shared(), std::move(opening));
+    auto opened_log = co_await open_log(std::move(opening));
     if (opened_log) {
         logs.emplace(std::move(partition), *std::move(opened_log));
         co_return;

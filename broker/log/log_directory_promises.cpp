@@ -3,6 +3,7 @@
 // bytes that are missing are a loss, this file says nearly to the last record.
 
 #include "broker/log/log_directory_inner.hpp"
+#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 
@@ -40,7 +41,8 @@ Task<Status> LogDirectory::Inner::write_promises() {
         if (known != promises.end()) next.insert(*known);
     }
     if (next != promises) {
-        SEALANE_CO_CHECK(co_await promise_file.write(encode_offset_checkpoint(next)));
+        const auto write = [&] { return promise_file.write(encode_offset_checkpoint(next)); };
+        SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, write));
         promises = std::move(next);
     }
     promised_changes = changes;

@@ -21,7 +21,7 @@ bool PartitionLog::Inner::has_history_to_store() const {
 void PartitionLog::Inner::kick_storing() {
     if (storing || !has_history_to_store()) return;
     storing = true;
-    tasks.spawn([this] { return run_storing(); });
+    tasks.spawn_on(shared.owner, [this] { return run_storing(); });
 }
 
 Task<void> PartitionLog::Inner::run_storing() {

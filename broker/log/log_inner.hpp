@@ -17,6 +17,7 @@
 #include "broker/log/segment.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/record_batch.hpp"
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/turn_lock.hpp"
 
 #include <array>
@@ -32,6 +33,13 @@ using SegmentPtr = std::shared_ptr<Segment>;
 
 struct PartitionLog::Inner {
     Inner(LogShared with, LogOpening how);
+
+    template <class T>
+    runtime::Task<T> on_owner(runtime::Task<T> work) {
+        return runtime::on_shard(shared.world, shared.owner, [work = std::move(work)]() mutable {
+            return std::move(work);
+        });
+    }
     ~Inner();
 
     // log_open.cpp

@@ -13,13 +13,15 @@ using runtime::Task;
 class PartitionLog::Inner::Generation final : public JournalGeneration {
  public:
     Generation(Inner& log, Uuid id)
-        : JournalGeneration(id), log_(log), marker_(log.path(journal_marker_name(id))) {}
+        : JournalGeneration(id, log.shared.owner),
+          log_(log),
+          marker_(log.path(journal_marker_name(id))) {}
 
  private:
     void on_journaled(Offset to) override {
         if (log_.offline) return;
         if (SEALANE_MUTANT("early-journal-release")) release_below(to);
-        log_.journaled_end = to;
+        log_.journaled_end = std::max(log_.journaled_end, to);
         log_.advance_durable();
     }
     void on_write_back() override {
@@ -51,7 +53,7 @@ bool PartitionLog::Inner::uses_journal() const {
 
 // If the marker cannot be created, the log continues without the journal.
 Task<void> PartitionLog::Inner::begin_generation(std::size_t bytes) {
-    if (!shared.journal->has_room(bytes)) co_return;
+    if (!shared.journal->has_room(shared.owner, bytes)) co_return;
     const Uuid id = shared.world.random_uuid();
     const std::string marker = path(journal_marker_name(id));
     if (!co_await shared.world.files().open(marker, runtime::OpenMode::kCreate)) co_return;

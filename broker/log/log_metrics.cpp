@@ -18,9 +18,12 @@ void LogStore::collect(runtime::MetricSink& sink) const {
             {{"log_dir", one->path()}}
         );
     }
-    const auto open = static_cast<double>(file_cache_.open_files());
+    double open = 0;
+    for (const FileCache& cache : caches_.files.all())
+        open += static_cast<double>(cache.open_files());
     sink.gauge("sealane_log_open_files", "Open segment and index files.", open);
-    const auto cached = static_cast<double>(tail_cache_.bytes());
+    double cached = 0;
+    for (const TailCache& cache : caches_.tails.all()) cached += static_cast<double>(cache.bytes());
     sink.gauge("sealane_log_tail_cache_bytes", "Appended bytes kept in memory.", cached);
 }
 

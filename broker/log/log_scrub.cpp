@@ -108,7 +108,7 @@ Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(ScrubRange& range, LogPac
 
 Task<Result<std::uint64_t>> PartitionLog::scrub(ScrubRange& range, LogPace pace) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->scrub(range, std::move(pace));
+    co_return co_await inner_->on_owner(inner_->scrub(range, std::move(pace)));
 }
 
 Task<Result<std::uint64_t>> PartitionLog::scrub(LogPace pace) {

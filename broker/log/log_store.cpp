@@ -7,16 +7,12 @@ namespace sealane::broker {
 LogStore::LogStore(
     runtime::World& world, LogDirectoryConfig directory, const LogCacheLimits& limits
 )
-    : world_(world),
-      file_cache_(world.files(), limits.max_idle_files, limits.descriptors),
-      tail_cache_(limits.tail_bytes, limits.tail_bytes_per_log) {
+    : world_(world), caches_(world, limits) {
     add(std::move(directory));
 }
 
 LogDirectory& LogStore::add(LogDirectoryConfig config) {
-    owned_.push_back(
-        std::make_unique<LogDirectory>(world_, std::move(config), file_cache_, tail_cache_)
-    );
+    owned_.push_back(std::make_unique<LogDirectory>(world_, std::move(config), caches_));
     return *listed_.emplace_back(owned_.back().get());
 }
 

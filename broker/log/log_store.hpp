@@ -2,20 +2,12 @@
 // LogStore: the storage of a broker. It owns the data directories, and the caches whose limits are
 // those of the process. Space, failure, checkpoints and the journal belong to a directory.
 
-#include "broker/log/file_cache.hpp"
+#include "broker/log/log_caches.hpp"
 #include "broker/log/log_directory.hpp"
-#include "broker/log/tail_cache.hpp"
 
 #include <set>
 
 namespace sealane::broker {
-
-struct LogCacheLimits {
-    std::size_t max_idle_files = 1024;
-    std::size_t descriptors = SIZE_MAX;  // for all open segments and indexes, also those in use
-    std::size_t tail_bytes = 64U << 20U;
-    std::size_t tail_bytes_per_log = 4U << 20U;
-};
 
 class LogStore : public runtime::MetricSource {
  public:
@@ -51,13 +43,14 @@ class LogStore : public runtime::MetricSource {
     [[nodiscard]] bool was_clean() const;
     void note_new(const LogDirectory& directory) { new_.insert(&directory); }
     // Gives a descriptor back to the process. Returns false if every open file is in use.
-    bool close_idle_file() { return file_cache_.close_least_recent(); }
+    bool close_idle_file() {
+        return std::ranges::any_of(caches_.files.all(), &FileCache::close_least_recent);
+    }
     void collect(runtime::MetricSink& sink) const override;
 
  private:
     runtime::World& world_;
-    FileCache file_cache_;
-    TailCache tail_cache_;
+    LogCaches caches_;
     std::vector<std::unique_ptr<LogDirectory>> owned_;
     std::vector<LogDirectory*> listed_;
     std::set<const LogDirectory*> lost_;

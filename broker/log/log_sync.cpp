@@ -23,7 +23,7 @@ void PartitionLog::Inner::kick_sync() {
     kick_saving();
     if (syncing || segment_synced >= sync_goal()) return;
     syncing = true;
-    tasks.spawn([this] { return run_sync(); });
+    tasks.spawn_on(shared.owner, [this] { return run_sync(); });
 }
 
 Task<void> PartitionLog::Inner::run_sync() {

@@ -10,7 +10,8 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-PartitionLog::PartitionLog(std::unique_ptr<Inner> inner) : inner_(std::move(inner)) {}
+PartitionLog::PartitionLog(std::unique_ptr<Inner> inner)
+    : inner_{inner->shared.owner, std::move(inner)} {}
 PartitionLog::~PartitionLog() = default;
 
 Task<Result<std::unique_ptr<PartitionLog>>> PartitionLog::open(
@@ -59,7 +60,7 @@ Task<Result<std::optional<TimestampOffset>>> PartitionLog::max_timestamp_record(
 
 Task<Result<RangeDigest>> PartitionLog::digest_of_range(Offset from, Offset to) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->digest_of_range(from, to);
+    co_return co_await inner_->on_owner(inner_->digest_of_range(from, to));
 }
 
 Offset PartitionLog::segment_end(Offset at) const {
@@ -201,7 +202,7 @@ std::uint64_t PartitionLog::bytes_above_checkpoint() const {
 
 Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->prepare_checkpoint();
+    co_return co_await inner_->on_owner(inner_->prepare_checkpoint());
 }
 
 Task<Status> PartitionLog::note_checkpointed() {

@@ -39,13 +39,14 @@ class FileCache;
 class Journal;
 class TailCache;
 
-// What the logs of one data directory share.
+// What the logs of one data directory and one shard share.
 struct LogShared {
     runtime::World& world;
     FileCache& file_cache;
     TailCache& tail_cache;
     DiskSpace* disk = nullptr;   // null: appends may fill the disk
     Journal* journal = nullptr;  // null: every log syncs its own segments
+    runtime::ShardId owner = runtime::kFirstShard;
 };
 
 // How small appends become durable.
@@ -343,10 +344,22 @@ class PartitionLog {
     [[nodiscard]] bool lacks_first_segments() const;
     [[nodiscard]] const LogFigures& figures() const;
 
+    // Every other call must hold this shard. Long work, such as a cleaning, moves there by itself.
+    [[nodiscard]] runtime::ShardId owner() const { return inner_.owner; }
+
  private:
     struct Inner;
+    struct OwnedInner {
+        runtime::ShardId owner;
+        std::unique_ptr<Inner> inner;
+        Inner& operator*() const { return *operator->(); }
+        Inner* operator->() const {
+            SEALANE_ASSERT(runtime::holds_shard(owner));
+            return inner.get();
+        }
+    };
     explicit PartitionLog(std::unique_ptr<Inner> inner);
-    std::unique_ptr<Inner> inner_;
+    OwnedInner inner_;
 };
 
 }  // namespace sealane::broker

@@ -257,6 +257,8 @@ Task<void> MetadataStore::publish(ImagePtr after, Offset applied) {
         unfollowed_ = !followed;
         followed_ = after;
     }
+    // So a fence applies on all shards at once, before anybody can confirm it.
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     published_ = std::move(after);
     applied_ = applied;
     look_at_role();

@@ -43,6 +43,8 @@ class MetadataStore {
     [[nodiscard]] runtime::Task<void> stop();
 
     [[nodiscard]] ImagePtr image() const { return published_; }
+    // The same until the next suspension, without a reference count that all shards would share.
+    [[nodiscard]] const Image& current() const { return *published_; }
     // Everything below it is in image().
     [[nodiscard]] Offset applied() const { return applied_; }
     // Whether this node is the active controller and has applied all that its predecessors did.

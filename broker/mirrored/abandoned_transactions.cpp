@@ -8,7 +8,6 @@
 #include "broker/failover/promotion_plan.hpp"
 #include "broker/metadata/settle_images.hpp"
 #include "broker/mirrored/mirror_services.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 

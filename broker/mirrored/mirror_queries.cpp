@@ -2,7 +2,6 @@
 
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/mirrored/mirror_services.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 
 #include <algorithm>
@@ -148,9 +147,9 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
         answer.name = topic.name;
         for (const PartitionId index : topic.partition_indexes) {
             const TopicPartition id{topic.name, index};
-            answer.partitions.push_back(co_await on_owner(
-                mirror, id.topic, index, settled_position_of, id, reports_fence, pair_switches_over
-            ));
+            answer.partitions.push_back(
+                co_await settled_position_of(mirror, id, reports_fence, pair_switches_over)
+            );
         }
         if (was_split_off(mirror.table(), request.link_name, topic.name))
             for (auto& partition : answer.partitions) partition.is_split_off = true;
@@ -222,9 +221,7 @@ Task<kafka::PartitionDigestResponse> digest_at_leader(
 Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
     MirrorServices& mirror, kafka::PartitionDigestRequest request
 ) {
-    co_return co_await on_owner(
-        mirror, request.topic_name, request.partition_index, digest_at_leader, request
-    );
+    co_return co_await digest_at_leader(mirror, request);
 }
 
 }  // namespace sealane::broker

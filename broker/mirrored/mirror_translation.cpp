@@ -3,7 +3,6 @@
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/origin_lookup.hpp"
 #include "broker/mirrored/root_lookup.hpp"
-#include "broker/replication/shard_calls.hpp"
 
 #include <algorithm>
 

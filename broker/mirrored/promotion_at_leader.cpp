@@ -7,7 +7,6 @@
 
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/replication/set_aside_records.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/runtime/at_once.hpp"
@@ -222,7 +221,7 @@ Task<MirrorPromoteResponse> mirror_promote(MirrorServices& mirror, MirrorPromote
         const MirrorPromoteRequest::Topic& topic = request.topics[place.first];
         const TopicPartition id{topic.name, topic.partition_indexes[place.second]};
         response.topics[place.first].partitions[place.second] =
-            co_await on_owner(mirror, id.topic, id.partition, opened, id, cuts.of(id), deadline);
+            co_await opened(mirror, id, cuts.of(id), deadline);
     };
     co_await runtime::for_each_at_once<Place>(
         mirror.broker.world, std::move(places), open, kOpenedAtOnce

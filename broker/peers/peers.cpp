@@ -3,6 +3,7 @@
 #include "common/kafka/messages/api_versions.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::broker {
 
@@ -22,7 +23,7 @@ Peers::Peers(runtime::World& world, PeerOptions options)
 
 Task<void> Peers::stop() {
     tasks_.stop();
-    for (const auto& [key, link] : links_) {
+    for (const auto& [key, link] : links_.all() | std::views::join) {
         if (link->connection) link->connection->close();
         link->changed.notify_all();
     }
@@ -31,16 +32,18 @@ Task<void> Peers::stop() {
 }
 
 void Peers::set_address(BrokerId node, AddressSource source, runtime::Endpoint address) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     NodeAddresses& known = addresses_[node];
     const std::optional<runtime::Endpoint> before = known.from(source);
     known.set(source, std::move(address));
     if (!before || known.contains(*before)) return;
-    for (const auto& [key, link] : links_) {
+    for (const auto& [key, link] : links_.all() | std::views::join) {
         if (key.first == *before && link->connection) link->connection->close();
     }
 }
 
 std::vector<runtime::Endpoint> Peers::addresses_of(BrokerId node, PeerLane lane) const {
+    const std::lock_guard guard(mutex_);
     const auto found = addresses_.find(node);
     if (found == addresses_.end()) return {};
     const bool one_listener = !options_.controller.has_value();
@@ -56,8 +59,13 @@ std::optional<runtime::Endpoint> Peers::voter_address(BrokerId node) const {
 
 void Peers::disconnect(BrokerId node, PeerLane lane) {
     for (const runtime::Endpoint& at : addresses_of(node, lane)) {
-        const auto found = links_.find(LinkKey{at, lane});
-        if (found != links_.end() && found->second->connection) found->second->connection->close();
+        for (runtime::ShardId shard = 0; shard < world_.shard_count(); ++shard) {
+            if (!runtime::holds_shard(shard)) continue;
+            const auto& links = links_.at(shard);
+            const auto found = links.find(LinkKey{at, lane});
+            if (found != links.end() && found->second->connection)
+                found->second->connection->close();
+        }
     }
 }
 
@@ -71,8 +79,10 @@ Task<bool> Peers::refuses_connections(BrokerId node, Instant deadline) {
 }
 
 void Peers::note(BrokerId node, const std::optional<Error>& error) {
+    std::unique_lock lock(mutex_);
     if (!error) {
         answering_.insert(node);
+        lock.unlock();
         return give_up(node);
     }
     const bool broken = error->code() == ErrorCode::kConnectionReset ||
@@ -83,18 +93,23 @@ void Peers::note(BrokerId node, const std::optional<Error>& error) {
 }
 
 void Peers::give_up(BrokerId node) {
+    const std::lock_guard guard(mutex_);
     if (vanished_.erase(node) != 0) settled_.notify_all();
 }
 
 Task<void> Peers::wait_for_vanished(Duration patience, std::function<bool(BrokerId)> matters) {
-    while (!tasks_.stopping()) {
-        const Instant now = world_.now();
-        Instant until = now;
+    const auto last_end = [&] {
+        const std::lock_guard guard(mutex_);
+        Instant until;
         for (const auto& [node, since] : vanished_) {
             if (matters(node)) until = std::max(until, since + patience);
         }
-        if (until <= now) co_return;
-        (void)co_await settled_.wait_until(until);
+        return until;
+    };
+    while (!tasks_.stopping()) {
+        const Instant until = last_end();
+        if (until <= world_.now()) co_return;
+        (void)co_await settled_.wait_unless([&] { return last_end() < until; }, until);
     }
 }
 
@@ -106,12 +121,15 @@ Task<Result<std::shared_ptr<client::Connection>>> Peers::connection_to(
     for (const runtime::Endpoint& at : all) {
         auto open = co_await connection(at, lane, deadline);
         if (all.size() == 1 || tasks_.stopping()) co_return open;
+        std::unique_lock lock(mutex_);
         const bool configured = addresses_[node].from(AddressSource::kConfiguration) == at;
+        lock.unlock();
         if (open && !configured) {
             const Status confirmed = co_await confirm_node({at, lane}, node, deadline);
             if (!confirmed) open = fail(confirmed.error());
         }
         if (open) co_return open;
+        lock.lock();
         addresses_[node].note_failure(at);
         if (!failure || configured) failure = open.error();
         if (world_.now() >= deadline) break;
@@ -124,7 +142,7 @@ Task<Result<std::shared_ptr<client::Connection>>> Peers::connection_to(
 
 // A stored address may belong to another node by now, as the addresses of pods do (KIP-1242).
 Task<Status> Peers::confirm_node(LinkKey key, BrokerId node, Instant deadline) {
-    const std::shared_ptr<Link> link = links_.at(key);
+    const std::shared_ptr<Link> link = links_.local().at(key);
     if (link->confirmed == node || cluster_id_.empty()) co_return Status{};
     kafka::ApiVersionsRequest request;
     request.client_software_name = "sealane";
@@ -149,7 +167,7 @@ Task<Result<std::shared_ptr<client::Connection>>> Peers::connection(
     runtime::Endpoint to, PeerLane lane, Instant deadline
 ) {
     const LinkKey key{std::move(to), lane};
-    auto& slot = links_[key];
+    auto& slot = links_.local()[key];
     if (!slot) slot = std::make_shared<Link>(world_.waits());
     const std::shared_ptr<Link> link = slot;
     if (tasks_.stopping()) co_return fail(Error::stopped());
@@ -157,7 +175,7 @@ Task<Result<std::shared_ptr<client::Connection>>> Peers::connection(
     if (!link->connecting) {
         link->connecting = true;
         const Instant until = std::min(deadline, world_.now() + options_.connect_timeout);
-        tasks_.spawn([this, key, until] { return connect(key, until); });
+        tasks_.spawn_on(runtime::local_shard(), [this, key, until] { return connect(key, until); });
     }
     while (link->connecting && !tasks_.stopping()) {
         if (co_await link->changed.wait_until(deadline) || !link->connecting) continue;
@@ -172,7 +190,7 @@ Task<Result<std::shared_ptr<client::Connection>>> Peers::connection(
 
 // Shared by everyone who waits for the lane; the first one's patience counts.
 Task<void> Peers::connect(LinkKey key, Instant deadline) {
-    const std::shared_ptr<Link> link = links_.at(key);
+    const std::shared_ptr<Link> link = links_.local().at(key);
     client::ConnectionOptions options;
     options.client_id = options_.client_id;
     options.sasl = options_.sasl;

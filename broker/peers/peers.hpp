@@ -1,16 +1,18 @@
 #pragma once
-// Peers: this node's connections to the other nodes of its cluster, one for each node and lane.
-// Lanes to the quorum and the controller go to the voters' addresses (node_addresses.hpp), lanes to
-// brokers go to the addresses that those registered. Callers decide about retries.
+// Peers: this node's connections to the other nodes of its cluster, one for each node, lane and
+// shard. Lanes to the quorum and the controller go to the voters' addresses (node_addresses.hpp),
+// lanes to brokers go to the addresses that those registered. Callers decide about retries.
 
 #include "broker/peers/node_addresses.hpp"
 #include "common/client/connection.hpp"
+#include "common/runtime/per_shard.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
 
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -73,7 +75,8 @@ class Peers {
     // The address at which the next request to a voter is tried first.
     [[nodiscard]] std::optional<runtime::Endpoint> voter_address(BrokerId node) const;
 
-    // Breaks the connection to a node; whoever waits for an answer gets kConnectionReset.
+    // Breaks the connections to a node on the shards that the caller holds; whoever waits for an
+    // answer gets kConnectionReset.
     void disconnect(BrokerId node, PeerLane lane);
 
     // Whether nobody listens where the node is (its process is gone, as opposed to slow or cut
@@ -150,8 +153,9 @@ class Peers {
     PeerOptions options_;
     runtime::TaskGroup tasks_;
     std::string cluster_id_;
+    runtime::PerShard<std::map<LinkKey, std::shared_ptr<Link>>> links_{world_};
+    mutable std::mutex mutex_;  // for the next three
     std::map<BrokerId, NodeAddresses> addresses_;
-    std::map<LinkKey, std::shared_ptr<Link>> links_;
     std::set<BrokerId> answering_;
     std::map<BrokerId, Instant> vanished_;  // since when
     runtime::Event settled_;                // one of them less

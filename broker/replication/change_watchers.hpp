@@ -4,8 +4,6 @@
 
 #include <boost/intrusive/list.hpp>
 
-#include <cstdint>
-
 namespace sealane::broker {
 
 class ChangeWatcher : public boost::intrusive::list_base_hook<
@@ -27,19 +25,15 @@ class ChangeWatchers {
         watchers_.push_back(watcher);
     }
     void tell() {
-        ++changes_;
         while (!watchers_.empty()) {
             ChangeWatcher& watcher = watchers_.front();
             watchers_.pop_front();
             watcher.on_change();
         }
     }
-    // How often they were told.
-    [[nodiscard]] std::uint64_t changes() const { return changes_; }
 
  private:
     boost::intrusive::list<ChangeWatcher, boost::intrusive::constant_time_size<false>> watchers_;
-    std::uint64_t changes_ = 0;
 };
 
 }  // namespace sealane::broker

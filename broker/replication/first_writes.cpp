@@ -14,7 +14,8 @@ Task<void> prepare_one(PartitionPtr partition) {
 
 }  // namespace
 
-Task<void> FirstWrites::prepare_all(runtime::World& world, std::vector<PartitionPtr> partitions) {
+Task<void> FirstWrites::prepare(runtime::World& world, std::vector<PartitionPtr> partitions) {
+    is_prepared_ = true;
     return runtime::for_each_at_once<PartitionPtr>(world, std::move(partitions), prepare_one);
 }
 

@@ -13,7 +13,7 @@ namespace sealane::broker {
     return !partition.closed() && !partition.log().is_ready_for_writes();
 }
 
-// One for each request.
+// One for each request and shard.
 class FirstWrites {
  public:
     // Whether to call prepare() before writing to this partition.
@@ -31,19 +31,17 @@ class FirstWrites {
         std::vector<Entry> Topic::* entries,
         Written written
     ) {
-        is_prepared_ = true;
         std::vector<PartitionPtr> partitions;
         for (const Topic& topic : topics)
             for (const Entry& entry : topic.*entries)
                 if (PartitionPtr one = written(topic, entry)) partitions.push_back(std::move(one));
-        return prepare_all(world, std::move(partitions));
+        return prepare(world, std::move(partitions));
     }
-
- private:
-    static runtime::Task<void> prepare_all(
+    [[nodiscard]] runtime::Task<void> prepare(
         runtime::World& world, std::vector<PartitionPtr> partitions
     );
 
+ private:
     bool is_prepared_ = false;
 };
 

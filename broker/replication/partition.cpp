@@ -94,6 +94,7 @@ Offset Partition::stable_below(Offset end) const {
 }
 
 Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     if (closed_) co_return not_leader(id_);
     replica_count_ = state.replicas.size();
     const bool leads_on = role_ == ReplicaRole::kLeader;
@@ -161,12 +162,14 @@ Task<Status> Partition::follow(PartitionState state) {
 }
 
 void Partition::end_reign() {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     ++reign_;
     ++context_.upsets;
     role_ = ReplicaRole::kNone;
 }
 
 void Partition::configure(const TopicConfig& config) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     config_ = config;
     log_->set_config(log_config(config));
     advance();
@@ -427,14 +430,14 @@ void Partition::commit_to(Offset end) {
 }
 
 void Partition::notify() {
-    changed_.notify_all();
-    for (runtime::Event* watcher : watchers_) watcher->notify_all();
+    changed().notify_all();
     notify_end();
+    visible_changes_.tell();
 }
 
 void Partition::notify_end() {
-    for (runtime::Event* watcher : end_watchers_) watcher->notify_all();
-    next_change_.tell();
+    if (!closed_) appended_bytes_.store(log_->figures().appended_bytes, std::memory_order_relaxed);
+    end_changes_.tell();
 }
 
 }  // namespace sealane::broker

@@ -14,11 +14,14 @@
 //
 // A leadership that ends takes its waiters with it: they get kNotLeaderOrFollower, also when this
 // node leads again before they look (reign()).
+//
+// A partition belongs to the shard owner(). Its identity, role, leader, epoch, reign and config are
+// process-wide: any shard may read them, because only kEveryShard changes them.
 
 #include "broker/config/topic_config.hpp"
 #include "broker/log/log_directory.hpp"
 #include "broker/metadata/image.hpp"
-#include "broker/replication/change_watchers.hpp"
+#include "broker/replication/change_feed.hpp"
 #include "broker/replication/cluster_clock.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
@@ -99,7 +102,7 @@ struct ReplicaContext {
     LogDirectory& metadata_directory;
     // Counts whatever may end a replica's fetching without its fetcher having a hand in it: another
     // role, damage, a full disk.
-    std::uint64_t upsets = 0;
+    std::atomic<std::uint64_t> upsets = 0;
     ClusterClock clock;
     [[nodiscard]] WallTime cleanup_time() const {
         return clock.for_cleanup(world.now(), world.wall());
@@ -122,7 +125,7 @@ struct ReplicaContext {
 struct PartitionTraffic {
     std::uint64_t records_in = 0;
     std::uint64_t bytes_in = 0;
-    std::uint64_t bytes_out = 0;
+    std::atomic<std::uint64_t> bytes_out = 0;  // any shard may add to it
 };
 
 // Each part of a request that names the partition counts once.
@@ -149,6 +152,7 @@ class Partition final : public LogListener {
 
     [[nodiscard]] const TopicPartition& id() const { return id_; }
     [[nodiscard]] const Uuid& topic_id() const { return topic_id_; }
+    [[nodiscard]] runtime::ShardId owner() const { return owner_; }
     [[nodiscard]] ReplicaRole role() const { return role_; }
     [[nodiscard]] bool leads() const { return role_ == ReplicaRole::kLeader && !closed_; }
     [[nodiscard]] BrokerId leader() const { return leader_; }  // kNoBroker: there is none
@@ -160,39 +164,37 @@ class Partition final : public LogListener {
     [[nodiscard]] Offset log_start() const {
         return closed_ ? kNoOffset : log_->log_start_offset();
     }
-    [[nodiscard]] Offset high_watermark() const { return high_watermark_; }
+    [[nodiscard]] Offset high_watermark() const { return owned(high_watermark_); }
     // What lies below belongs to no transaction that may yet end either way (KIP-98).
     [[nodiscard]] Offset last_stable() const { return stable_below(high_watermark_); }
     // These two are what consumers see of the high watermark and the last stable offset.
     [[nodiscard]] Offset readable_end() const {
-        const Offset end = standby_.readable_end(high_watermark_);
+        const Offset end = standby_.readable_end(high_watermark());
         return end == high_watermark_ ? end : std::max(end, log_start());
     }
     [[nodiscard]] Offset readable_stable() const { return stable_below(readable_end()); }
     [[nodiscard]] Offset acknowledged_end(Commit commit) const {
-        return standby_.acknowledged_end(commit, high_watermark_);
+        return standby_.acknowledged_end(commit, high_watermark());
     }
     [[nodiscard]] Offset log_end() const { return closed_ ? kNoOffset : log_->end_offset(); }
     // What this replica counts for the high watermark.
     [[nodiscard]] Offset reached() const;
-    // All bytes appended since it was opened.
-    [[nodiscard]] std::uint64_t appended_bytes() const {
-        return closed_ ? 0 : log_->figures().appended_bytes;
-    }
+    // All bytes appended since it was opened, as of the last change. Any shard may ask.
+    [[nodiscard]] std::uint64_t appended_bytes() const { return appended_bytes_; }
     [[nodiscard]] const PartitionTraffic& traffic() const { return traffic_; }
-    [[nodiscard]] PartitionRequests& requests() { return requests_; }
+    [[nodiscard]] PartitionRequests& requests() { return owned(requests_); }
     void note_sent(std::size_t bytes) { traffic_.bytes_out += bytes; }
     // For replication and upkeep, not for request handlers. Not after close().
     [[nodiscard]] PartitionLog& log() { return *log_; }
     [[nodiscard]] const PartitionLog& log() const { return *log_; }
     [[nodiscard]] LogDirectory& directory() const { return directory_; }
     [[nodiscard]] const TopicConfig& config() const { return config_; }
-    [[nodiscard]] ProducerState& producers() { return states_->producers; }
-    [[nodiscard]] const ProducerState& producers() const { return states_->producers; }
+    [[nodiscard]] ProducerState& producers() { return owned(states_)->producers; }
+    [[nodiscard]] const ProducerState& producers() const { return owned(states_)->producers; }
     // The state of type T that was made for this partition; null when there is none.
     template <class T>
     [[nodiscard]] T* state() {
-        for (const auto& other : states_->others) {
+        for (const auto& other : owned(states_)->others) {
             if (auto* found = dynamic_cast<T*>(other.get())) return found;
         }
         return nullptr;
@@ -221,7 +223,7 @@ class Partition final : public LogListener {
     );
     // What min.insync.replicas comes to here, and whether the in-sync set is smaller.
     [[nodiscard]] std::int32_t min_isr() const;
-    [[nodiscard]] bool is_under_min_isr() const { return leadership_.under_min_isr(min_isr()); }
+    [[nodiscard]] bool is_under_min_isr() const { return leadership().under_min_isr(min_isr()); }
     // Whether this leader has records that cannot be committed until more replicas are in sync.
     [[nodiscard]] bool is_stalled() const {
         return leads() && is_under_min_isr() && high_watermark_ < log_end();
@@ -242,7 +244,7 @@ class Partition final : public LogListener {
         Commit commit = Commit::kLocal
     );
 
-    [[nodiscard]] const StandbyReplica& standby() const { return standby_; }
+    [[nodiscard]] const StandbyReplica& standby() const { return owned(standby_); }
     void set_standby_policy(const StandbyPolicy& policy);
     // The standby's log ends at `end`, after a record of `last_epoch`. That is ignored unless this
     // leader has the same record. Returns as StandbyReplica::confirm.
@@ -304,7 +306,7 @@ class Partition final : public LogListener {
     // As the leader. kNotLeaderOrFollower: the broker has no replica here, or is not the one that
     // is registered now.
     [[nodiscard]] Status on_replica_fetch(const FollowerFetch& fetch);
-    [[nodiscard]] const PartitionLeader& leadership() const { return leadership_; }
+    [[nodiscard]] const PartitionLeader& leadership() const { return owned(leadership_); }
     [[nodiscard]] std::optional<IsrProposal> propose_isr(const PartitionLeader::EpochOf& epoch_of);
     void on_isr_answer(const IsrAnswer& answer);
     void on_isr_unanswered();
@@ -369,7 +371,7 @@ class Partition final : public LogListener {
     );
 
     // Set when a read or a replay found damage below the durable end.
-    [[nodiscard]] const std::optional<Error>& damage() const { return damage_; }
+    [[nodiscard]] const std::optional<Error>& damage() const { return owned(damage_); }
     using Fault = ReplicaFault;
     void note_damage(const Error& cause, Fault fault = Fault::kDamaged);
     [[nodiscard]] Fault fault() const { return fault_; }  // if there is damage()
@@ -380,20 +382,23 @@ class Partition final : public LogListener {
                context_.lacks_space_for_metadata();
     }
 
-    // Told (by Event::notify_all) whenever the high watermark, the log start or the state changes.
-    void watch(runtime::Event& event) { watchers_.push_back(&event); }
-    void unwatch(runtime::Event& event) { std::erase(watchers_, &event); }
-    // Also told of appends that are not visible yet: replicas read up to the log end.
-    void watch_end(runtime::Event& event) { end_watchers_.push_back(&event); }
-    void unwatch_end(runtime::Event& event) { std::erase(end_watchers_, &event); }
-    // Told of the same as those, once.
-    [[nodiscard]] ChangeWatchers& next_change() { return next_change_; }
+    // Notified whenever the high watermark, a log start or the state changes.
+    [[nodiscard]] runtime::Event& changed() { return owned(changed_); }
+    // The changes that a consumer can see, for watchers on any shard.
+    [[nodiscard]] ChangeFeed& visible_changes() { return visible_changes_; }
+    // Those that a replica can see: also appends, but not the standby's confirmations.
+    [[nodiscard]] ChangeFeed& end_changes() { return end_changes_; }
 
     void on_durable(Offset durable_offset) override;
     void on_offline(const Error& cause) override;
     void on_damage(const Error& cause) override { note_damage(cause); }
 
  private:
+    template <class T>
+    [[nodiscard]] T& owned(T& member) const {
+        SEALANE_ASSERT(runtime::holds_shard(owner_));
+        return member;
+    }
     void count_appended(const AppendOutcome& outcome, std::size_t bytes);
     [[nodiscard]] Offset stable_below(Offset end) const;
     [[nodiscard]] Status check_leads() const;
@@ -413,6 +418,7 @@ class Partition final : public LogListener {
 
     ReplicaContext& context_;
     PartitionLog* log_;
+    runtime::ShardId owner_ = log_->owner();
     TopicPartition id_;
     Uuid topic_id_;
     ReserveAccess reserve_access_;
@@ -437,9 +443,9 @@ class Partition final : public LogListener {
     PartitionRequests requests_;
     bool closed_ = false;
     runtime::Event changed_;
-    std::vector<runtime::Event*> watchers_;
-    std::vector<runtime::Event*> end_watchers_;
-    ChangeWatchers next_change_;
+    std::atomic<std::uint64_t> appended_bytes_ = 0;
+    ChangeFeed visible_changes_{context_.world};
+    ChangeFeed end_changes_{context_.world};
     LogDirectory& directory_;
 };
 

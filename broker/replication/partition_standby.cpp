@@ -30,8 +30,7 @@ std::optional<Duration> Partition::confirm(Offset end, LeaderEpoch last_epoch, b
     changed_.notify_all();
     if (!standby_.policy().is_synchronous) return waited;
     // Followers have no news, so their fetches are not woken.
-    for (runtime::Event* watcher : watchers_) watcher->notify_all();
-    next_change_.tell();
+    visible_changes_.tell();
     return waited;
 }
 

@@ -199,7 +199,9 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
         }
         context_.figures.bytes += size;
         if (throttled) {
-            context_.throttle.spend(context_.world.now(), size, context_.config.throttle_bytes);
+            context_.throttle.lock()->spend(
+                context_.world.now(), size, context_.config.throttle_bytes
+            );
         }
         written_.push_back({partition, outcome.expected});
     }

@@ -54,13 +54,13 @@ ReplicaFetcher::ReplicaFetcher(
       wake_(context.world.waits()),
       tasks_(context.world) {}
 
-void ReplicaFetcher::start() {
+void ReplicaFetcher::start(runtime::ShardId shard) {
     tasks_.on_stop([this] {
         wake_.notify_all();
         landed_.notify_all();
         if (!flights_.empty()) context_.peers.disconnect(leader_, lane_);
     });
-    tasks_.spawn([this] { return run(); });
+    tasks_.spawn_on(shard, [this] { return run(); });
 }
 
 Task<void> ReplicaFetcher::stop() {

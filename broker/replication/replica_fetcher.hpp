@@ -23,8 +23,10 @@
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/replication_config.hpp"
 #include "common/kafka/messages/fetch.hpp"
+#include "common/runtime/locked.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <atomic>
 #include <deque>
 #include <map>
 #include <memory>
@@ -35,11 +37,11 @@
 namespace sealane::broker {
 
 struct FetcherFigures {
-    std::uint64_t fetches = 0;
-    std::uint64_t failed_fetches = 0;
-    std::uint64_t bytes = 0;
-    std::uint64_t truncations = 0;
-    std::uint64_t restarts = 0;
+    std::atomic<std::uint64_t> fetches = 0;
+    std::atomic<std::uint64_t> failed_fetches = 0;
+    std::atomic<std::uint64_t> bytes = 0;
+    std::atomic<std::uint64_t> truncations = 0;
+    std::atomic<std::uint64_t> restarts = 0;
 };
 
 // What all fetchers of a node work with; outlives them.
@@ -49,7 +51,7 @@ struct FetcherContext {
     const ReplicaContext& replicas;
     const ReplicationConfig& config;
     const std::function<BrokerEpoch()>& broker_epoch;
-    CatchUpThrottle& throttle;  // of all fetchers of the node together
+    runtime::Locked<CatchUpThrottle>& throttle;  // of all fetchers of the node together
     FetcherFigures& figures;
 };
 
@@ -66,7 +68,8 @@ class ReplicaFetcher {
         const FetcherContext& context, BrokerId leader, LogDirectory& directory, PeerLane lane
     );
 
-    void start();
+    // It runs on this shard, which owns all of its partitions. The other calls are for kEveryShard.
+    void start(runtime::ShardId shard);
     [[nodiscard]] runtime::Task<void> stop();
     // Everything to follow from this leader now. New partitions are fetched at once: a long poll
     // that is under way is ended early.
@@ -128,7 +131,7 @@ class ReplicaFetcher {
         const Followed& followed, Portions portions, Reading reading
     ) const;
     [[nodiscard]] Instant throttled_until(Instant now) const {
-        return context_.throttle.free_at(now, context_.config.throttle_bytes);
+        return context_.throttle.lock()->free_at(now, context_.config.throttle_bytes);
     }
     [[nodiscard]] Instant next_try(Instant now) const;
     [[nodiscard]] runtime::Task<void> take(kafka::FetchResponse response);

@@ -52,10 +52,15 @@ struct Replication::Parts {
     PartitionTable& table;
     ReplicationConfig config;
     ReplicationPorts ports;
-    CatchUpThrottle throttle;
+    runtime::Locked<CatchUpThrottle> throttle;
     FetcherFigures figures;
     FetcherContext fetching;
-    using Route = std::pair<BrokerId, std::size_t>;  // a leader, and the index of a directory here
+    struct Route {
+        BrokerId leader;
+        std::size_t directory = 0;
+        runtime::ShardId shard = 0;
+        friend auto operator<=>(const Route&, const Route&) = default;
+    };
     std::map<Route, std::unique_ptr<ReplicaFetcher>> fetchers;
     IsrProposals proposals;
     ReplicaKeeper keeper;
@@ -130,7 +135,9 @@ void Replication::Parts::assign() {
         const bool throttled =
             !insync && topic != nullptr && config.throttle_bytes > 0 &&
             is_follower_throttled(*image, *topic, id.partition, fetching.replicas.self);
-        const Route route{partition->leader(), table.store().index_of(partition->directory())};
+        const Route route{
+            partition->leader(), table.store().index_of(partition->directory()), partition->owner()
+        };
         by_leader[route].push_back({partition, insync, throttled, needed});
     }
     for (auto& [route, partitions] : by_leader) {
@@ -138,11 +145,11 @@ void Replication::Parts::assign() {
         if (!fetcher) {
             fetcher = std::make_unique<ReplicaFetcher>(
                 fetching,
-                route.first,
+                route.leader,
                 partitions.front().partition->directory(),
-                replication_lane(route.second)
+                replication_lane(route.directory)
             );
-            fetcher->start();
+            fetcher->start(route.shard);
         }
         fetcher->assign(std::move(partitions));
     }
@@ -185,7 +192,7 @@ void Replication::collect(runtime::MetricSink& sink) const {
     const auto gauge = [&sink](std::string_view name, std::string_view help, auto value) {
         sink.gauge(name, help, static_cast<double>(value));
     };
-    const auto counter = [&sink](std::string_view name, std::string_view help, auto value) {
+    const auto counter = [&sink](std::string_view name, std::string_view help, const auto& value) {
         sink.counter(name, help, static_cast<double>(value));
     };
     const FetcherFigures& figures = parts.figures;

@@ -9,6 +9,7 @@
 #include "broker/replication/replication_config.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <atomic>
 #include <list>
 
 namespace sealane::broker {
@@ -53,7 +54,7 @@ class Scrub {
     const ReplicationConfig& config_;
     runtime::Log log_;
     ReplicaComparison comparison_;
-    std::uint64_t bytes_ = 0;
+    std::atomic<std::uint64_t> bytes_ = 0;
     std::uint64_t found_ = 0;
     std::list<Walk> walks_;
     runtime::TaskGroup tasks_;

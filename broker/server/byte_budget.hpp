@@ -5,6 +5,7 @@
 #include "common/runtime/event.hpp"
 #include "common/runtime/world.hpp"
 
+#include <atomic>
 #include <cstdint>
 
 namespace sealane::broker {
@@ -17,26 +18,27 @@ class ByteBudget {
     // is held, so that one large request always gets through.
     [[nodiscard]] runtime::Task<bool> acquire(std::size_t bytes, Instant deadline) {
         const auto share = static_cast<std::int64_t>(bytes);
-        while (used_ > 0 && used_ + share > limit_) {
-            ++waited_;
-            if (!co_await freed_.wait_until(deadline)) co_return false;
+        const auto fits = [this, share](std::int64_t used) {
+            return used == 0 || used + share <= limit_;
+        };
+        for (;;) {
+            for (std::int64_t used = used_; fits(used);)
+                if (used_.compare_exchange_weak(used, used + share)) co_return true;
+            if (!co_await freed_.wait_unless([&] { return fits(used_); }, deadline))
+                co_return false;
         }
-        used_ += share;
-        co_return true;
     }
     void release(std::size_t bytes) {
-        used_ -= static_cast<std::int64_t>(bytes);
-        SEALANE_ASSERT(used_ >= 0);
+        const std::int64_t left = used_ -= static_cast<std::int64_t>(bytes);
+        SEALANE_ASSERT(left >= 0);
         freed_.notify_all();
     }
     [[nodiscard]] std::int64_t used() const { return used_; }
     [[nodiscard]] std::int64_t limit() const { return limit_; }
-    [[nodiscard]] std::uint64_t waited() const { return waited_; }
 
  private:
     std::int64_t limit_;
-    std::int64_t used_ = 0;
-    std::uint64_t waited_ = 0;
+    std::atomic<std::int64_t> used_ = 0;
     runtime::Event freed_;
 };
 

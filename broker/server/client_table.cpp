@@ -31,6 +31,7 @@ bool is_due_for_renewal(const kafka::ClientIdentity& client, WallTime now) {
 void ClientTable::record(const RequestContext& context, AnyMessage& request) {
     using enum kafka::ApiKey;
     const kafka::ApiKey key{request.view().schema.number};
+    const std::lock_guard guard(mutex_);
     Session* const session = session_of(context);
     if (session == nullptr) return;
     session->last_request = context.received;

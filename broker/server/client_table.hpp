@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <map>
+#include <mutex>
 #include <set>
 
 namespace sealane::broker {
@@ -83,6 +84,7 @@ class ClientTable {
     [[nodiscard]] std::vector<Entry> entries(Instant now, WallTime wall) const;
 
     Ports ports_;
+    std::mutex mutex_;  // for record(); the other calls are for kEveryShard
     std::map<std::uint64_t, Session> connected_;
     std::map<Usage, Instant> disconnected_;  // with the time of the last request
     std::size_t names_connected_ = 0;

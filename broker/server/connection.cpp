@@ -2,6 +2,7 @@
 #include "common/base/endian.hpp"
 #include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/headers.hpp"
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/peer_checks.hpp"
 
 #include <algorithm>
@@ -69,7 +70,6 @@ Connection::Connection(
       registry_(listener.pair ? shared.ports.pair_registry(*listener.pair) : shared.registry),
       listener_(listener.name),
       serves_controller_(shared.config.is_controller_listener(listener.name)),
-      answered_(shared.figures.answered[listener.name]),
       number_(number),
       accepted_(shared.world.now()),
       log_(shared.world.log("broker.server")),
@@ -214,7 +214,7 @@ void Connection::wake_writer() {
         return;
     }
     writer_rests_ = false;
-    shared_.tasks.spawn([self = shared_from_this()]() -> Task<void> {
+    shared_.tasks.spawn_on(shard_, [self = shared_from_this()]() -> Task<void> {
         co_await self->write_replies();
     });
 }
@@ -251,7 +251,7 @@ Task<bool> Connection::serve_whole_frames() {
         auto frame = frames_.next();
         if (!frame) co_return refuse("connection closed: not a request", frame.error());
         if (!*frame) co_return true;
-        shared_.figures.bytes_in += (*frame)->size() + 4;
+        shared_.traffic.local().bytes_in += (*frame)->size() + 4;
         frame_started_ = shared_.world.now();
         if (finishing_ || !co_await admit((*frame)->size())) co_return false;
         if (!co_await serve(**std::move(frame)) || closed_) co_return false;
@@ -370,7 +370,10 @@ RequestContext Connection::context_of(std::int16_t key, std::int16_t version) co
 }
 
 Task<bool> Connection::serve(BufferSlice frame) {
-    if (sasl_ != nullptr && sasl_->wants_raw_token()) co_return co_await serve_raw_token(frame);
+    if (sasl_ != nullptr && sasl_->wants_raw_token())
+        co_return co_await runtime::on_shard(shared_.world, login_shard(), [&] {
+            return serve_raw_token(frame);
+        });
     // The frame reader lets no frame below the fixed part of a header through.
     SEALANE_ASSERT(frame.size() >= kHeaderPeek * 2);
     Answering request;
@@ -380,7 +383,10 @@ Task<bool> Connection::serve(BufferSlice frame) {
     request.place = queue_.open(frame.size());
     request.began = frame_started_;
     if (sasl_ != nullptr) {
-        if (is_sasl(request.key)) co_return co_await serve_sasl(request, std::move(frame));
+        if (is_sasl(request.key))
+            co_return co_await runtime::on_shard(shared_.world, login_shard(), [&] {
+                return serve_sasl(request, std::move(frame));
+            });
         const auto refused = refused_by_sasl(request.key);
         if (refused && !co_await try_certificate_login()) {
             co_return refuse("connection closed: not authenticated", *refused);
@@ -403,7 +409,7 @@ Task<bool> Connection::serve(BufferSlice frame) {
             )
         );
     }
-    ++shared_.figures.requests[request.key];
+    ++shared_.traffic.local().requests[request.key];
     if (request.version < api->versions.min || request.version > api->versions.max) {
         if (api->answer_unsupported) {
             request.version = 0;
@@ -434,10 +440,7 @@ Task<bool> Connection::serve(BufferSlice frame) {
     // On a plaintext listener, clients may have the same principal as the nodes.
     of_node_ |= rights_.node && (claims_node_ || context.client_id.starts_with("broker-"));
     if (!is_introduced_ && !co_await admit_peer(context.client_id)) co_return false;
-    if (request.key == kProduceApiKey && pending_produces_++ == 0)
-        produce_progress_at_ = request.began;
-    RawReply reply = co_await api->handler(std::move(context), std::move(frame));
-    co_return take_answer(request, std::move(reply));
+    co_return co_await run_handler(*api, request, std::move(context), std::move(frame));
 }
 
 Task<bool> Connection::admit_peer(std::string client_id) {
@@ -454,38 +457,63 @@ Duration Connection::produce_wait() const {
     return pending_produces_ == 0 ? Duration{} : shared_.world.now() - produce_progress_at_;
 }
 
-bool Connection::take_answer(const Answering& request, RawReply reply) {
-    RawReply::Form form = std::move(reply).take();
-    if (const auto* error = std::get_if<Error>(&form)) {
-        return error->is_stopped() ? false : refuse("connection closed: bad request", *error);
-    }
-    if (const auto* body = std::get_if<BufferChain>(&form)) {
-        answer(request, request.framed(*body));
-    } else if (std::holds_alternative<std::monostate>(form)) {
-        answer(request, {});
-    } else {
-        auto later = std::get<RawReply::Later>(std::move(form));
-        shared_.tasks.spawn(
-            [self = shared_from_this(), request, task = std::move(later)]() -> Task<void> {
-                Result<BufferChain> body = co_await task();
-                if (self->closed_) co_return;
-                if (body) {
-                    self->answer(request, request.framed(*body));
-                } else {
-                    if (!body.error().is_stopped()) {
-                        self->refuse("connection closed: bad request", body.error());
-                    }
-                    self->close();
-                }
-            }
-        );
-    }
-    return true;
+void Connection::choose_shard(
+    const ApiEntry& api, const RequestContext& context, const BufferSlice& body
+) {
+    const runtime::ShardId count = shared_.world.shard_count();
+    if (is_placed_ || is_writing_ || !api.placer || count == 1) return;
+    const auto place = api.placer(context, body);
+    if (!place) return;
+    is_placed_ = true;
+    shard_ = place->shard
+                 ? *place->shard
+                 : (++shared_.placed[context.api_key] + static_cast<std::uint32_t>(context.api_key)
+                   ) % count;
+}
+
+Task<void> Connection::go_to_own_shard() {
+    while (is_away()) co_await shared_.world.waits().move_to(shard_);
+}
+
+Task<bool> Connection::run_handler(
+    const ApiEntry& api, Answering request, RequestContext context, BufferSlice body
+) {
+    if (request.key == kProduceApiKey && pending_produces_++ == 0)
+        produce_progress_at_ = request.began;
+    choose_shard(api, context, body);
+    if (is_away()) co_await go_to_own_shard();
+    runtime::WaitQueue& waits = shared_.world.waits();
+    if (!waits.is_on(api.shard())) co_await waits.move_to(api.shard());
+    RawReply::Form form = (co_await api.handler(std::move(context), std::move(body))).take();
+    // It begins where its handler ran, and before the next request does.
+    if (auto* later = std::get_if<RawReply::Later>(&form)) park(request, std::move(*later));
+    if (is_away()) co_await go_to_own_shard();
+    if (const auto* error = std::get_if<Error>(&form))
+        co_return !error->is_stopped() && refuse("connection closed: bad request", *error);
+    if (const auto* response = std::get_if<BufferChain>(&form))
+        answer(request, request.framed(*response));
+    if (std::holds_alternative<std::monostate>(form)) answer(request, {});
+    co_return true;
+}
+
+void Connection::park(const Answering& request, RawReply::Later later) {
+    shared_.tasks.spawn(
+        [self = shared_from_this(), request, task = std::move(later)]() mutable -> Task<void> {
+            const Result<BufferChain> body = co_await task();
+            task = nullptr;  // what it has captured belongs to this shard
+            if (self->is_away()) co_await self->go_to_own_shard();
+            if (self->closed_) co_return;
+            if (body) co_return self->answer(request, request.framed(*body));
+            if (!body.error().is_stopped())
+                self->refuse("connection closed: bad request", body.error());
+            self->close();
+        }
+    );
 }
 
 void Connection::answer(const Answering& request, BufferChain reply) {
     const Instant now = shared_.world.now();
-    answered_[request.key].add(now - request.began);
+    shared_.traffic.local().answered[listener_][request.key].add(now - request.began);
     if (request.key == kProduceApiKey) {
         --pending_produces_;
         produce_progress_at_ = now;
@@ -499,7 +527,9 @@ void Connection::fill(ReplyQueue::Place place, BufferChain reply) {
 }
 
 Task<void> Connection::write_replies() {
-    while (!closed_) {
+    for (;;) {
+        if (is_away()) co_await go_to_own_shard();
+        if (closed_) break;
         if (!queue_.ready()) {
             if (draining_ || (finishing_ && queue_.size() == 0)) break;
             if (writer_may_rest_) {
@@ -517,9 +547,11 @@ Task<void> Connection::write_replies() {
         const std::size_t size = batch.bytes.size();
         const Instant deadline =
             shared_.world.now() + (shared_.limits.stalled + time_for_bytes(size));
+        is_writing_ = true;
         auto sent = co_await stream_->write(std::move(batch.bytes), deadline);
-        shared_.figures.bytes_out += size;
-        ++shared_.figures.writes;
+        is_writing_ = false;
+        shared_.traffic.local().bytes_out += size;
+        ++shared_.traffic.local().writes;
         if (!sent) {
             if (sent.error().code() == ErrorCode::kDeadlineExceeded) {
                 ++shared_.figures.stalled;

@@ -3,6 +3,9 @@
 // a writer sends replies in the same order, all that are ready in one write. Between them stands a
 // ReplyQueue with bounds in requests and bytes: a client that does not read its replies is not
 // read either.
+//
+// It begins on the first shard, which owns what logins need. With its first records it moves to the
+// shard on which it then stays. The server calls it from kEveryShard.
 
 #include "broker/api/pair_admission.hpp"
 #include "broker/api/registry.hpp"
@@ -14,6 +17,7 @@
 #include "broker/server/reply_queue.hpp"
 #include "broker/server/sasl_authenticator.hpp"
 #include "broker/server/server_figures.hpp"
+#include "common/runtime/per_shard.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
 
@@ -58,6 +62,9 @@ struct ConnectionShared {
     runtime::TaskGroup& tasks;  // parked replies run here
     bool refuses_clients = false;
     Instant delays_clients_until = {};  // applies to the first request of a connection
+    runtime::PerShard<ServerTraffic> traffic{world};
+    // Counted for each API, so that producers and consumers each spread over all shards.
+    std::map<std::int16_t, std::uint32_t> placed = {};
 };
 
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -120,7 +127,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
     struct Answering;  // which reply a handler's answer belongs to
     void answer(const Answering& request, BufferChain reply);
-    bool take_answer(const Answering& request, RawReply reply);
+    [[nodiscard]] runtime::Task<bool> run_handler(
+        const ApiEntry& api, Answering request, RequestContext context, BufferSlice body
+    );
+    void park(const Answering& request, RawReply::Later later);
+    void choose_shard(const ApiEntry& api, const RequestContext& context, const BufferSlice& body);
+    [[nodiscard]] bool is_away() const { return !shared_.world.waits().is_on(shard_); }
+    [[nodiscard]] runtime::Task<void> go_to_own_shard();
+    // A new login touches both the connection and the first shard's state.
+    [[nodiscard]] runtime::ShardId login_shard() const {
+        return shard_ == runtime::kFirstShard ? runtime::kFirstShard : runtime::kEveryShard;
+    }
 
     // Authentication (connection_sasl.cpp).
     [[nodiscard]] runtime::Task<bool> serve_sasl(Answering request, BufferSlice frame);
@@ -143,7 +160,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::string listener_;
     bool serves_controller_;    // the listener is in controller.listener.names
     bool claims_node_ = false;  // the peer introduced itself as a node on a listener of nodes
-    std::map<std::int16_t, telemetry::Histogram>& answered_;
+    // Its tasks read this on the old shard after it has moved.
+    std::atomic<runtime::ShardId> shard_ = runtime::kFirstShard;
+    bool is_placed_ = false;
+    bool is_writing_ = false;
     std::uint64_t number_;
     std::string principal_;
     std::unique_ptr<SaslAuthenticator> sasl_;  // null: the connection needs no login

@@ -45,7 +45,7 @@ Task<bool> Connection::serve_sasl(Answering request, BufferSlice frame) {
     const bool handshake = kafka::ApiKey{request.key} == kafka::ApiKey::kSaslHandshake;
     const std::int16_t most =
         handshake ? SaslAuthenticator::kMaxHandshake : SaslAuthenticator::kMaxAuthenticate;
-    ++shared_.figures.requests[request.key];
+    ++shared_.traffic.local().requests[request.key];
     if (request.version < 0 || request.version > most) {
         co_return refuse(
             "connection closed: unsupported version",

@@ -1,6 +1,7 @@
 #include "broker/server/server.hpp"
 
 #include "common/kafka/messages/api_table.hpp"
+#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 
@@ -262,7 +263,7 @@ void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) 
     figures_.open = connections_.size();
     if (descriptors() > client_descriptors_) keep_only_if_node(number);
     tasks_.spawn([this, connection, number, ip]() -> Task<void> {
-        co_await connection->run();
+        co_await runtime::on_shard(world_, runtime::kFirstShard, [&] { return connection->run(); });
         connections_.erase(number);
         closed_(number);
         figures_.open = connections_.size();
@@ -331,7 +332,7 @@ std::optional<ClientPeer> Server::client_peer(std::uint64_t connection) const {
 }
 
 void Server::collect_security(runtime::MetricSink& sink) const {
-    const auto number = [](auto value) { return static_cast<double>(value); };
+    const auto number = [](const auto& value) { return static_cast<double>(value); };
     sink.gauge(
         "sealane_server_unauthenticated_connections",
         "Open connections that have not proved yet who they are.",
@@ -365,7 +366,9 @@ void Server::collect_security(runtime::MetricSink& sink) const {
 }
 
 void Server::collect(runtime::MetricSink& sink) const {
-    const auto number = [](auto value) { return static_cast<double>(value); };
+    const auto number = [](const auto& value) { return static_cast<double>(value); };
+    ServerTraffic traffic;
+    for (const ServerTraffic& one : shared_.traffic.all()) traffic.add(one);
     sink.gauge("sealane_server_connections", "Open client connections.", number(figures_.open));
     sink.counter(
         "sealane_server_accepted_total", "Connections accepted.", number(figures_.accepted)
@@ -386,16 +389,14 @@ void Server::collect(runtime::MetricSink& sink) const {
     collect_security(sink);
     sink.counter("sealane_server_stalled_total", "Connections too slow.", number(figures_.stalled));
     sink.counter(
-        "sealane_server_received_bytes_total", "Bytes of requests.", number(figures_.bytes_in)
+        "sealane_server_received_bytes_total", "Bytes of requests.", number(traffic.bytes_in)
     );
+    sink.counter("sealane_server_sent_bytes_total", "Bytes of replies.", number(traffic.bytes_out));
     sink.counter(
-        "sealane_server_sent_bytes_total", "Bytes of replies.", number(figures_.bytes_out)
-    );
-    sink.counter(
-        "sealane_server_writes_total", "Writes that carried replies.", number(figures_.writes)
+        "sealane_server_writes_total", "Writes that carried replies.", number(traffic.writes)
     );
     sink.gauge("sealane_server_in_flight_bytes", "Bytes of requests held.", number(budget_.used()));
-    for (const auto& [key, count] : figures_.requests) {
+    for (const auto& [key, count] : traffic.requests) {
         sink.counter(
             "sealane_server_requests_total",
             "Requests by API.",
@@ -403,7 +404,7 @@ void Server::collect(runtime::MetricSink& sink) const {
             {{"api", std::string(kafka::name_of(kafka::ApiKey{key}))}}
         );
     }
-    for (const auto& [listener, apis] : figures_.answered) {
+    for (const auto& [listener, apis] : traffic.answered) {
         for (const auto& [key, spans] : apis) {
             sink.histogram(
                 "sealane_server_request_seconds",

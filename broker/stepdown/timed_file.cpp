@@ -21,7 +21,9 @@ class TimedFile final : public runtime::File,
                         public runtime::UrgentSyncs,
                         public runtime::CachedPages {
  public:
-    TimedFile(const runtime::World& world, DiskTimer& timer, std::unique_ptr<File> file)
+    TimedFile(
+        const runtime::World& world, runtime::Locked<DiskTimer>& timer, std::unique_ptr<File> file
+    )
         : world_(world), timer_(timer), file_(std::move(file)) {}
 
     Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
@@ -53,23 +55,24 @@ class TimedFile final : public runtime::File,
 
  private:
     // These are static because a file may be closed while its sync runs.
-    static Task<Status> sync_timed(const runtime::World& world, DiskTimer& timer, File& file) {
-        const DiskTimer::Ticket ticket = timer.begin(world.now());
+    static Task<Status> sync_timed(
+        const runtime::World& world, runtime::Locked<DiskTimer>& timer, File& file
+    ) {
+        const DiskTimer::Ticket ticket = timer.lock()->begin(world.now());
         Status synced = co_await file.sync();
-        const Instant now = world.now();
-        timer.end(now, ticket);
-        if (synced) timer.note_synced(now);
+        timer.lock()->end(world.now(), ticket);
+        if (synced) timer.lock()->note_synced(world.now());
         co_return synced;
     }
-    static Task<Status> sync_bulk(DiskTimer& timer, File& file) {
-        timer.begin_bulk();
+    static Task<Status> sync_bulk(runtime::Locked<DiskTimer>& timer, File& file) {
+        timer.lock()->begin_bulk();
         Status synced = co_await file.sync();
-        timer.end_bulk();
+        timer.lock()->end_bulk();
         co_return synced;
     }
 
     const runtime::World& world_;
-    DiskTimer& timer_;
+    runtime::Locked<DiskTimer>& timer_;
     std::unique_ptr<File> file_;
     std::uint64_t unsynced_bytes_ = 0;
 };
@@ -77,7 +80,9 @@ class TimedFile final : public runtime::File,
 }  // namespace
 
 std::unique_ptr<runtime::File> timed_file(
-    const runtime::World& world, DiskTimer& timer, std::unique_ptr<runtime::File> file
+    const runtime::World& world,
+    runtime::Locked<DiskTimer>& timer,
+    std::unique_ptr<runtime::File> file
 ) {
     return std::make_unique<TimedFile>(world, timer, std::move(file));
 }

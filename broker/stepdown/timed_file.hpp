@@ -2,6 +2,7 @@
 // File operations that report to a DiskTimer.
 
 #include "broker/stepdown/disk_timer.hpp"
+#include "common/runtime/locked.hpp"
 #include "common/runtime/world.hpp"
 
 #include <memory>
@@ -10,17 +11,19 @@ namespace sealane::broker {
 
 template <class T>
 [[nodiscard]] runtime::Task<T> timed_operation(
-    const runtime::World& world, DiskTimer& timer, runtime::Task<T> operation
+    const runtime::World& world, runtime::Locked<DiskTimer>& timer, runtime::Task<T> operation
 ) {
-    const DiskTimer::Ticket ticket = timer.begin(world.now());
+    const DiskTimer::Ticket ticket = timer.lock()->begin(world.now());
     T result = co_await std::move(operation);
-    timer.end(world.now(), ticket);
+    timer.lock()->end(world.now(), ticket);
     co_return result;
 }
 
 // `world` and `timer` outlive the file's operations.
 [[nodiscard]] std::unique_ptr<runtime::File> timed_file(
-    const runtime::World& world, DiskTimer& timer, std::unique_ptr<runtime::File> file
+    const runtime::World& world,
+    runtime::Locked<DiskTimer>& timer,
+    std::unique_ptr<runtime::File> file
 );
 
 }  // namespace sealane::broker

@@ -38,6 +38,16 @@ template <class Work>
     World& world, std::span<const ShardId> shards, std::function<Task<void>(ShardId)> work
 );
 
+// Runs `message` at once if the caller holds that shard. Otherwise it is sent, and nobody waits.
+template <class Message>
+void tell_shard(World& world, ShardId shard, Message message) {
+    if (holds_shard(shard)) {
+        message();
+    } else {
+        world.waits().post(shard, std::move(message));
+    }
+}
+
 // For work that touches only the caller's variables. If it takes as long as copying 32 KiB or
 // more, another shard does it, so that the caller's shard can continue.
 [[nodiscard]] Task<void> on_spare_shard(

@@ -124,9 +124,9 @@ Access::Authorizer Access::authorizer_of(const RequestContext& context) const {
     if (is_super(context)) return {};
     if (context.pair != nullptr && context.pair->acls)
         return {&pairs_.at(context.pair->name)->image().security().acls};
-    if (config_.is_viewer(context.principal)) return {&metadata_.image()->security().acls};
+    if (config_.is_viewer(context.principal)) return {&metadata_.current().security().acls};
     if (!config_.enabled) return {};
-    return {&metadata_.image()->security().acls, config_.allow_without_acl};
+    return {&metadata_.current().security().acls, config_.allow_without_acl};
 }
 
 bool Access::Authorizer::allows(const AclQuestion& question) const {
@@ -144,6 +144,7 @@ bool Access::allows(
         note_trial(context, question);
         return true;
     }
+    const std::lock_guard guard(mutex_);
     ++denied_total_;
     ++denied_[{type, operation}];
     log_denial("denied", context, question);
@@ -204,12 +205,13 @@ Access::Authorizer Access::trial_authorizer_of(const RequestContext& context) co
     if (is_super(context) || (context.pair != nullptr && context.pair->acls)) return {};
     if (context.pair != nullptr && is_on_trial(context.pair->name))
         return {&pairs_.at(context.pair->name)->image().security().acls};
-    if (is_on_trial("")) return {&metadata_.image()->security().acls};
+    if (is_on_trial("")) return {&metadata_.current().security().acls};
     return {};
 }
 
 void Access::note_trial(const RequestContext& context, const AclQuestion& question) {
     if (is_allowed_by(trial_authorizer_of(context), context, question)) return;
+    const std::lock_guard guard(mutex_);
     ++trial_denials_;
     if (world_.now() >= trial_lines_expire_) {
         trial_lines_.clear();
@@ -249,7 +251,7 @@ void Access::collect(runtime::MetricSink& sink) const {
         sink.gauge(
             "sealane_security_acls",
             "Access control entries.",
-            static_cast<double>(metadata_.image()->security().acls.entries().size())
+            static_cast<double>(metadata_.current().security().acls.entries().size())
         );
     }
     if (std::ranges::any_of(policy_.scopes, &kafka::AccessPolicy::Scope::trial)) {

@@ -15,6 +15,7 @@
 #include "common/runtime/world.hpp"
 
 #include <map>
+#include <mutex>
 #include <set>
 
 namespace sealane::broker {
@@ -101,6 +102,7 @@ class Access final : public runtime::MetricSource {
     const MetadataStore& metadata_;
     Pairs pairs_;
     runtime::Log log_;
+    std::mutex mutex_;  // for the counts and lines of denials
     std::map<std::pair<ResourceType, AclOperation>, std::uint64_t> denied_;
     std::uint64_t denied_total_ = 0;
     LineBudget lines_;

@@ -28,13 +28,14 @@ bool RequestQuotas::active() const {
     const auto has_quotas = [](const auto& pair) {
         return !pair.second->image().security().quotas.empty();
     };
-    return !metadata_.image()->security().quotas.empty() ||
+    return !metadata_.current().security().quotas.empty() ||
            std::ranges::any_of(access_.pairs(), has_quotas);
 }
 
 template <class Visit>
 void RequestQuotas::for_each_table(const RequestContext& context, Visit visit) {
     const auto image = metadata_.image();
+    const std::lock_guard guard(mutex_);
     if (context.pair == nullptr) return visit(image->security().quotas, used_);
     PairMeters& meters = used_in_pairs_[context.pair->name];
     visit(image->security().quotas, meters.under_cluster);
@@ -102,12 +103,14 @@ Duration RequestQuotas::charge_mutations(const RequestContext& context, std::int
 Duration RequestQuotas::connection_rest(std::string_view ip) {
     const auto image = metadata_.image();
     const std::string_view host = hosts_.host_of(ip);
+    const std::lock_guard guard(mutex_);
     return used_.connect(image->security().quotas, host.empty() ? ip : host, world_.now());
 }
 
 void RequestQuotas::mute(std::uint64_t connection, Duration rest) {
     if (rest <= Duration::zero() || connection == 0) return;
     const Instant now = world_.now();
+    const std::lock_guard guard(mutex_);
     // A handler may end after its connection: nobody forgets that one.
     if (muted_.size() >= kSweepMuted) {
         std::erase_if(muted_, [now](const auto& one) { return one.second <= now; });
@@ -117,6 +120,7 @@ void RequestQuotas::mute(std::uint64_t connection, Duration rest) {
 }
 
 Instant RequestQuotas::muted_until(std::uint64_t connection) const {
+    const std::lock_guard guard(mutex_);
     const auto found = muted_.find(connection);
     return found == muted_.end() ? Instant{} : found->second;
 }

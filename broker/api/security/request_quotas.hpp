@@ -13,6 +13,7 @@
 #include "common/runtime/world.hpp"
 
 #include <map>
+#include <mutex>
 
 namespace sealane::broker {
 
@@ -44,7 +45,10 @@ class RequestQuotas final : public RequestMeter, public runtime::MetricSource {
 
     void mute(std::uint64_t connection, Duration rest);
     [[nodiscard]] Instant muted_until(std::uint64_t connection) const;
-    void forget(std::uint64_t connection) { muted_.erase(connection); }
+    void forget(std::uint64_t connection) {
+        const std::lock_guard guard(mutex_);
+        muted_.erase(connection);
+    }
     void collect(runtime::MetricSink& sink) const override;
 
  private:
@@ -62,6 +66,8 @@ class RequestQuotas final : public RequestMeter, public runtime::MetricSource {
     const MetadataStore& metadata_;
     const Access& access_;
     LimitedHosts hosts_;
+    // A quota holds for the whole broker, so all shards charge the same meters.
+    mutable std::mutex mutex_;
     quotas::ClientQuotas used_;
     std::map<std::string, PairMeters> used_in_pairs_;
     std::map<std::uint64_t, Instant> muted_;  // at most one for each open connection

@@ -3,7 +3,6 @@
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/transactions/transaction_handlers.hpp"
 #include "broker/metadata/topic_decisions.hpp"
-#include "broker/replication/shard_calls.hpp"
 #include "common/kafka/messages/producers.hpp"
 
 namespace sealane::broker {
@@ -55,9 +54,9 @@ void add_describe_producers(ApiRegistry& registry, TransactionServicesPtr servic
                 auto& answer = response.topics.emplace_back();
                 answer.name = topic.name;
                 for (const PartitionId partition : topic.partition_indexes)
-                    answer.partitions.push_back(co_await on_owner(
-                        services->broker, topic.name, partition, producers_of, topic.name, partition
-                    ));
+                    answer.partitions.push_back(
+                        co_await producers_of(services->broker, topic.name, partition)
+                    );
             }
             co_return response;
         }
