@@ -52,8 +52,11 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
 ) {
     const auto found = entries_.find(batch.producer_id());
     if (found == entries_.end()) {
-        const bool begins = batch.base_sequence() <= 0 || !gaps_.may_lack_after(kNoOffset);
-        if (origin == AppendOrigin::kClient && !begins) SEALANE_CHECK(gaps_.admit(batch));
+        // A forgotten producer may continue anywhere, but a new one must not skip its first batch.
+        if (origin == AppendOrigin::kClient && batch.base_sequence() > 0) {
+            const bool may_lack = gaps_.may_lack_after(kNoOffset);
+            SEALANE_CHECK(may_lack ? gaps_.admit(batch) : gaps_.require_retry(batch));
+        }
     } else {
         const ProducerEntry& entry = found->second;
         if (batch.producer_epoch() < entry.epoch) {
@@ -81,7 +84,7 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
     return std::nullopt;
 }
 
-// Epochs are not below the entry's. A forgotten or new producer may start anywhere.
+// Epochs are not below the entry's.
 Result<std::optional<DuplicateAppend>> ProducerState::check_sequence(
     const kafka::RecordBatchView& batch, const ProducerEntry& entry
 ) {
@@ -115,7 +118,11 @@ Status ProducerState::check_gap(
     const std::int32_t first = batch.base_sequence();
     if (first == expected) return {};
     const Offset last = latest == nullptr ? kNoOffset : latest->last_offset;
-    if (gaps_.may_lack_after(last) && is_later_sequence(first, expected)) return gaps_.admit(batch);
+    if (is_later_sequence(first, expected)) {
+        if (gaps_.may_lack_after(last)) return gaps_.admit(batch);
+        // A transactional producer aborts before it bumps its epoch, which duplicates nothing.
+        if (!batch.is_transactional()) SEALANE_CHECK(gaps_.require_retry(batch));
+    }
     return fail(
         ErrorCode::kOutOfOrderSequenceNumber,
         batch_text(batch) + ": sequence " + std::to_string(first) + ", expected " +

@@ -11,15 +11,25 @@ bool is_later_sequence(std::int32_t sequence, std::int32_t than) {
     return ahead != 0 && ahead <= INT32_MAX / 2;
 }
 
+namespace {
+
+std::string sequence_gap_text(const kafka::RecordBatchView& batch) {
+    return "producer " + std::to_string(batch.producer_id().value) + " goes on at sequence " +
+           std::to_string(batch.base_sequence());
+}
+
+}  // namespace
+
 Status SequenceGaps::admit(const kafka::RecordBatchView& batch) {
-    const std::string what = "producer " + std::to_string(batch.producer_id().value) +
-                             " goes on at sequence " + std::to_string(batch.base_sequence());
-    if (batch.is_transactional()) {
-        return fail(
-            ErrorCode::kUnknownProducerId,
-            what + ": records before it were written to another cluster and are not here"
-        );
-    }
+    if (!batch.is_transactional()) return require_retry(batch);
+    return fail(
+        ErrorCode::kUnknownProducerId,
+        sequence_gap_text(batch) +
+            ": records before it were written to another cluster and are not here"
+    );
+}
+
+Status SequenceGaps::require_retry(const kafka::RecordBatchView& batch) {
     if (tried_.size() >= kMaxTried) tried_.clear();
     const Tried now{batch.producer_epoch(), batch.base_sequence()};
     const auto [at, fresh] = tried_.try_emplace(batch.producer_id(), now);
@@ -29,7 +39,8 @@ Status SequenceGaps::admit(const kafka::RecordBatchView& batch) {
     if (!fresh && before.epoch == now.epoch && !follows) return {};
     return fail(
         ErrorCode::kNotEnoughReplicas,
-        what + ": records before it are not here, so it has to be sent once more"
+        sequence_gap_text(batch) +
+            ": records before it are not here, so it has to be sent once more"
     );
 }
 

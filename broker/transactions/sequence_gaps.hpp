@@ -1,14 +1,16 @@
 #pragma once
-// SequenceGaps: what to answer a producer whose sequence does not continue in a log that another
-// cluster wrote before (broker/mirrored). The old writer may have acknowledged records that never
-// came here, or were cut from here since; only their salvage has them. Their producer goes on
-// behind them, with the sequence that it has reached, and cannot know that anything is amiss.
+// SequenceGaps: decides the response to a batch that skips sequence numbers.
 //
-// A  A gap is let in with the second try. Of several requests on their way the first may have been
-//    refused while this cluster did not write yet; were the next one let in, its producer would
-//    take the first for written (librdkafka does). Who tries again begins with the first.
-// B  A transaction may have lost its beginning: its producer hears kUnknownProducerId, on which
-//    clients abort it and go on in a new epoch.
+// A  The first attempt gets a retriable error, because an earlier batch in flight may have been
+//    refused, for example just before this broker became the leader. If the later batch were
+//    accepted, librdkafka would report the earlier one as delivered. If it got
+//    OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka would bump its epoch and send the unacknowledged
+//    batches of all partitions as new ones. A retry starts with the oldest unacknowledged batch, so
+//    a gap that remains then is real.
+// B  If another cluster wrote the log before (broker/mirrored), it may have acknowledged records
+//    that only its salvage has. Their producer cannot know that, so a real gap is accepted there.
+// C  A transaction may have lost its beginning in such a gap. Its producer gets kUnknownProducerId
+//    at once, on which clients abort it and continue in a new epoch.
 
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
@@ -34,6 +36,8 @@ class SequenceGaps {
     }
     // A batch of a client that leaves out sequences where records may be missing.
     [[nodiscard]] Status admit(const kafka::RecordBatchView& batch);
+    // Rule A: kNotEnoughReplicas, unless the producer has started its retry.
+    [[nodiscard]] Status require_retry(const kafka::RecordBatchView& batch);
     // It is written: from here on the sequence continues.
     void written(ProducerId producer) {
         if (!tried_.empty()) tried_.erase(producer);

@@ -81,9 +81,11 @@ TEST_F(BrokerTest, RepeatedIdempotentBatchesGetTheirFirstOffset) {
         EXPECT_EQ(only(again).error_code, ErrorCode::kNone);
         EXPECT_EQ(only(again).base_offset, Offset(5));
         producer.sequence = 99;
-        const auto gap =
-            co_await raw.call(produce_request("t", batch_bytes(1, world_.wall(), producer)), 9);
-        EXPECT_EQ(only(gap).error_code, ErrorCode::kOutOfOrderSequenceNumber);
+        const auto gap = produce_request("t", batch_bytes(1, world_.wall(), producer));
+        const auto first_try = co_await raw.call(gap, 9);
+        EXPECT_EQ(only(first_try).error_code, ErrorCode::kNotEnoughReplicas);
+        const auto second_try = co_await raw.call(gap, 9);
+        EXPECT_EQ(only(second_try).error_code, ErrorCode::kOutOfOrderSequenceNumber);
         init.transactional_id = "";
         EXPECT_EQ((co_await raw.call(init, 4)).error_code, ErrorCode::kInvalidRequest);
     });

@@ -54,6 +54,11 @@ class Log {
         const auto answer = admit(written);
         return answer ? ErrorCode::kNone : answer.error().code();
     }
+    // The first attempt must get a retriable error. Returns the result of the second one.
+    ErrorCode retried(const Written& written) {
+        EXPECT_EQ(refusal(written), ErrorCode::kNotEnoughReplicas);
+        return refusal(written);
+    }
     ProducerState state;
     Offset end{100};
 };
@@ -74,21 +79,49 @@ TEST(ProducerState, RepeatsOfTheLastFiveBatchesAreAnsweredAsTheFirstTime) {
 
 TEST(ProducerState, SequencesContinueAndWrap) {
     Log log;
-    EXPECT_TRUE(log.appends({.sequence = INT32_MAX - 1, .records = 2}));  // unknown: any
-    EXPECT_EQ(log.refusal({.sequence = 1}), ErrorCode::kOutOfOrderSequenceNumber);
+    EXPECT_EQ(log.retried({.sequence = INT32_MAX - 1, .records = 2}), ErrorCode::kNone);
+    EXPECT_EQ(log.retried({.sequence = 1}), ErrorCode::kOutOfOrderSequenceNumber);
     EXPECT_TRUE(log.appends({.sequence = 0}));
-    EXPECT_EQ(log.refusal({.sequence = 2}), ErrorCode::kOutOfOrderSequenceNumber);
+    EXPECT_EQ(log.retried({.sequence = 2}), ErrorCode::kOutOfOrderSequenceNumber);
     EXPECT_TRUE(log.appends({.sequence = 1}));
 }
 
 TEST(ProducerState, ANewEpochStartsAtZeroAndFencesTheOld) {
     Log log;
     EXPECT_TRUE(log.appends({.sequence = 0}));
-    EXPECT_EQ(log.refusal({.epoch = 2, .sequence = 1}), ErrorCode::kOutOfOrderSequenceNumber);
+    EXPECT_EQ(log.retried({.epoch = 2, .sequence = 1}), ErrorCode::kOutOfOrderSequenceNumber);
     EXPECT_TRUE(log.appends({.epoch = 2, .sequence = 0}));
     EXPECT_EQ(log.refusal({.epoch = 1, .sequence = 0}), ErrorCode::kInvalidProducerEpoch);
     const auto again = log.admit({.epoch = 2, .sequence = 0});
     EXPECT_TRUE(again.has_value() && again->has_value());
+}
+
+// In each round the first of five batches in flight is refused before it reaches the log.
+TEST(ProducerState, BatchesAfterARefusedOneAreRetriedInOrder) {
+    Log log;
+    const Written new_producer{.sequence = 0};
+    const Written known_producer{.sequence = 5};
+    const Written new_epoch{.epoch = 1, .sequence = 0};
+    for (const Written& refused : {new_producer, known_producer, new_epoch}) {
+        for (std::int32_t i = 1; i < 5; ++i) {
+            const Written later{.epoch = refused.epoch, .sequence = refused.sequence + i};
+            EXPECT_EQ(log.refusal(later), ErrorCode::kNotEnoughReplicas);
+        }
+        for (std::int32_t i = 0; i < 5; ++i)
+            EXPECT_TRUE(log.appends({.epoch = refused.epoch, .sequence = refused.sequence + i}));
+    }
+    EXPECT_EQ(log.end, Offset(115));
+}
+
+TEST(ProducerState, AGapThatRetriesDoNotCloseIsReportedAndNeverWritten) {
+    Log log;
+    EXPECT_TRUE(log.appends({.sequence = 0}));
+    EXPECT_EQ(log.refusal({.sequence = 5}), ErrorCode::kNotEnoughReplicas);
+    for (int round = 0; round < 3; ++round) {
+        EXPECT_EQ(log.refusal({.sequence = 6}), ErrorCode::kNotEnoughReplicas);
+        EXPECT_EQ(log.refusal({.sequence = 5}), ErrorCode::kOutOfOrderSequenceNumber);
+    }
+    EXPECT_TRUE(log.appends({.epoch = 1, .sequence = 0}));
 }
 
 TEST(SequenceGaps, SequencesWrap) {
@@ -107,7 +140,7 @@ TEST(ProducerState, AfterATakeoverAProducerGoesOnBehindWhatIsMissing) {
     EXPECT_EQ(log.refusal({.sequence = 14}), ErrorCode::kNotEnoughReplicas);
     EXPECT_TRUE(log.appends({.sequence = 10, .records = 2}));
     EXPECT_TRUE(log.appends({.sequence = 12}));
-    EXPECT_EQ(log.refusal({.sequence = 14}), ErrorCode::kOutOfOrderSequenceNumber);
+    EXPECT_EQ(log.retried({.sequence = 14}), ErrorCode::kOutOfOrderSequenceNumber);
     // Neither is a new epoch known whose beginning is missing, nor a producer that began there.
     for (const Written& first :
          {Written{.epoch = 1, .sequence = 5}, Written{.producer = 8, .sequence = 5}}) {
@@ -210,6 +243,7 @@ TEST(ProducerState, ProducersThatAreGoneAreForgotten) {
     EXPECT_EQ(log.state.entries().size(), 1U);
     log.state.expire(WallTime{1001}, WallTime{5000});
     EXPECT_TRUE(log.state.entries().empty());
+    EXPECT_EQ(log.refusal({.producer = 1, .sequence = 77}), ErrorCode::kNotEnoughReplicas);
     EXPECT_TRUE(log.appends({.producer = 1, .sequence = 77}));
 }
 

@@ -229,5 +229,13 @@ TEST(TransactionState, ProducersWithAnOpenTransactionAreNeverForgotten) {
     EXPECT_TRUE(log.state.entries().empty());
 }
 
+// The first batch was refused because the coordinator did not respond.
+TEST(TransactionState, ANewProducersSecondBatchDoesNotOvertakeItsFirst) {
+    Log log;
+    EXPECT_EQ(log.data(1, 0, 1), ErrorCode::kNotEnoughReplicas);
+    EXPECT_EQ(log.data(1, 0, 0), ErrorCode::kNone);
+    EXPECT_EQ(log.data(1, 0, 1), ErrorCode::kNone);
+}
+
 }  // namespace
 }  // namespace sealane::broker
