@@ -83,18 +83,16 @@ Task<Status> commit_offsets(
         entry.committed_leader_epoch = offset.leader_epoch;
         entry.committed_metadata = offset.metadata;
     }
+    const GroupCall call{
+        .group = group,
+        .deadline = deadline,
+        .lane = identity.lane,
+        .max_version = kCommitByName,
+        .only_over = identity.only_over
+    };
     const auto judge = [](const kafka::OffsetCommitResponse& answer) { return error_of(answer); };
     SEALANE_CO_TRY(
-        const auto answer,
-        co_await send_to_coordinator(
-            cluster,
-            {.group = group,
-             .deadline = deadline,
-             .lane = identity.lane,
-             .max_version = kCommitByName},
-            std::move(request),
-            judge
-        )
+        const auto answer, co_await send_to_coordinator(cluster, call, std::move(request), judge)
     );
     if (const ErrorCode code = error_of(answer); code != ErrorCode::kNone)
         co_return fail(code, concat("commit of group ", group));

@@ -16,6 +16,7 @@ struct CommitIdentity {
     GroupGeneration generation{-1};
     std::optional<std::string> instance_id = std::nullopt;
     Lane lane = Lane::kControl;
+    std::shared_ptr<Connection> only_over = nullptr;  // as in GroupCall
 };
 
 // Offsets of the given partitions, or of all with a commit when `partitions` is nothing. Partitions

@@ -47,9 +47,8 @@ Task<Result<GroupOffsets>> fetch_start_offsets(
     co_return offsets;
 }
 
-Task<Status> alter_start_offsets(
-    ClusterClient& cluster, std::string group, GroupOffsets offsets, Instant deadline
-) {
+Task<Status> alter_start_offsets(ClusterClient& cluster, GroupCall call, GroupOffsets offsets) {
+    const std::string& group = call.group;
     if (offsets.empty()) co_return Status{};
     kafka::AlterShareGroupOffsetsRequest request{group, {}};
     for (const auto& [partition, start] : offsets) {
@@ -62,10 +61,7 @@ Task<Status> alter_start_offsets(
                                                        : error_in(response.responses);
     };
     SEALANE_CO_TRY(
-        const auto response,
-        co_await send_to_coordinator(
-            cluster, {.group = group, .deadline = deadline}, std::move(request), judge
-        )
+        const auto response, co_await send_to_coordinator(cluster, call, std::move(request), judge)
     );
     if (judge(response) == ErrorCode::kNone) co_return Status{};
     co_return fail(
@@ -175,11 +171,20 @@ Task<Status> set_group_offsets(
     std::string group,
     GroupKind kind,
     GroupOffsets offsets,
-    Instant deadline
+    Instant deadline,
+    std::shared_ptr<Connection> only_over
 ) {
     if (kind == GroupKind::kShare)
-        return alter_start_offsets(cluster, std::move(group), std::move(offsets), deadline);
-    return commit_offsets(cluster, std::move(group), std::move(offsets), {}, deadline);
+        return alter_start_offsets(
+            cluster,
+            {.group = std::move(group), .deadline = deadline, .only_over = std::move(only_over)},
+            std::move(offsets)
+        );
+    CommitIdentity outsider;
+    outsider.only_over = std::move(only_over);
+    return commit_offsets(
+        cluster, std::move(group), std::move(offsets), std::move(outsider), deadline
+    );
 }
 
 }  // namespace sealane::client

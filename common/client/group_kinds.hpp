@@ -60,7 +60,8 @@ enum class UnsetStart : std::uint8_t { kOmit, kZero };
     std::string group,
     GroupKind kind,
     GroupOffsets offsets,
-    Instant deadline
+    Instant deadline,
+    std::shared_ptr<Connection> only_over = nullptr  // as in GroupCall
 );
 
 }  // namespace sealane::client

@@ -8,9 +8,26 @@ namespace sealane::client {
 
 using runtime::Task;
 
+Task<Result<std::shared_ptr<Connection>>> connect_to_coordinator(
+    ClusterClient& cluster, std::string group, Instant deadline
+) {
+    SEALANE_CO_TRY(const BrokerId broker, co_await cluster.coordinator(group, deadline));
+    auto open = co_await cluster.connection(broker, Lane::kControl, deadline);
+    if (!open) cluster.forget_coordinator(group);
+    co_return open;
+}
+
 Task<Status> ask_coordinator(
     ClusterClient& cluster, GroupCall call, const GroupQuestion& question
 ) {
+    if (call.only_over) {
+        SEALANE_CO_TRY(
+            const RawAnswer answer,
+            co_await call.only_over->send_message(question.request, call.deadline, call.max_version)
+        );
+        SEALANE_CO_CHECK(question.error_of(answer));
+        co_return Status();
+    }
     using Reaction = GroupMembership::Reaction;
     runtime::World& world = cluster.world();
     Backoff backoff = cluster.retry_backoff();

@@ -16,7 +16,14 @@ struct GroupCall {
     Lane lane = Lane::kControl;
     std::int16_t max_version = INT16_MAX;
     Duration patience = 0s;  // beyond the request timeout: joins and syncs are answered late
+    // If it is set, the request is sent once, over this connection. So it cannot reach a broker
+    // that has restarted since the connection was opened.
+    std::shared_ptr<Connection> only_over = nullptr;
 };
+
+[[nodiscard]] runtime::Task<Result<std::shared_ptr<Connection>>> connect_to_coordinator(
+    ClusterClient& cluster, std::string group, Instant deadline
+);
 
 // A request without its type; `error_of` decodes the answer and says which error decides.
 struct GroupQuestion {

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/group_request.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/link_mark.hpp"
@@ -11,6 +12,7 @@
 #include "mirror/link/far_link.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -22,7 +24,6 @@ namespace {
 
 constexpr int kAllEvery = 5;  // rounds
 constexpr std::size_t kGroupsAtOnce = 100;
-constexpr Duration kShortestBrokerRestart = 50ms;
 
 bool is_final_refusal(const Error& error) {
     return is_wire_code(error.code()) && !is_retriable(error.code());
@@ -36,28 +37,6 @@ void forget_error(GroupStatus& status) {
 
 GroupSync::Upstream upstream_in(const Groups::Upstream& told) {
     return {told.topic_id, told.committed, told.offset};
-}
-
-std::vector<std::string> groups_with_commits(const auto& compared) {
-    std::vector<std::string> groups;
-    for (const auto& [group, offsets] : compared)
-        if (std::ranges::any_of(offsets, [](const auto& one) { return one.commit.has_value(); }))
-            groups.push_back(group);
-    return groups;
-}
-
-// Drops a group's commits unless a later comparison confirms them all. The next round decides
-// again.
-void drop_outdated_commits(auto& decided, const auto& later) {
-    const auto holds = [](const auto& one, const auto& now) {
-        if (!one.commit) return true;
-        const Offset before = one.there ? one.there->offset : kNoOffset;
-        return now.source.which.source == one.source.which.source && now.place &&
-               *one.commit <= now.place->offset &&
-               (now.there ? now.there->offset : kNoOffset) == before;
-    };
-    if (std::equal(decided.begin(), decided.end(), later.begin(), later.end(), holds)) return;
-    for (auto& one : decided) one.commit.reset();
 }
 
 // Whether all brokers keep the offsets of the standby's own consumers when a mirror deletes them.
@@ -367,7 +346,7 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
     compared_.clear();
     unplaced_.clear();
     round_status_ = {};
-    const Instant began = board_.world().now();
+    coordinators_.clear();
     co_await read_target(std::move(groups));
     co_await (is_sibling() ? find_sibling_places() : find_places());
     if (!board_.running()) co_return;
@@ -377,17 +356,6 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
         for (Compared& one : offsets) decide(one);
     }
     co_await journal_.flush();
-    if (is_sibling() && board_.world().now() >= began + kShortestBrokerRestart) {
-        // Retries outlast a restart of the target. If it was restored from a snapshot, the
-        // decided offsets now belong to other records.
-        auto decided = std::exchange(compared_, {});
-        if (auto moving = groups_with_commits(decided); !moving.empty()) {
-            co_await read_target(std::move(moving));
-            co_await find_sibling_places();
-        }
-        for (auto& [group, offsets] : decided) drop_outdated_commits(offsets, compared_[group]);
-        compared_ = std::move(decided);
-    }
     co_await runtime::for_each_at_once<std::string>(
         board_.world(),
         read,
@@ -398,6 +366,29 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
     for (const auto& [group, error] : unplaced_) note_error(group, error);
     journal_.expire(at_source_);
     co_await journal_.flush();
+}
+
+Task<void> GroupKeeper::connect_to_coordinators(std::map<std::string, std::string>& by_target) {
+    if (by_target.empty()) co_return;
+    client::ClusterClient& cluster = board_.context.cluster;
+    const Instant deadline = board_.world().now() + kPatience;
+    const auto names = std::views::keys(by_target);
+    std::vector<std::string> targets(names.begin(), names.end());
+    co_await cluster.find_coordinators(targets, deadline);
+    const auto connect = [&](std::string target) -> Task<void> {
+        auto open = co_await client::connect_to_coordinator(cluster, target, deadline);
+        const std::string& group = by_target.at(target);
+        if (open) {
+            coordinators_[group] = *std::move(open);
+            co_return;
+        }
+        note_error(group, open.error());
+        compared_.erase(group);
+        by_target.erase(target);
+    };
+    co_await runtime::for_each_at_once<std::string>(
+        board_.world(), std::move(targets), connect, kGroupsAtOnce
+    );
 }
 
 Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
@@ -415,6 +406,7 @@ Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
         by_target.emplace(target_group(group), group);
         compared_.emplace(std::move(group), std::move(offsets));
     }
+    if (is_aggregate() && board_.foreign == nullptr) co_await connect_to_coordinators(by_target);
     std::vector<std::string> asked;
     client::GroupTypes types;
     for (const auto& [target, group] : by_target) {
@@ -497,7 +489,8 @@ Task<void> GroupKeeper::write(std::string group) {
         target_group(group),
         kind_of(group),
         std::move(commits),
-        board_.world().now() + kPatience
+        board_.world().now() + kPatience,
+        coordinators_[group]
     );
     GroupStatus& status = status_[group];
     if (!done) {

@@ -70,6 +70,10 @@ class GroupKeeper {
     );
     void note_error(const std::string& group, const Error& error);
     [[nodiscard]] runtime::Task<void> read_target(std::vector<std::string> groups);
+    // Takes the round's groups by their target names, and drops those that it cannot reach.
+    [[nodiscard]] runtime::Task<void> connect_to_coordinators(
+        std::map<std::string, std::string>& by_target
+    );
     // In group_places.cpp: where the groups resume at the target.
     [[nodiscard]] runtime::Task<void> find_places();
     [[nodiscard]] runtime::Task<void> find_replica_places(Some all);
@@ -113,6 +117,9 @@ class GroupKeeper {
     std::map<std::string, std::vector<Compared>> compared_;  // in this round, by group
     std::set<std::string> at_source_;  // the groups that have offsets there, by target name
     std::map<std::string, GroupStatus> status_;
+    // By group. A translated offset is committed only over a connection that is older than the
+    // round's reads, because a target that was restored since has other records at that offset.
+    std::map<std::string, std::shared_ptr<client::Connection>> coordinators_;
 };
 
 }  // namespace sealane::mirror

@@ -1,4 +1,6 @@
 // What a fleet needs of a link: a source that dials, spread partitions, and completeness.
+#include "common/client/group_kinds.hpp"
+#include "common/client/group_request.hpp"
 #include "common/link/lost_progress.hpp"
 #include "tests/unit/mirror/app/transactional_writer.hpp"
 
@@ -126,6 +128,31 @@ TEST(Completeness, PassesALedgeredGapAndCountsIt) {
         const auto& hop = stored.value().at("link").routes.at(0).topics.at(0).hops.at(0);
         EXPECT_EQ(hop.lost, 4);
         EXPECT_GE(hop.lost_ms, written.ms);
+    });
+}
+
+TEST(TranslatedCommit, NeverReachesARestartedBroker) {
+    LinkBench(LinkKind::kAggregate).run([](LinkBench& b) -> Task<void> {
+        client::ClusterClient& target = b.cluster("target");
+        co_await b.create("target", "log", 1);
+        EXPECT_TRUE(co_await client::fetch_committed(target, "g", std::nullopt, b.soon()));
+        const auto open = co_await client::connect_to_coordinator(target, "g", b.soon());
+        const auto commit = [&](Offset offset) {
+            return client::set_group_offsets(
+                target,
+                "g",
+                client::GroupKind::kConsumer,
+                {{kLog0, {offset, kNoLeaderEpoch, ""}}},
+                b.soon(),
+                open.value()
+            );
+        };
+        EXPECT_TRUE(co_await commit(Offset(1)));
+        b.crash_soon(b.broker("target"), 5s, 1s);
+        co_await b.sleep(10s);
+        EXPECT_FALSE(co_await commit(Offset(2)));
+        const auto stored = co_await client::fetch_committed(target, "g", std::nullopt, b.soon());
+        EXPECT_EQ(stored.value().at(kLog0).offset, Offset(1));
     });
 }
 
