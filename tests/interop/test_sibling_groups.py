@@ -100,6 +100,7 @@ def test_a_group_moves_between_regions_without_skipping(workspace):
     drill = regions.must("drill", "run", "--link=korea->japan")
     print(regions.status(), drill, regions.must("link", "verify"))
     assert reread in drill
+    assert "would miss" not in regions.status()
     assert "skips no record" in drill
 
     assert regions.read("japan", 16) == osaka + seoul[:6]
@@ -171,6 +172,7 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
 
     code, output = workspace.sealane("drill", "run", "--link=korea->japan", f"--topology={regions.topology}")
     assert code != 0 and "billing would miss up to 10 records that only korea has" in output, output
+    assert "billing would miss up to 10 records that only korea has" in regions.status()
     code, output = workspace.sealane("link", "verify", "korea->global", f"--topology={regions.topology}")
     assert code != 0 and "its replacement arrived first" in output, output
 

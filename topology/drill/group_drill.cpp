@@ -8,6 +8,7 @@
 #include "common/link/sibling_places.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/missed_records.hpp"
 #include "topology/model/name_sets.hpp"
 
 #include <algorithm>
@@ -19,41 +20,6 @@ using runtime::Task;
 
 constexpr Duration kGroupDrillStep = 30s;
 constexpr std::int64_t kProbeGroupLag = 10;  // offsets
-
-// At most so many offsets of the root are unread at the source, and missing at the target although
-// it has later ones or none at all.
-std::int64_t count_only_at_source(
-    const kafka::RootState& root,
-    const kafka::RootReader& reader,
-    Offset committed,
-    const std::vector<kafka::RootState>& at_target
-) {
-    const auto read =
-        std::ranges::find(reader.positions, root.origin, &kafka::RootPosition::origin);
-    const Offset first = read == reader.positions.end() ? Offset(0) : read->offset;
-    const auto found = std::ranges::find(at_target, root.origin, &kafka::RootState::origin);
-    const kafka::RootState there =
-        found != at_target.end()
-            ? *found
-            : kafka::RootState{root.origin, root.next, {{Offset(0), root.next}}};
-    std::int64_t count = 0;
-    for (const kafka::RootGap& gap : there.gaps) {
-        const auto overlap = [&](Offset from, Offset end) {
-            return std::max<std::int64_t>(
-                0, std::min(end, gap.end) - std::max({first, from, gap.from})
-            );
-        };
-        count += overlap(Offset(0), root.next);
-        for (const kafka::RootGap& own : root.gaps) count -= overlap(own.from, own.end);
-    }
-    for (const kafka::RootFork& fork : root.forks) {
-        Offset shared = fork.from;
-        for (const kafka::RootFork& other : there.forks)
-            if (other.from == fork.from) shared = std::clamp(other.end, shared, fork.end);
-        if (fork.target_end > committed) count += fork.end - shared;
-    }
-    return root.arrived == 0 ? 0 : count;
-}
 
 class GroupDrill {
  public:
@@ -93,6 +59,12 @@ class GroupDrill {
         }
         for (const auto& [name, group] : groups)
             SEALANE_CO_CHECK(co_await check_group(name, group.offsets));
+        SEALANE_CO_TRY(
+            const auto missed,
+            co_await describe_missed_records(source_, target_, link_, groups, soon())
+        );
+        for (const std::string& text : missed)
+            checks_.push_back({"groups", kFailed, text, kMissedRecordsRemedy});
         co_return Status{};
     }
 
@@ -102,7 +74,6 @@ class GroupDrill {
         std::string missing;  // a partition without an offset at the target
         std::string passed;  // one in which that offset is behind a record that the source's is not
         std::int64_t reread = 0;
-        std::int64_t missed = 0;  // offsets that only the source has
     };
 
     [[nodiscard]] Instant soon() const { return source_.world().now() + kGroupDrillStep; }
@@ -129,15 +100,6 @@ class GroupDrill {
             );
             if (resumes > places.front().by_roots) move.passed = partition.to_string();
             move.reread += places.front().reread_from.at(resumes);
-            SEALANE_CO_TRY(
-                const auto roots, co_await client::read_root_states(source_, partition, soon())
-            );
-            SEALANE_CO_TRY(
-                const auto others, co_await client::read_root_states(target_, partition, soon())
-            );
-            for (const kafka::RootState& root : roots)
-                move.missed +=
-                    count_only_at_source(root, readers.front(), committed.front(), others);
             co_return Status{};
         };
         SEALANE_CO_CHECK(co_await client::for_each_index(
@@ -158,20 +120,6 @@ class GroupDrill {
             co_return Status{};
         }
         SEALANE_CO_TRY(const Move move, co_await compare(name, offsets));
-        if (move.missed > 0)
-            checks_.push_back(
-                {"groups",
-                 kFailed,
-                 concat(
-                     name,
-                     " would miss up to ",
-                     count_text(move.missed),
-                     " records that only ",
-                     link_.from.value,
-                     " has"
-                 ),
-                 "let it read them before it moves"}
-            );
         if (move.missing.empty()) {
             checks_.push_back(
                 {"groups",

@@ -10,6 +10,7 @@
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_warnings.hpp"
+#include "topology/links/missed_records.hpp"
 #include "topology/links/remote_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/model/remote_sites.hpp"
@@ -625,8 +626,12 @@ Task<std::vector<LinkStatus>> report_links(
     auto all = co_await gather_links(pool, links, MissingReport::kIsAwaited, deadline);
     runtime::TaskGroup requests(pool.world());
     for (std::size_t i = 0; i < links.size(); ++i)
-        requests.spawn([&, i] { return warn_of_unseen_denials(pool, *links[i], all[i], deadline); }
-        );
+        requests.spawn([&, i]() -> Task<void> {
+            co_await warn_of_unseen_denials(pool, *links[i], all[i], deadline);
+            co_await warn_of_missed_records(
+                pool, *links[i], all[i], pool.world().now() + kLinkPatience
+            );
+        });
     co_await requests.join();
     co_return all;
 }

@@ -1,0 +1,27 @@
+#pragma once
+// The records that a group would miss if it moved over a groups link, because only the source has
+// them.
+
+#include "common/link/groups_of_topics.hpp"
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+inline constexpr const char* kMissedRecordsRemedy = "let it read them before it moves";
+
+// Returns a sentence for each of the source's `groups` that the link selects and that would miss
+// records.
+[[nodiscard]] runtime::Task<Result<std::vector<std::string>>> describe_missed_records(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    const Link& link,
+    const client::GroupsOfTopics& groups,
+    Instant deadline
+);
+
+// Does nothing unless the link is a groups link that works.
+[[nodiscard]] runtime::Task<void> warn_of_missed_records(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+);
+
+}  // namespace sealane::topology
