@@ -52,6 +52,9 @@ struct CarriedTopic {
     std::vector<Topics::Config> passed = {};
     std::optional<client::RetentionNote> retention = std::nullopt;  // of an aggregate
     std::vector<PartitionId> placement = {};  // of its partitions; empty: they keep their numbers
+    bool awaits_listing = false;  // the source has not listed it since the link's epoch changed
+    // The smaller count in that listing, until the other partitions are forgotten.
+    std::optional<std::int32_t> renewed_partitions = std::nullopt;
 };
 
 struct CarriedPartition {
@@ -192,6 +195,7 @@ struct LinkBoard {
     void forgive_all() {
         for (auto& [name, topic] : topics) {
             topic.ready = false;
+            topic.awaits_listing = true;
             topic.cause.reset();
         }
         for (auto& [key, carried] : copies) carried.copy.forgive();

@@ -50,6 +50,7 @@ void TopicKeeper::on_topics(Topics topics) {
     std::erase_if(topics.topics, [this](const auto& topic) { return !filter_.takes(topic.name); });
     topics.has_others = topics.has_others || topics.topics.size() < told;
     if (!board_.context.half.discovers_topics) keep_to_first_topics(topics);
+    note_renewed_partitions(topics);
     told_at_ = board_.world().now();
     if (!std::exchange(awaits_report_, false) && told_ == topics) return;
     if (told_ != topics) is_round_outdated_ = true;
@@ -294,7 +295,7 @@ bool TopicKeeper::is_still_wanted(CarriedTopic& topic) const {
 void TopicKeeper::add_copies(const Topics::Topic& topic) {
     CarriedTopic& carried = board_.topics[topic.name];
     if (carried.cause) return;
-    if (!carried.ready && !forget_lost_partitions(topic)) {
+    if (!forget_lost_partitions(topic)) {
         unfinished_ = true;
         return;
     }

@@ -72,10 +72,13 @@ class TopicKeeper {
     // Topics that neither side has any more are no trouble: the link lets go of them.
     [[nodiscard]] runtime::Task<void> forget_gone(const Topics& told);
     void forget_topic(const std::string& source);
-    // These four are in topic_renewal.cpp, and concern aggregate links.
+    // These five are in topic_renewal.cpp, and concern aggregate links.
     // Forgets the deleted topics that an operator has unpinned.
     void forget_released(const Topics& told);
-    // Forgets the partitions that a restored topic lacks. False while they have appends in flight.
+    // The last report before a renewal may be older than the restore, so the renewal also covers
+    // the next one.
+    void note_renewed_partitions(const Topics& told);
+    // Forgets the partitions that a renewed topic lacks. False while they have appends in flight.
     [[nodiscard]] bool forget_lost_partitions(const Topics::Topic& topic);
     [[nodiscard]] runtime::Task<Status> find_former_links(const std::vector<Topics::Topic>& wanted);
     // Stops a topic that was replicated into Apache Kafka under another link name.

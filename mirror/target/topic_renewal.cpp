@@ -5,6 +5,7 @@
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::mirror {
 
@@ -24,8 +25,24 @@ void TopicKeeper::forget_released(const Topics& told) {
     }
 }
 
+void TopicKeeper::note_renewed_partitions(const Topics& told) {
+    for (const Topics::Topic& topic : told.topics) {
+        const auto found = board_.topics.find(topic.name);
+        if (found == board_.topics.end()) continue;
+        CarriedTopic& carried = found->second;
+        const bool is_first = std::exchange(carried.awaits_listing, false);
+        if (topic.partition_count >= carried.partition_count) {
+            carried.renewed_partitions.reset();
+        } else if (is_first) {
+            carried.renewed_partitions = topic.partition_count;
+        }
+    }
+}
+
 bool TopicKeeper::forget_lost_partitions(const Topics::Topic& topic) {
     if (board_.context.half.kind != LinkKind::kAggregate) return true;
+    const CarriedTopic& carried = board_.topics.at(topic.name);
+    if (carried.ready && carried.renewed_partitions != topic.partition_count) return true;
     while (true) {
         const auto lost =
             board_.copies.lower_bound({topic.name, PartitionId(topic.partition_count)});

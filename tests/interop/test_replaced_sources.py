@@ -228,8 +228,6 @@ def test_a_restored_source_continues_where_its_log_diverged(store):
     store.replace_disk("monday")
     for topic in "s.shorter", "s.longer":
         store.write(topic, "new", written_since[topic])
-    # A renewal before the mirror's next list of topics reports this cause, and has to be repeated.
-    wait_for("the mirror misses the partition", lambda: "PARTITION_GONE" in str(store.target_side()))
     output = store.follow_advice()
     assert set(re.findall(r"(\S+)-0: resumes at offset 100 instead of 700\n", output)) == set(written_since)
     assert "s.intact" not in output
