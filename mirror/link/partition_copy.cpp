@@ -141,6 +141,7 @@ void PartitionCopy::on_started(Instant now, const Started& started) {
         splitter_.emplace(
             rules_, begins ? std::optional(started.offset) : std::nullopt, started.offset
         );
+        lacks_beginning_ = started.offset > Offset(0);
         if (position_.begins_later) began_ = started.offset;
         const bool notes = position_.begins_later && rules_.kind == LinkKind::kAggregate;
         if (notes && can_begin_) queue_.push_back(splitter_->pass());

@@ -144,6 +144,8 @@ class PartitionCopy {
     [[nodiscard]] std::int64_t release();
     // The position that the target has acknowledged last.
     [[nodiscard]] Offset carried_end() const { return carried_end_; }
+    // Whether this process began the copy after the source's offset 0.
+    [[nodiscard]] bool lacks_beginning() const { return lacks_beginning_; }
     [[nodiscard]] const LagGauge& lag() const { return lag_; }
     // Whether lag() is of the target as it is now: its log may have been cut since the position was
     // asked last.
@@ -190,7 +192,8 @@ class PartitionCopy {
     std::int64_t started_assignment_ = -1;
     TargetPosition position_;
     Offset read_from_ = kNoOffset;
-    std::optional<Offset> began_;        // where, if not at the log start
+    std::optional<Offset> began_;  // where, if not at the log start
+    bool lacks_beginning_ = false;
     bool can_begin_ = true;              // the target knows runs without records
     std::optional<Offset> gap_end_;      // ledgered: read from here although the position is before
     std::optional<StopCause> ledgered_;  // a gap that moving the log start closes

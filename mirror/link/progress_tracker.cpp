@@ -107,6 +107,10 @@ void ProgressTracker::advance(
         hop = before->hops.back();
         if (!arrival.has_shrunk) claim = {before->until_ms, hop.passed};
     }
+    // A rebuilt region lacks what the site had deleted, and another path may still deliver that.
+    // The time stops with the first claim, so that a restarted mirror waits for no other path.
+    if (topic.hops.empty() && claim.until_ms == kafka::kNeverComplete)
+        hop.lost_ms = std::max(hop.lost_ms, target.began_late_ms);
     if (arrival.reached && arrival.reached->claims.contains(key))
         claim = arrival.reached->claims.at(key);
     // The topic accepts producers again, since an unknown time.

@@ -22,6 +22,8 @@ struct TopicAtTarget {
     std::int64_t lost = 0;
     std::int64_t lost_ms = -1;
     std::vector<kafka::StoredEnd> ends = {};  // of the partitions whose positions are known
+    // If the link began after offset 0: a time by which the source had the records before that.
+    std::int64_t began_late_ms = -1;
 };
 
 class ProgressTracker {

@@ -63,6 +63,7 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
         const bool is_known = (copy.is_placed() || copy.is_remote()) && !copy.cause() &&
                               copy.is_source_confirmed() &&
                               carried.origin.topic_id == target.source_id;
+        if (copy.lacks_beginning()) target.began_late_ms = board_.world().wall().ms;
         target.positions.resize(static_cast<std::size_t>(key.second.value), kNoOffset);
         target.positions.push_back(is_known ? copy.lag().position() : kNoOffset);
         if (is_known && copy.carried_end() > Offset(0))

@@ -149,7 +149,7 @@ std::size_t best_route(const std::vector<std::size_t>& alike, SiteProgress& site
     for (const std::size_t one : alike)
         if (site.routes[one].until_ms > site.routes[best].until_ms)
             site.note = "the path over " + site.routes[one].hops.back().link +
-                        " has lost records that " + site.routes[best].hops.back().link +
+                        " lacks records that " + site.routes[best].hops.back().link +
                         " may still deliver; restore that path, or remove it from the topology";
     return best;
 }

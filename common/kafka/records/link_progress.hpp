@@ -35,7 +35,7 @@ struct TopicProgress {
     struct Hop {
         std::int64_t passed = 0;    // of the site's offsets, whether they arrived or not
         std::int64_t lost = 0;      // beyond the first link, this includes other sites' offsets
-        std::int64_t lost_ms = -1;  // when the link last recorded a loss
+        std::int64_t lost_ms = -1;  // when the link last recorded a loss, or began late
         // Only in the route of the link's own source. The progress of all routes through that
         // source topic holds while the target has these.
         std::vector<StoredEnd> ends = {};

@@ -131,6 +131,26 @@ TEST(Completeness, PassesALedgeredGapAndCountsIt) {
     });
 }
 
+TEST(Completeness, ReportsThatALinkBeganAfterDeletedRecords) {
+    for (const int deleted : {0, 2, 3})
+        LinkBench(LinkKind::kAggregate).run([deleted](LinkBench& b) -> Task<void> {
+            b.crash_soon(b.mirror(), 0s, 10s);
+            co_await b.sleep(1s);
+            co_await b.create("source", "log", 1);
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+            const WallTime written = wall(b);
+            client::Admin admin(b.cluster("source"));
+            EXPECT_TRUE(co_await admin.delete_records(kLog0, Offset(deleted), b.soon()));
+            co_await b.sleep(30s);
+            EXPECT_TRUE(co_await becomes_complete(b));
+            const std::set<std::string> links{"link"};
+            const auto stored =
+                co_await client::read_progress(b.cluster("target"), links, b.soon());
+            const auto& hop = stored.value().at("link").routes.at(0).topics.at(0).hops.at(0);
+            EXPECT_EQ(hop.lost_ms >= written.ms, deleted > 0) << deleted;
+        });
+}
+
 TEST(TranslatedCommit, NeverReachesARestartedBroker) {
     LinkBench(LinkKind::kAggregate).run([](LinkBench& b) -> Task<void> {
         client::ClusterClient& target = b.cluster("target");

@@ -86,6 +86,7 @@ class TwoRegions : public ::testing::Test {
         std::int64_t lost = 0;
         std::int64_t lost_ms = -1;
         bool is_relay = false;
+        std::int64_t began_late_ms = -1;
     };
     // The link gets a watermark for the topic "sales".
     void report(const std::string& name, Report what) {
@@ -111,7 +112,8 @@ class TwoRegions : public ::testing::Test {
                 {at},
                 what.lost,
                 what.lost_ms,
-                {{{"id", {}, topic, PartitionId(0)}, PartitionId(0), at}}
+                {{{"id", {}, topic, PartitionId(0)}, PartitionId(0), at}},
+                what.began_late_ms
             };
         });
         stored_[name] = tracker.progress();
@@ -157,6 +159,18 @@ TEST_F(TwoRegions, APathWithALossWaitsForTheOther) {
     report("west->all", {90, 11, 11});
     EXPECT_EQ(site("s0").until_ms, 100);
     EXPECT_EQ(site("s0").note, "");
+}
+
+TEST_F(TwoRegions, ARebuiltRegionWaitsOnceForTheOther) {
+    report("s0->east", {.at_ms = 100, .end = 10, .position = 10, .began_late_ms = 105});
+    report("east->all", {120, 6, 6});
+    EXPECT_EQ(site("s0").until_ms, kafka::kNeverComplete);
+    EXPECT_THAT(site("s0").note, HasSubstr("west->all may still deliver"));
+    report("s0->west", {130, 10, 10});
+    report("west->all", {140, 11, 11});
+    report("s0->east", {.at_ms = 200, .end = 10, .position = 10, .began_late_ms = 205});
+    report("east->all", {220, 6, 6});
+    EXPECT_EQ(site("s0").until_ms, 200);
 }
 
 TEST_F(TwoRegions, ALossOnEveryPathIsShown) {
