@@ -29,6 +29,7 @@ RecordFeed::RecordFeed(HalfContext& context, FeedSession session, RecordFeed* yi
     tasks_.on_stop([this] {
         if (schemas_) schemas_->stop();
         if (transforms_) transforms_->stop();
+        if (survey_) survey_->stop();
         changed_.notify_all();
         out_.close();
     });

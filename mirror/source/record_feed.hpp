@@ -6,6 +6,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/log_extents.hpp"
 #include "common/link/range_reader.hpp"
+#include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
 #include "mirror/link/fair_queue.hpp"
 #include "mirror/link/leader_session.hpp"
@@ -67,6 +68,9 @@ class RecordFeed {
     [[nodiscard]] bool is_throttled() const { return limiter_.is_throttled(context_.world.now()); }
     [[nodiscard]] std::int64_t credit() const { return window_.credit(); }
     [[nodiscard]] std::int64_t sent_bytes() const { return sent_bytes_; }
+    [[nodiscard]] std::set<std::string> missing_fields() const {
+        return survey_ ? survey_->missing_fields() : std::set<std::string>{};
+    }
 
  private:
     struct Assigned {
@@ -198,6 +202,7 @@ class RecordFeed {
     SendWindow window_;
     std::optional<SchemaSender> schemas_;                // if the link translates schema IDs
     std::optional<masking::LinkTransforms> transforms_;  // if it has record rules
+    std::optional<masking::FieldSurvey> survey_;         // of the batches that they have applied to
     Instant next_rewriting_pause_;
     // What was fetched for slow target brokers. Their partitions are paused until it has been sent.
     std::map<BrokerId, std::deque<Fetched>> parked_;

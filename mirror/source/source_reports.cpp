@@ -70,6 +70,9 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     ping.sync = sync_.state();
     ping.bandwidth = {bandwidth_limit(), std::ranges::any_of(feeds_, &RecordFeed::is_throttled)};
     ping.unreadable = permissions_.unreadable();
+    std::set<std::string> missing;
+    for (const RecordFeed& feed : feeds_) missing.merge(feed.missing_fields());
+    ping.missing_fields.assign(missing.begin(), missing.end());
     stream_->send(ping);
 }
 

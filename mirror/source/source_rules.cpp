@@ -54,12 +54,11 @@ void RecordFeed::load_rules() {
     if (half.records.empty()) return;
     const auto cluster =
         std::ranges::find(context_.config.clusters, half.cluster, &ClusterAccess::name);
-    transforms_.emplace(
-        context_.world,
-        masking::LinkTransforms::Settings{
-            half.records, cluster->hash_key_file, cluster->schema_registry, half.schemas.deleted_ids
-        }
-    );
+    const masking::LinkTransforms::Settings settings{
+        half.records, cluster->hash_key_file, cluster->schema_registry, half.schemas.deleted_ids
+    };
+    transforms_.emplace(context_.world, settings);
+    survey_.emplace(context_.world, settings);
 }
 
 Task<void> RecordFeed::watch_hash_key() {
@@ -87,6 +86,7 @@ Task<std::size_t> RecordFeed::apply_rules(Fetched& fetched, std::size_t end) {
     if (fetched.sent_batches < fetched.transformed_batches) co_return fetched.transformed_batches;
     std::vector<kafka::RecordBatch>& batches = fetched.data.batches;
     const masking::RecordTransform& transform = current(fetched)->gate->transform();
+    const std::string topic = current(fetched)->what.topic;
     const Offset from = fetched.data.from;
     RecordGate::Output out;
     std::optional<Stopped> stop;
@@ -99,8 +99,11 @@ Task<std::size_t> RecordFeed::apply_rules(Fetched& fetched, std::size_t end) {
         const kafka::RecordBatch& batch = batches[at];
         Result<masking::TransformedBatch> kept;
         if (!batch->is_control() &&
-            !std::ranges::binary_search(*fetched.aborted, batch->base_offset()))
+            !std::ranges::binary_search(*fetched.aborted, batch->base_offset())) {
             kept = co_await transforms_->apply(transform, batch, from);
+            // After an error, the survey continues with the next batch.
+            if (kept) (void)co_await survey_->add(topic, batch);
+        }
         Assigned* const assigned = current(fetched);
         if (assigned == nullptr || tasks_.stopping()) co_return fetched.sent_batches;
         stop = kept ? stop_at_undecodable(*kept, assigned->what.skips_undecodable_to)

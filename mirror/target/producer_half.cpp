@@ -488,6 +488,7 @@ Status ProducerHalf::take(const Frame& frame) {
         if (shares_ && source_) shares_->on_source_silence(source_->silence);
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
+        missing_fields_ = ping->missing_fields;
         confirmer_.on_primary_state(ping->sync);
         if (targets_) targets_->on_ping(*ping);
         if (ping->lease.round > 0) hear_lease_question(ping->lease.round);

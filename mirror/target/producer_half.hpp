@@ -164,12 +164,13 @@ class ProducerHalf {
     std::optional<Contact> source_;  // as the consumer half told it last
     std::string source_name_;
     Instant source_told_;
-    std::vector<std::string> unreadable_;  // as in Ping
-    LastingError fence_error_;             // of a Kafka standby with fence: acls
-    bool is_withheld_ = false;             // `notice_` is about something that this side asks for
-    std::optional<Bandwidth> bandwidth_;   // as the source side reported it in this session
-    AuthorityWord authority_;              // as the target has it
-    Farewell farewell_;                    // of the source
+    std::vector<std::string> unreadable_;      // as in Ping
+    std::vector<std::string> missing_fields_;  // as in Ping
+    LastingError fence_error_;                 // of a Kafka standby with fence: acls
+    bool is_withheld_ = false;            // `notice_` is about something that this side asks for
+    std::optional<Bandwidth> bandwidth_;  // as the source side reported it in this session
+    AuthorityWord authority_;             // as the target has it
+    Farewell farewell_;                   // of the source
     Instant farewell_told_;
     std::pair<std::int32_t, Instant> trims_awaited_;  // in which switchover, and since when
     std::int64_t lease_round_ = 0;        // that the source has asked for last; 0: it is answered

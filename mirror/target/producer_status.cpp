@@ -257,6 +257,11 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
         if (!topic.unapplied.empty()) omissions.push_back(which + topic.unapplied);
         if (topic.failure.stalls(now, limit)) omissions.push_back(which + topic.trouble);
     }
+    for (const std::string& field : missing_fields_)
+        status.warnings.push_back(
+            "no record since the mirrors connected has the field " + field +
+            ", which the record rules hash or test; if it is misspelled, data may cross unmasked"
+        );
     groups_.add_warnings(status.warnings);
     const LinkKind kind = board_.context.half.kind;
     for (const GroupStatus& group : status.groups) {

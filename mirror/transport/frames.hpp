@@ -502,6 +502,7 @@ struct Ping {
     bool repeats_authority = false;  // `authority` is left out because it has not changed
     std::vector<std::string> unreadable = {
     };  // what the source side cannot read, each with its fix
+    std::vector<std::string> missing_fields = {};  // as in masking::FieldSurvey
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -516,6 +517,7 @@ struct Ping {
         io.field("Sync", m.sync, kafka::Since{0}, kafka::Tagged{70});
         io.field("RepeatsAuthority", m.repeats_authority, kafka::Since{0}, kafka::Tagged{80});
         io.field("Unreadable", m.unreadable, kafka::Since{0}, kafka::Tagged{565});
+        io.field("MissingFields", m.missing_fields, kafka::Since{0}, kafka::Tagged{566});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

@@ -174,6 +174,16 @@ def test_a_planted_secret_stays_in_its_domain(crossing, workspace):
     assert places_with(HASH_KEY) == {"hash.key", "hosts/mirror-site/pki/site/site.hash-key"}
 
 
+def test_a_misspelled_field_is_reported_until_a_record_has_it(crossing):
+    crossing.produce(("KR", 1))
+    crossing.apply(RULE | {"hash": ["emial"]})
+    crossing.wait_status("warning", "has the field emial")
+    crossing.wait_verified(1)
+    assert [json.loads(one.value()) for one in crossing.arrived()] == [{"id": 1}]
+    crossing.produce(("KR", b'{"id": 2, "emial": "optional"}'))
+    wait_for("the warning ends", lambda: "has the field" not in crossing.sealane("link", "status")[1], 60, pause=0.3)
+
+
 def test_rules_are_added_and_removed_later(crossing):
     crossing.produce(("KR", 1), ("EU", 2))
     crossing.apply(None)

@@ -3,9 +3,9 @@
 // compared with the target's. It needs the hash key of the source's domain.
 
 #include "common/kafka/records/link_note.hpp"
+#include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
 #include "topology/verify/compare_replica.hpp"
-#include "topology/verify/field_survey.hpp"
 
 namespace sealane::topology {
 
@@ -30,7 +30,7 @@ class RuleComparison {
     [[nodiscard]] Status prepare(
         ComparedSides& sides, PartitionVerdict& verdict, bool has_begun, bool by_contents
     );
-    [[nodiscard]] const FieldSurvey& fields() const { return fields_; }
+    [[nodiscard]] const masking::FieldSurvey& fields() const { return fields_; }
 
  private:
     struct Tally;
@@ -44,7 +44,7 @@ class RuleComparison {
     const Link& link_;
     masking::LinkTransforms transforms_;
     std::map<std::string, kafka::LinkRules> noted_;
-    FieldSurvey fields_;
+    masking::FieldSurvey fields_;
 };
 
 }  // namespace sealane::topology

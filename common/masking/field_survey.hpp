@@ -1,20 +1,21 @@
 #pragma once
-// FieldSurvey: finds the fields that record rules hash or test, and that no record has. A rule with
-// a misspelled field compares as equal, although the real field may cross unchanged.
+// FieldSurvey: finds the fields that record rules hash or test, and that no record has. Such a
+// field may be optional, or misspelled, in which case the real one may cross unchanged.
 
 #include "common/masking/link_transforms.hpp"
 
 #include <set>
 
-namespace sealane::topology {
+namespace sealane::masking {
 
 class FieldSurvey {
  public:
-    FieldSurvey(runtime::World& world, masking::LinkTransforms::Settings settings);
+    FieldSurvey(runtime::World& world, LinkTransforms::Settings settings);
 
     // Takes a data batch as the source has it.
     [[nodiscard]] runtime::Task<Status> add(std::string topic, kafka::RecordBatch batch);
     [[nodiscard]] std::set<std::string> missing_fields() const;
+    void stop() { filters_->stop(); }
 
  private:
     struct Field {
@@ -25,7 +26,7 @@ class FieldSurvey {
     };
     std::vector<Field> fields_;
     // For each field, a filter that passes the records with it. Its topic is the field's index.
-    std::optional<masking::LinkTransforms> filters_;
+    std::optional<LinkTransforms> filters_;
 };
 
-}  // namespace sealane::topology
+}  // namespace sealane::masking

@@ -1,10 +1,10 @@
-#include "topology/verify/field_survey.hpp"
+#include "common/masking/field_survey.hpp"
 
 #include <utility>
 
-namespace sealane::topology {
+namespace sealane::masking {
 
-FieldSurvey::FieldSurvey(runtime::World& world, masking::LinkTransforms::Settings settings) {
+FieldSurvey::FieldSurvey(runtime::World& world, LinkTransforms::Settings settings) {
     constexpr auto kField = config::RecordCondition::Part::kField;
     for (const config::RecordRule& rule : std::exchange(settings.rules, {})) {
         std::vector<std::string> paths = rule.hash;
@@ -26,10 +26,9 @@ runtime::Task<Status> FieldSurvey::add(std::string topic, kafka::RecordBatch bat
     for (std::size_t i = 0; i < fields_.size(); ++i) {
         Field& field = fields_[i];
         if (field.state == kFound || !field.rule.selects(topic)) continue;
-        field.state = kMissing;
         SEALANE_CO_TRY(const auto* const filter, filters_->of(std::to_string(i)));
         SEALANE_CO_TRY(const auto found, co_await filters_->apply(*filter, batch, Offset(0)));
-        if (!found.records.empty()) field.state = kFound;
+        if (field.state != kFound) field.state = found.records.empty() ? kMissing : kFound;
     }
     co_return Status{};
 }
@@ -41,4 +40,4 @@ std::set<std::string> FieldSurvey::missing_fields() const {
     return paths;
 }
 
-}  // namespace sealane::topology
+}  // namespace sealane::masking
