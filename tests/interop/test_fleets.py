@@ -202,3 +202,9 @@ def test_plan_names_the_effects_of_changed_record_rules(reader):
     output = plan(headers=["region"])
     assert "Replication stops until" in output and "WITHOUT" not in output, output
     assert "'sales' cross WITHOUT record rules from now on: ship->hub" in plan(topics=["sales.*"])
+
+    assert "old certificates" not in output
+    only_hub = {key: file[key][:1] for key in ("domains", "clusters")}
+    reader.write("topology.yaml", yaml.safe_dump(file | only_hub | {"mirrors": [], "crossings": [], "links": []}))
+    output = reader.terminal.type("sealane topology plan")[1]
+    assert "adding domain ship again would admit its old certificates" in output, output

@@ -86,8 +86,10 @@ Task<Result<TopicOrigins>> await_completeness(
             origins = co_await read(OriginDetail::kAll);
             if (is_over || (origins && origins->complete_until_ms() >= time.ms)) co_return origins;
         }
-        const std::string state = origins ? "waiting for " + late_sites_text(*origins, time)
-                                          : "retrying: " + origins.error().to_string();
+        const std::string state = origins
+                                      ? "waiting for " + late_sites_text(*origins, time) +
+                                            "; to leave out a lost site or region, pass --skip=NAME"
+                                      : "retrying: " + origins.error().to_string();
         if (std::exchange(shown, state) != state && !context.invocation.enabled("quiet"))
             note(state);
         co_await context.world.sleep(kOriginsPollEvery);

@@ -292,6 +292,20 @@ Task<void> check_departed_links(runtime::World& world, DeploymentPlan& planned) 
     co_await pool.stop();
 }
 
+// It reads the applied revision, because the departed sites omit remote ones.
+void warn_of_kept_authorities(DeploymentPlan& planned) {
+    std::set<std::string> folders{""};
+    for (const AppliedSite& site : planned.hosts.file.sites) folders.insert(site.secrets);
+    for (const AppliedSite& site : planned.hosts.copies.newest.sites)
+        if (planned.topology.find_domain(site.domain) == nullptr &&
+            folders.insert(site.secrets).second)
+            planned.pairs.warnings.push_back(
+                "adding domain " + site.domain +
+                " again would admit its old certificates; to prevent that, move " + site.secrets +
+                " away once the site is retired"
+            );
+}
+
 // The links of a replaced site stay, but what they have not shipped remains on the old disks.
 Task<void> read_replaced_sources(runtime::World& world, DeploymentPlan& planned) {
     AppliedTopology old = planned.hosts.copies.newest;
@@ -388,6 +402,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await read_cluster_states(context.world, planned);
     co_await read_departures(context.world, planned, sites);
     co_await check_departed_links(context.world, planned);
+    warn_of_kept_authorities(planned);
     co_await check_dropped_disks(context.world, planned);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
