@@ -98,7 +98,9 @@ const std::vector<TopicPartition>& Housekeeping::under_replicated() {
 
 // Failures are left to run_once() to log, which does not repeat them every second.
 Task<void> Housekeeping::free_space() {
-    const auto is_full = [](LogDirectory* directory) { return directory->fullness().is_full; };
+    const auto is_full = [](LogDirectory* directory) {
+        return directory->fullness().is_full.load();
+    };
     const bool full = std::ranges::any_of(partitions_.store().online(), is_full);
     std::vector<PartitionPtr> urgent;
     if (full) {

@@ -197,7 +197,7 @@ Task<Status> LogDirectory::close() {
 
 void LogDirectory::take_offline(Error cause) {
     inner_->offline_cause = std::move(cause);
-    fullness_ = {};
+    fullness_.is_full = fullness_.is_reserve_used_up = false;
 }
 
 void LogDirectory::bring_online() {
@@ -214,7 +214,7 @@ void LogDirectory::reset(LogDirectoryConfig config) {
     inner_ = std::make_unique<Inner>(old.world, std::move(config), old.caches);
     inner_->current_high_watermarks = std::move(old.current_high_watermarks);
     if (path() != old.config.path || inner_->config.last_id.is_zero()) upkeep_->start_over(path());
-    fullness_ = {};
+    fullness_.is_full = fullness_.is_reserve_used_up = false;
 }
 
 const std::optional<Error>& LogDirectory::offline_cause() const {

@@ -15,7 +15,7 @@ class ChangeFeed {
     explicit ChangeFeed(runtime::World& world)
         : world_(world),
           count_(world.shard_count()),
-          shards_(std::make_shared<OfShard[]>(count_)) {}
+          shards_(std::make_unique<OfShard[]>(count_)) {}
 
     [[nodiscard]] std::uint64_t changes() const { return changes_; }
 

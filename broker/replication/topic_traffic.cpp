@@ -24,7 +24,9 @@ void TopicTraffic::collect(runtime::MetricSink& sink) const {
         };
         counter("sealane_topic_records_in_total", "Written here.", sum.traffic.records_in);
         counter("sealane_topic_bytes_in_total", "Written here.", sum.traffic.bytes_in);
-        counter("sealane_topic_bytes_out_total", "Read by consumers.", sum.traffic.bytes_out);
+        counter(
+            "sealane_topic_bytes_out_total", "Read by consumers.", sum.traffic.bytes_out.load()
+        );
         sink.gauge("sealane_topic_bytes", "On disk.", static_cast<double>(sum.bytes), {label});
     }
 }

@@ -27,7 +27,9 @@ Task<void> on_spare_shard(World& world, std::size_t bytes, std::function<void()>
     const ShardId count = world.shard_count();
     if (count == 1 || bytes < kSmallestWork) co_return work();
     const auto distance = static_cast<ShardId>(1 + world.rng().below(count - 1));
-    co_await on_shard(world, (local_shard() + distance) % count, [&work]() -> Task<void> {
+    co_await on_shard(world, (local_shard() + distance) % count, [&]() -> Task<void> {
+        // The caller's thread may have come along. The next turn is on the shard's own.
+        co_await world.waits().give_way();
         co_return work();
     });
 }

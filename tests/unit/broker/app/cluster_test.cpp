@@ -168,11 +168,12 @@ TEST_P(StalledDisk, WritesResumeWithinFifteenSecondsAndTheBrokerReturns) {
 INSTANTIATE_TEST_SUITE_P(EachNode, StalledDisk, testing::Values(0U, 1U, 2U));
 
 TEST_F(ClusterTest, AHungReadCountsAsAStalledDisk) {
-    DiskTimer timer;
+    runtime::Locked<DiskTimer> shared;
+    const DiskTimer& timer = shared.while_paused();
     run([&]() -> Task<void> {
         EXPECT_TRUE(co_await client_world_.files().make_directories("/data"));
         auto opened = co_await client_world_.files().open("/data/log", runtime::OpenMode::kCreate);
-        const auto file = timed_file(client_world_, timer, std::move(opened).value());
+        const auto file = timed_file(client_world_, shared, std::move(opened).value());
         client_disk_.faults.latency = 7s;
         EXPECT_TRUE(co_await file->read_at(0, 1));
     });
