@@ -19,7 +19,7 @@ constexpr Duration kShortestShare = 2s;
 
 bool kernel_has_ipv6() {
     const int fd = ::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0) return errno != EAFNOSUPPORT;
+    if (fd < 0) return last_errno() != EAFNOSUPPORT;
     ::close(fd);
     return true;
 }
@@ -90,17 +90,17 @@ Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_one(
 ) {
     const std::string what = "connect to " + name;
     const int fd = ::socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (fd < 0) co_return fail(socket_error(errno, what));
+    if (fd < 0) co_return fail(socket_error(last_errno(), what));
     auto descriptor = std::make_shared<Descriptor>(waits_, fd);
     if (!descriptor->is_open()) co_return fail(socket_error(ENOMEM, what));
-    int failure = ::connect(fd, address.get(), address.size()) == 0 ? 0 : errno;
+    int failure = ::connect(fd, address.get(), address.size()) == 0 ? 0 : last_errno();
     if (failure == EINPROGRESS) {
         if (co_await descriptor->wait(Way::kWrite, deadline) == Outcome::kExpired) {
             descriptor->abandon();
             co_return fail(deadline_error(what));
         }
         socklen_t size = sizeof failure;
-        if (::getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0) failure = errno;
+        if (::getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0) failure = last_errno();
     }
     if (failure != 0) {
         descriptor->abandon();

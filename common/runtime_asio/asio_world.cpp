@@ -88,13 +88,16 @@ struct AsioWorld::Parts {
               has_separate_pools(options) ? FilePools{reads, syncs, urgent_syncs, pool}
                                           : FilePools{pool, pool, pool, pool}
           ) {
-        while (rngs.size() < shards.count()) rngs.emplace_back(random_seed());
+        while (rngs.size() < shards.count()) rngs.push_back({Rng(random_seed())});
     }
 
     runtime::LogSink& sink;
     ThreadShards shards;
     runtime::WaitQueue& waits = shards.waits(runtime::kEveryShard);
-    std::vector<Rng> rngs;  // one for each shard
+    struct alignas(64) ShardRng {
+        Rng rng;
+    };
+    std::vector<ShardRng> rngs;
     BlockingPool pool;
     BlockingPool resolver;
     BlockingPool handshakes;
@@ -167,7 +170,7 @@ WallTime AsioWorld::wall() const {
 }
 
 Rng& AsioWorld::rng() {
-    return parts_->rngs[runtime::local_shard()];
+    return parts_->rngs[runtime::local_shard()].rng;
 }
 
 Uuid AsioWorld::random_uuid() {

@@ -39,7 +39,9 @@ void Descriptor::arm(Way way, runtime::WaitQueue::WaitId waiter) {
 }
 
 runtime::Task<Outcome> Descriptor::wait(Way way, Instant deadline) {
-    if (is_open() && shard_ != runtime::local_shard()) follow_caller();
+    // A waiter on kEveryShard leaves the socket where it is. Otherwise it and a waiter for the
+    // other direction would take it from each other without end.
+    if (is_open() && !runtime::holds_shard(shard_)) follow_caller();
     if (!is_open()) co_return Outcome::kStopped;
     const auto self = shared_from_this();
     const Outcome outcome = co_await waits_.wait(deadline, [this, way](auto id) { arm(way, id); });

@@ -97,6 +97,10 @@ std::string whose(const std::string& path) {
 
 }  // namespace
 
+int last_errno() {
+    return errno;
+}
+
 Error socket_error(int error_number, std::string_view what) {
     return make(socket_code(error_number), error_number, what);
 }

@@ -9,6 +9,10 @@
 
 namespace sealane::asio_runtime {
 
+// errno, for coroutines and for what is inlined into them. The compiler may keep errno's address
+// across a suspension, after which the task may run on another thread.
+[[nodiscard, gnu::noinline]] int last_errno();
+
 // `what` is an action with its object: "connect to 10.0.0.1:9092", "write /data/x/0.log".
 [[nodiscard]] Error socket_error(int error_number, std::string_view what);
 [[nodiscard]] Error file_error(int error_number, std::string_view what);

@@ -61,8 +61,8 @@ void read_on(int fd, std::uint64_t at, MutableByteView into, int flags, ReadStat
         } else if (count == 0) {
             state.at_end = true;
             return;
-        } else if (errno != EINTR) {
-            state.error_number = errno;
+        } else if (last_errno() != EINTR) {
+            state.error_number = last_errno();
             return;
         }
     }
@@ -83,8 +83,8 @@ int write_all(int fd, std::uint64_t at, const BufferChain& bytes) {
             static_cast<int>(std::min(left.size(), kPartsPerCall)),
             static_cast<off_t>(at)
         );
-        if (count < 0 && errno == EINTR) continue;
-        if (count < 0) return errno;
+        if (count < 0 && last_errno() == EINTR) continue;
+        if (count < 0) return last_errno();
         if (count == 0) return EIO;
         at += static_cast<std::uint64_t>(count);
         auto done = static_cast<std::size_t>(count);
@@ -112,7 +112,7 @@ OpenFile::~OpenFile() {
 
 Result<std::shared_ptr<OpenFile>> open_file(const std::string& path, runtime::OpenMode mode) {
     const int fd = ::open(path.c_str(), flags_of(mode) | O_CLOEXEC, kFileMode);
-    if (fd < 0) return fail(path_error(errno, "open", path));
+    if (fd < 0) return fail(path_error(last_errno(), "open", path));
     return std::make_shared<OpenFile>(fd, path);
 }
 
@@ -173,13 +173,14 @@ Task<Status> LinuxFile::sync() {
 Task<Status> LinuxFile::truncate(std::uint64_t size) {
     co_return co_await pools_.other.run([file = file_, size] {
         const int failed = ::ftruncate(file->fd, static_cast<off_t>(size));
-        return status_of(failed == 0 ? 0 : errno, "truncate ", file->path);
+        return status_of(failed == 0 ? 0 : last_errno(), "truncate ", file->path);
     });
 }
 
 Result<std::uint64_t> LinuxFile::size() const {
     struct stat status{};
-    if (::fstat(file_->fd, &status) != 0) return fail(file_error(errno, "stat " + file_->path));
+    if (::fstat(file_->fd, &status) != 0)
+        return fail(file_error(last_errno(), "stat " + file_->path));
     return static_cast<std::uint64_t>(status.st_size);
 }
 
@@ -210,7 +211,8 @@ runtime::FileStamp LinuxFile::stamp() const {
 
 Result<WallTime> LinuxFile::modified() const {
     struct stat status{};
-    if (::fstat(file_->fd, &status) != 0) return fail(file_error(errno, "stat " + file_->path));
+    if (::fstat(file_->fd, &status) != 0)
+        return fail(file_error(last_errno(), "stat " + file_->path));
     return WallTime{status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000};
 }
 
@@ -221,7 +223,7 @@ Status LinuxFile::set_modified(WallTime at) {
         timespec{0, UTIME_OMIT}, timespec{(at.ms - part) / 1000, part * 1'000'000}
     };
     const int failed = ::futimens(file_->fd, times.data());
-    return status_of(failed == 0 ? 0 : errno, "set the time of ", file_->path);
+    return status_of(failed == 0 ? 0 : last_errno(), "set the time of ", file_->path);
 }
 
 }  // namespace sealane::asio_runtime

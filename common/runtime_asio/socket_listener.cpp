@@ -38,7 +38,7 @@ bool is_stale_socket(const std::string& path, const SocketAddress& address) {
     if (::lstat(path.c_str(), &status) != 0 || !S_ISSOCK(status.st_mode)) return false;
     const NewSocket probe(AF_UNIX);
     return probe.get() >= 0 && ::connect(probe.get(), address.get(), address.size()) != 0 &&
-           errno == ECONNREFUSED;
+           last_errno() == ECONNREFUSED;
 }
 
 bool is_transient(int error_number) {
@@ -61,7 +61,7 @@ bool is_transient(int error_number) {
 Result<int> open_tcp_listener(const SocketAddress& at, const std::string& name) {
     const std::string what = "listen on " + name;
     NewSocket socket(at.family());
-    if (socket.get() < 0) return fail(socket_error(errno, what));
+    if (socket.get() < 0) return fail(socket_error(last_errno(), what));
     const int on = 1;
     const int off = 0;
     (void)::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
@@ -69,11 +69,11 @@ Result<int> open_tcp_listener(const SocketAddress& at, const std::string& name) 
         (void)::setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
     if (::bind(socket.get(), at.get(), at.size()) != 0) {
         // Not the connection-refused of a client: the configuration names a foreign address.
-        if (errno == EADDRNOTAVAIL)
+        if (last_errno() == EADDRNOTAVAIL)
             return fail(ErrorCode::kBadConfig, what + ": this machine has no such address");
-        return fail(socket_error(errno, what));
+        return fail(socket_error(last_errno(), what));
     }
-    if (::listen(socket.get(), kBacklog) != 0) return fail(socket_error(errno, what));
+    if (::listen(socket.get(), kBacklog) != 0) return fail(socket_error(last_errno(), what));
     return socket.release();
 }
 
@@ -81,21 +81,21 @@ Result<int> open_unix_listener(const std::string& path) {
     const std::string what = "listen on unix:" + path;
     SEALANE_TRY(const SocketAddress address, SocketAddress::unix_path(path));
     NewSocket socket(AF_UNIX);
-    if (socket.get() < 0) return fail(socket_error(errno, what));
+    if (socket.get() < 0) return fail(socket_error(last_errno(), what));
     // The file is born with at most this mode, so that it is never open wider than meant.
     (void)::fchmod(socket.get(), kSocketFileMode);
     int failed = ::bind(socket.get(), address.get(), address.size());
-    if (failed != 0 && errno == EADDRINUSE && is_stale_socket(path, address)) {
+    if (failed != 0 && last_errno() == EADDRINUSE && is_stale_socket(path, address)) {
         (void)::unlink(path.c_str());
         failed = ::bind(socket.get(), address.get(), address.size());
     }
     if (failed != 0) {
-        if (errno == ENOENT)
+        if (last_errno() == ENOENT)
             return fail(ErrorCode::kBadConfig, what + ": the directory does not exist");
-        return fail(socket_error(errno, what));
+        return fail(socket_error(last_errno(), what));
     }
     (void)::chmod(path.c_str(), kSocketFileMode);
-    if (::listen(socket.get(), kBacklog) != 0) return fail(socket_error(errno, what));
+    if (::listen(socket.get(), kBacklog) != 0) return fail(socket_error(last_errno(), what));
     return socket.release();
 }
 
@@ -135,7 +135,7 @@ runtime::Task<Result<std::unique_ptr<SocketStream>>> SocketListener::accept() {
             tune_connected(fd);
             co_return std::make_unique<SocketStream>(waits_, fd, peer_of(fd));
         }
-        const int error_number = errno;
+        const int error_number = last_errno();
         if (is_transient(error_number)) continue;
         if (error_number == EAGAIN) {
             (void)co_await descriptor_->wait(Way::kRead, Instant::never());

@@ -74,8 +74,8 @@ Sent send_all(int fd, std::span<iovec> parts, int flags) {
         const ssize_t count = send_parts(fd, parts, flags);
         if (count >= 0) {
             parts = advance(parts, static_cast<std::size_t>(count));
-        } else if (errno != EINTR) {
-            return {parts, errno};
+        } else if (last_errno() != EINTR) {
+            return {parts, last_errno()};
         }
     }
     return {};
@@ -93,8 +93,8 @@ SentFile send_file(int to, int from, off_t at, std::size_t left) {
         if (count == 0) return {at, left, ESPIPE};  // the file has become shorter
         if (count > 0) {
             left -= static_cast<std::size_t>(count);
-        } else if (errno != EINTR) {
-            return {at, left, errno};
+        } else if (last_errno() != EINTR) {
+            return {at, left, last_errno()};
         }
     }
     return {};
@@ -166,8 +166,9 @@ Result<std::size_t> SocketStream::read_now(MutableByteView into) {
         }
         if (count == 0)
             return fail(ErrorCode::kEndOfStream, peer_.address + " closed the connection");
-        if (errno == EAGAIN) return 0;
-        if (errno != EINTR) return fail(socket_error(errno, "read from " + peer_.address));
+        if (last_errno() == EAGAIN) return 0;
+        if (last_errno() != EINTR)
+            return fail(socket_error(last_errno(), "read from " + peer_.address));
     }
     return fail(Error::stopped());
 }

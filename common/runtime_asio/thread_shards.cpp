@@ -92,6 +92,11 @@ struct alignas(64) ThreadShards::Shard {
     [[nodiscard]] bool end_turn() {
         const std::lock_guard guard(mutex);
         is_running = false;
+        // A halted shard keeps its messages.
+        inbox.insert(
+            inbox.begin(), std::move_iterator(taken.begin()), std::move_iterator(taken.end())
+        );
+        taken.clear();
         return !inbox.empty() || has_ready_tasks;
     }
 
@@ -143,10 +148,20 @@ void ThreadShards::run() {
     Worker& first = *workers_.front();
     SEALANE_ASSERT(::pthread_getcpuclockid(::pthread_self(), &first.clock) == 0);
     first.loop.restart();
+    set_halted(false);
+    for (const auto& shard : shards_) wake(*shard);
     serve(first);
+    set_halted(true);
+}
+
+void ThreadShards::set_halted(bool is_halted) {
+    SEALANE_ASSERT(::pthread_rwlock_wrlock(&gate_) == 0);
+    is_halted_ = is_halted;
+    SEALANE_ASSERT(::pthread_rwlock_unlock(&gate_) == 0);
 }
 
 void ThreadShards::leave() {
+    is_halted_ = true;
     workers_.front()->loop.stop();
 }
 
@@ -169,7 +184,11 @@ void ThreadShards::drop_tasks() {
     stop_threads();
     is_dropping_ = true;
     for (const auto& shard : shards_) {
-        shard->inbox.clear();
+        {
+            const std::lock_guard guard(shard->mutex);  // an HTTP client's thread may still send
+            shard->taken.swap(shard->inbox);
+        }
+        shard->taken.clear();
         shard->waits.drop_all();
     }
     // The tasks that one loop destroys close sockets of the others, which leaves handlers there.
@@ -194,18 +213,26 @@ runtime::WaitQueue& ThreadShards::waits(ShardId shard) {
     return at(shard).waits;
 }
 
+// The main task runs on kEveryShard, and must end on the thread that called run().
+bool ThreadShards::may_run(const Worker& worker, const Shard& shard) const {
+    return &shard.worker == &worker ||
+           (threads_ == ShardThreads::kAnyThread && shard.id != runtime::kEveryShard);
+}
+
 void ThreadShards::send(ShardId to, runtime::WaitQueue::Message message) {
-    if (is_dropping_) return;
     Shard& shard = at(to);
     Worker* const worker = this_worker();
     const bool is_in_slice = worker != nullptr && !worker->due.empty();
     {
         const std::lock_guard guard(shard.mutex);
+        if (is_dropping_) return;
         shard.inbox.push_back(std::move(message));
         // The sender of the first message sees to it that the shard runs.
         if (shard.is_running || (is_in_slice && shard.inbox.size() > 1)) return;
+        // The lock keeps drop_tasks() from shutting the loop down meanwhile.
+        if (worker == nullptr) return wake(shard);
     }
-    if (worker == nullptr) {
+    if (!may_run(*worker, shard)) {
         wake(shard);
     } else if (is_in_slice) {
         worker->due.push_back(&shard);
@@ -238,10 +265,7 @@ void ThreadShards::run_slice(Worker& worker, Shard& first) {
     // The list grows as the turns send messages.
     for (std::size_t i = 0; i < worker.due.size(); ++i) {
         Shard& shard = *worker.due[i];
-        // The main task runs on kEveryShard, which must stand still once run() has returned.
-        const bool may_move =
-            threads_ == ShardThreads::kAnyThread && shard.id != runtime::kEveryShard;
-        if ((may_move || &shard.worker == &worker) && (i == 0 || !is_turn_over())) {
+        if (i == 0 || !is_turn_over()) {
             run_turn(shard);
         } else {
             wake(shard);
@@ -259,7 +283,7 @@ void ThreadShards::run_turn(Shard& shard) {
         // The wait must not use up the slice, or each turn would run only one task.
         if (current_worker->due.size() == 1) current_worker->slice_end = steady_now() + kTimeSlice;
     }
-    {
+    if (!is_halted_) {
         const runtime::ShardScope scope(shard.id);
         for (runtime::WaitQueue::Message& message : shard.taken) message();
         shard.taken.clear();
@@ -267,7 +291,7 @@ void ThreadShards::run_turn(Shard& shard) {
     }
     if (pauses) paused_ += steady_now() - began;
     SEALANE_ASSERT(::pthread_rwlock_unlock(&gate_) == 0);
-    if (shard.end_turn()) wake(shard);
+    if (shard.end_turn() && !is_halted_) wake(shard);
 }
 
 Duration ThreadShards::cpu_time(ShardId shard) const {

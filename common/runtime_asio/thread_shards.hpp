@@ -30,7 +30,8 @@ class ThreadShards final : public runtime::Shards {
     ThreadShards(const ThreadShards&) = delete;
     ThreadShards& operator=(const ThreadShards&) = delete;
 
-    // Lends the calling thread to the first shard and to kEveryShard, until leave().
+    // Lends the calling thread to the first shard and to kEveryShard, until leave(). Outside of
+    // this call no shard runs, because its tasks may refer to variables that are gone.
     void run();
     void leave();
     // The event loop of the calling thread.
@@ -54,6 +55,9 @@ class ThreadShards final : public runtime::Shards {
     [[nodiscard]] Shard& at(ShardId shard);
     // Null on a thread of a pool, or of another World.
     [[nodiscard]] Worker* this_worker() const;
+    [[nodiscard]] bool may_run(const Worker& worker, const Shard& shard) const;
+    // Waits for the turns that are under way.
+    void set_halted(bool is_halted);
     void serve(Worker& worker);
     void wake(Shard& shard);
     void run_slice(Worker& worker, Shard& first);
@@ -65,7 +69,8 @@ class ThreadShards final : public runtime::Shards {
     ShardThreads threads_;
     std::vector<std::unique_ptr<Worker>> workers_;
     std::vector<std::unique_ptr<Shard>> shards_;  // the last one is kEveryShard
-    bool is_dropping_ = false;
+    std::atomic<bool> is_halted_ = true;
+    std::atomic<bool> is_dropping_ = false;
     Duration paused_{};
     // Shards hold it as readers for a turn, and kEveryShard as the writer, which must not starve.
     alignas(64) pthread_rwlock_t gate_ = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;

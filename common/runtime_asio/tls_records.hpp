@@ -13,18 +13,17 @@ inline constexpr std::size_t kTlsRecordSize = 16 << 10;
 
 class RecordPieces {
  public:
-    // Both must outlive this; `staging` has kTlsRecordSize bytes.
-    RecordPieces(const BufferChain& chain, MutableByteView staging)
-        : slices_(chain.slices()), staging_(staging) {
-        SEALANE_ASSERT(staging.size() == kTlsRecordSize);
-    }
+    // The chain must outlive this.
+    explicit RecordPieces(const BufferChain& chain) : slices_(chain.slices()) {}
     [[nodiscard]] bool at_end() const { return index_ == slices_.size(); }
     // The next piece, of at most `limit` bytes (a multiple of the record size). Valid until the
-    // next call. Not at the end.
-    [[nodiscard]] ByteView next(std::size_t limit) {
+    // next call. Not at the end. `staging` has kTlsRecordSize bytes and is not kept, because it
+    // belongs to a thread.
+    [[nodiscard]] ByteView next(std::size_t limit, MutableByteView staging) {
+        SEALANE_ASSERT(staging.size() == kTlsRecordSize);
         const ByteView rest = slices_[index_].view().subspan(offset_);
         const bool is_last = index_ + 1 == slices_.size();
-        if (!is_last && rest.size() < kTlsRecordSize) return gather();
+        if (!is_last && rest.size() < kTlsRecordSize) return gather(staging);
         const std::size_t whole =
             is_last ? rest.size() : rest.size() - rest.size() % kTlsRecordSize;
         const ByteView piece = rest.first(std::min(whole, limit));
@@ -33,16 +32,16 @@ class RecordPieces {
     }
 
  private:
-    ByteView gather() {
+    ByteView gather(MutableByteView staging) {
         std::size_t filled = 0;
-        while (filled < staging_.size() && !at_end()) {
+        while (filled < staging.size() && !at_end()) {
             const ByteView rest = slices_[index_].view().subspan(offset_);
-            const std::size_t count = std::min(rest.size(), staging_.size() - filled);
-            std::memcpy(staging_.data() + filled, rest.data(), count);
+            const std::size_t count = std::min(rest.size(), staging.size() - filled);
+            std::memcpy(staging.data() + filled, rest.data(), count);
             filled += count;
             skip(count);
         }
-        return staging_.first(filled);
+        return staging.first(filled);
     }
     void skip(std::size_t count) {
         offset_ += count;
@@ -52,7 +51,6 @@ class RecordPieces {
     }
 
     const std::vector<BufferSlice>& slices_;
-    MutableByteView staging_;
     std::size_t index_ = 0;
     std::size_t offset_ = 0;
 };

@@ -215,7 +215,7 @@ Task<Status> TlsStream::write(BufferChain bytes, Instant deadline) {
 }
 
 Task<Status> TlsStream::write_slices(BufferChain bytes, Instant deadline) {
-    RecordPieces pieces(bytes, scratch().staging().first(kTlsRecordSize));
+    RecordPieces pieces(bytes);
     while (!pieces.at_end()) {
         if (!plain_->is_open()) co_return fail(Error::stopped());
         SEALANE_CO_CHECK(encrypt_batch(pieces));
@@ -258,7 +258,7 @@ Result<std::size_t> TlsStream::encrypt_stretch(const StoredBytes& bytes, std::si
 Status TlsStream::encrypt_batch(RecordPieces& pieces) {
     if (!session_->has_output()) (void)session_->take_output(scratch().take());
     for (std::size_t left = kBatchSize; left > 0 && !pieces.at_end();) {
-        const ByteView piece = pieces.next(left);
+        const ByteView piece = pieces.next(left, scratch().staging().first(kTlsRecordSize));
         if (session_->write(piece) != Step::kDone) return fail(*session_->error());
         // Only gathered pieces and the last one are not whole records.
         left -= std::min(left, std::max(piece.size(), kTlsRecordSize));

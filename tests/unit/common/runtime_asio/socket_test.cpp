@@ -22,12 +22,23 @@ struct Pair {
     std::unique_ptr<Stream> server;
 };
 
-// With one shard, and with streams that go to and fro between three.
-class Sockets : public WorldTest, public testing::WithParamInterface<std::uint32_t> {
+// The tests run on the last shard, with sockets that were opened on the first.
+class Sockets : public WorldTest,
+                public testing::WithParamInterface<std::pair<std::uint32_t, bool>> {
  protected:
-    Sockets() : WorldTest({.shards = GetParam(), .restless = true}) {}
+    Sockets() : WorldTest({.shards = GetParam().first, .hands_over_all = GetParam().second}) {}
+
+    void run(const std::function<Task<void>()>& body) {
+        WorldTest::run([&] { return runtime::on_shard(world_, world_.shard_count() - 1, body); });
+    }
 
     Task<Pair> connected(Endpoint at) {
+        co_return co_await runtime::on_shard(world_, runtime::kFirstShard, [&] {
+            return connected_here(at);
+        });
+    }
+
+    Task<Pair> connected_here(Endpoint at) {
         Pair pair;
         auto listener = co_await world_.network().listen(at, std::nullopt);
         EXPECT_TRUE(listener) << listener.error().to_string();
@@ -40,8 +51,7 @@ class Sockets : public WorldTest, public testing::WithParamInterface<std::uint32
         EXPECT_TRUE(server) << server.error().to_string();
         pair.server = *std::move(server);
         EXPECT_TRUE(co_await world_.network().handshake(*pair.server, soon()));
-        // Streams move while they are used.
-        for (int i = 0; i < 20; ++i) co_await expect_echo(pair);
+        co_await expect_echo(pair);
         co_return pair;
     }
 
@@ -63,7 +73,11 @@ class Sockets : public WorldTest, public testing::WithParamInterface<std::uint32
     Endpoint unix_socket() const { return {.host = {}, .port = 0, .unix_path = path("socket")}; }
 };
 
-INSTANTIATE_TEST_SUITE_P(Shards, Sockets, testing::Values(1U, 3U));
+INSTANTIATE_TEST_SUITE_P(
+    Shards,
+    Sockets,
+    testing::Values(std::pair(1U, false), std::pair(3U, false), std::pair(3U, true))
+);
 
 TEST_P(Sockets, EchoOverTcp) {
     run([this]() -> Task<void> {
@@ -291,6 +305,29 @@ TEST_P(Sockets, ManySlicesArriveInOrder) {
         );
         EXPECT_EQ(got, expected);
         co_await group.join();
+    });
+}
+
+TEST_P(Sockets, APendingWriteSurvivesWhenTheReaderChangesShards) {
+    WorldTest::run([this]() -> Task<void> {
+        Pair pair = co_await connected(unix_socket());
+        const std::string sent(4 << 20, 'x');
+        runtime::TaskGroup writer(world_);
+        writer.spawn([&]() -> Task<void> {
+            EXPECT_TRUE(co_await pair.client->write(BufferSlice::copy_of(sent), soon()));
+        });
+        std::string got(sent.size(), ' ');
+        const auto into = std::as_writable_bytes(std::span(got));
+        for (runtime::ShardId turn = 0; turn < 6; ++turn) {
+            const auto read = co_await runtime::on_shard(world_, turn % world_.shard_count(), [&] {
+                return pair.client->read_some(into, world_.now() + 2ms);
+            });
+            EXPECT_EQ(read.error().code(), ErrorCode::kDeadlineExceeded);
+        }
+        EXPECT_EQ(writer.running(), 1U);
+        EXPECT_TRUE(co_await read_exactly(*pair.server, into, soon()));
+        EXPECT_TRUE(got == sent);
+        co_await writer.join();
     });
 }
 

@@ -51,7 +51,7 @@ class ThreadLimit {
     rlimit usual_limit_{};
 };
 
-// Three shards need 2 helpers, 21 threads for files, 3 for names and 4 for TLS. Each fails in turn.
+// Three shards need 2 more threads, 21 for files, 3 for names and 4 for TLS. Each fails in turn.
 TEST_F(WorldTest, StartsWithFewerThreadsOrSaysHowManyItNeeds) {
 #if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
     GTEST_SKIP() << "a sanitizer does not run under a limit on the address space";
@@ -64,7 +64,7 @@ TEST_F(WorldTest, StartsWithFewerThreadsOrSaysHowManyItNeeds) {
             EXPECT_TRUE(world.error().detail().contains("needs at least 6"));
             continue;
         }
-        EXPECT_EQ((*world)->shards().loops().count(), threads == 30 ? 3U : 1U) << threads;
+        EXPECT_EQ((*world)->shards().count(), threads == 30 ? 3U : 1U) << threads;
         const int code = (*world)->run([&world](StopSignal&) -> runtime::Task<int> {
             const auto free = co_await (*world)->files().free_bytes("/");
             co_return free ? 0 : 1;

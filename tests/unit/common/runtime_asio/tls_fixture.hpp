@@ -129,11 +129,12 @@ class Tls : public WorldTest {
         auto client = co_await world_.network().connect(listener->local(), seoul("client"), soon());
         EXPECT_TRUE(client);
         co_await accepting.join();
+        const std::string shard = std::to_string(runtime::this_shard());
         runtime::TaskGroup back(world_);
         back.spawn([&]() -> Task<void> {
-            co_await expect_stretches(world_, path("back"), **client, *server);
+            co_await expect_stretches(world_, path("back" + shard), **client, *server);
         });
-        co_await expect_stretches(world_, path("stored"), *server, **client);
+        co_await expect_stretches(world_, path("stored" + shard), *server, **client);
         co_await back.join();
     }
     static void expect_refusal(const Status& status, const std::vector<std::string>& words) {

@@ -24,18 +24,19 @@ TEST_F(Tls, MutualTlsNamesThePrincipal) {
     });
 }
 
-class RestlessTls : public Tls {
+class ShardedTls : public Tls, public testing::WithParamInterface<bool> {
  protected:
-    RestlessTls() : Tls({.shards = 3, .restless = true}) {}
+    ShardedTls() : Tls({.shards = 3, .hands_over_all = GetParam()}) {}
 };
+
+INSTANTIATE_TEST_SUITE_P(OwnThreads, ShardedTls, testing::Bool());
 
 TEST_F(Tls, StretchesOfFilesAreEncryptedWithTheRest) {
     run([this]() -> Task<void> { co_await send_both_ways(); });
 }
 
-// The same with encryption, sending and writing on other shards.
-TEST_F(RestlessTls, ThreadsDoTheSame) {
-    run([this]() -> Task<void> { co_await send_both_ways(); });
+TEST_P(ShardedTls, AllShardsUseOneIdentityAtOnce) {
+    run_on_each_shard([this] { return send_both_ways(); });
 }
 
 TEST_F(Tls, HostNamesAreVerifiedToo) {
@@ -314,10 +315,10 @@ TEST(RecordPieces, FillsRecordsAndLosesNothing) {
             expected += part;
             chain.append(BufferSlice::copy_of(part));
         }
-        RecordPieces pieces(chain, staging);
+        RecordPieces pieces(chain);
         std::string got;
         while (!pieces.at_end()) {
-            const ByteView piece = pieces.next(8 * kTlsRecordSize);
+            const ByteView piece = pieces.next(8 * kTlsRecordSize, staging);
             EXPECT_FALSE(piece.empty());
             EXPECT_LE(piece.size(), 8 * kTlsRecordSize);
             // All but the last are whole records.

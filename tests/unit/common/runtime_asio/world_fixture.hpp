@@ -1,6 +1,7 @@
 #pragma once
 // A real World for one test, a temporary directory, and running a coroutine to its end in it.
 
+#include "common/runtime/on_shard.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/runtime_asio/stderr_log_sink.hpp"
@@ -28,6 +29,14 @@ class WorldTest : public testing::Test {
             co_return 7;
         });
         EXPECT_EQ(code, 7);
+    }
+    void run_on_each_shard(const std::function<runtime::Task<void>()>& body) {
+        run([&]() -> runtime::Task<void> {
+            runtime::TaskGroup tasks(world_);
+            for (runtime::ShardId shard = 0; shard < world_.shard_count(); ++shard)
+                tasks.spawn_on(shard, body);
+            co_await tasks.join();
+        });
     }
     [[nodiscard]] std::string path(const std::string& name) const {
         return directory_ + "/" + name;
