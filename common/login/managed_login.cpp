@@ -53,6 +53,7 @@ std::string msk_token(
     return base64_url(url.text());
 }
 
+// It belongs to one shard: the client of each shard calls with_tokens() itself.
 class RenewedTokens final : public client::TokenSource {
  public:
     RenewedTokens(client::SaslOptions sasl, config::TokenAccess access)

@@ -5,6 +5,9 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 #include "common/login/managed_login.hpp"
+#include "common/runtime/on_shard.hpp"
+#include "common/runtime/per_shard.hpp"
+#include "mirror/app/link_placement.hpp"
 #include "mirror/app/tls_check.hpp"
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
@@ -17,6 +20,8 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
+#include <variant>
 
 namespace sealane::mirror {
 
@@ -130,6 +135,11 @@ struct RunningHalf {
     std::unique_ptr<Side> side;
 };
 
+struct CalledHalf {
+    runtime::ShardId shard;
+    LinkDoor::Taker take;  // only on that shard
+};
+
 }  // namespace
 
 class Mirror::Impl final : public runtime::MetricSource {
@@ -149,10 +159,10 @@ class Mirror::Impl final : public runtime::MetricSource {
         if (config().links && config().links->address) {
             const auto current = [this]() -> const MirrorConfig& { return config(); };
             door_.emplace(world_, current, [this](const LinkDoor::Call& call) {
-                if (call.offered_by) return half_for(producers_, call);
-                return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
+                return taker_for(call);
             });
-            SEALANE_CO_CHECK(co_await door_->start());
+            const auto open = [this] { return door_->start(); };
+            SEALANE_CO_CHECK(co_await runtime::on_shard(world_, runtime::kFirstShard, open));
         }
         serving_ = true;
         co_return Status{};
@@ -163,8 +173,8 @@ class Mirror::Impl final : public runtime::MetricSource {
         SEALANE_CO_CHECK(validate(next));
         SEALANE_CO_CHECK(check_same_process(config(), next));
         co_await stop_heartbeats();
-        change_bandwidths(producers_, next);
-        change_bandwidths(consumers_, next);
+        co_await change_bandwidths(producers_, next);
+        co_await change_bandwidths(consumers_, next);
         const auto stays = [this, &next](const HalfConfig& half) {
             const auto keeps_ca = [this, &next](const std::string& peer) {
                 return config().peer_trust(peer) == next.peer_trust(peer);
@@ -190,20 +200,22 @@ class Mirror::Impl final : public runtime::MetricSource {
     Task<void> stop() {
         serving_ = false;
         if (door_) co_await door_->stop();
-        for (const auto& half : producers_) co_await half.side->leave();
+        co_await hand_overs_.stop_and_join();
+        for (const auto& half : producers_) co_await leave(half);
         // The clients first: their waits for a cluster that does not answer end at once, and the
         // halves need not sit them out.
-        for (const auto& [name, cluster] : clusters_) co_await cluster->stop();
-        for (const auto& half : producers_) co_await half.side->stop();
-        for (const auto& half : consumers_) co_await half.side->stop();
-        for (const auto& half : witnesses_) co_await half.side->stop();
-        for (const auto& backup : backups_) co_await backup->stop();
+        for (const auto& [key, cluster] : clusters_) co_await cluster->stop();
+        for (const auto& half : producers_) co_await end(half.config, *half.side);
+        for (const auto& half : consumers_) co_await end(half.config, *half.side);
+        for (const auto& half : witnesses_) co_await end(half.config, *half.side);
+        for (const auto& backup : backups_) co_await end(backup->config(), *backup);
         co_await stop_heartbeats();
         co_await tls_.stop();
         lock_.reset();
     }
 
     [[nodiscard]] ProcessStatus status() const {
+        SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
         ProcessStatus status;
         status.domain = config().domain;
         status.gaps = ledger_.entries().size();
@@ -278,8 +290,27 @@ class Mirror::Impl final : public runtime::MetricSource {
         return found == config.clusters.end() ? std::nullopt : std::optional(*found);
     }
 
+    // `link` is the configuration of a half or of a backup.
+    template <class Work>
+    [[nodiscard]] std::invoke_result_t<Work&> on_shard_of(const auto& link, Work work) {
+        return runtime::on_shard(world_, placement_.of(link), std::move(work));
+    }
+    [[nodiscard]] client::ClusterClient& client_of(const auto& link) {
+        const runtime::ShardId shard = placement_.of(link);
+        // On kEveryShard, the client would start connections that stay there.
+        SEALANE_ASSERT(world_.waits().is_on(shard));
+        return *clusters_.at({link.cluster, shard});
+    }
+    Task<void> leave(const RunningHalf<ProducerHalf>& half) {
+        return on_shard_of(half.config, [&half] { return half.side->leave(); });
+    }
+    Task<void> end(const auto& link, auto& side) {
+        return on_shard_of(link, [&side] { return side.stop(); });
+    }
+
     // The heartbeats report the same for a pair.
     void add_tls_warning(LinkStatus& link) const {
+        const std::lock_guard guard(tls_mutex_);
         // The check visits the CA file of every peer, so all links share its result.
         if (world_.now() >= next_tls_check_) {
             tls_problem_ = tls_.problem();
@@ -296,18 +327,25 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
 
     void take_config(MirrorConfig next) {
+        SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
         configs_.push_back(std::make_unique<const MirrorConfig>(std::move(next)));
+        placement_.update(config(), world_.shard_count());
+        // A client connects only when it is used.
         for (const ClusterAccess& access : config().clusters) {
-            auto& client = clusters_[access.name];
-            if (client) continue;
-            client =
-                std::make_unique<client::ClusterClient>(world_, client_options(config(), access));
+            for (runtime::ShardId shard = 0; shard < world_.shard_count(); ++shard) {
+                auto& client = clusters_[{access.name, shard}];
+                if (client) continue;
+                client = std::make_unique<client::ClusterClient>(
+                    world_, client_options(config(), access)
+                );
+            }
         }
     }
     // Clients of clusters that are reached in another way now, or not at all.
     Task<void> take_changed_clusters(const MirrorConfig& next) {
         for (auto at = clusters_.begin(); at != clusters_.end();) {
-            if (find_access(config(), at->first) == find_access(next, at->first)) {
+            const std::string& name = at->first.first;
+            if (find_access(config(), name) == find_access(next, name)) {
                 ++at;
                 continue;
             }
@@ -322,7 +360,7 @@ class Mirror::Impl final : public runtime::MetricSource {
             if (heartbeat_id_ == 0) heartbeat_id_ = world_.rng().between(1, INT64_MAX);
             const auto entry = heartbeats_.try_emplace(
                 half.cluster,
-                *clusters_.at(half.cluster),
+                client_of(half),
                 heartbeat_id_,
                 tls_identities_of(config()),
                 [this] { return tls_.problem(); }
@@ -344,7 +382,7 @@ class Mirror::Impl final : public runtime::MetricSource {
                 ended.push_back(std::move(backup));
         }
         std::erase(backups_, nullptr);
-        for (const auto& backup : ended) co_await backup->stop();
+        for (const auto& backup : ended) co_await end(backup->config(), *backup);
     }
 
     // No mirror would renew the lease of a link that is taken out of the file, or confirm its
@@ -355,13 +393,7 @@ class Mirror::Impl final : public runtime::MetricSource {
             const bool stays =
                 std::ranges::find(next.halves, half.link, &HalfConfig::link) != next.halves.end();
             if (stays || half.role != HalfRole::kConsumer || half.automatic_failover) continue;
-            client::ClusterClient& source = *clusters_.at(half.cluster);
-            const Instant deadline = world_.now() + kPatience;
-            Status waived;
-            if (half.is_synchronous())
-                waived = co_await client::end_sync(source, half.link, deadline);
-            if (waived && half.lease > Duration(0))
-                waived = co_await client::waive_lease(source, half.link, deadline);
+            const Status waived = co_await on_shard_of(half, [&] { return waive(half); });
             if (!waived)
                 world_.log("mirror").error(
                     "the source still waits for a link that was removed: run sealane cluster "
@@ -371,10 +403,39 @@ class Mirror::Impl final : public runtime::MetricSource {
         }
     }
 
+    Task<Status> waive(const HalfConfig& half) {
+        client::ClusterClient& source = client_of(half);
+        const Instant deadline = world_.now() + kPatience;
+        if (half.is_synchronous())
+            SEALANE_CO_CHECK(co_await client::end_sync(source, half.link, deadline));
+        if (half.lease <= Duration(0)) co_return Status{};
+        co_return co_await client::waive_lease(source, half.link, deadline);
+    }
+
+    [[nodiscard]] Result<LinkDoor::Taker> taker_for(const LinkDoor::Call& call) {
+        SEALANE_TRY(const CalledHalf called, half_for(call));
+        return [this, call, shard = called.shard](std::unique_ptr<runtime::Stream> stream) {
+            const auto moved = std::make_shared<decltype(stream)>(std::move(stream));
+            hand_overs_.spawn_on(
+                shard,
+                [this, call, moved, admitted_by = &config()]() -> Task<void> {
+                    // If a reload has overtaken the connection, its peer must call again.
+                    const auto half = half_for(call);
+                    if (!half || admitted_by != &config() || !runtime::holds_shard(half->shard))
+                        co_return (*moved)->close();
+                    half->take(std::move(*moved));
+                }
+            );
+        };
+    }
+    [[nodiscard]] Result<CalledHalf> half_for(const LinkDoor::Call& call) const {
+        if (call.offered_by) return half_for(producers_, call);
+        return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
+    }
     template <class Side>
-    [[nodiscard]] static Result<LinkDoor::Taker> half_for(
+    [[nodiscard]] Result<CalledHalf> half_for(
         const std::vector<RunningHalf<Side>>& halves, const LinkDoor::Call& call
-    ) {
+    ) const {
         for (const auto& [half, side] : halves) {
             const bool other_cluster = !call.source.empty() && call.source != half.cluster;
             if (half.peer.empty() || half.dials() || half.link != call.link || other_cluster)
@@ -385,7 +446,10 @@ class Mirror::Impl final : public runtime::MetricSource {
                 continue;
             const bool is_other =
                 call.for_witness && !half.other_peer.empty() && half.other_peer == call.principal;
-            if (half.peer == call.principal || is_other) return taker_at(*side, call);
+            if (half.peer == call.principal || is_other) {
+                SEALANE_TRY(LinkDoor::Taker take, taker_at(*side, call));
+                return CalledHalf{placement_.of(half), std::move(take)};
+            }
             return fail(
                 ErrorCode::kClusterAuthorizationFailed,
                 "link " + call.link + " is for " + half.peer + ", not for " + call.principal
@@ -409,7 +473,9 @@ class Mirror::Impl final : public runtime::MetricSource {
     Task<Result<std::size_t>> begin_missing() {
         warn_of_unbound_peers(world_, config());
         tls_.watch(config(), tls_identities_of(config()));
-        start_heartbeats();
+        co_await runtime::on_shard(world_, LinkPlacement::kPairShard, [this]() -> Task<void> {
+            co_return start_heartbeats();
+        });
         std::size_t begun = 0;
         for (const HalfConfig& half : config().halves) {
             if (runs(half)) continue;
@@ -419,35 +485,53 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const BackupConfig& backup : config().backups) {
             const auto is_it = [&backup](const auto& one) { return one->config() == backup; };
             if (std::ranges::any_of(backups_, is_it)) continue;
-            const HalfContext context{world_, config(), {}, *clusters_.at(backup.cluster), near_};
-            backups_.push_back(std::make_unique<BackupLink>(context, backup, ledger_));
-            backups_.back()->start();
+            co_await on_shard_of(backup, [&]() -> Task<void> {
+                const HalfContext context{world_, config(), {}, client_of(backup), near_.local()};
+                co_return create<BackupLink>(context, backup, ledger_).start();
+            });
+            backups_.push_back(take_created<BackupLink>());
             ++begun;
         }
         co_return begun;
     }
     Task<Status> begin(const HalfConfig& half) {
-        const HalfContext context{world_, config(), half, *clusters_.at(half.cluster), near_};
+        Status started = co_await on_shard_of(half, [&] { return create_and_start(half); });
+        if (half.role == HalfRole::kConsumer) {
+            consumers_.push_back({half, take_created<ConsumerHalf>()});
+        } else if (half.role == HalfRole::kWitness) {
+            witnesses_.push_back({half, take_created<LinkWitness>()});
+        } else {
+            producers_.push_back({half, take_created<ProducerHalf>()});
+        }
+        co_return started;
+    }
+    Task<Status> create_and_start(const HalfConfig& half) {
+        const HalfContext context{world_, config(), half, client_of(half), near_.local()};
         if (half.role == HalfRole::kConsumer) {
             const auto current = [this]() -> const MirrorConfig& { return config(); };
-            consumers_.push_back(
-                {half, std::make_unique<ConsumerHalf>(SourceContext{context, targets_, current})}
-            );
-            co_return co_await consumers_.back().side->start();
+            auto& side = create<ConsumerHalf>(SourceContext{context, targets_.local(), current});
+            co_return co_await side.start();
         }
-        if (half.role == HalfRole::kWitness) {
-            witnesses_.push_back({half, std::make_unique<LinkWitness>(context)});
-            co_return co_await witnesses_.back().side->start();
-        }
-        producers_.push_back({half, std::make_unique<ProducerHalf>(context, ledger_)});
-        producers_.back().side->start([this](LinkStatus& link) { add_tls_warning(link); });
+        if (half.role == HalfRole::kWitness)
+            co_return co_await create<LinkWitness>(context).start();
+        create<ProducerHalf>(context, ledger_).start([this](LinkStatus& link) {
+            add_tls_warning(link);
+        });
         co_return Status{};
+    }
+    template <class Side, class... Arguments>
+    Side& create(Arguments&&... arguments) {
+        return *created_.emplace<std::unique_ptr<Side>>(
+            std::make_unique<Side>(std::forward<Arguments>(arguments)...)
+        );
+    }
+    template <class Side>
+    std::unique_ptr<Side> take_created() {
+        return std::move(std::get<std::unique_ptr<Side>>(created_));
     }
     // A half in which only the limit has changed keeps running.
     template <class Side>
-    static void change_bandwidths(
-        std::vector<RunningHalf<Side>>& halves, const MirrorConfig& next
-    ) {
+    Task<void> change_bandwidths(std::vector<RunningHalf<Side>>& halves, const MirrorConfig& next) {
         for (RunningHalf<Side>& half : halves) {
             for (const HalfConfig& wanted : next.halves) {
                 if (wanted.link != half.config.link || wanted.bandwidth == half.config.bandwidth)
@@ -456,20 +540,22 @@ class Mirror::Impl final : public runtime::MetricSource {
                 changed.bandwidth = wanted.bandwidth;
                 if (changed != wanted) continue;
                 half.config = std::move(changed);
-                half.side->set_bandwidth(wanted.bandwidth);
+                co_await on_shard_of(half.config, [&]() -> Task<void> {
+                    co_return half.side->set_bandwidth(wanted.bandwidth);
+                });
             }
         }
     }
     // Who asks for the status meanwhile finds those that stay.
     template <class Side, class Stays>
-    static Task<void> end_unless(std::vector<RunningHalf<Side>>& halves, Stays stays) {
+    Task<void> end_unless(std::vector<RunningHalf<Side>>& halves, Stays stays) {
         std::vector<RunningHalf<Side>> ended;
         for (RunningHalf<Side>& half : halves)
             if (!stays(half.config)) ended.push_back(std::move(half));
         std::erase_if(halves, [](const RunningHalf<Side>& half) { return half.side == nullptr; });
         for (const RunningHalf<Side>& half : ended) {
-            if constexpr (requires { half.side->leave(); }) co_await half.side->leave();
-            co_await half.side->stop();
+            if constexpr (requires { half.side->leave(); }) co_await leave(half);
+            co_await end(half.config, *half.side);
         }
     }
 
@@ -478,18 +564,29 @@ class Mirror::Impl final : public runtime::MetricSource {
     runtime::World& world_;
     std::unique_ptr<runtime::FileLock> lock_;
     GapLedger ledger_;
+    LinkPlacement placement_;
     TlsCheck::Clusters clusters_;
     TlsCheck tls_{world_, clusters_};
+    mutable std::mutex tls_mutex_;  // for the next two
     mutable std::string tls_problem_;
     mutable Instant next_tls_check_;
     std::int64_t heartbeat_id_ = 0;
     std::map<std::string, HeartbeatSender> heartbeats_;  // by cluster
-    NearHalves near_;
-    TargetReports targets_;
+    runtime::PerShard<NearHalves> near_{world_};
+    runtime::PerShard<TargetReports> targets_{world_};
     std::vector<RunningHalf<ConsumerHalf>> consumers_;
     std::vector<RunningHalf<ProducerHalf>> producers_;
     std::vector<RunningHalf<LinkWitness>> witnesses_;
     std::vector<std::unique_ptr<BackupLink>> backups_;
+    // What is starting on its shard and is not listed yet. It must outlive its tasks in a crash, so
+    // no coroutine frame can own it.
+    std::variant<
+        std::unique_ptr<ConsumerHalf>,
+        std::unique_ptr<ProducerHalf>,
+        std::unique_ptr<LinkWitness>,
+        std::unique_ptr<BackupLink>>
+        created_;
+    runtime::TaskGroup hand_overs_{world_};
     std::optional<LinkDoor> door_;
     bool serving_ = false;
 };

@@ -1,6 +1,7 @@
 #include "mirror/app/tls_check.hpp"
 
 #include "common/client/handshake.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 #include <set>
@@ -18,6 +19,7 @@ constexpr Duration kTlsTrialTimeout = 3s;
 }  // namespace
 
 void TlsCheck::watch(const MirrorConfig& config, std::vector<runtime::TlsIdentity> identities) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     config_ = &config;
     identities_ = std::move(identities);
     for (const auto& [peer, file] : config.peer_ca_files)
@@ -25,10 +27,12 @@ void TlsCheck::watch(const MirrorConfig& config, std::vector<runtime::TlsIdentit
     files_.watch(identities_);
     const bool has_files =
         std::ranges::any_of(stamps(), [](const auto& file) { return file.size >= 0; });
-    if (has_files && !std::exchange(is_running_, true)) tasks_.spawn([this] { return run(); });
+    if (has_files && !std::exchange(is_running_, true))
+        tasks_.spawn_on(runtime::kFirstShard, [this] { return run(); });
 }
 
 std::string TlsCheck::problem() const {
+    const std::lock_guard guard(mutex_);
     std::string own = files_.problem();
     if (!own.empty() || refusals_.empty()) return own;
     return "check fails for new connections: " + refusals_.begin()->second;
@@ -59,23 +63,33 @@ Task<void> TlsCheck::run() {
 }
 
 Task<void> TlsCheck::try_all() {
+    std::map<std::pair<std::string, runtime::Endpoint>, client::ClientOptions> brokers;
+    co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
+        for (const auto& [key, cluster] : clusters_) {
+            if (!cluster->options().tls) continue;
+            const client::MetadataCache& known = cluster->metadata();
+            // The options include the tokens, which belong to a shard.
+            const auto own = clusters_.find({key.first, runtime::kFirstShard});
+            if (own == clusters_.end()) continue;
+            for (const BrokerId id : known.broker_ids())
+                brokers.try_emplace(
+                    {key.first, known.broker(id)->endpoint}, own->second->options()
+                );
+        }
+        co_return;
+    });
     std::set<runtime::Endpoint> peers;
     runtime::TaskGroup trials(world_);
-    for (const auto& [name, cluster] : clusters_) {
-        if (!cluster->options().tls) continue;
-        for (const BrokerId id : cluster->metadata().broker_ids()) {
-            const runtime::Endpoint address = cluster->metadata().broker(id)->endpoint;
-            peers.insert(address);
-            trials.spawn([this, options = cluster->options(), address] {
-                return try_broker(options, address);
-            });
-        }
+    for (const auto& broker : brokers) {
+        peers.insert(broker.first.second);
+        trials.spawn([this, &broker] { return try_broker(broker.second, broker.first.second); });
     }
     for (const HalfConfig& half : config_->halves)
         for (const CalledMirror& peer : called_mirrors(half))
             if (peers.insert(peer.address).second)
                 trials.spawn([this, peer] { return try_mirror(peer); });
     co_await trials.join();
+    const std::lock_guard guard(mutex_);
     std::erase_if(refusals_, [&peers](const auto& entry) { return !peers.contains(entry.first); });
 }
 
@@ -94,6 +108,7 @@ Task<void> TlsCheck::try_mirror(CalledMirror peer) {
 
 // A link's verdict reports peers that are down. A reset may have overtaken the peer's TLS alert.
 void TlsCheck::record(const runtime::Endpoint& address, const Error* error) {
+    const std::lock_guard guard(mutex_);
     if (error != nullptr && error->code() == ErrorCode::kTlsFailed) {
         refusals_[address] = error->detail();
     } else if (error == nullptr || error->code() != ErrorCode::kConnectionReset) {

@@ -8,19 +8,21 @@
 #include "mirror/link/called_mirrors.hpp"
 
 #include <map>
+#include <mutex>
 
 namespace sealane::mirror {
 
 class TlsCheck {
  public:
-    using Clusters = std::map<std::string, std::unique_ptr<client::ClusterClient>, std::less<>>;
+    using Clusters =
+        std::map<std::pair<std::string, runtime::ShardId>, std::unique_ptr<client::ClusterClient>>;
     TlsCheck(runtime::World& world, const Clusters& clusters)
         : world_(world), clusters_(clusters), tasks_(world) {}
 
     // Starts the check, or changes what it covers. `config` outlives the check.
     void watch(const MirrorConfig& config, std::vector<runtime::TlsIdentity> identities);
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
-    // Continues the words "the certificate". Empty if all is well.
+    // Continues the words "the certificate". Empty if all is well. Any shard may call this.
     [[nodiscard]] std::string problem() const;
 
  private:
@@ -38,6 +40,7 @@ class TlsCheck {
     const Clusters& clusters_;
     const MirrorConfig* config_ = nullptr;
     std::vector<runtime::TlsIdentity> identities_;
+    mutable std::mutex mutex_;  // for the next two
     asio_runtime::TlsFileWatch files_{
         world_, asio_runtime::TlsFileWatch::Side::kCaller, std::not_equal_to{}
     };

@@ -1,5 +1,7 @@
 #include "mirror/ledger/gap_ledger.hpp"
 
+#include "common/runtime/on_shard.hpp"
+
 #include <algorithm>
 
 namespace sealane::mirror {
@@ -42,18 +44,26 @@ Task<Status> GapLedger::open() {
     co_return Status{};
 }
 
+bool GapLedger::contains(const GapEntry& entry) const {
+    return std::ranges::any_of(entries_, [&entry](const GapEntry& other) {
+        return other.link == entry.link && other.source_topic_id == entry.source_topic_id &&
+               other.partition == entry.partition && other.from == entry.from &&
+               other.to == entry.to;
+    });
+}
+
 Task<Status> GapLedger::add(GapEntry entry) {
+    if (contains(entry)) co_return Status{};
+    co_return co_await runtime::on_every_shard(world_, [&] { return append(std::move(entry)); });
+}
+
+Task<Status> GapLedger::append(GapEntry entry) {
     const Instant deadline = world_.now() + kTurnPatience;
     while (writing_) {
         if (world_.now() >= deadline) co_return fail(ErrorCode::kDeadlineExceeded, "gap ledger");
         co_await written_.wait_until(deadline);
     }
-    const bool known = std::ranges::any_of(entries_, [&entry](const GapEntry& other) {
-        return other.link == entry.link && other.source_topic_id == entry.source_topic_id &&
-               other.partition == entry.partition && other.from == entry.from &&
-               other.to == entry.to;
-    });
-    if (known) co_return Status{};
+    if (contains(entry)) co_return Status{};
     writing_ = true;
     const std::string line = to_line(entry) + "\n";
     Status done = co_await file_->write_at(size_, BufferChain(BufferSlice::copy_of(line)));

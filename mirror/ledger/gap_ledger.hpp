@@ -38,10 +38,14 @@ class GapLedger {
     // Makes the directory, reads what is there. kCorrupt: a damaged line that is not the last.
     [[nodiscard]] runtime::Task<Status> open();
     // Durable when it returns. The same range of the same partition is written once only.
+    // Any shard may add and read: the entries change only while all shards pause.
     [[nodiscard]] runtime::Task<Status> add(GapEntry entry);
     [[nodiscard]] const std::vector<GapEntry>& entries() const { return entries_; }
 
  private:
+    [[nodiscard]] bool contains(const GapEntry& entry) const;
+    [[nodiscard]] runtime::Task<Status> append(GapEntry entry);
+
     runtime::World& world_;
     std::string directory_;
     std::unique_ptr<runtime::File> file_;

@@ -8,7 +8,7 @@ sealane_test(mirror_link_days_test
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)
 sealane_test(mirror_config_test
-    SOURCES config_test.cpp topology_text_test.cpp
+    SOURCES config_test.cpp link_placement_test.cpp topology_text_test.cpp
     DEPS sealane_mirror_config_file sealane_topology_parse)
 sealane_test(mirror_target_pair_test
     SOURCES source_pair_test.cpp target_pair_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
