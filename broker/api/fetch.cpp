@@ -284,6 +284,12 @@ class FetchCall {
                 session.forgotten.emplace_back(TopicName{topic.topic, topic.topic_id}, partition);
             }
         }
+        // A session stays on its shard, so a follower gets none until its connection has a place.
+        if (session.by_replica && session.epoch == 0 && !session.targets.empty()) {
+            const FetchTarget& first = session.targets.front();
+            if (owner_of(services_, first.topic, first.partition) == runtime::kEveryShard)
+                session.epoch = -1;
+        }
         return session;
     }
 

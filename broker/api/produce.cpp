@@ -191,7 +191,12 @@ class ProduceCall {
                 answer.log_append_time_ms = -1;
                 const runtime::ShardId owner = owner_of(services_, name, data.index);
                 parts_.push_back({name, data, answer, owner});
-                if (std::ranges::count(owners_, owner) == 0) owners_.push_back(owner);
+                if (owner == runtime::kEveryShard) {
+                    // An unknown topic ID is refused at once, so it need not pause the broker.
+                    parts_.back().written = fail(admit(name, data.index).error());
+                } else if (std::ranges::count(owners_, owner) == 0) {
+                    owners_.push_back(owner);
+                }
             }
         }
     }

@@ -126,8 +126,8 @@ Task<Result<WallTime>> PartitionLog::Inner::largest_timestamp() {
 }
 
 Task<Result<RangeDigest>> PartitionLog::Inner::digest_of_range(Offset from, Offset to) {
-    const auto turn = co_await turns.take();  // the last entries are in memory until saved
     SEALANE_CO_CHECK(check_usable());
+    // The last entries are in memory until saved. The caller holds the turn.
     SEALANE_CO_CHECK(co_await files.save_indexes(active()));
     RangeDigest digest;
     if (from >= std::min(to, end)) co_return digest;

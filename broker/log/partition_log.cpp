@@ -60,6 +60,9 @@ Task<Result<std::optional<TimestampOffset>>> PartitionLog::max_timestamp_record(
 
 Task<Result<RangeDigest>> PartitionLog::digest_of_range(Offset from, Offset to) {
     const Inner::Use use(*inner_);
+    // Taken first, so that no deletion or truncation overtakes the range that the caller has
+    // checked.
+    const auto turn = co_await inner_->turns.take();
     co_return co_await inner_->on_owner(inner_->digest_of_range(from, to));
 }
 

@@ -100,11 +100,16 @@ Task<void> Scrub::check_files() {
             if (next == table_.all().end()) break;
             last = next->first;
             const PartitionPtr partition = next->second;
+            // It goes from owner to owner, so that the broker does not pause for each log.
+            co_await world_.waits().move_to(partition->owner());
             if (partition->closed()) continue;
             checked += partition->log().segment_count();
             const Status present = co_await partition->log().check_files();
-            if (!present && !partition->closed()) report(*partition, present.error());
+            if (present) continue;
+            co_await world_.waits().move_to(runtime::kEveryShard);
+            if (!partition->closed()) report(*partition, present.error());
         }
+        co_await world_.waits().move_to(runtime::kEveryShard);
     }
 }
 

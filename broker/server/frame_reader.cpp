@@ -12,6 +12,15 @@ constexpr std::size_t kMinRoom = 128;
 constexpr std::size_t kGrowth = 4;
 constexpr std::size_t kFrameStart = 4096;
 constexpr std::int64_t kSlowestBytesPerSecond = 32 * 1024;
+
+// Another shard may have been reading the block. use_count() does not order those reads before the
+// caller's writes, but releasing a reference does.
+bool is_only_holder(const std::shared_ptr<std::byte[]>& block) {
+    if (block.use_count() != 1) return false;
+    std::shared_ptr<std::byte[]> copy = block;
+    copy.reset();
+    return true;
+}
 }  // namespace
 
 std::optional<std::int32_t> FrameReader::announced() const {
@@ -30,7 +39,7 @@ void FrameReader::relocate(std::size_t capacity) {
 }
 
 MutableByteView FrameReader::space() {
-    if (block_ != nullptr && pending() == 0 && block_.use_count() == 1) begin_ = end_ = 0;
+    if (pending() == 0 && is_only_holder(block_)) begin_ = end_ = 0;
     const auto length = announced();
     const std::size_t whole =
         length && *length > 0 ? kLengthBytes + static_cast<std::size_t>(*length) : 0;
