@@ -70,7 +70,7 @@ class ControllerChannel {
     }
     template <class Request>
     [[nodiscard]] runtime::Task<Result<typename Request::Response>> run_here(Request request) {
-        return local_call(LocalCaller{registry_, ports_.self, world_.now()}, std::move(request));
+        return local_call(LocalCaller{registry_, ports_.self, world_}, std::move(request));
     }
 
     runtime::World& world_;

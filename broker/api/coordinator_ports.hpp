@@ -1,6 +1,7 @@
 #pragma once
 // What the owners of groups and of transactions offer to other handlers (Services::groups,
 // Services::transactions). Filled when they register; both live as long as the registry.
+// Callers must hold the first shard, except for `writes`.
 
 #include "broker/coordinator/shard_types.hpp"
 #include "broker/groups/group_standing.hpp"

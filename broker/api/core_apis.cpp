@@ -14,6 +14,9 @@ void register_core_apis(ApiRegistry& registry, Services& services) {
     add_offset_for_leader_epoch(registry, services);
     add_delete_records(registry, services);
     add_describe_cluster(registry, services);
+    registry.run_on(kafka::ApiKey::kApiVersions, RunsOn::kAnyShard);
+    // It records the topics that it creates in the audit log.
+    registry.run_on(kafka::ApiKey::kMetadata, RunsOn::kFirstShard);
 }
 
 }  // namespace sealane::broker

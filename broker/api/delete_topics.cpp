@@ -40,7 +40,7 @@ Task<Result<std::string>> pair_refusal_of(Services& services, std::string topic)
     const MetadataStore::ImagePtr image = services.metadata.image();
     const BrokerId self = services.config.node_id;
     Result<kafka::DescribePairResponse> response =
-        co_await local_call({services.registry, self, services.world.now()}, request);
+        co_await local_call({services.registry, self, services.world}, request);
     for (const auto& [id, broker] : image->brokers()) {
         if (response || image->brokers().contains(self)) break;
         if (broker.fenced) continue;

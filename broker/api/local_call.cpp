@@ -1,10 +1,14 @@
 #include "broker/api/local_call.hpp"
 
+#include "common/runtime/on_shard.hpp"
+
 namespace sealane::broker {
 
 using runtime::Task;
 
-Task<Result<BufferSlice>> local_call_raw(
+namespace {
+
+Task<Result<BufferSlice>> call_on_this_shard(
     LocalCaller caller, const ApiEntry& api, std::int16_t key, BufferSlice body
 ) {
     RequestContext context;
@@ -15,7 +19,7 @@ Task<Result<BufferSlice>> local_call_raw(
     context.private_apis = true;
     context.cluster_action = true;
     context.trusted = true;
-    context.received = caller.now;
+    context.received = caller.world.now();
     RawReply reply = co_await api.here(std::move(context), std::move(body));
     RawReply::Form form = std::move(reply).take();
     if (auto* error = std::get_if<Error>(&form)) co_return fail(std::move(*error));
@@ -25,6 +29,18 @@ Task<Result<BufferSlice>> local_call_raw(
         co_return body_later.joined();
     }
     co_return fail(ErrorCode::kUnsupported, "a request without an answer");
+}
+
+}  // namespace
+
+Task<Result<BufferSlice>> local_call_raw(
+    LocalCaller caller, const ApiEntry& api, std::int16_t key, BufferSlice body
+) {
+    const runtime::ShardId shard =
+        runtime::holds_shard(api.shard()) ? runtime::this_shard() : api.shard();
+    co_return co_await runtime::on_shard(caller.world, shard, [&] {
+        return call_on_this_shard(caller, api, key, std::move(body));
+    });
 }
 
 }  // namespace sealane::broker

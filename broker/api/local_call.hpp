@@ -1,17 +1,17 @@
 #pragma once
-// A request of this node's own that this node answers itself: its handler runs at once, as for any
-// other node of the cluster.
+// A request of this node's own that this node answers itself: its handler runs as for any other
+// node of the cluster. Any shard may call. If it holds the handler's shard, that begins at once.
 
 #include "broker/api/registry.hpp"
 #include "common/base/ids.hpp"
-#include "common/base/time.hpp"
+#include "common/runtime/world.hpp"
 
 namespace sealane::broker {
 
 struct LocalCaller {
     const ApiRegistry& registry;
     BrokerId self = kNoBroker;
-    Instant now;
+    runtime::World& world;
 };
 
 // As the node itself: it may do everything. `api` outlives the task.

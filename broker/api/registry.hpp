@@ -156,6 +156,7 @@ class ApiRegistry {
     // Frequent requests must not pause the broker. common/runtime/README.md has the rules.
     void run_on(kafka::ApiKey key, RunsOn where, ApiEntry::Placer placer = nullptr) {
         ApiEntry& entry = entries_.at(static_cast<std::int16_t>(key));
+        SEALANE_ASSERT(!entry.is_controller || where == RunsOn::kEveryShard);
         entry.runs_on = where;
         entry.placer = std::move(placer);
     }

@@ -55,7 +55,7 @@ Task<void> TransactionGate::ask(std::string transactional_id) {
     question.adds = adds_partitions(kGated, version_);
     question.deadline = services_.world.now() + kPatience;
     for (const auto& [id, asked] : asked_) question.partitions.push_back(id);
-    const auto answer = co_await runtime::on_every_shard(services_.world, [&] {
+    const auto answer = co_await runtime::on_shard(services_.world, runtime::kFirstShard, [&] {
         return services_.transactions.ask(std::move(question));
     });
     std::size_t at = 0;

@@ -182,7 +182,10 @@ Task<void> BrokerLifecycle::heartbeat() {
     if (answer->error_code == ErrorCode::kNone) {
         const bool was_away =
             asks_for_fence || begun - answered_ >= shortest_session(config_.cluster);
-        if (was_away && answered_ != Instant()) back_since_ = world_.now();
+        if (was_away && answered_ != Instant()) {
+            back_since_ = world_.now();
+            knows_leaderships_ = false;
+        }
         answered_ = begun;
         answered_here_ = metadata_.is_active();
     }
@@ -195,8 +198,8 @@ bool BrokerLifecycle::is_in_touch() {
     if (wants_fence_) return false;
     // A controller that this node was cannot vouch for it any longer: the next one may be there.
     if (answered_here_ && !metadata_.is_active()) return false;
-    if (back_since_ && knows_of_(*back_since_)) back_since_.reset();
-    return !back_since_ && world_.now() - answered_ < shortest_session(config_.cluster);
+    if (!knows_leaderships_ && knows_of_(back_since_)) knows_leaderships_ = true;
+    return knows_leaderships_ && world_.now() - answered_ < shortest_session(config_.cluster);
 }
 
 void BrokerLifecycle::take_answer(const BrokerHeartbeatResponse& answer) {

@@ -10,6 +10,7 @@
 #include "common/kafka/messages/brokers.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <atomic>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -89,8 +90,9 @@ class BrokerLifecycle {
     Instant answered_;            // when the last heartbeat that was answered well was begun
     bool answered_here_ = false;  // by this node's own controller
     // When the controller answered again after a silence in which it may have fenced this node.
-    // Nothing: this node knows what has become of its leaderships.
-    std::optional<Instant> back_since_;
+    Instant back_since_;
+    // Whether this node knows what has become of its leaderships by then. Any shard may set it.
+    std::atomic<bool> knows_leaderships_ = true;
     bool wants_fence_ = false;
     bool wants_shutdown_ = false;
     bool may_shut_down_ = false;

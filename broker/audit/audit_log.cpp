@@ -126,6 +126,7 @@ ApiRegistry::Detour AuditLog::around(ApiRegistry::Detour inner) {
             return inner(entry, context, body);
         };
         const EventReader reader = reader_for(context);
+        SEALANE_ASSERT(reader == nullptr || runtime::holds_shard(runtime::kFirstShard));
         if (reader == nullptr || is_routine_commit(context, body)) return detour();
         Watched request{context, body, reader};
         auto instead = detour();

@@ -45,6 +45,7 @@ AuditWriter::AuditWriter(Services& services)
       progressed_(services.world.waits()) {}
 
 void AuditWriter::add(audit::Event event) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kFirstShard));
     if (event.id.empty()) event.id = services_.world.random_uuid().to_string();
     if (event.time.ms <= 0) event.time = services_.world.wall();
     event.broker = services_.config.node_id.value;
@@ -216,7 +217,7 @@ Task<Status> AuditWriter::produce(BufferSlice batch) {
     partition.records = std::move(batch);
     const Instant now = services_.world.now();
     auto sent = leader == services_.config.node_id
-                    ? local_call({services_.registry, leader, now}, std::move(request))
+                    ? local_call({services_.registry, leader, services_.world}, std::move(request))
                     : services_.peers.send(
                           leader, PeerLane::kAudit, std::move(request), now + 2 * kAuditWriteTimeout
                       );

@@ -23,7 +23,7 @@ ShardSet<Machine>::ShardSet(
 template <class Machine>
 void ShardSet<Machine>::start() {
     tasks_.on_stop([this] { topic_.changed().notify_all(); });
-    tasks_.spawn([this] { return follow(); });
+    tasks_.spawn_on(runtime::kFirstShard, [this] { return follow(); });
 }
 
 template <class Machine>
@@ -86,6 +86,7 @@ void ShardSet<Machine>::open_gained() {
 
 template <class Machine>
 runtime::Task<Status> ShardSet<Machine>::ensure_ready() {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kFirstShard));
     if (stopping_) co_return fail(ErrorCode::kNotCoordinator);
     if (topic_.partition_count() > 0) co_return Status{};
     if (const std::shared_ptr<Creation> running = creation_) {
@@ -119,6 +120,7 @@ runtime::Task<Result<typename ShardSet<Machine>::ShardPtr>> ShardSet<Machine>::s
 template <class Machine>
 Result<typename ShardSet<Machine>::ShardPtr> ShardSet<Machine>::shard_at(PartitionId partition
 ) const {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kFirstShard));
     if (stopping_) return fail(ErrorCode::kNotCoordinator);
     const auto leadership = topic_.leadership(partition);
     if (!leadership) return fail(ErrorCode::kNotCoordinator);

@@ -36,7 +36,7 @@ Task<Status> abort(Services& broker, TopicPartition partition, Open open) {
         topic.name = partition.topic;
         topic.partition_indexes = {partition.partition};
     }
-    const LocalCaller caller{broker.registry, broker.config.node_id, broker.world.now()};
+    const LocalCaller caller{broker.registry, broker.config.node_id, broker.world};
     SEALANE_CO_TRY(const auto answer, co_await local_call(caller, std::move(request)));
     for (const auto& marker : answer.markers) {
         const ErrorCode error = marker.topics.front().partitions.front().error_code;

@@ -33,7 +33,7 @@ TransactionCoordinator::~TransactionCoordinator() = default;
 void TransactionCoordinator::start() {
     tasks_.on_stop([this] { shards_.changed().notify_all(); });
     shards_.start();
-    tasks_.spawn([this] { return follow(); });
+    tasks_.spawn_on(runtime::kFirstShard, [this] { return follow(); });
 }
 
 Task<void> TransactionCoordinator::stop() {

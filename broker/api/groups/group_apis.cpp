@@ -119,6 +119,18 @@ void register_group_apis(ApiRegistry& registry, Services& services) {
     add_list_groups(registry, shared);
     add_delete_groups(registry, shared);
     add_txn_offset_commit(registry, shared);
+    using enum kafka::ApiKey;
+    for (const kafka::ApiKey frequent :
+         {kConsumerGroupHeartbeat,
+          kFindCoordinator,
+          kJoinGroup,
+          kSyncGroup,
+          kHeartbeat,
+          kLeaveGroup,
+          kOffsetCommit,
+          kOffsetFetch,
+          kTxnOffsetCommit})
+        registry.run_on(frequent, RunsOn::kFirstShard);
     const GroupServicesPtr own = shared->own();
     services.groups = {
         .ensure_ready = [own] { return own->coordinator.ensure_ready(); },

@@ -39,7 +39,7 @@ Task<Result<typename Request::Response>> ask_own_coordinator(
     const Instant now = broker.world.now();
     Result<typename Request::Response> response = fail(ErrorCode::kCoordinatorNotAvailable);
     if (node == broker.config.node_id) {
-        response = co_await local_call({broker.registry, node, now}, std::move(request));
+        response = co_await local_call({broker.registry, node, broker.world}, std::move(request));
     } else if (node != kNoBroker) {
         response = co_await broker.peers.send(
             node, PeerLane::kBroker, std::move(request), now + kOwnCoordinatorTimeout

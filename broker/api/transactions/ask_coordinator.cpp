@@ -45,7 +45,7 @@ Task<Result<AddPartitionsToTxnResponse>> send(
     if (node == kNoBroker) co_return fail(ErrorCode::kCoordinatorNotAvailable);
     const BrokerId self = broker.config.node_id;
     if (node == self) {
-        const LocalCaller caller{broker.registry, self, broker.world.now()};
+        const LocalCaller caller{broker.registry, self, broker.world};
         co_return co_await local_call(caller, std::move(request));
     }
     co_return co_await broker.peers.send(

@@ -48,7 +48,7 @@ Task<Result<std::vector<std::string>>> offset_topics_of(
     const Instant now = broker.world.now();
     Result<kafka::DescribePairResponse> response = fail(ErrorCode::kCoordinatorNotAvailable);
     if (leader == broker.config.node_id) {
-        response = co_await local_call({broker.registry, leader, now}, std::move(request));
+        response = co_await local_call({broker.registry, leader, broker.world}, std::move(request));
     } else if (leader != kNoBroker) {
         response = co_await broker.peers.send(
             leader, PeerLane::kBroker, std::move(request), now + kStandbyMarkersTimeout

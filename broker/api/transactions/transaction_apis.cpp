@@ -62,7 +62,7 @@ Task<Result<kafka::WriteTxnMarkersResponse>> send_markers(
     Services& services = of.broker;
     const BrokerId self = services.config.node_id;
     if (node == self) {
-        const LocalCaller caller{services.registry, self, services.world.now()};
+        const LocalCaller caller{services.registry, self, services.world};
         co_return co_await local_call(caller, std::move(request));
     }
     co_return co_await services.peers.send(node, PeerLane::kMarkers, std::move(request), deadline);
@@ -130,6 +130,10 @@ void register_transaction_apis(ApiRegistry& registry, Services& services) {
     add_describe_transactions(registry, shared);
     add_list_transactions(registry, shared);
     add_describe_producers(registry, own);
+    using enum kafka::ApiKey;
+    for (const kafka::ApiKey frequent :
+         {kInitProducerId, kAddPartitionsToTxn, kAddOffsetsToTxn, kEndTxn, kWriteTxnMarkers})
+        registry.run_on(frequent, RunsOn::kFirstShard);
     services.transactions = {
         .ensure_ready = [own] { return own->coordinator.ensure_ready(); },
         .ask = [shared](TransactionQuestion question

@@ -7,6 +7,9 @@
 #include "broker/coordinator/transaction_marker.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
+#include "common/runtime/on_shard.hpp"
+
+#include <map>
 
 namespace sealane::broker {
 namespace {
@@ -43,61 +46,95 @@ Status check_ended(const Partition& partition, TransactionalProducer producer) {
     );
 }
 
-// Markers of one request: written in its order, then waited for beside later requests.
+// Markers of one request. Each shard writes its own in the request's order, and then waits for them
+// beside later requests.
 class MarkerCall {
  public:
     MarkerCall(TransactionCoordinatorsPtr all, WriteTxnMarkersRequest request)
         : all_(std::move(all)), broker_(all_->own()->broker), request_(std::move(request)) {}
 
     Task<void> write_all() {
-        for (const auto& marker : request_.markers) {
-            const TransactionEnd end = end_of(marker);
-            auto& answer = response_.markers.emplace_back();
-            answer.producer_id = marker.producer_id;
-            for (const auto& topic : marker.topics) {
-                auto& results = answer.topics.emplace_back();
-                results.name = topic.name;
-                for (const PartitionId partition : topic.partition_indexes) {
-                    results.partitions.push_back({partition, ErrorCode::kNone});
-                    const TopicPartition id{topic.name, partition};
-                    const Status written = co_await write(id, end);
-                    if (!written)
-                        response_.markers.back().topics.back().partitions.back().error_code =
-                            wire_code(written.error());
-                }
-            }
-        }
+        response_.markers.reserve(request_.markers.size());
+        for (const auto& marker : request_.markers) plan(marker);
+        co_await on_owners([this](runtime::ShardId shard) { return write_part(parts_.at(shard)); });
     }
 
     Task<Result<WriteTxnMarkersResponse>> wait_all() {
         const Instant deadline = broker_.world.now() + kReplicationPatience;
-        for (const Waiting& one : waiting_) {
+        std::erase_if(parts_, [](const auto& part) { return part.second.waiting.empty(); });
+        co_await on_owners([this, deadline](runtime::ShardId shard) {
+            return wait_for_part(parts_.at(shard), deadline);
+        });
+        co_return std::move(response_);
+    }
+
+ private:
+    struct Target {
+        TopicPartition id;
+        TransactionEnd end;
+        PartitionResult* result = nullptr;  // in response_, whose lists never reallocate
+    };
+    struct Waiting {
+        const Target* target = nullptr;
+        PartitionPtr partition;  // null: a group coordinator writes it
+        Offset until;
+        std::uint64_t reign = 0;
+    };
+    // The work of one shard.
+    struct Part {
+        std::vector<Target> targets;
+        std::vector<Waiting> waiting;
+    };
+
+    void plan(const WriteTxnMarkersRequest::WritableTxnMarker& marker) {
+        // Such a caller may rely on what it has just seen in the partition.
+        const bool stays = runtime::holds_shard(runtime::kEveryShard);
+        auto& answer = response_.markers.emplace_back();
+        answer.producer_id = marker.producer_id;
+        answer.topics.reserve(marker.topics.size());
+        for (const auto& topic : marker.topics) {
+            auto& results = answer.topics.emplace_back();
+            results.name = topic.name;
+            results.partitions.reserve(topic.partition_indexes.size());
+            for (const PartitionId partition : topic.partition_indexes) {
+                results.partitions.push_back({partition, ErrorCode::kNone});
+                const runtime::ShardId shard =
+                    stays ? runtime::kEveryShard
+                          : owner_of(broker_, {topic.name, Uuid{}}, partition);
+                parts_[shard].targets.push_back(
+                    {{topic.name, partition}, end_of(marker), &results.partitions.back()}
+                );
+            }
+        }
+    }
+
+    Task<void> on_owners(std::function<Task<void>(runtime::ShardId)> work) {
+        std::vector<runtime::ShardId> owners;
+        owners.reserve(parts_.size());
+        for (const auto& [shard, part] : parts_) owners.push_back(shard);
+        co_await runtime::on_each_shard(broker_.world, owners, std::move(work));
+    }
+
+    Task<void> write_part(Part& part) {
+        for (const Target& target : part.targets) {
+            const Status written = co_await write(target, part);
+            if (!written) target.result->error_code = wire_code(written.error());
+        }
+    }
+
+    Task<void> wait_for_part(Part& part, Instant deadline) {
+        for (const Waiting& one : part.waiting) {
             Status done;
             if (one.partition != nullptr) {
                 const Commit commit = one.partition->standby().commit_of_clean_up();
                 done = co_await one.partition->wait_visible(one.until, deadline, one.reign, commit);
             } else {
-                done = co_await broker_.groups.end_transaction(one.offsets, one.end);
+                done = co_await broker_.groups.end_transaction(one.target->id, one.target->end);
             }
-            if (done) continue;
-            PartitionResult& result =
-                response_.markers[one.marker].topics[one.topic].partitions[one.index];
-            result.error_code = wire_code(done.error());
+            if (!done) one.target->result->error_code = wire_code(done.error());
         }
-        co_return std::move(response_);
+        part.waiting.clear();  // it may hold the last reference to a partition of this shard
     }
-
- private:
-    struct Waiting {
-        PartitionPtr partition;  // null: a group coordinator writes it
-        Offset until;
-        std::uint64_t reign = 0;
-        TopicPartition offsets;
-        TransactionEnd end;
-        std::size_t marker = 0;  // where its answer stands
-        std::size_t topic = 0;
-        std::size_t index = 0;
-    };
 
     // A switchover moves a pair's transactions as they are, and the new primary writes the markers.
     [[nodiscard]] Status check_not_moving(const TopicPartition& id, ProducerId producer) const {
@@ -111,13 +148,12 @@ class MarkerCall {
         );
     }
 
-    Task<Status> write(TopicPartition id, TransactionEnd end) {
+    Task<Status> write(const Target& target, Part& part) {
         Services& broker = broker_;
+        const TopicPartition& id = target.id;
+        const TransactionEnd& end = target.end;
         Waiting waiting;
-        waiting.marker = response_.markers.size() - 1;
-        waiting.topic = response_.markers.back().topics.size() - 1;
-        waiting.index = response_.markers.back().topics.back().partitions.size() - 1;
-        waiting.end = end;
+        waiting.target = &target;
         SEALANE_CO_CHECK(check_not_moving(id, end.producer.id));
         // The other cluster of a pair writes its transaction log too, and must not reach topics
         // outside the pair that way.
@@ -129,8 +165,7 @@ class MarkerCall {
             if (!has_open_transaction(**outside, end.producer)) co_return Status{};
         }
         if (broker.groups.writes(id.topic)) {
-            waiting.offsets = id;
-            waiting_.push_back(std::move(waiting));
+            part.waiting.push_back(std::move(waiting));
             co_return Status{};
         }
         SEALANE_CO_TRY(
@@ -151,7 +186,7 @@ class MarkerCall {
             SEALANE_CO_CHECK(check_not_moving(id, end.producer.id));
             if (broker.is_fenced(id.topic) && !has_open_transaction(*partition, end.producer)) {
                 waiting.until = partition->log_end();  // an earlier marker may still be in flight
-                waiting_.push_back(std::move(waiting));
+                part.waiting.push_back(std::move(waiting));
                 co_return Status{};
             }
         }
@@ -161,7 +196,7 @@ class MarkerCall {
             co_await partition->append(std::move(marker.batch), marker.origin)
         );
         waiting.until = outcome.last_offset + 1;
-        waiting_.push_back(std::move(waiting));
+        part.waiting.push_back(std::move(waiting));
         co_return Status{};
     }
 
@@ -169,7 +204,7 @@ class MarkerCall {
     Services& broker_;
     WriteTxnMarkersRequest request_;
     WriteTxnMarkersResponse response_;
-    std::vector<Waiting> waiting_;
+    std::map<runtime::ShardId, Part> parts_;
 };
 
 }  // namespace

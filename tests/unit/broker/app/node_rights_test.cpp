@@ -158,7 +158,7 @@ TEST_F(NodeRightsTest, TheControllerKnowsAPasswordFromACertificate) {
             envelope.request_data = std::move(data).freeze();
             envelope.request_principal = std::move(who).freeze();
             envelope.client_host_address = BufferSlice::copy_of("127.0.0.1:1");
-            const LocalCaller node{broker.services().registry, BrokerId(2), world_.now()};
+            const LocalCaller node{broker.services().registry, BrokerId(2), world_};
             const auto answer = co_await local_call(node, envelope);
             EXPECT_TRUE(answer && answer->error_code == ErrorCode::kNone);
             if (!answer || !answer->response_data) co_return ErrorCode::kUnknownServerError;
