@@ -16,7 +16,7 @@ ASAN_TESTS = [
     "base_test", "codec_test", "golden_test", "kafka_records_test", "sasl_test", "identity_test", "runtime_asio_test", "client_test",
     "broker_log_core_test", "broker_log_sendfile_test", "broker_app_test", "broker_mirror_apis_test", "mirror_link_test",
 ]  # fmt: skip
-# The only threads are those of the World: its shards, and its pool for blocking calls.
+# The long test_thread_sanitizer covers whole brokers and mirrors.
 TSAN_TEST = "runtime_asio_test"
 # CI runs a scenario's fixed seeds up to this one, and ops/soak runs the others.
 LAST_SEED_IN_CI = 10

@@ -1,5 +1,6 @@
 """The tests that are programs with options of their own, and the stories of the manual."""
 import os
+import shutil
 
 import pytest
 from harness.programs import ROOT
@@ -7,12 +8,12 @@ from harness.scripts import run_script
 from manual.stories import STORIES
 
 smoke, root, serial, online = pytest.mark.smoke, pytest.mark.root, pytest.mark.serial, pytest.mark.online
-# Light loads stay on one shard. With this variable, work changes shards at random.
-RESTLESS = "env SEALANE_RESTLESS_SHARDS=1"
+# Each of a broker's four shards runs only on its own thread, as under a heavy load.
+FOUR_SHARDS = "env SEALANE_SHARDS=4 SEALANE_HAND_OVER_ALL=1"
 
 # CI runs these. The slowest come first, so that the parallel workers end at about the same time.
 SHORT_FORMS = [
-    ("site_loss", "tests/interop/site_loss --quick", root),
+    ("site_loss", FOUR_SHARDS + " tests/interop/site_loss --quick", root),
     ("full_disks", "tests/chaos/full_disks --rounds=4", root),
     ("endurance", "tests/chaos/endurance --quick"),
     ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000"),
@@ -21,7 +22,7 @@ SHORT_FORMS = [
     ("kafka_tools", "tests/interop/kafka_tools --only topics compaction"),
     ("two_datacenters", "tests/interop/two_datacenters", smoke),
     ("domain_boundary", "tests/interop/domain_boundary", smoke),
-    ("client_matrix", RESTLESS + " tests/interop/run"),
+    ("client_matrix", FOUR_SHARDS + " tests/interop/run"),
     ("resource_limits", "tests/chaos/resource_limits", root),
     ("rolling_restart", "tests/chaos/rolling_restart"),
     ("kafka_security", "tests/interop/kafka_security --only users acls quotas"),
@@ -36,7 +37,7 @@ SHORT_FORMS = [
     ("chart", "tests/kubernetes/chart"),
     ("released_data", "tests/released/run"),
     ("released_failed_over", "tests/released/failed_over"),
-    ("nemesis", RESTLESS + " tests/chaos/run --quick --seed={seed}", root, serial),
+    ("nemesis", FOUR_SHARDS + " tests/chaos/run --quick --seed={seed}", root, serial),
     ("console", "tests/interop/console", serial),
     ("package", "tests/package/run --debian=13", root, online, serial),
 ]
@@ -112,3 +113,21 @@ def story_marks(name, story):
 @pytest.mark.parametrize("name", [pytest.param(name, marks=story_marks(name, story)) for name, story in STORIES.items()])
 def test_manual(name):
     run_script("tests/manual/run", name)
+
+
+@pytest.mark.long
+@root
+@serial
+@pytest.mark.timeout(2 * 3600)
+@pytest.mark.parametrize("command", ["tests/chaos/run --quick --seed={seed}", "tests/interop/site_loss --quick"], ids=["chaos", "site"])
+def test_thread_sanitizer(command, seed, tmp_path, monkeypatch):
+    """These tests kill processes, so only the report files show whether one of them has found a race."""
+    servers, tools = ["sealane-broker", "sealane-mirror"], ["sealane", "sealane-check", "sealane-chaos-client", "sealane-distance"]
+    for preset, programs in {"tsan": servers, "release": tools}.items():
+        run_script("ops/build", preset, *programs)
+        for program in programs:
+            shutil.copy(ROOT / ".build" / preset / "bin" / program, tmp_path)
+    monkeypatch.setenv("SEALANE_PROGRAMS", str(tmp_path))
+    monkeypatch.setenv("TSAN_OPTIONS", f"log_path={tmp_path}/race")
+    run_script(*FOUR_SHARDS.split(), *command.format(seed=seed).split())
+    assert [report.read_text() for report in tmp_path.glob("race.*")] == []

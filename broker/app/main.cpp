@@ -362,9 +362,10 @@ Task<int> recover_quorum(
     co_return complain(done.error());
 }
 
-// Under a memory limit, the allocator keeps at most a sixteenth of it for later requests.
-void keep_freed_memory() {
-    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16;
+// Under a memory limit, the allocator keeps at most a sixteenth of it for later requests. The
+// threshold applies to the arena of each shard's thread.
+void keep_freed_memory(runtime::ShardId shards) {
+    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16 / shards;
     const bool limited = share != 0 && share < kKeepBytes;
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
     mallopt(M_TRIM_THRESHOLD, limited ? static_cast<int>(share) : kKeepBytes);
@@ -426,7 +427,6 @@ int main(int argc, char** argv) {
         std::printf("%s is good\n", config_name().c_str());
         return kStopped;
     }
-    keep_freed_memory();
     telemetry::SpdlogSink sink(log_options);
     telemetry::SpdlogSink watchdog_sink(log_options);
     const auto made = asio_runtime::start_world(
@@ -434,6 +434,7 @@ int main(int argc, char** argv) {
     );
     if (!made) return complain(made.error(), kFailed);
     asio_runtime::AsioWorld& world = **made;
+    keep_freed_memory(world.shard_count());
     return world.run([&world, &config, &file, &watchdog_sink](asio_runtime::StopSignal& stop) {
         if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
         return serve(world, *config, file, watchdog_sink, stop);

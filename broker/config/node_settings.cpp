@@ -189,7 +189,7 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .type = Type::kInt,
      .least = 0,
      .most = 256,
-     .meaning = "The most event loops; only as many run as the load needs. 0: one for each "
+     .meaning = "The event loops that share the partitions and connections. 0: one for each "
                 "processor that the CPU limit allows, up to 32.",
      .place = kAt<&B::limits, &ServerLimits::shards>},
     {.broker = {{{"connections.max.idle.ms"}}},

@@ -180,15 +180,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps waiting for its disk for over 100 ms"
           description: Give the volume more IOPS or throughput, raise the producers' linger.ms, or add brokers and reassign partitions to them.
-          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard
       - alert: SealaneShardSaturated
-        expr: rate(sealane_shard_cpu_seconds_total{shard="0"}[5m]) > 0.9 and ignoring (shard) sealane_broker_ready
+        expr: rate(sealane_shard_cpu_seconds_total[5m]) > 0.9 and ignoring (shard) sealane_broker_ready
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "shard 0 of {{ $labels.instance }}, the thread that owns all partitions, uses over 90 % of a core"
-          description: Raise the producers' linger.ms and batch.size, or add brokers and reassign partitions to them. More cores do not help.
-          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
+          summary: "shard {{ $labels.shard }} of {{ $labels.instance }} uses over 90 % of a core"
+          description: Raise the producers' linger.ms and batch.size. Add cores or brokers, or partitions if only one shard is busy.
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard
       - alert: SealaneRetentionHeldBack
         expr: sealane_log_future_timestamp_partitions > 0
         for: 10m

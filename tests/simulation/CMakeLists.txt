@@ -44,7 +44,7 @@ sealane_program(sealane-simulation
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)
     # A producer without transaction.version 2 commits just after a pair's failover with a loss.
-    add_test(NAME simulation_forgotten_commit COMMAND sealane-simulation --scenario continuity --seeds 1471-1471)
+    add_test(NAME simulation_forgotten_commit COMMAND sealane-simulation --scenario continuity --shards 1 --seeds 1471-1471)
     sealane_time_limit(simulation_forgotten_commit 120)
     # Each of these once broke: the election of a survivor that became the controller, a reused quorum
     # epoch, the repair of deleted first segments, a controller whose hung disk returns, and a client
@@ -52,14 +52,14 @@ if(NOT SEALANE_SANITIZE)
     # and an election before the third voter listened.
     foreach(seed 1023 1092 3176 3280 4125 10092 10483 30004 30232)
         add_test(NAME simulation_accidents_${seed}
-            COMMAND sealane-simulation --scenario accidents --seeds ${seed}-${seed} --twice --shrink_seconds 0)
+            COMMAND sealane-simulation --scenario accidents --shards 1 --seeds ${seed}-${seed} --twice --shrink_seconds 0)
         sealane_time_limit(simulation_accidents_${seed} 120)
     endforeach()
     # Restored regions: records in a new order, a position that no longer fits, and a lost pin.
     # 52149: a lost site runs again before its rebuild.
     foreach(seed 50074 50081 50117 52149)
         add_test(NAME simulation_regions_${seed}
-            COMMAND sealane-simulation --scenario regions --seeds ${seed}-${seed} --shrink_seconds 0)
+            COMMAND sealane-simulation --scenario regions --shards 1 --seeds ${seed}-${seed} --shrink_seconds 0)
         sealane_time_limit(simulation_regions_${seed} 120)
     endforeach()
     add_test(NAME simulation_disks COMMAND sealane-simulation --scenario accidents

@@ -37,7 +37,7 @@ DEFINE_int32(jobs, 1, "so many runs at a time");
 // here. --verbose prints every line of the trace; --brokers is the size of a replicated cluster.
 DECLARE_bool(verbose);
 DECLARE_int64(brokers);
-DEFINE_uint32(shards, 0, "of every process; 0: three for every fifth seed, else one");
+DEFINE_uint32(shards, 0, "of every process; 0: one to four, by the seed");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
@@ -74,7 +74,7 @@ int asked_brokers() {
 // Mutants are replayed as they are hunted, on one.
 std::uint32_t shards_for(std::uint64_t seed) {
     if (FLAGS_shards != 0) return FLAGS_shards;
-    return seed % 5 == 0 && FLAGS_mutant.empty() ? 3 : 1;
+    return FLAGS_mutant.empty() ? static_cast<std::uint32_t>(1 + seed % 4) : 1;
 }
 
 RunRequest request_for(std::uint64_t seed) {

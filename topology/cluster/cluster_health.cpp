@@ -324,8 +324,8 @@ class Judge {
             return "give the volume more IOPS or throughput, raise the producers' linger.ms, or "
                    "add brokers and reassign partitions to them";
         if (reported.kind == kind::kShardSaturated)
-            return "raise the producers' linger.ms and batch.size, or add brokers and reassign "
-                   "partitions to them; more cores do not help";
+            return "raise the producers' linger.ms and batch.size; add cores or brokers, or "
+                   "partitions if only one shard is busy";
         return "";  // a condition of a newer broker
     }
 

@@ -81,7 +81,7 @@ tests:
       - {series: 'sealane_broker_ready{instance="brief"}', values: "1x40"}
       - {series: 'sealane_shard_cpu_seconds_total{instance="lasting", shard="0"}', values: "0+29x40"}
       - {series: 'sealane_shard_cpu_seconds_total{instance="brief", shard="0"}', values: "0+30x10 315+15x30"}
-      - {series: 'sealane_shard_cpu_seconds_total{instance="brief", shard="1"}', values: "0+30x40"}
+      - {series: 'sealane_shard_cpu_seconds_total{instance="lasting", shard="1"}', values: "0+30x40"}
       - {series: 'sealane_shard_cpu_seconds_total{instance="mirror", shard="0"}', values: "0+30x40"}
     promql_expr_test:
       - expr: 'count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[20m]))'
@@ -89,7 +89,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="SealaneDiskSaturated", instance="lasting"}', value: 1}
           - {labels: '{alertname="SealaneDiskSaturated", instance="older"}', value: 1}
-          - {labels: '{alertname="SealaneShardSaturated", instance="lasting"}', value: 1}
+          - {labels: '{alertname="SealaneShardSaturated", instance="lasting"}', value: 2}
 
   - name: one of two disks is offline
     interval: 30s
