@@ -367,11 +367,7 @@ class Broker::Impl {
         const bool waits = waited && world_.now() - *waited < kDescriptorStall;
         if (!waits && !partitions_.context().lacks_space_for_metadata()) return false;
         return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
-            const Partition& partition = *entry.second;
-            if (!partition.leads()) return false;
-            // Only its owner knows which replicas are in sync, because the image may be outdated.
-            return runtime::holds_shard(partition.owner()) ? partition.leadership().has_successor()
-                                                           : partition.replica_count() > 1;
+            return entry.second->has_successor();
         });
     }
 

@@ -307,6 +307,8 @@ class Partition final : public LogListener {
     // is registered now.
     [[nodiscard]] Status on_replica_fetch(const FollowerFetch& fetch);
     [[nodiscard]] const PartitionLeader& leadership() const { return owned(leadership_); }
+    // Whether it leads, and another replica is in sync. The ISR is process-wide.
+    [[nodiscard]] bool has_successor() const { return leads() && leadership_.has_successor(); }
     [[nodiscard]] std::optional<IsrProposal> propose_isr(const PartitionLeader::EpochOf& epoch_of);
     void on_isr_answer(const IsrAnswer& answer);
     void on_isr_unanswered();

@@ -254,7 +254,11 @@ Task<bool> Connection::serve_whole_frames() {
         shared_.traffic.local().bytes_in += (*frame)->size() + 4;
         frame_started_ = shared_.world.now();
         if (finishing_ || !co_await admit((*frame)->size())) co_return false;
-        if (!co_await serve(**std::move(frame)) || closed_) co_return false;
+        const bool is_token = sasl_ != nullptr && sasl_->wants_raw_token();
+        const auto log_in = [&] { return serve_raw_token(**std::move(frame)); };
+        auto served = is_token ? runtime::on_shard(shared_.world, login_shard(), log_in)
+                               : serve(**std::move(frame));
+        if (!co_await std::move(served) || closed_) co_return false;
         served_any_ = true;
         co_await rest();
     }
@@ -370,10 +374,6 @@ RequestContext Connection::context_of(std::int16_t key, std::int16_t version) co
 }
 
 Task<bool> Connection::serve(BufferSlice frame) {
-    if (sasl_ != nullptr && sasl_->wants_raw_token())
-        co_return co_await runtime::on_shard(shared_.world, login_shard(), [&] {
-            return serve_raw_token(frame);
-        });
     // The frame reader lets no frame below the fixed part of a header through.
     SEALANE_ASSERT(frame.size() >= kHeaderPeek * 2);
     Answering request;

@@ -4,7 +4,6 @@
 
 #include <array>
 #include <atomic>
-#include <thread>
 
 namespace sealane::asio_runtime {
 namespace {
@@ -36,14 +35,20 @@ TEST_P(Sharded, ATaskReturnsToItsShard) {
     });
 }
 
+// Occupies the calling thread, so that the others have time to show what they do meanwhile.
+void stay_busy(const runtime::World& world, Duration time) {
+    const Instant end = world.now() + time;
+    while (world.now() < end) {
+    }
+}
+
 TEST_P(Sharded, BusyShardsRunAtTheSameTime) {
     std::atomic<int> inside = 0;
     std::atomic<bool> have_met = false;
     run_on_each_shard([&]() -> Task<void> {
         for (const Instant deadline = soon(); !have_met && world_.now() < deadline;) {
             if (++inside == 3) have_met = true;
-            for (const Instant end = world_.now() + 5ms; world_.now() < end;)
-                std::this_thread::yield();
+            stay_busy(world_, 5ms);
             --inside;
             co_await world_.waits().give_way();
         }
@@ -66,7 +71,7 @@ TEST_P(Sharded, APauseExcludesAllShardsAndNeitherSideStarves) {
         }
         for (int pauses = 0; !is_done && world_.now() < deadline; ++pauses) {
             const auto before = turns;
-            std::this_thread::yield();
+            stay_busy(world_, 50us);
             EXPECT_EQ(turns, before);
             is_done = pauses >= 100 && std::ranges::min(turns) >= 100;
             co_await world_.waits().give_way();
@@ -139,7 +144,7 @@ TEST_P(Sharded, TasksStandStillBetweenTwoRuns) {
         while (turns < 100) co_await world_.waits().give_way();
         turns_at_end = turns;
     });
-    std::this_thread::sleep_for(20ms);
+    stay_busy(world_, 20ms);
     EXPECT_EQ(turns, turns_at_end);
     run([&] { return tasks.stop_and_join(); });
 }
