@@ -88,7 +88,6 @@ class FenceTable {
     std::map<std::string, Fence, std::less<>> fences_;  // by link
     std::map<Uuid, std::string> topics_;
 };
-using FenceView = ImageView<FenceTable>;
 
 // How often the right to write these topics of this cluster has moved, as far as it knows: the
 // authority epochs of the replica links that lead here and back. By target names.

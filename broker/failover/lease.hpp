@@ -41,7 +41,6 @@ struct LeaseTable {
 
     std::map<std::string, WriteLease, std::less<>> leases;  // by link
 };
-using LeaseView = ImageView<LeaseTable>;
 
 [[nodiscard]] Status check_lease_length(std::int32_t lease_ms);
 // Terms without a length: clients need no lease any more.

@@ -1,7 +1,8 @@
 #include "broker/failover/lease_holder.hpp"
 
+#include "common/base/mutants.hpp"
+
 #include <algorithm>
-#include <utility>
 
 namespace sealane::broker {
 
@@ -21,8 +22,10 @@ LeaseHolder::Left LeaseHolder::left(std::string_view link, const kafka::LeaseTer
 }
 
 Status LeaseHolder::check(std::string_view topic) {
+    if (SEALANE_MUTANT("fence-only-first-shard") && !runtime::holds_shard(runtime::kFirstShard))
+        return {};
     for (const auto& [link, lease] : table().leases) {
-        const auto known = broker_.metadata.image()->topic(topic);
+        const auto known = broker_.metadata.current().topic(topic);
         if (known == nullptr || !lease.covers(*known)) continue;
         const bool holds = left(link, lease.terms).holds();
         log_change(link, !holds);
@@ -36,7 +39,11 @@ Status LeaseHolder::check(std::string_view topic) {
 }
 
 void LeaseHolder::log_change(const std::string& link, bool refuses) {
-    if (std::exchange(held_[link].refuses, refuses) == refuses) return;
+    if (!refuses && !has_logged_end_) return;
+    const auto ended = logged_as_ended_.lock();
+    const bool is_change = refuses ? ended->insert(link).second : ended->erase(link) > 0;
+    if (!is_change) return;
+    has_logged_end_ = !ended->empty();
     runtime::Log log = broker_.world.log("mirrored");
     if (!refuses) return log.info("the lease is renewed: clients write again", {{"link", link}});
     log.warning(
@@ -53,11 +60,12 @@ bool LeaseHolder::lacks_any() const {
 }
 
 kafka::MirrorLeaseResponse LeaseHolder::answer(const kafka::MirrorLeaseRequest& request) {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     if (life_ == 0) life_ = broker_.world.rng().between(1, INT64_MAX);
     const std::string& link = request.link_name;
     const WriteLease lease = table().of_link(link);
     if (request.promise.lease_ms > 0) {
-        const auto& fences = fences_.at(broker_.metadata.image()).fences();
+        const auto& fences = fences_.get().fences();
         const auto fence = fences.find(link);
         const std::int32_t heard = fence == fences.end() ? 0 : fence->second.authority_epoch;
         HeldLease& held = request.of_witness ? held_[link].of_witness : held_[link].of_target;

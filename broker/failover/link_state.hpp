@@ -143,19 +143,14 @@ class LinkTable {
     std::map<std::string, std::string, std::less<>> read_only_;  // target topic -> link
 };
 
-// The table of the newest image seen, made again only when the image is another one.
+// The table of the newest image seen, made again only when the image is another one. It
+// belongs to one shard; PublishedView is for all.
 template <class Table>
 class ImageView {
  public:
     [[nodiscard]] const Table& at(const std::shared_ptr<const Image>& image) {
-        return *shared(image);
-    }
-    // For who goes on with it when there is a newer one.
-    [[nodiscard]] const std::shared_ptr<const Table>& shared(
-        const std::shared_ptr<const Image>& image
-    ) {
         if (image != image_) {
-            table_ = std::make_shared<const Table>(Table::of(*image));
+            table_ = Table::of(*image);
             image_ = image;
         }
         return table_;
@@ -163,7 +158,7 @@ class ImageView {
 
  private:
     std::shared_ptr<const Image> image_;
-    std::shared_ptr<const Table> table_ = std::make_shared<const Table>();
+    Table table_;
 };
 using LinkView = ImageView<LinkTable>;
 

@@ -82,7 +82,7 @@ kafka::StandbyReport StandbyWatch::report(const Image& image, const LinkState& l
 void StandbyWatch::collect(runtime::MetricSink& sink) const {
     if (!broker_.metadata.is_active()) return;
     const auto image = broker_.metadata.image();
-    for (const auto& [name, link] : links_.at(image).links()) {
+    for (const auto& [name, link] : links_.get().links()) {
         if (link.takeover.grant.automatic)
             sink.gauge(
                 "sealane_pair_automatic_failover_timestamp_seconds",

@@ -5,6 +5,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/failover/link_state.hpp"
+#include "broker/failover/published_view.hpp"
 
 #include <map>
 #include <string>
@@ -13,7 +14,8 @@ namespace sealane::broker {
 
 class StandbyWatch final : public runtime::MetricSource {
  public:
-    StandbyWatch(Services& broker, LinkView& links) : broker_(broker), links_(links) {}
+    StandbyWatch(Services& broker, PublishedView<LinkTable>& links)
+        : broker_(broker), links_(links) {}
 
     void hear(const std::string& link, const kafka::MirrorWatch& watch);
     // Leaves out `primary_silent`.
@@ -33,7 +35,7 @@ class StandbyWatch final : public runtime::MetricSource {
     };
 
     Services& broker_;
-    LinkView& links_;
+    PublishedView<LinkTable>& links_;
     std::map<std::string, Heard, std::less<>> heard_;
 };
 

@@ -13,6 +13,7 @@ class UnreadableRecords {
  public:
     // Decodes only what has changed since the last call.
     [[nodiscard]] const Status& check(const std::shared_ptr<const Image>& image);
+    [[nodiscard]] const Status& last_result() const { return status_; }
 
  private:
     std::shared_ptr<const Image> image_;

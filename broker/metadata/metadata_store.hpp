@@ -45,6 +45,7 @@ class MetadataStore {
     [[nodiscard]] ImagePtr image() const { return published_; }
     // The same until the next suspension, without a reference count that all shards would share.
     [[nodiscard]] const Image& current() const { return *published_; }
+    [[nodiscard]] bool is_current(const Image* image) const { return image == published_.get(); }
     // Everything below it is in image().
     [[nodiscard]] Offset applied() const { return applied_; }
     // Whether this node is the active controller and has applied all that its predecessors did.

@@ -20,6 +20,7 @@
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
+#include "common/runtime/locked.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -34,11 +35,14 @@ template <class Request>
 void serve(
     ApiRegistry& registry,
     const std::shared_ptr<MirrorServices>& mirror,
-    Task<Reply<typename Request::Response>> (*handler)(MirrorServices&, Request)
+    Task<Reply<typename Request::Response>> (*handler)(MirrorServices&, Request),
+    RunsOn where = RunsOn::kEveryShard,
+    ApiEntry::Placer placer = nullptr
 ) {
     registry.add<Request>(ServedVersions(0, 0), [mirror, handler](RequestContext, Request request) {
         return handler(*mirror, std::move(request));
     });
+    registry.run_on(kafka::ApiTraits<Request>::kKey, where, std::move(placer));
 }
 
 // Long enough for leaders to be elected and followers to catch up, and shorter than clients wait.
@@ -111,10 +115,11 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
 
 // What producers retry, so that they go on by themselves wherever they are led to next.
 Status check_fences(MirrorServices& mirror, std::string_view topic, bool appended = false) {
-    const auto image = mirror.broker.metadata.image();
-    const FenceTable& fences = mirror.fences.at(image);
+    if (SEALANE_MUTANT("fence-only-first-shard") && !runtime::holds_shard(runtime::kFirstShard))
+        return {};
+    const FenceTable& fences = mirror.fences.get();
     if (fences.fences().empty() || SEALANE_MUTANT("open-fence")) return {};
-    const auto known = image->topic(topic);
+    const auto known = mirror.broker.metadata.current().topic(topic);
     const std::string* link = known == nullptr ? nullptr : fences.link_over(known->id);
     if (link == nullptr) return {};
     // Who takes over in a planned move waits for what was appended before.
@@ -130,7 +135,7 @@ Status may_produce(MirrorServices& mirror, std::string_view topic) {
     // First: an old writer that follows meanwhile may write again one day.
     SEALANE_CHECK(check_fences(mirror, topic));
     const LinkState* owner = mirror.table().owner_of(topic);
-    SEALANE_CHECK(check_not_being_restored(*mirror.broker.metadata.image(), owner, topic));
+    SEALANE_CHECK(check_not_being_restored(mirror.broker.metadata.current(), owner, topic));
     if (owner == nullptr) return mirror.leases.check(topic);
     if (owner->released)
         return fail(
@@ -281,15 +286,15 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
         return mirror->table().owner_of(topic) != nullptr;
     };
     services.is_fenced = [mirror](std::string_view topic) { return !check_fences(*mirror, topic); };
-    const auto guard = std::make_shared<CreationGuard>();
+    const auto guard = std::make_shared<runtime::Locked<CreationGuard>>();
     services.may_create = [guard](const Image& image, std::string_view topic) {
-        return guard->check(image, topic);
+        return guard->lock()->check(image, topic);
     };
     services.id_of_copy = [guard](const Image& image, std::string_view topic) {
-        return guard->id_of_copy(image, topic);
+        return guard->lock()->id_of_copy(image, topic);
     };
     services.last_takeover = [mirror] {
-        return last_takeover(mirror->table(), mirror->fences.at(mirror->broker.metadata.image()));
+        return last_takeover(mirror->table(), mirror->fences.get());
     };
     services.may_acknowledge = [mirror](const Image& image, std::string_view topic) -> Status {
         SEALANE_CHECK(check_fences(*mirror, topic, true));
@@ -297,8 +302,7 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
         return mirror->leases.check(topic);
     };
     services.cuts_transactions = [mirror] {
-        return mirror->fences.at(mirror->broker.metadata.image()).cuts_transactions() ||
-               mirror->leases.lacks_any();
+        return mirror->fences.get().cuts_transactions() || mirror->leases.lacks_any();
     };
 }
 
@@ -306,28 +310,23 @@ void register_pair_checks(Services& services, const std::shared_ptr<MirrorServic
     services.may_configure = check_settings_change;
     services.may_grow = check_standby_growth;
     services.is_taken_over = [mirror](const TopicState& topic) {
-        return is_taken_over(
-            mirror->table(), mirror->fences.at(mirror->broker.metadata.image()), topic
-        );
+        return is_taken_over(mirror->table(), mirror->fences.get(), topic);
     };
-    const auto view = std::make_shared<ImageView<SyncTable>>();
+    const auto view = std::make_shared<PublishedView<SyncTable>>(services.metadata);
     services.waits_for_standby = [&services, view](std::string_view name) {
-        const auto image = services.metadata.image();
-        const auto topic = image->topic(name);
+        const auto topic = services.metadata.current().topic(name);
         if (topic == nullptr) return false;
-        const StandbyPolicy::Mode mode = view->at(image).policy_of(*topic).mode;
+        const StandbyPolicy::Mode mode = view->get().policy_of(*topic).mode;
         return mode == StandbyPolicy::Mode::kWaits || mode == StandbyPolicy::Mode::kRefuses;
     };
-    services.has_synchronous_pair = [&services, view] {
-        return !view->at(services.metadata.image()).empty();
-    };
+    services.has_synchronous_pair = [view] { return !view->get().empty(); };
     services.pair_log_mode = [mirror](std::string_view log) {
-        const auto image = mirror->broker.metadata.image();
-        return pair_log_mode({*image, mirror->table(), mirror->fences.at(image)}, log);
+        const Image& image = mirror->broker.metadata.current();
+        return pair_log_mode({image, mirror->table(), mirror->fences.get()}, log);
     };
     services.pair_takeover = [mirror](const PairConfig& pair, std::string_view log) {
-        const auto image = mirror->broker.metadata.image();
-        return pair_takeover({*image, mirror->table(), mirror->fences.at(image)}, pair.links, log);
+        const Image& image = mirror->broker.metadata.current();
+        return pair_takeover({image, mirror->table(), mirror->fences.get()}, pair.links, log);
     };
 }
 
@@ -356,7 +355,7 @@ LinkDecision decide_link(
 
 Result<PartitionPtr> MirrorServices::led(std::string_view topic, PartitionId partition) const {
     const std::string name = std::string(topic) + "-" + std::to_string(partition.value);
-    const auto known = broker.metadata.image()->topic(topic);
+    const auto known = broker.metadata.current().topic(topic);
     const auto index = static_cast<std::size_t>(partition.value);
     if (known == nullptr || partition.value < 0 || index >= known->partitions.size())
         return fail(ErrorCode::kUnknownTopicOrPartition, name + " is unknown");
@@ -392,13 +391,13 @@ Task<Reply<kafka::AlterMirrorLinkResponse>> alter_mirror_link(
 void register_mirror_apis(ApiRegistry& registry, Services& services) {
     auto mirror = std::make_shared<MirrorServices>(services);
     serve(registry, mirror, &mirror_positions);
-    serve(registry, mirror, &mirror_append);
+    serve(registry, mirror, &mirror_append, RunsOn::kAnyShard, ApiRegistry::anywhere);
     serve(registry, mirror, &mirror_links);
-    serve(registry, mirror, &mirror_translate);
+    serve(registry, mirror, &mirror_translate, RunsOn::kAnyShard);
     serve(registry, mirror, &partition_digest);
     registry.let_nodes_use(kafka::kPartitionDigestApi);
-    serve(registry, mirror, &mirror_runs);
-    serve(registry, mirror, &mirror_roots);
+    serve(registry, mirror, &mirror_runs, RunsOn::kAnyShard);
+    serve(registry, mirror, &mirror_roots, RunsOn::kAnyShard);
     register_leases(registry, mirror);
     registry.add_controller<kafka::AlterMirrorLinkRequest>(
         ServedVersions(0, 0),

@@ -2,12 +2,14 @@
 // in-sync replica. What continues and what is a retry is decided under the log's own append order:
 // by OriginIndex for aggregates, by the log end for replicas. A partition is written in the one
 // leadership in which its append began: what another one made of it, its own log says.
+// The shards that own the partitions append in parallel.
 
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/root_append.hpp"
 #include "broker/replication/first_writes.hpp"
 #include "broker/replication/set_aside_records.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -108,7 +110,7 @@ struct Target {
 // again.
 Status check_primary(const Target& target) {
     const Services& broker = target.mirror.broker;
-    const Status open = broker.may_produce(*broker.metadata.image(), target.partition->id().topic);
+    const Status open = broker.may_produce(broker.metadata.current(), target.partition->id().topic);
     if (open) return {};
     return fail(ErrorCode::kNotLeaderOrFollower, open.error().detail());
 }
@@ -199,11 +201,16 @@ Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
         "an outdated log of " + partition.id().to_string() + ", which its link copies again"
     };
     Services& broker = target.mirror.broker;
-    SEALANE_CO_CHECK(co_await set_aside_records(
-        partition.directory(), target.partition, partition.log_start(), reason, broker.tasks
-    ));
-    SEALANE_CO_CHECK(target.check());
-    SEALANE_CO_CHECK(co_await partition.restart_at(Offset(0)));
+    // The store of what is set aside is process-wide.
+    const auto empty_log = [&]() -> Task<Status> {
+        SEALANE_CO_CHECK(target.check());
+        SEALANE_CO_CHECK(co_await set_aside_records(
+            partition.directory(), target.partition, partition.log_start(), reason, broker.tasks
+        ));
+        SEALANE_CO_CHECK(target.check());
+        co_return co_await partition.restart_at(Offset(0));
+    };
+    SEALANE_CO_CHECK(co_await runtime::on_every_shard(broker.world, empty_log));
     co_return fail(ErrorCode::kOutOfOrderSequenceNumber, why);
 }
 
@@ -266,8 +273,11 @@ Task<void> prepare_mirrored_logs(
     MirrorServices& mirror, const Request& request, FirstWrites& first_writes
 ) {
     const auto written = [&mirror](const Request::Topic& topic, const Request::Partition& asked) {
-        return asked.runs.empty() ? nullptr
-                                  : mirror.led(topic.name, asked.partition_index).value_or(nullptr);
+        const bool is_own =
+            runtime::holds_shard(mirror.shard_of(topic.name, asked.partition_index));
+        return asked.runs.empty() || !is_own
+                   ? nullptr
+                   : mirror.led(topic.name, asked.partition_index).value_or(nullptr);
     };
     return first_writes.prepare(
         mirror.broker.world, request.topics, &Request::Topic::partitions, written
@@ -296,7 +306,7 @@ Task<Appended> append_partition(
                             asked.runs.front().records.empty() &&
                             asked.runs.front().source_base_offset <= (*led)->high_watermark();
     const Target target{mirror, link, *led, (*led)->reign(), only_trims};
-    // The partitions before this one took time: a promotion may have begun meanwhile.
+    // The way to this shard and earlier partitions took time: a promotion may have begun meanwhile.
     if (done = target.check(); !done) {
         refuse(result.answer, done.error().code(), done.error().detail());
         co_return result;
@@ -304,11 +314,12 @@ Task<Appended> append_partition(
     const TopicPartition id{topic, asked.partition_index};
     const bool is_planned = link.kind == kafka::kAggregateLink && needs_root_plan(**led, asked);
     const Instant deadline = mirror.broker.world.now() + std::chrono::milliseconds(kLongestWaitMs);
-    if (is_planned && !co_await mirror.appends.wait_idle(id, deadline)) {
+    AppendsUnderWay& appends = mirror.appends.at(target.partition->owner());
+    if (is_planned && !co_await appends.wait_idle(id, deadline)) {
         refuse(result.answer, ErrorCode::kRequestTimedOut, "another append has not ended");
         co_return result;
     }
-    mirror.appends.begin(id);
+    appends.begin(id);
     if (link.kind == kafka::kReplicaLink) {
         done = co_await append_replica(target, asked);
     } else if (is_planned) {
@@ -316,7 +327,7 @@ Task<Appended> append_partition(
     } else {
         done = co_await append_aggregate(target, asked);
     }
-    mirror.appends.end(id);
+    appends.end(id);
     if (!done) refuse(result.answer, done.error().code(), done.error().detail());
     if (!target.partition->leads() || target.partition->reign() != target.reign) {
         // Whatever was written is for the next leader to judge.
@@ -345,7 +356,7 @@ bool is_known(const LinkState* link, const Request& request) {
 Task<std::shared_ptr<const LinkState>> known_link(MirrorServices& mirror, const Request& request) {
     const Instant deadline = mirror.broker.world.now() + kBehindMirror;
     while (true) {
-        const auto table = mirror.links.shared(mirror.broker.metadata.image());
+        const auto table = mirror.links.shared();
         const LinkState* link = table->find(request.link_name);
         if (is_known(link, request) || mirror.broker.world.now() >= deadline)
             co_return std::shared_ptr<const LinkState>(table, link);
@@ -364,36 +375,58 @@ Response refused(const LinkState* link, ErrorCode code, std::string why) {
     return response;
 }
 
+// While the shards work in parallel, each touches only the parts that it owns.
 struct Pending {
-    Response response;                            // topics without partitions yet
-    std::vector<std::vector<Appended>> appended;  // per topic
+    struct Part {
+        std::size_t topic = 0;  // these two are positions in the request
+        std::size_t index = 0;
+        runtime::ShardId owner = runtime::kFirstShard;
+        Appended appended = {};
+        bool is_answered = false;
+    };
+    Response response;
+    std::vector<Part> parts;
+
+    [[nodiscard]] std::vector<runtime::ShardId> unanswered_shards() const {
+        std::vector<runtime::ShardId> shards;
+        for (const Part& part : parts)
+            if (!part.is_answered && std::ranges::count(shards, part.owner) == 0)
+                shards.push_back(part.owner);
+        return shards;
+    }
 };
 
-bool is_durable(const Pending& pending) {
-    return std::ranges::all_of(pending.appended, [](const std::vector<Appended>& topic) {
-        return std::ranges::all_of(topic, [](const Appended& one) {
-            return !one.partition || one.partition->high_watermark() >= one.end;
-        });
+bool is_durable(const Pending& pending, runtime::ShardId shard) {
+    return std::ranges::all_of(pending.parts, [shard](const Pending::Part& part) {
+        const Appended& one = part.appended;
+        return part.owner != shard || !one.partition || one.partition->high_watermark() >= one.end;
     });
 }
 
-Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant deadline) {
-    for (std::size_t t = 0; t < pending->appended.size(); ++t) {
-        auto& answers = pending->response.topics[t].partitions;
-        answers.reserve(pending->appended[t].size());
-        for (Appended& one : pending->appended[t]) {
-            if (one.partition) {
-                const Status seen =
-                    co_await one.partition->wait_visible(one.end, deadline, one.reign);
-                if (!seen) {
-                    refuse(one.answer, seen.error().code(), seen.error().detail());
-                    one.answer.next_source_offset = kNoOffset;
-                }
-                one.answer.high_watermark = one.partition->high_watermark();
+Task<void> answer_when_durable(Pending& pending, runtime::ShardId shard, Instant deadline) {
+    for (Pending::Part& part : pending.parts) {
+        if (part.owner != shard) continue;
+        Appended& one = part.appended;
+        if (one.partition) {
+            const Status seen = co_await one.partition->wait_visible(one.end, deadline, one.reign);
+            if (!seen) {
+                refuse(one.answer, seen.error().code(), seen.error().detail());
+                one.answer.next_source_offset = kNoOffset;
             }
-            answers.push_back(one.answer);
+            one.answer.high_watermark = one.partition->high_watermark();
         }
+        pending.response.topics[part.topic].partitions[part.index] = std::move(one.answer);
+        part.is_answered = true;
     }
+}
+
+Task<Result<Response>> when_durable(
+    runtime::World& world, std::shared_ptr<Pending> pending, Instant deadline
+) {
+    const std::vector<runtime::ShardId> shards = pending->unanswered_shards();
+    co_await runtime::on_each_shard(world, shards, [&](runtime::ShardId shard) {
+        return answer_when_durable(*pending, shard, deadline);
+    });
     co_return std::move(pending->response);
 }
 
@@ -409,28 +442,39 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     if (found->epoch != request.link_epoch)
         co_return refused(&*found, ErrorCode::kFencedStateEpoch, "the link's epoch moved on");
     const LinkState& link = *found;
-    FirstWrites first_writes;
     auto pending = std::make_shared<Pending>();
     pending->response.link_state = link.state;
     pending->response.link_epoch = link.epoch;
-    for (const Request::Topic& topic : request.topics) {
-        Response::Topic answered;
+    for (std::size_t t = 0; t < request.topics.size(); ++t) {
+        const Request::Topic& topic = request.topics[t];
+        Response::Topic& answered = pending->response.topics.emplace_back();
         answered.name = topic.name;
-        pending->response.topics.push_back(std::move(answered));
-        auto& appended = pending->appended.emplace_back();
-        appended.reserve(topic.partitions.size());
-        for (const Request::Partition& partition : topic.partitions) {
-            Appended one = co_await append_partition(
-                mirror, link, topic.name, partition, request, first_writes
+        answered.partitions.resize(topic.partitions.size());
+        for (std::size_t i = 0; i < topic.partitions.size(); ++i)
+            pending->parts.push_back(
+                {t, i, mirror.shard_of(topic.name, topic.partitions[i].partition_index)}
             );
-            appended.push_back(std::move(one));
-        }
     }
-    const std::int32_t wait_ms = std::clamp(request.timeout_ms, 1, kLongestWaitMs);
-    const Instant deadline = mirror.broker.world.now() + std::chrono::milliseconds(wait_ms);
-    if (is_durable(*pending)) co_return *co_await when_durable(pending, deadline);
-    co_return Reply<Response>::later([pending, deadline]() {
-        return when_durable(pending, deadline);
+    runtime::World& world = mirror.broker.world;
+    const std::chrono::milliseconds wait(std::clamp(request.timeout_ms, 1, kLongestWaitMs));
+    const auto append_on = [&](runtime::ShardId shard) -> Task<void> {
+        FirstWrites first_writes;
+        for (Pending::Part& part : pending->parts) {
+            if (part.owner != shard) continue;
+            const Request::Topic& topic = request.topics[part.topic];
+            part.appended = co_await append_partition(
+                mirror, link, topic.name, topic.partitions[part.index], request, first_writes
+            );
+        }
+        if (is_durable(*pending, shard))
+            co_await answer_when_durable(*pending, shard, world.now() + wait);
+    };
+    const std::vector<runtime::ShardId> owners = pending->unanswered_shards();
+    co_await runtime::on_each_shard(world, owners, append_on);
+    if (std::ranges::all_of(pending->parts, &Pending::Part::is_answered))
+        co_return std::move(pending->response);
+    co_return Reply<Response>::later([&world, pending, deadline = world.now() + wait] {
+        return when_durable(world, pending, deadline);
     });
 }
 

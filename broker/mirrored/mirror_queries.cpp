@@ -125,7 +125,7 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
 ) {
     kafka::MirrorPositionsResponse response;
     response.cluster_id = mirror.broker.cluster_id;
-    const auto& fences = mirror.fences.at(mirror.broker.metadata.image()).fences();
+    const auto& fences = mirror.fences.get().fences();
     const LinkState* link = mirror.table().find(request.link_name);
     const auto fence = fences.find(request.link_name);
     const bool is_fenced = fence != fences.end() && !fence->second.topics.empty();
@@ -171,7 +171,7 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         response.links.push_back(report_of(link));
     }
     if (!source.empty()) co_return response;
-    for (const auto& [name, fence] : mirror.fences.at(mirror.broker.metadata.image()).fences()) {
+    for (const auto& [name, fence] : mirror.fences.get().fences()) {
         if (request.link_name && *request.link_name != name) continue;
         response.fences.push_back(report_of(fence));
     }

@@ -10,15 +10,18 @@
 #include "broker/failover/lease_holder.hpp"
 #include "broker/failover/link_state.hpp"
 #include "broker/failover/live_mirrors.hpp"
+#include "broker/failover/published_view.hpp"
 #include "broker/failover/ready_standbys.hpp"
 #include "broker/failover/standby_watch.hpp"
 #include "broker/failover/unreadable_records.hpp"
+#include "broker/log/log_owner.hpp"
 #include "broker/mirrored/appends_under_way.hpp"
 #include "broker/mirrored/origin_index.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/mirror_roots.hpp"
+#include "common/runtime/per_shard.hpp"
 
 #include <map>
 #include <memory>
@@ -40,18 +43,19 @@ struct Promotion {
 
 struct MirrorServices {
     explicit MirrorServices(Services& services)
-        : broker(services), leases(services, fences), appends(services.world.waits()) {}
+        : broker(services),
+          leases(services, fences),
+          appends(services.world, services.world.waits()) {}
 
     Services& broker;
-    LinkView links;
-    FenceView fences;
+    PublishedView<LinkTable> links{broker.metadata};
+    PublishedView<FenceTable> fences{broker.metadata};
     HoldView holds;
-    UnreadableRecords unreadable;
     LeaseHolder leases;
     StandbyWatch watch{broker, links};
     ReadyStandbys ready_standbys;
     LiveMirrors live_mirrors;
-    AppendsUnderWay appends;
+    runtime::PerShard<AppendsUnderWay> appends;  // by the partition's owner
     // As the witness of a pair, by link: from when this process gives the source leases.
     std::map<std::string, Instant> leases_from;
     // As the primary of a pair, by link: until when a mirror vouches that the standby is ready.
@@ -60,9 +64,13 @@ struct MirrorServices {
     bool is_registered = false;  // this process, so that the image shows its restart
     std::map<std::string, std::shared_ptr<Promotion>, std::less<>> promotions;
 
-    [[nodiscard]] const LinkTable& table() { return links.at(broker.metadata.image()); }
+    [[nodiscard]] const LinkTable& table() { return links.get(); }
     [[nodiscard]] const Status& check_readable() {
-        return unreadable.check(broker.metadata.image());
+        checked_.run(broker.metadata, [this] { (void)unreadable_.check(broker.metadata.image()); });
+        return unreadable_.last_result();
+    }
+    [[nodiscard]] runtime::ShardId shard_of(std::string_view topic, PartitionId partition) const {
+        return log_owner(topic, partition, broker.world.shard_count());
     }
     // The partition if this node leads it: kUnknownTopicOrPartition, kNotLeaderOrFollower.
     [[nodiscard]] Result<PartitionPtr> led(std::string_view topic, PartitionId partition) const;
@@ -74,6 +82,8 @@ struct MirrorServices {
 
  private:
     GivenLeases given_;
+    OncePerImage checked_;
+    UnreadableRecords unreadable_;
 };
 
 // One function per API; `mirror` outlives every call.

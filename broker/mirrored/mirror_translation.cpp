@@ -3,6 +3,7 @@
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/origin_lookup.hpp"
 #include "broker/mirrored/root_lookup.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -171,10 +172,10 @@ template <class Request, class Answer>
 Task<Reply<typename Request::Response>> search_map(
     MirrorServices& mirror, Request request, Answer answer
 ) {
-    const TopicPartition id{request.topic_name, request.partition_index};
-    co_return co_await on_owner(
-        mirror, id.topic, id.partition, &search_at_leader<Request>, std::move(request), answer
-    );
+    const runtime::ShardId owner = mirror.shard_of(request.topic_name, request.partition_index);
+    co_return co_await runtime::on_shard(mirror.broker.world, owner, [&] {
+        return search_at_leader(mirror, std::move(request), answer);
+    });
 }
 
 }  // namespace

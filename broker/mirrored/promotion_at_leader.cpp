@@ -102,7 +102,7 @@ Task<Status> set_unsalvaged_aside(MirrorServices& mirror, PartitionPtr partition
 
 Task<Status> open_partition(MirrorServices& mirror, Opening opening) {
     Partition& partition = *opening.partition;
-    if (!co_await mirror.appends.wait_idle(partition.id(), opening.deadline))
+    if (!co_await mirror.appends.at(partition.owner()).wait_idle(partition.id(), opening.deadline))
         co_return fail(ErrorCode::kRequestTimedOut, "an append of the link is still being written");
     SEALANE_CO_CHECK(
         co_await partition.wait_visible(partition.log_end(), opening.deadline, opening.reign)

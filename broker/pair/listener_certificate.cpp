@@ -6,6 +6,7 @@
 namespace sealane::broker {
 
 bool ListenerCertificate::is_invalid() {
+    const std::lock_guard guard(mutex_);
     if (!listener_.tls || world_.now() < next_reading_) return is_invalid_;
     next_reading_ = world_.now() + 1s;
     const auto pem =

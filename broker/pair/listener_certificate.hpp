@@ -6,6 +6,8 @@
 #include "broker/config/broker_config.hpp"
 #include "common/runtime/world.hpp"
 
+#include <mutex>
+
 namespace sealane::broker {
 
 class ListenerCertificate {
@@ -19,6 +21,7 @@ class ListenerCertificate {
  private:
     runtime::World& world_;
     const ListenerConfig& listener_;
+    std::mutex mutex_;  // for the following
     Instant next_reading_;
     bool is_invalid_ = false;
     bool has_named_host_ = false;

@@ -61,8 +61,7 @@ void Pair::start() {
     });
 }
 
-void Pair::read_image() {
-    if (services_.metadata.image() == image_) return;
+void Pair::read_new_image() {
     const bool is_first = image_ == nullptr;
     image_ = services_.metadata.image();
     own_view_.reset();
@@ -339,10 +338,6 @@ Task<Result<kafka::DescribePairResponse>> Pair::poll_changes(kafka::ChangePoll p
 
 kafka::UpdatePairResponse Pair::update(const kafka::UpdatePairRequest& request) {
     kafka::UpdatePairResponse response;
-    if (!request.confirmations.offsets.empty()) {
-        sync_.confirm(request.confirmations);
-        return response;
-    }
     if (request.view) {
         auto view = read_pair_view(*request.view, config(), services_.config.node_id);
         if (!view) {

@@ -1,6 +1,7 @@
 #pragma once
 // Pair: what one broker knows about one pair. It takes its own cluster's role from the image, and
 // holds the other cluster's last view in memory. At the primary it creates the coordinator logs.
+// It is process-wide: health(), describe() and update() need kEveryShard.
 
 #include "broker/api/services.hpp"
 #include "broker/pair/health_watch.hpp"
@@ -55,7 +56,10 @@ class Pair {
     [[nodiscard]] std::string deletion_refusal(const std::string& topic);
 
  private:
-    void read_image();
+    void read_image() {
+        once_.run(services_.metadata, [this] { read_new_image(); });
+    }
+    void read_new_image();
     void read_role();
     // A blank cluster is either the first primary of a new pair, or has lost its disks. Only the
     // other cluster's view tells which.
@@ -85,8 +89,9 @@ class Pair {
     bool is_confirmed_ = false;
     bool was_primary_ = false;
     bool was_rebuilt_ = false;
-    std::uint64_t turned_away_ = 0;
+    std::atomic<std::uint64_t> turned_away_ = 0;
 
+    OncePerImage once_;
     MetadataStore::ImagePtr image_;  // that the following were read from
     Image::Extensions link_records_;
     Image::Extensions fence_records_;

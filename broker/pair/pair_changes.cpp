@@ -3,6 +3,7 @@
 #include "broker/peers/peers.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
+#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 namespace {
@@ -40,7 +41,7 @@ Task<Status> await_at_broker(Services& services, kafka::DescribePairRequest requ
 StandbyPolicy PairChanges::policy_of(const std::string& topic) {
     const auto image = services_.metadata.image();
     if (image == nullptr) return {};
-    const SyncTable& table = table_.at(image);
+    const SyncTable& table = table_.get();
     if (!table.confirms_changes(config_.name)) return {};
     if (const auto known = image->topic(topic)) return table.policy_of(*known);
     if (config::is_pair_log(topic)) return {};
@@ -51,7 +52,8 @@ StandbyPolicy PairChanges::policy_of(const std::string& topic) {
 
 StandbyPolicy::Mode PairChanges::follow_mode() {
     const StandbyPolicy::Mode mode = policy_of(config::pair_groups_log(config_.name)).mode;
-    if (mode == StandbyPolicy::Mode::kWaits) return mode;
+    if (mode == StandbyPolicy::Mode::kWaits || !runtime::holds_shard(runtime::kFirstShard))
+        return mode;
     topics_.pending.clear();
     offsets_.pending.clear();
     return mode;
@@ -76,6 +78,10 @@ bool PairChanges::is_synchronous(const Uuid& topic) {
 
 Task<Status> PairChanges::await_standby(std::vector<kafka::Change> changes) {
     if (changes.empty()) co_return Status{};
+    if (!runtime::holds_shard(runtime::kFirstShard))
+        co_return co_await runtime::on_shard(services_.world, runtime::kFirstShard, [&] {
+            return await_standby(std::move(changes));
+        });
     if (!services_.config.cluster.has(NodeRole::kBroker)) {
         if (follow_mode() == StandbyPolicy::Mode::kTracks) co_return Status{};
         kafka::DescribePairRequest request{config_.name};

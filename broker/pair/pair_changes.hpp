@@ -5,8 +5,10 @@
 // A  A change waits exactly while records in the pair's coordinator logs do.
 // B  Nothing here is stored. A change that is forgotten was not acknowledged, or was made while the
 //    primary was alone, and the pair joins again only when the standby has every change.
+// C  The queues belong to the first shard, which callers of poll() and stalled_for() must hold.
 
 #include "broker/api/services.hpp"
+#include "broker/failover/published_view.hpp"
 #include "broker/failover/sync_table.hpp"
 #include "common/kafka/messages/pair_changes.hpp"
 
@@ -46,7 +48,7 @@ class PairChanges {
 
     Services& services_;
     const PairConfig& config_;
-    ImageView<SyncTable> table_;
+    PublishedView<SyncTable> table_{services_.metadata};
     bool is_started_ = false;
     std::int64_t process_ = 0;  // drawn for the first poll
     Queue topics_;

@@ -41,11 +41,14 @@ Records PairIdentities::record_of(BufferSlice bytes) const {
 }
 
 const PairIdentities::Stored& PairIdentities::current() {
-    MetadataStore::ImagePtr image = pair_.services().metadata.image();
-    if (image == read_from_) return stored_;
-    read_from_ = std::move(image);
-    BufferSlice bytes = bytes_in(*read_from_);
-    if (bytes.data() == stored_.bytes.data()) return stored_;
+    const MetadataStore& metadata = pair_.services().metadata;
+    once_.run(metadata, [&] { read_from(metadata.current()); });
+    return stored_;
+}
+
+void PairIdentities::read_from(const Image& image) {
+    BufferSlice bytes = bytes_in(image);
+    if (bytes.data() == stored_.bytes.data()) return;
     // An unreadable set counts as empty, which admits no user and allows nothing.
     auto set = read_identity_set(bytes);
     if (!set)
@@ -56,7 +59,6 @@ const PairIdentities::Stored& PairIdentities::current() {
     stored_.digest = digest_of_identities(bytes);
     stored_.bytes = std::move(bytes);
     stored_.set = std::move(set).value_or(IdentitySet{});
-    return stored_;
 }
 
 bool PairIdentities::other_has_them() {

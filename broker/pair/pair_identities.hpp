@@ -4,6 +4,7 @@
 // shows the same digest, and the standby's active controller stores it.
 
 #include "broker/api/security/pair_security.hpp"
+#include "broker/failover/published_view.hpp"
 #include "broker/pair/identity_set.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/runtime/event.hpp"
@@ -37,6 +38,7 @@ class PairIdentities final : public PairSecurity {
     [[nodiscard]] BufferSlice bytes_in(const Image& image) const;
     [[nodiscard]] Records record_of(BufferSlice bytes) const;
     [[nodiscard]] const Stored& current();
+    void read_from(const Image& image);
     [[nodiscard]] runtime::Task<Status> await_standby(std::string digest);
     [[nodiscard]] runtime::Task<void> store(kafka::PairView primary);
 
@@ -44,7 +46,7 @@ class PairIdentities final : public PairSecurity {
     const ListenerConfig& listener_;
     runtime::Log log_;
     runtime::Event other_view_arrived_;
-    MetadataStore::ImagePtr read_from_;
+    OncePerImage once_;
     Stored stored_;
     bool is_storing_ = false;
     std::string refused_digest_;  // of the last set that was logged as refused

@@ -6,6 +6,7 @@
 #include "broker/pair/creation_gate.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "broker/pair/pair_gate.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -25,6 +26,11 @@ void add_client_apis(Pair& pair, ApiRegistry& registry) {
     add_pair_discovery_apis(apis);
     add_pair_data_apis(apis);
     add_pair_coordinator_apis(apis);
+    // The handlers above add only reads of process-wide state, so they run where the ordinary ones
+    // do.
+    for (const auto& [key, ordinary] : services.registry.entries())
+        if (registry.find(key) != nullptr)
+            registry.run_on(kafka::ApiKey{key}, ordinary.runs_on, ordinary.placer);
     add_pair_admin_apis(apis);
     add_pair_config_apis(apis);
     add_pair_partition_apis(apis);
@@ -43,6 +49,22 @@ Response as_seen_by(const BrokerConfig& config, const RequestContext& context, R
         if (response.view && !is_mirror) response.view = without_identities(*response.view);
     }
     return response;
+}
+
+// Confirmations come with every round of records, so they must not pause the broker.
+template <class Request, class Method>
+runtime::Task<PairReply> call_pair(
+    Pair& pair, Method method, RequestContext context, Request request
+) {
+    if constexpr (std::is_same_v<Request, kafka::UpdatePairRequest>) {
+        if (!request.confirmations.offsets.empty()) {
+            co_await pair.sync().confirm(request.confirmations);
+            co_return kafka::UpdatePairResponse{};
+        }
+    }
+    co_return co_await runtime::on_every_shard(pair.services().world, [&] {
+        return reply_now(as_seen_by(pair.services().config, context, (pair.*method)(request)));
+    });
 }
 
 runtime::Task<RawReply> close_connection(Error why) {
@@ -102,24 +124,20 @@ std::optional<PairReply> PairListeners::serve_changes(const kafka::DescribePairR
 
 template <class Request, class Method>
 void PairListeners::add_private_api(ApiRegistry& ordinary, Method method) {
-    ordinary.add<Request>(
-        {0, 0},
-        [this, method](const RequestContext& context, const Request& request) {
-            if constexpr (std::is_same_v<Request, kafka::DescribePairRequest>) {
-                if (auto reply = serve_changes(request)) return reply_now(*std::move(reply));
-            }
-            typename Request::Response refusal;
-            const auto found = listeners_.find(request.pair);
-            // Nodes and super users are let in before the broker has its metadata.
-            if (found != listeners_.end() && services_.metadata.image() != nullptr)
-                return reply_now(
-                    as_seen_by(services_.config, context, (*found->second.pair.*method)(request))
-                );
-            refusal.error_code = found == listeners_.end() ? ErrorCode::kResourceNotFound
-                                                           : ErrorCode::kBrokerNotAvailable;
-            return reply_now(std::move(refusal));
+    ordinary.add<Request>({0, 0}, [this, method](RequestContext context, Request request) {
+        if constexpr (std::is_same_v<Request, kafka::DescribePairRequest>) {
+            if (auto reply = serve_changes(request)) return reply_now(*std::move(reply));
         }
-    );
+        typename Request::Response refusal;
+        const auto found = listeners_.find(request.pair);
+        // Nodes and super users are let in before the broker has its metadata.
+        if (found != listeners_.end() && services_.metadata.image() != nullptr)
+            return call_pair(*found->second.pair, method, std::move(context), std::move(request));
+        refusal.error_code = found == listeners_.end() ? ErrorCode::kResourceNotFound
+                                                       : ErrorCode::kBrokerNotAvailable;
+        return reply_now(std::move(refusal));
+    });
+    ordinary.run_on(kafka::ApiTraits<Request>::kKey, RunsOn::kFirstShard);
 }
 
 void PairListeners::register_apis(ApiRegistry& ordinary) {

@@ -1,6 +1,8 @@
 #include "broker/pair/pair_sync.hpp"
 
+#include "broker/log/log_owner.hpp"
 #include "common/failover/authority_epoch.hpp"
+#include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
 
@@ -25,8 +27,7 @@ bool is_confirmed_to_its_end(const Partition& partition, Instant now) {
 
 }  // namespace
 
-void PairSync::read_image() {
-    if (services_.metadata.image() == image_) return;
+void PairSync::read_new_image() {
     image_ = services_.metadata.image();
     const std::int64_t number = state_.number;
     link_.clear();
@@ -39,7 +40,29 @@ void PairSync::read_image() {
         topics_.emplace(topic->id, Topic{topic, std::vector<Settled>(topic->partitions.size())});
 }
 
-void PairSync::confirm(const kafka::Confirmations& confirmations) {
+runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations) {
+    read_image();
+    runtime::World& world = services_.world;
+    std::vector<runtime::ShardId> owners;
+    for (const kafka::Confirmation& one : confirmations.offsets) {
+        if (owners.size() == world.shard_count()) break;
+        const auto topic = topics_.find(one.of.topic_id);
+        if (topic == topics_.end()) continue;
+        const runtime::ShardId owner =
+            log_owner(topic->second.state->name, one.of.partition, world.shard_count());
+        if (std::ranges::count(owners, owner) == 0) owners.push_back(owner);
+    }
+    co_await runtime::on_each_shard(
+        world,
+        owners,
+        [&](runtime::ShardId shard) -> runtime::Task<void> {
+            co_return confirm_on(shard, confirmations);
+        }
+    );
+}
+
+// The state is compared here, because it may have changed on the way to this shard.
+void PairSync::confirm_on(runtime::ShardId shard, const kafka::Confirmations& confirmations) {
     read_image();
     if (confirmations.authority_epoch != state_.authority_epoch ||
         confirmations.standby_cluster_id != state_.standby_cluster_id)
@@ -50,15 +73,17 @@ void PairSync::confirm(const kafka::Confirmations& confirmations) {
         const PartitionPtr partition =
             services_.partitions.find(topic->second.state->name, one.of.partition);
         // Partitions follow an image before it is published.
-        if (partition == nullptr || partition->topic_id() != one.of.topic_id ||
+        if (partition == nullptr || partition->owner() != shard ||
+            partition->topic_id() != one.of.topic_id ||
             partition->standby().policy().first_number != state_.first_number)
             continue;
         const auto index = static_cast<std::size_t>(one.of.partition.value);
-        if (index < topic->second.settled.size()) topic->second.settled[index].unlink();
+        if (index < topic->second.settled.size()) topic->second.settled[index] = {};
         const auto took = partition->confirm(one.end, one.last_epoch, confirmations.is_repeat);
         if (!took || partition->standby().policy().mode != StandbyPolicy::Mode::kWaits) continue;
-        if (latencies_.size() == kKeptLatencies) latencies_.pop_front();
-        latencies_.push_back({services_.world.now(), *took});
+        const auto latencies = latencies_.lock();
+        if (latencies->size() == kKeptLatencies) latencies->pop_front();
+        latencies->push_back({services_.world.now(), *took});
     }
 }
 
@@ -94,7 +119,7 @@ kafka::SyncReport PairSync::report(bool is_primary, bool lists_partitions) {
         auto& [topic, settled] = known;
         for (std::size_t i = 0; is_primary && i < topic->partitions.size(); ++i) {
             ++report.partitions;
-            if (settled[i].is_linked()) {
+            if (settled[i].holds()) {
                 ++report.led;
                 continue;
             }
@@ -108,7 +133,7 @@ kafka::SyncReport PairSync::report(bool is_primary, bool lists_partitions) {
                 continue;
             keeps_up = add_partition(report, *partition, lists_partitions) && keeps_up;
             if (state_.is_in_sync() && is_confirmed_to_its_end(*partition, now))
-                partition->next_change().add(settled[i]);
+                settled[i] = {partition, partition->end_changes().changes()};
         }
     }
     if (!keeps_up || now - reported_ > kLongestReportGap) caught_up_since_ = now;
@@ -151,7 +176,7 @@ void PairSync::describe(
 std::int64_t PairSync::latency_p99_us() const {
     std::vector<Duration> recent;
     const Instant now = services_.world.now();
-    for (const Latency& one : latencies_)
+    for (const Latency& one : latencies_.while_paused())
         if (now - one.at <= kLatencyWindow) recent.push_back(one.took);
     if (recent.empty()) return -1;
     const auto rank = recent.begin() + (std::ssize(recent) * 99 / 100);

@@ -300,6 +300,13 @@ constexpr Mutant kMutants[] = {
      "broker/mirrored/mirror_apis.cpp: check_fences",
      "moves",
      1},
+    {"fence-only-first-shard",
+     "none known",
+     "shards other than the first ignore fences and leases",
+     "broker/mirrored/mirror_apis.cpp: check_fences",
+     "moves",
+     0,
+     4},
     {"shared-epochs",
      "none known",
      "both clusters of a pair go on with the last leader epoch plus one",
@@ -504,6 +511,7 @@ Catch hunt(const Mutant& mutant, const HuntOptions& options) {
             ++next;
             RunRequest request{std::string(mutant.hunter), seed, options.scenario};
             request.mutant = mutant.name;
+            request.options.shards = mutant.shards;
             running.push_back(std::make_unique<IsolatedRun>(request));
         }
         if (running.empty()) break;

@@ -18,6 +18,7 @@ struct Mutant {
     std::string_view hunter;     // that is expected to find it: a scenario, or a unit test
                                  // (program and filter)
     std::uint64_t seed = 0;      // that found it last; 0: none yet, or a unit test
+    std::uint32_t shards = 1;    // of every process in the scenario
 
     [[nodiscard]] bool is_for_unit_test() const { return hunter.contains("_test"); }
 };
