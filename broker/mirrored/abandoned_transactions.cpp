@@ -80,7 +80,7 @@ bool is_led(const Partition& partition, const Image& image, const kafka::MirrorL
 }
 
 // False: something is left to do.
-Task<bool> end_on_shard(MirrorServices& mirror, std::shared_ptr<const Image> image) {
+Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
     bool done = true;
     const LinkTable links = LinkTable::of(*image);
     for (const auto& [name, link] : links.links()) {
@@ -96,11 +96,6 @@ Task<bool> end_on_shard(MirrorServices& mirror, std::shared_ptr<const Image> ima
         }
     }
     co_return done;
-}
-
-Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
-    const std::vector<bool> done = co_await on_every_shard(mirror, end_on_shard, std::move(image));
-    co_return std::ranges::count(done, false) == 0;
 }
 
 }  // namespace
