@@ -367,7 +367,7 @@ class Broker::Impl {
         const bool waits = waited && world_.now() - *waited < kDescriptorStall;
         if (!waits && !partitions_.context().lacks_space_for_metadata()) return false;
         return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
-            return entry.second->leads() && entry.second->leadership().has_successor();
+            return entry.second->has_successor();
         });
     }
 
