@@ -26,7 +26,7 @@ class SimShards final : public runtime::Shards {
     [[nodiscard]] std::size_t size() const;
     void drop_all();
 
-    [[nodiscard]] ShardId count() const override { return simulator_.shards(); }
+    [[nodiscard]] ShardId count() const override { return count_; }
     [[nodiscard]] runtime::WaitQueue& waits(ShardId shard) override {
         return shard == runtime::kEveryShard ? queues_.back() : queues_.at(shard);
     }
@@ -42,6 +42,7 @@ class SimShards final : public runtime::Shards {
     void schedule(Route route);
 
     Simulator& simulator_;
+    ShardId count_ = simulator_.shards();
     std::deque<runtime::WaitQueue> queues_;
     std::map<Route, std::vector<runtime::WaitQueue::Message>> messages_;
     bool paused_ = false;

@@ -23,6 +23,8 @@ class Simulator {
         : rng_(seed), trace_(verbose), shards_(shards) {}
 
     [[nodiscard]] std::uint32_t shards() const { return shards_; }
+    // Applies to the processes that start from now on.
+    void set_shards(std::uint32_t shards) { shards_ = shards; }
     [[nodiscard]] Instant now() const { return now_; }
     [[nodiscard]] Rng& rng() { return rng_; }
     [[nodiscard]] Trace& trace() { return trace_; }
