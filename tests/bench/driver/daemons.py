@@ -92,6 +92,8 @@ class Half:
     domain: Domain = None  # with it TLS is used
     linger_ms: int = None  # of a consumer half; none: its default
     filtered_header: str = ""  # a consumer half withholds the records that have it
+    topics: str = "bench*"
+    target_topic: str = ""  # a producer half writes to it instead of the topic with the source's name
 
 
 class Mirror(Measured):
@@ -105,8 +107,9 @@ class Mirror(Measured):
             linger = "" if half.linger_ms is None else f"linger.ms: {half.linger_ms}, "
             filters = half.filtered_header and half.role == "consumer"
             rules = f"records: [{{where: {{header: {half.filtered_header}, exists: false}}}}], " if filters else ""
-            parts += (f"  - {{link: {half.link}, {linger}{rules}role: {half.role}, cluster: {half.cluster}, "
-                      f"socket: \"unix:{half.socket}\", kind: {kind}, topics: {{include: [\"bench*\"]}}}}\n")
+            target = f"target.topic: {half.target_topic}, " if half.target_topic and half.role == "producer" else ""
+            parts += (f"  - {{link: {half.link}, {linger}{rules}{target}role: {half.role}, cluster: {half.cluster}, "
+                      f"socket: \"unix:{half.socket}\", kind: {kind}, topics: {{include: [\"{half.topics}\"]}}}}\n")
         super().__init__(binary, "mirror", directory,
                          f"domain: bench\ndata.dir: {directory}/data\ntopic.interval.ms: 500\n"
                          f"clusters:\n{''.join(clusters.values())}halves:\n{parts}")

@@ -29,6 +29,13 @@ def _sized(load, system):
     return {name: math.ceil(value / system.options.shrink) for name, value in load.items()}
 
 
+def check_complete(system, found):
+    check(found["count"], "no record was sent after the warm-up; raise --seconds")
+    check(found["sent"] == found["acknowledged"] == found["read_back"],
+          "of {sent} records, {acknowledged} were acknowledged and {read_back} were read back".format(**found))
+    check(system.is_in_sync(), "a replica fell out of sync, so the acknowledgements did not wait for it")
+
+
 def _measured(system, partitions, load):
     """Runs load() on the limited disks, and adds what it cost."""
     system.topic(partitions)
@@ -40,10 +47,7 @@ def _measured(system, partitions, load):
     found |= {"cores": (tree.cpu_seconds() - cpu_s) / seconds, stolen.KEY: stolen.percent_since(ticks)}
     if jit_s:
         found["jit_cores"] = max(0, tree.jit_seconds() - jit_s) / seconds
-    check(found["count"], "no record was sent after the warm-up; raise --seconds")
-    check(found["sent"] == found["acknowledged"] == found["read_back"],
-          "of {sent} records, {acknowledged} were acknowledged and {read_back} were read back".format(**found))
-    check(system.is_in_sync(), "a replica fell out of sync, so the acknowledgements did not wait for it")
+    check_complete(system, found)
     return found | {"writes_per_record": (system.disks.synced_counters() - before)["writes"] / found["sent"]}
 
 

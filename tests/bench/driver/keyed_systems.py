@@ -74,10 +74,15 @@ class Brokers(System):
             _replicate_over_tls(self.peer)
         else:
             self.peer = kafka.KafkaPeer(bench, count, more_settings={"inter.broker.listener.name": "SSL"})
-        super().__init__(bench, CloudDisks(ends, self.peer.data(), bench.options.iops), self.peer.flags(tls=True))
+        super().__init__(bench, None, self.peer.flags(tls=True))
+        self.prepare(ends)
         for node in self.peer.nodes:
             ends.callback(node.kill)
         self.peer.start()
+
+    def prepare(self, ends):
+        """Runs before the brokers start."""
+        self.disks = CloudDisks(ends, self.peer.data(), self.options.iops)
 
     def create(self, name, partitions):
         def exists():

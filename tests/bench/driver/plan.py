@@ -1,8 +1,7 @@
 """Which figures are measured, in which order, with their targets. Targets that compare with Apache
 Kafka use what it did on this kind of machine (version 3.9, one broker, 1 GB heap)."""
 
-from driver import (compressed, cores, figures, groups, inner, mirroring, replication_plan, security, steady,
-                    transactions)
+from driver import compressed, figures, groups, inner, mirroring, replication_plan, security, steady, transactions
 from driver.table import Row
 
 MS = 1e3
@@ -277,7 +276,7 @@ def produce_rows(full):
 
 def rows(chosen):
     full = chosen.full
-    made = produce_rows(full) + [cpu_row()] + compressed.rows() + cores.rows()
+    made = produce_rows(full) + [cpu_row()] + compressed.rows()
     made += [latency_row("os", False), latency_row("synced", False)]
     made += [latency_row("os", True), latency_row("synced", True)] if full else []
     for how in figures.CONSUMERS:

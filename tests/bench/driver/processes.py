@@ -34,15 +34,19 @@ class Tree:
     def cpu_seconds(self):
         return sum(stat[1] for pid in self.pids() if (stat := _stat(pid)))
 
-    def running_seconds(self, named=""):
-        """Counts the live threads whose name contains `named`. It is finer than clock ticks, for processes that hardly run."""
-        total = 0
+    def thread_seconds(self, named=""):
+        """Returns the CPU time of each live thread whose name contains `named`, by thread id."""
+        found = {}
         for pid in self.pids():
             for thread in pathlib.Path(f"/proc/{pid}/task").glob("*"):
                 with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                     if named in (thread / "comm").read_text():
-                        total += int((thread / "schedstat").read_text().split()[0])
-        return total / 1e9
+                        found[thread.name] = int((thread / "schedstat").read_text().split()[0]) / 1e9
+        return found
+
+    def running_seconds(self, named=""):
+        """Sums thread_seconds(). It is finer than clock ticks, for processes that hardly run."""
+        return sum(self.thread_seconds(named).values())
 
     def jit_seconds(self):
         """Returns the CPU time of the JVMs' compiler threads."""
