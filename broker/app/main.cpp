@@ -15,6 +15,7 @@
 #include "common/runtime_asio/cgroup_limits.hpp"
 #include "common/runtime_asio/stall_watchdog.hpp"
 #include "common/runtime_asio/start_world.hpp"
+#include "common/runtime_asio/thread_shards.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
 #include "common/telemetry/log_sink.hpp"
@@ -362,6 +363,14 @@ Task<int> recover_quorum(
     co_return complain(done.error());
 }
 
+// A second shard costs about a fifth more CPU time for each batch, so of two CPUs, one is left to
+// the disk threads and the kernel.
+runtime::ShardId shard_count_of(const sealane::broker::BrokerConfig& config) {
+    if (config.limits.shards != 0) return config.limits.shards;
+    const runtime::ShardId cpus = asio_runtime::usable_cpus();
+    return cpus > 2 ? cpus : 1;
+}
+
 // Under a memory limit, the allocator keeps at most a sixteenth of it for later requests. The
 // threshold applies to the arena of each shard's thread.
 void keep_freed_memory(runtime::ShardId shards) {
@@ -430,7 +439,7 @@ int main(int argc, char** argv) {
     telemetry::SpdlogSink sink(log_options);
     telemetry::SpdlogSink watchdog_sink(log_options);
     const auto made = asio_runtime::start_world(
-        sink, {.tls = tls_versions(config->tls_protocols), .shards = config->limits.shards}
+        sink, {.tls = tls_versions(config->tls_protocols), .shards = shard_count_of(*config)}
     );
     if (!made) return complain(made.error(), kFailed);
     asio_runtime::AsioWorld& world = **made;

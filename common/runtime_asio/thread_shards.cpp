@@ -21,7 +21,9 @@ constexpr int kMostByDefault = 32;
 // A turn ends with the first task that outlasts it, so it also bounds the wait for a pause.
 constexpr Duration kTimeSlice = std::chrono::microseconds(250);
 
-runtime::ShardId own_processors() {
+}  // namespace
+
+runtime::ShardId usable_cpus() {
     cpu_set_t allowed;
     // It fails where the kernel counts more processors than the set holds.
     const bool known = ::sched_getaffinity(0, sizeof allowed, &allowed) == 0;
@@ -32,8 +34,6 @@ runtime::ShardId own_processors() {
     const std::uint64_t quota = cgroup_cpu_limit();
     return static_cast<runtime::ShardId>(quota == 0 ? usable : std::min(usable, quota));
 }
-
-}  // namespace
 
 struct alignas(64) ThreadShards::Worker {
     struct Loop : boost::asio::io_context {
@@ -118,7 +118,7 @@ struct alignas(64) ThreadShards::Shard {
 thread_local ThreadShards::Worker* ThreadShards::current_worker = nullptr;
 
 ThreadShards::ThreadShards(ShardId count, ShardThreads threads)
-    : count_(count == 0 ? own_processors() : count), threads_(threads) {
+    : count_(count == 0 ? usable_cpus() : count), threads_(threads) {
     for (ShardId id = 0; id < count_; ++id) {
         workers_.push_back(std::make_unique<Worker>(*this));
         if (count_ > 1) shards_.push_back(std::make_unique<Shard>(id, *workers_.back()));

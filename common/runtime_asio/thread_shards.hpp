@@ -17,6 +17,9 @@
 
 namespace sealane::asio_runtime {
 
+// The CPUs that the affinity and the quota of this process allow, up to 32.
+[[nodiscard]] runtime::ShardId usable_cpus();
+
 // kOwnThread is for tests and measurements: it makes a light load as parallel as a heavy one.
 enum class ShardThreads : std::uint8_t { kAnyThread, kOwnThread };
 
@@ -24,7 +27,7 @@ class ThreadShards final : public runtime::Shards {
  public:
     using ShardId = runtime::ShardId;
 
-    // A `count` of 0 follows the CPUs that this process may use.
+    // A `count` of 0 means usable_cpus().
     ThreadShards(ShardId count, ShardThreads threads);
     ~ThreadShards() override;
     ThreadShards(const ThreadShards&) = delete;
