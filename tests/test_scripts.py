@@ -128,6 +128,8 @@ def test_thread_sanitizer(command, seed, tmp_path, monkeypatch):
         for program in programs:
             shutil.copy(ROOT / ".build" / preset / "bin" / program, tmp_path)
     monkeypatch.setenv("SEALANE_PROGRAMS", str(tmp_path))
-    monkeypatch.setenv("TSAN_OPTIONS", f"log_path={tmp_path}/race")
+    # OpenSSL publishes a certificate's cached extensions with an atomic flag, which the sanitizer cannot see in that library.
+    (tmp_path / "suppressions").write_text("race:ASN1_STRING_cmp\n")
+    monkeypatch.setenv("TSAN_OPTIONS", f"log_path={tmp_path}/race suppressions={tmp_path}/suppressions")
     run_script(*FOUR_SHARDS.split(), *command.format(seed=seed).split())
     assert [report.read_text() for report in tmp_path.glob("race.*")] == []
