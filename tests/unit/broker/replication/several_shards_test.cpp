@@ -285,6 +285,8 @@ TEST_F(SeveralShards, AFollowersSessionBeginsOnTheShardOfItsPartitions) {
 }
 
 TEST_F(SeveralShards, AByteRateQuotaHoldsForTheWholeBroker) {
+    // Otherwise the client has the principal of the brokers, which no quota limits.
+    nodes_[0]->config.cluster.broker_principals = {"User:broker"};
     open();
     kafka::AlterClientQuotasRequest quota;
     auto& entry = quota.entries.emplace_back();
