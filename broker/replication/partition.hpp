@@ -399,7 +399,7 @@ class Partition final : public LogListener {
     template <class T>
     [[nodiscard]] T& owned(T& member) const {
         SEALANE_ASSERT(runtime::holds_shard(owner_));
-        return member;
+        return member;  // NOLINT(bugprone-return-const-ref-from-parameter): T& takes no temporary
     }
     void count_appended(const AppendOutcome& outcome, std::size_t bytes);
     [[nodiscard]] Offset stable_below(Offset end) const;

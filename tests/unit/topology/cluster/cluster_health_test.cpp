@@ -265,7 +265,7 @@ TEST(ClusterHealth, SaturationIsAWarningWithAdvice) {
     EXPECT_TRUE(health.healthy());
     ASSERT_EQ(kinds(health), "disk-saturated shard-saturated");
     EXPECT_TRUE(health.findings[0].next.contains("IOPS"));
-    EXPECT_TRUE(health.findings[1].next.contains("add brokers"));
+    EXPECT_TRUE(health.findings[1].next.contains("add cores or brokers"));
 }
 
 TEST(ClusterHealth, WhatIsNotKnownIsNotHealthy) {
