@@ -1,6 +1,6 @@
 #include "broker/pair/pair_sync.hpp"
 
-#include "broker/log/log_owner.hpp"
+#include "broker/api/partition_lookup.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/runtime/on_shard.hpp"
 
@@ -49,7 +49,7 @@ runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations)
         const auto topic = topics_.find(one.of.topic_id);
         if (topic == topics_.end()) continue;
         const runtime::ShardId owner =
-            log_owner(topic->second.state->name, one.of.partition, world.shard_count());
+            owner_of(services_, {topic->second.state->name, Uuid{}}, one.of.partition);
         if (std::ranges::count(owners, owner) == 0) owners.push_back(owner);
     }
     co_await runtime::on_each_shard(
