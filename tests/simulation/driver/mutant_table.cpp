@@ -305,7 +305,7 @@ constexpr Mutant kMutants[] = {
      "shards other than the first ignore fences and leases",
      "broker/mirrored/mirror_apis.cpp: check_fences",
      "moves",
-     0,
+     1,
      4},
     {"shared-epochs",
      "none known",
