@@ -1,5 +1,6 @@
 // Reads record rules. A key without a value is refused, because it would let records through.
 
+#include "common/base/text.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/record_rules.hpp"
 #include "common/config/topic_naming.hpp"
@@ -72,18 +73,43 @@ void read_rule_topics(ObjectReader& reader, RecordRule& rule) {
     }
 }
 
+// A hash is never an exception to what is kept, because a misspelled exception would leak.
+void check_field_allowlist(ObjectReader& reader, const RecordRule& rule) {
+    std::vector<std::string> listed;
+    const auto add = [&](std::string_view key, const std::string& path) {
+        check_field_path(reader, key, path);
+        for (const std::string& other : listed)
+            if ((path + ".").starts_with(other + ".") || other.starts_with(path + "."))
+                reader.wrong(
+                    key,
+                    concat("the fields '", other, "' and '", path, "' overlap"),
+                    "list each field once, either in keep or in hash"
+                );
+        listed.push_back(path);
+    };
+    for (const std::string& path : rule.keep.value_or(std::vector<std::string>{})) {
+        if (path == "*") {
+            reader.wrong(
+                "keep",
+                "'*' would let a misspelled or renamed field cross unchanged",
+                "list the fields that may cross"
+            );
+        } else {
+            add("keep", path.ends_with(".*") ? path.substr(0, path.size() - 2) : path);
+        }
+    }
+    for (const std::string& path : rule.hash) add("hash", path);
+}
+
 void read_rule_masks(ObjectReader& reader, RecordRule& rule) {
     const bool has_keep = reader.optional("keep", rule.keep);
-    if (rule.keep == std::vector<std::string>{"*"}) rule.keep.reset();
     if (reader.optional("hash", rule.hash, not_empty()) && !has_keep)
         reader.wrong(
             "hash",
             "it needs keep, which lists the fields that may cross unchanged",
-            R"(add keep: [FIELDS], or keep: ["*"] for all others, including future ones)"
+            "add keep: [FIELDS], or keep: [] for none"
         );
-    if (rule.keep)
-        for (const std::string& path : *rule.keep) check_field_path(reader, "keep", path);
-    for (const std::string& path : rule.hash) check_field_path(reader, "hash", path);
+    check_field_allowlist(reader, rule);
     if (has_keep) rule.headers.clear();
     reader.optional("headers", rule.headers);
     reader.optional("key", rule.key);

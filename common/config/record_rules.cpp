@@ -61,8 +61,7 @@ std::string rule_lines(const RecordRule& rule, char separator) {
     if (!rule.where.empty()) add("where", conditions_text(rule.where, separator));
     if (rule.format != ValueFormat::kBytes)
         add("format", rule.format == ValueFormat::kJson ? "json" : "avro");
-    if (rule.keep || !rule.hash.empty())
-        add("keep", rule.keep ? rule_list(*rule.keep) : R"(["*"])");
+    if (rule.keep) add("keep", rule_list(*rule.keep));
     if (!rule.hash.empty()) add("hash", rule_list(rule.hash));
     if (rule.masks()) {
         add("key",

@@ -54,6 +54,8 @@ class AvroRewriter : schemas::AvroInput {
             return value(types_[type.children[branch]], field, depth + 1);
         }
         if (field.is_visited() && type.kind != kArray) return visit(type, field);
+        if (field.action == FieldAction::kKeepScalar && (type.kind == kRecord || type.kind == kMap))
+            return wrong_field_type(field);
         if (type.kind == kArray || type.kind == kMap) return blocks(type, field, depth + 1);
         if (type.kind == kRecord) {
             for (std::size_t i = 0; i < type.children.size(); ++i)
@@ -63,7 +65,6 @@ class AvroRewriter : schemas::AvroInput {
             return {};
         }
         if (field.action == FieldAction::kMask) return mask(type, depth);
-        if (!field.children.empty()) return wrong_field_type(field);
         const char* const start = rest().data();
         SEALANE_CHECK(take_scalar(type));
         out_.append(start, rest().data());

@@ -1,6 +1,6 @@
 #pragma once
 // FieldSurvey: finds the fields that record rules hash or test, and that no record has. Such a
-// field may be optional, or misspelled, in which case the real one may cross unchanged.
+// field may be optional, or misspelled, in which case the target lacks data that it should get.
 
 #include "common/masking/link_transforms.hpp"
 

@@ -8,11 +8,8 @@
 namespace sealane::masking {
 
 void FieldTree::set(std::string_view path, FieldAction wanted) {
-    if (wanted <= action) return;
     if (path.empty()) {
         action = wanted;
-        for (FieldTree& one : children) one.set({}, wanted);
-        std::erase_if(children, [wanted](const FieldTree& one) { return one.is_all(wanted); });
         return;
     }
     const std::string_view first = path.substr(0, path.find('.'));
@@ -33,7 +30,9 @@ const FieldTree& FieldTree::child(std::string_view field) const {
 
 const FieldTree& FieldTree::all(FieldAction action) {
     using enum FieldAction;
-    static const std::array<FieldTree, 4> kLeaves{{{kMask}, {kKeep}, {kHash}, {kRead}}};
+    static const std::array<FieldTree, 5> kLeaves{
+        {{kMask}, {kKeep}, {kKeepScalar}, {kHash}, {kRead}}
+    };
     return kLeaves.at(static_cast<std::size_t>(action));
 }
 
@@ -48,6 +47,11 @@ Status check_value_limits(std::size_t depth, std::size_t bytes) {
 }
 
 std::unexpected<Error> wrong_field_type(const FieldTree& field) {
+    if (field.action == FieldAction::kKeepScalar)
+        return fail(
+            ErrorCode::kMalformed,
+            "its field " + field.name + " has fields that keep does not list by name or with .*"
+        );
     const char* const problem = !field.is_visited() ? " has no fields"
                                 : field.action == FieldAction::kHash
                                     ? " has a type that cannot be hashed"

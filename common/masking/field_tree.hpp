@@ -11,14 +11,15 @@ namespace sealane::masking {
 inline constexpr std::size_t kValueDepthMax = 128;
 inline constexpr std::size_t kValueBytesMax = 16U << 20U;  // before and after the rewriting
 
-// If two paths apply to a field, the later action in this list wins.
-enum class FieldAction : std::uint8_t { kMask, kKeep, kHash, kRead };
+// kKeep includes all fields inside. kKeepScalar refuses a value that has fields.
+enum class FieldAction : std::uint8_t { kMask, kKeep, kKeepScalar, kHash, kRead };
 
 struct FieldTree {
     FieldAction action = FieldAction::kMask;  // also of the fields that `children` lacks
     std::string name = {};
     std::vector<FieldTree> children = {};
 
+    // No path may lie inside another one.
     void set(std::string_view path, FieldAction wanted);
     // A field whose name has dots counts as the nested field of that path.
     [[nodiscard]] const FieldTree& child(std::string_view field) const;

@@ -45,22 +45,23 @@ class JsonRewriter {
             return invalid();
         const std::string_view raw(start, rest_.data());
         if (raw == "null" && field.is_on_path()) visit_(std::nullopt);
-        if (raw == "null" || field.is_all(FieldAction::kKeep)) {
+        if (raw == "null" || field.is_all(FieldAction::kKeep) ||
+            field.is_all(FieldAction::kKeepScalar)) {
             out_ += raw;
         } else if (field.is_visited()) {
             ++visits_;
             out_ += '"' + visit_(is_string ? std::string_view(text_) : raw) + '"';
-        } else if (field.action == FieldAction::kMask && depth > 0) {
+        } else if (depth > 0) {
             out_ += "null";
         } else {
-            // A string in the place of an object may hold the field that is to be hashed.
             return wrong_field_type(field);
         }
         return {};
     }
 
     Status members(const FieldTree& object, std::size_t depth) {
-        if (object.is_visited()) return wrong_field_type(object);
+        if (object.is_visited() || object.action == FieldAction::kKeepScalar)
+            return wrong_field_type(object);
         out_ += '{';
         const std::size_t empty_size = out_.size();
         for (bool is_first = true; !take_token("}"); is_first = false) {

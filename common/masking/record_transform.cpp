@@ -25,6 +25,20 @@ bool matches_any_glob(const std::vector<std::string>& globs, std::string_view te
     });
 }
 
+FieldTree field_allowlist_of(const config::RecordRule& rule) {
+    if (!rule.keep && rule.hash.empty()) return FieldTree::all(FieldAction::kKeep);
+    FieldTree fields;
+    for (const std::string& path : rule.keep.value_or(std::vector<std::string>{})) {
+        if (path.ends_with(".*")) {
+            fields.set(path.substr(0, path.size() - 2), FieldAction::kKeep);
+        } else {
+            fields.set(path, FieldAction::kKeepScalar);
+        }
+    }
+    for (const std::string& path : rule.hash) fields.set(path, FieldAction::kHash);
+    return fields;
+}
+
 // Judges a condition by all occurrences of its part.
 struct ConditionTally {
     using enum RecordCondition::Test;
@@ -57,11 +71,7 @@ RecordTransform::RecordTransform(
     };
     digest_ = digest_of(config::record_rules_lines(rules, '.') + fingerprint);
     for (const config::RecordRule& rule : rules) {
-        FieldTree fields{rule.keep ? FieldAction::kMask : FieldAction::kKeep};
-        if (rule.keep)
-            for (const std::string& path : *rule.keep) fields.set(path, FieldAction::kKeep);
-        for (const std::string& path : rule.hash) fields.set(path, FieldAction::kHash);
-        steps_.push_back({rule, std::move(fields), rule.masks()});
+        steps_.push_back({rule, field_allowlist_of(rule), rule.masks()});
         if (rule.masks() || !rule.added_headers.empty()) only_filters_ = false;
         if (rule.key == KeyAction::kHash) key_digest_ = digest_of(key_digest_ + fingerprint);
     }

@@ -260,7 +260,7 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
     for (const std::string& field : missing_fields_)
         status.warnings.push_back(
             "no record since the mirrors connected has the field " + field +
-            ", which the record rules hash or test; if it is misspelled, data may cross unmasked"
+            ", which the record rules hash or test; check its spelling"
         );
     groups_.add_warnings(status.warnings);
     const LinkKind kind = board_.context.half.kind;

@@ -19,8 +19,8 @@ std::string constant_hash(std::optional<std::string_view>) {
 void check_masks(std::string_view value, const auto& rewrite) {
     FieldTree tree;
     tree.set("a", FieldAction::kKeep);
-    tree.set("b.c", FieldAction::kKeep);
-    tree.set("a.h", FieldAction::kHash);
+    tree.set("b.c", FieldAction::kKeepScalar);
+    tree.set("b.h", FieldAction::kHash);
     const auto once = rewrite(value, tree);
     if (!once) return;
     SEALANE_ASSERT(once->size() <= masking::kValueBytesMax);

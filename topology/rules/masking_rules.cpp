@@ -72,18 +72,15 @@ void judge_order_of_rules(Judgement& judgement, const Link& link) {
 // A rejoin keeps the unreplicated records of a topic in salvage.TOPIC.
 void judge_salvage_of_rules(Judgement& judgement, const Crossing& crossing) {
     const Topology& topology = judgement.topology();
+    const NameSet topics = NameSet::of(crossing.topics);
+    if (!find_name({NameSet::just("salvage.*")}, {topics})) return;
     NameSet salvage;
-    for (const config::RecordRule& rule : crossing.records)
-        for (const std::string& glob : rule.topics)
-            salvage.include.push_back("salvage." + glob + (glob.ends_with('*') ? "" : "*"));
+    for (const std::string& glob : topics.include)
+        salvage.include.push_back("salvage." + glob + (glob.ends_with('*') ? "" : "*"));
     for (const Link& link : topology.flows_at(crossing.from.value)) {
         if (topology.domain_of(link.from.value) != crossing.from.value ||
             topology.domain_of(link.to.value) != crossing.to.value)
             continue;
-        const auto covers_all = [](const config::RecordRule& rule) {
-            return !find_name({NameSet::just("salvage.*")}, {topics_of_rule(rule)});
-        };
-        if (std::ranges::all_of(crossing.records, covers_all)) continue;
         if (const auto topic = find_name({source_topics(link), salvage}))
             judgement.find(
                 link.topics.mark,
@@ -100,31 +97,44 @@ void judge_overlaps_of_rules(Judgement& judgement, const Crossing& crossing) {
         if (&other == &crossing || other.from.value != crossing.from.value ||
             other.to.value != crossing.to.value)
             continue;
-        for (const config::RecordRule& rule : crossing.records)
-            if (const auto topic = find_name({NameSet::of(other.topics), topics_of_rule(rule)}))
-                judgement.find(
-                    other.topics.mark,
-                    crossing_label(other),
-                    "it allows topics such as '" + *topic +
-                        "', for which another crossing has record rules",
-                    "exclude them here, or narrow that rule's topics"
-                );
+        if (const auto topic = find_name({NameSet::of(other.topics), NameSet::of(crossing.topics)}))
+            judgement.find(
+                other.topics.mark,
+                crossing_label(other),
+                "it allows topics such as '" + *topic +
+                    "', for which another crossing has record rules",
+                "exclude them here, or narrow that crossing's topics"
+            );
+    }
+}
+
+// A crossing names only what may cross, so that a name that matches nothing allows nothing.
+void judge_exceptions_in_rules(Judgement& judgement, const Crossing& crossing) {
+    const auto is_denylist = [](const config::RecordCondition& one) {
+        using enum config::RecordCondition::Test;
+        return one.test == kNotIn || (one.test == kAbsent && !one.name.empty());
+    };
+    for (const config::RecordRule& rule : crossing.records) {
+        if (topics_of_rule(rule) != NameSet::of(crossing.topics))
+            judgement.find(
+                crossing.mark,
+                crossing_label(crossing),
+                "a record rule has its own topics, so a topic that it misses would bypass it",
+                "remove the rule's topics, and write one crossing for each set of rules"
+            );
+        if (std::ranges::any_of(rule.where, is_denylist))
+            judgement.find(
+                crossing.mark,
+                crossing_label(crossing),
+                "with not_in or exists: false, a misspelling would let every record cross",
+                "list what may cross with in, or move the rule to the link if it protects nothing"
+            );
     }
 }
 
 }  // namespace
 
 void judge_unusable_record_rules(Judgement& judgement) {
-    for (const Crossing& crossing : judgement.topology().crossings)
-        for (const config::RecordRule& rule : crossing.records)
-            for (const std::string& glob : rule.topics)
-                if (!find_name({NameSet::of(crossing.topics), NameSet::just(glob)}))
-                    judgement.find(
-                        crossing.mark,
-                        crossing_label(crossing),
-                        "the record rule for '" + glob + "' matches none of its topics",
-                        "use the topics' names at the source"
-                    );
     for (const Link& link : judgement.topology().links) {
         if (link.records.empty()) continue;
         judge_sources_of_rules(judgement, link);
@@ -136,6 +146,7 @@ void judge_bypassed_record_rules(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     for (const Crossing& crossing : topology.crossings) {
         if (crossing.records.empty()) continue;
+        judge_exceptions_in_rules(judgement, crossing);
         judge_overlaps_of_rules(judgement, crossing);
         judge_salvage_of_rules(judgement, crossing);
     }

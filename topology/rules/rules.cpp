@@ -612,8 +612,8 @@ constexpr std::array kRules{
         kError,
         "records could bypass record rules",
         "A replica link, a pair, a second crossing or a salvage topic would let records cross "
-        "unchanged.",
-        "Use one crossing and only aggregate links for these topics.",
+        "unchanged. So would a misspelling in a rule's own topics or in a negated condition.",
+        "Use one crossing and only aggregate links for these topics, and list what may cross.",
         judge_bypassed_record_rules
     },
     Rule{

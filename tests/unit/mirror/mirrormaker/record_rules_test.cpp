@@ -64,7 +64,11 @@ TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
           "[{format: json, keep: [a]}]",
           "[{format: json, hash: [a]}]",
           "[{format: json, keep: , key: drop}]",
-          "[{format: json, keep: [a.*], key: keep}]",
+          "[{format: json, keep: [a.*.b], key: keep}]",
+          "[{format: json, keep: ['*'], hash: [emial], key: keep}]",
+          "[{format: json, keep: [a.*], hash: [a.emial], key: keep}]",
+          "[{format: json, keep: [a.b], hash: [a], key: keep}]",
+          "[{format: json, keep: [a], hash: [a], key: keep}]",
           "[{topics: ['regex:a'], key: drop}]"})
         EXPECT_FALSE(parse_record_rules("records: "s + rules)) << rules;
 }
@@ -99,7 +103,7 @@ TEST_F(RecordRulesTest, EveryElementOfAnArrayNeedsTheTestedField) {
 
 TEST_F(RecordRulesTest, JsonKeepsOnlyWhatIsListed) {
     using std::string_literals::operator""s;
-    use("format: json, keep: [id, items.n, user], hash: [user.mail], key: keep");
+    use("format: json, keep: [id, items.n], hash: [user.mail], key: keep");
     EXPECT_EQ(
         outcome(
             R"( {"x": [1, {}], "id": 123456789012345678901234.10, "id.x": 1, "items": [{"n": 1, "x": 2}, "x"]} )"
@@ -110,13 +114,44 @@ TEST_F(RecordRulesTest, JsonKeepsOnlyWhatIsListed) {
         outcome(R"({"user":{"mail":null,"m\u0061il":"what do ya want for nothing\u003f"}})"),
         R"({"user":{"mail":null,"m\u0061il":")"s + kRfcHash + R"("}})"
     );
-    EXPECT_EQ(outcome(R"({"user":"{\"mail\":1}"})"), "its field user has no fields");
+    EXPECT_EQ(outcome(R"({"user":"{\"mail\":1}"})"), R"({"user":null})");
+    EXPECT_EQ(outcome("1"), "it has no fields");
     for (const char* bad : {"{", "{}x", R"({"id":01})", R"({"id":1,})", R"({"id":"\x"})", "[1,]"})
         EXPECT_EQ(outcome(bad), "it is not valid JSON") << bad;
     EXPECT_EQ(outcome(std::string(100'000, '[')), "it is nested deeper than 128 levels");
     EXPECT_EQ(
         outcome(std::string(masking::kValueBytesMax + 1, ' ')), "it has more than 16777216 bytes"
     );
+}
+
+TEST_F(RecordRulesTest, AMisspelledOrRenamedFieldDoesNotCross) {
+    use("format: json, keep: [id, ids, user.age], hash: [emial, user.mail], key: keep");
+    EXPECT_EQ(
+        outcome(R"({"ids":[1,2],"email":"x","user":{"age":3,"e_mail":"x"}})"),
+        R"({"ids":[1,2],"user":{"age":3}})"
+    );
+    EXPECT_EQ(outcome("{}"), "{}");
+    use("format: json, keep: [], hash: [emial], key: keep");
+    EXPECT_EQ(outcome(R"({"email":"x"})"), "{}");
+}
+
+TEST_F(RecordRulesTest, NestedFieldsCrossOnlyByNameOrWithAStar) {
+    using std::string_literals::operator""s;
+    avro.emplace(1, schemas::parse_avro_schema({R"({"type": "record", "name": "R", "fields": [
+        {"name": "user", "type": [{"type": "map", "values": "string"},
+         {"type": "record", "name": "U", "fields": [{"name": "m", "type": "string"}]}]}]})"}));
+    for (const auto& [format, value] :
+         {std::pair{"json", R"({"user":{"m":"x"}})"s},
+          std::pair{"json", R"({"user":[{"m":{"n":"x"}}]})"s},
+          std::pair{"avro", "\0\0\0\0\1\0\2\2m\2x\0"s},
+          std::pair{"avro", "\0\0\0\0\1\2\2x"s}}) {
+        use("keep: [user], hash: [m], key: keep, format: "s + format);
+        EXPECT_EQ(
+            outcome(value), "its field user has fields that keep does not list by name or with .*"
+        );
+        use("keep: [user.*], key: keep, format: "s + format);
+        EXPECT_EQ(outcome(value), value);
+    }
 }
 
 TEST_F(RecordRulesTest, AvroKeepsItsSchema) {

@@ -15,7 +15,7 @@ clusters:
 links:
   - {topics: [orders], from: a, to: b, kind: aggregate}
 crossings:
-  - {topics: ["*s"], from: a, to: b, why: w, records: [{topics: [orders], key: hash}]}
+  - {topics: ["*s"], from: a, to: b, why: w, records: [{key: hash}]}
 )";
     const std::string paths = R"(version: 1
 name: t
@@ -29,6 +29,10 @@ links:
   - {topics: ["o*"], from: b, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
   - {topics: ["o*"], from: a, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
 )";
+    const std::string negated =
+        "t.yaml:10:5: error[T065]: crossing a->b: with not_in or exists: false, a misspelling "
+        "would let every record cross; list what may cross with in, or move the rule to the link "
+        "if it protects nothing\n";
     return {
         {"UsableRules", good, ""},
         {"EqualRulesOnTwoPaths", paths, ""},
@@ -41,11 +45,25 @@ links:
          "t.yaml:8:5: error[T064]: link a->b: its record rules hash, but domain a has no hash_key; "
          "run (umask 077; openssl rand -hex 32 >FILE), and add hash_key: FILE to the domain\n"},
         {"MisspelledRule",
-         with(good, "[orders], key", "[order], key"),
-         "t.yaml:10:5: error[T064]: crossing a->b: the record rule for 'order' matches none of its "
-         "topics; use the topics' names at the source\n"},
+         with(good, "{key: hash", "{topics: [odrers], key: hash"),
+         "t.yaml:10:5: error[T065]: crossing a->b: a record rule has its own topics, so a topic "
+         "that it misses would bypass it; remove the rule's topics, and write one crossing for "
+         "each set of rules\n"},
+        {"CrossingForTopicsWithoutRules",
+         with(good, "[orders]", "[orders, stock]") +
+             "  - {topics: [stock], from: a, to: b, why: w}\n",
+         ""},
+        {"DeniedValues", with(good, "key: hash", "where: {header: h, not_in: [x]}"), negated},
+        {"DeniedHeader", with(good, "key: hash", "where: {header: h, exists: false}"), negated},
+        {"DeniedHeaderOnALink",
+         with(
+             with(good, "key: hash", "where: {header: h, in: [x]}"),
+             "aggregate",
+             "aggregate, records: {where: {header: g, exists: false}}"
+         ),
+         ""},
         {"FilterAfterMask",
-         with(good, "key: hash}", "key: hash}, {where: {part: key, not_in: [x]}}"),
+         with(good, "key: hash}", "key: hash}, {where: {part: key, in: [x]}}"),
          "t.yaml:8:5: error[T064]: link a->b: a record rule for topics such as 'orders' would see "
          "records that an earlier rule has masked; merge the two rules, or give them different "
          "topics\n"},
@@ -56,9 +74,11 @@ links:
         {"SecondCrossing",
          good + "  - {topics: [orders], from: a, to: b, why: w}\n",
          "t.yaml:11:14: error[T065]: crossing a->b: it allows topics such as 'orders', for which "
-         "another crossing has record rules; exclude them here, or narrow that rule's topics\n"},
+         "another crossing has record rules; exclude them here, or narrow that crossing's topics\n"
+        },
         {"UnmaskedSalvage",
-         with(good, "[orders]", "['*orders']"),
+         with(with(good, "[orders]", "[orders, salvage.orders]"), "*s", "orders") +
+             "  - {topics: [salvage.orders], from: a, to: b, why: w}\n",
          "t.yaml:8:14: error[T065]: link a->b: it would replicate salvaged records in topics such "
          "as 'salvage.orders' without their record rules; exclude \"salvage.*\" from its topics\n"},
     };
