@@ -287,8 +287,7 @@ class FetchCall {
         // A session stays on its shard, so a follower gets none until its connection has a place.
         if (session.by_replica && session.epoch == 0 && !session.targets.empty()) {
             const FetchTarget& first = session.targets.front();
-            if (owner_of(services_, first.topic, first.partition) == runtime::kEveryShard)
-                session.epoch = -1;
+            if (!owner_of(services_, first.topic, first.partition)) session.epoch = -1;
         }
         return session;
     }
@@ -361,9 +360,9 @@ std::optional<ConnectionPlace> place_of_fetch(
     if (asks_metadata_log(*request)) return ConnectionPlace{runtime::kFirstShard};
     if (replica_of(*request, context.api_version).value < 0) return ConnectionPlace{};
     const auto& topic = request->topics.front();
-    const runtime::ShardId owner =
+    const auto owner =
         owner_of(services, {topic.topic, topic.topic_id}, topic.partitions.front().partition);
-    if (owner == runtime::kEveryShard) return std::nullopt;
+    if (!owner) return std::nullopt;
     return ConnectionPlace{owner};
 }
 

@@ -19,9 +19,12 @@ Task<void> FetchCollection::read(std::span<const FetchTarget> targets, std::size
     bytes_ = 0;
     is_urgent_ = false;
     for (std::size_t i = 0; i < targets.size(); ++i) {
-        entries_[i].owner = owner_of(services_, targets[i].topic, targets[i].partition);
+        const auto owner = owner_of(services_, targets[i].topic, targets[i].partition);
         entries_[i].data.reset();
-        if (entries_[i].owner != runtime::kEveryShard) continue;
+        if (owner) {
+            entries_[i].owner = *owner;
+            continue;
+        }
         // An unknown topic ID is refused before anything suspends, so it need not pause the broker.
         entries_[i].data = co_await reader_.read(targets[i], reader_.find(targets[i]), 0, false);
         note(entries_[i], targets[i], kNoOffset);

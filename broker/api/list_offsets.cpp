@@ -3,6 +3,7 @@
 
 #include "common/kafka/messages/list_offsets.hpp"
 
+#include "broker/api/by_owner.hpp"
 #include "broker/api/fetch_read.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/mentions.hpp"
@@ -10,6 +11,7 @@
 #include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 
@@ -173,13 +175,29 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     co_return co_await count_records(partition, std::move(query.partition.count_from), answer);
 }
 
-Task<OffsetAnswer> answer_query(Services& services, OffsetQuery query) {
-    const std::int16_t version = query.version;
-    OffsetAnswer answer;
-    answer.partition_index = query.partition.partition_index;
-    const Status done = co_await list_one(services, std::move(query), &answer);
-    if (!done) answer.error_code = wire_code(done.error().code(), kListOffsetsApi, version);
-    co_return answer;
+// One partition of a request. While the shards work in parallel, only its owner touches it.
+struct ListedPart {
+    OffsetQuery query;
+    OffsetAnswer* answer = nullptr;
+    runtime::ShardId owner = runtime::kFirstShard;
+};
+
+Task<void> list_offsets_on(
+    runtime::ShardId shard, Services& services, std::vector<ListedPart>& parts, Instant received
+) {
+    PendingSyncs syncs;
+    for (const ListedPart& part : parts_on(shard, parts)) {
+        const OffsetQuery& query = part.query;
+        if (depends_on_high_watermark(query.asker, query.partition.timestamp))
+            syncs.add(services.partitions.find(query.topic.name, query.partition.partition_index));
+    }
+    co_await syncs.wait(received);
+    for (ListedPart& part : parts_on(shard, parts)) {
+        const std::int16_t version = part.query.version;
+        const Status done = co_await list_one(services, std::move(part.query), part.answer);
+        if (!done)
+            part.answer->error_code = wire_code(done.error().code(), kListOffsetsApi, version);
+    }
 }
 
 bool is_isolation(std::int8_t level) {
@@ -191,22 +209,20 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
 ) {
     ListOffsetsResponse response;
     Mentions<TopicPartition> named;
-    PendingSyncs syncs;
-    for (const auto& topic : request.topics) {
-        for (const auto& partition : topic.partitions) {
+    for (const auto& topic : request.topics)
+        for (const auto& partition : topic.partitions)
             named.add({topic.name, partition.partition_index});
-            if (depends_on_high_watermark(request.replica_id, partition.timestamp))
-                syncs.add(services.partitions.find(topic.name, partition.partition_index));
-        }
-    }
-    co_await syncs.wait(context.received);
+    // The parts point into the response's lists, so each list gets its whole size at once.
+    std::vector<ListedPart> parts;
+    response.topics.reserve(request.topics.size());
     for (const auto& topic : request.topics) {
         auto& topic_answer = response.topics.emplace_back();
         topic_answer.name = topic.name;
+        topic_answer.partitions.reserve(topic.partitions.size());
         for (const auto& partition : topic.partitions) {
             const std::size_t times = named.take({topic.name, partition.partition_index});
             if (times == 0) continue;
-            OffsetAnswer answer;
+            OffsetAnswer& answer = topic_answer.partitions.emplace_back();
             answer.partition_index = partition.partition_index;
             if (times == 1 && is_isolation(request.isolation_level)) {
                 OffsetQuery query{
@@ -217,14 +233,18 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
                 };
                 query.reader.committed_only = request.isolation_level == kReadCommitted;
                 query.reader.sees_unconfirmed = is_pair_link(context);
-                answer = co_await answer_query(services, std::move(query));
+                const auto owner = owner_of(services, topic.name, partition.partition_index);
+                parts.push_back({std::move(query), &answer, owner});
             } else {
                 answer.error_code =
                     wire_code(ErrorCode::kInvalidRequest, kListOffsetsApi, context.api_version);
             }
-            topic_answer.partitions.push_back(answer);
         }
     }
+    const std::vector<runtime::ShardId> owners = owning_shards(parts);
+    co_await runtime::on_each_shard(services.world, owners, [&](runtime::ShardId shard) {
+        return list_offsets_on(shard, services, parts, context.received);
+    });
     co_return response;
 }
 
@@ -273,6 +293,7 @@ void add_list_offsets(ApiRegistry& registry, Services& services) {
             return list_offsets(services, std::move(context), std::move(request));
         }
     );
+    registry.run_on(kListOffsetsApi, RunsOn::kAnyShard);
 }
 
 void add_offset_for_leader_epoch(ApiRegistry& registry, Services& services) {

@@ -1,7 +1,5 @@
 #include "broker/api/partition_lookup.hpp"
 
-#include "broker/log/log_owner.hpp"
-
 #include <algorithm>
 
 namespace sealane::broker {
@@ -51,11 +49,14 @@ Result<Image::TopicPtr> find_topic(const Services& services, const TopicName& to
     return fail(ErrorCode::kUnknownTopicId, topic.id.to_string());
 }
 
-runtime::ShardId owner_of(const Services& services, const TopicName& topic, PartitionId partition) {
-    const runtime::ShardId count = services.world.shard_count();
-    if (count == 1 || topic.id.is_zero()) return log_owner(topic.name, partition, count);
+std::optional<runtime::ShardId> owner_of(
+    const Services& services, const TopicName& topic, PartitionId partition
+) {
+    if (services.world.shard_count() == 1) return runtime::kFirstShard;
+    if (topic.id.is_zero()) return owner_of(services, topic.name, partition);
     const Image::TopicPtr known = services.metadata.current().topic(topic.id);
-    return known == nullptr ? runtime::kEveryShard : log_owner(known->name, partition, count);
+    if (known == nullptr) return std::nullopt;
+    return owner_of(services, known->name, partition);
 }
 
 Result<PartitionPtr> find_replica(

@@ -5,7 +5,9 @@
 #include "broker/api/request_context.hpp"
 #include "broker/api/services.hpp"
 #include "broker/api/topic_name.hpp"
+#include "broker/log/log_owner.hpp"
 
+#include <optional>
 #include <set>
 
 namespace sealane::broker {
@@ -13,9 +15,15 @@ namespace sealane::broker {
 // kUnknownTopicOrPartition or, by id, kUnknownTopicId.
 [[nodiscard]] Result<Image::TopicPtr> find_topic(const Services& services, const TopicName& topic);
 
-// The shard that the callers of the next two functions must hold. For an unknown topic ID that is
-// kEveryShard, because the topic may appear meanwhile.
-[[nodiscard]] runtime::ShardId owner_of(
+// The shard that the callers of find_partition() and find_replica() must hold.
+[[nodiscard]] inline runtime::ShardId owner_of(
+    const Services& services, std::string_view topic, PartitionId partition
+) {
+    return log_owner(topic, partition, services.world.shard_count());
+}
+// Empty for an unknown topic ID, if there are several shards. The caller must then refuse the
+// partition before it suspends, because the topic may appear meanwhile.
+[[nodiscard]] std::optional<runtime::ShardId> owner_of(
     const Services& services, const TopicName& topic, PartitionId partition
 );
 

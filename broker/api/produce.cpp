@@ -5,6 +5,7 @@
 
 #include "common/kafka/messages/produce.hpp"
 
+#include "broker/api/by_owner.hpp"
 #include "broker/api/drill_access.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/own_clients.hpp"
@@ -49,7 +50,7 @@ struct ProducedPart {
     const TopicName& topic;
     ProduceRequest::PartitionProduceData& data;
     PartitionAnswer& answer;
-    runtime::ShardId owner = runtime::kFirstShard;
+    std::optional<runtime::ShardId> owner;
     Result<PartitionPtr> written = nullptr;
     std::optional<Pending> pending = std::nullopt;
 };
@@ -128,8 +129,8 @@ class ProduceCall {
         runtime::WaitQueue& waits = services_.world.waits();
         const runtime::ShardId home = runtime::this_shard();
         for (const runtime::ShardId shard : owners_) {
-            for (ProducedPart& part : parts_) {
-                if (part.owner != shard || !part.pending) continue;
+            for (ProducedPart& part : parts_on(shard, parts_)) {
+                if (!part.pending) continue;
                 if (!waits.is_on(shard)) co_await waits.move_to(shard);
                 const auto [end, reign, commit] = *part.pending;
                 const Status seen =
@@ -153,6 +154,7 @@ class ProduceCall {
     [[nodiscard]] std::int16_t acks() const { return request_.acks; }
 
     // A topic may have been fenced while the request was on another shard, so this asks once more.
+    // This check decides: a later wait on the connection is like a delay in the network.
     [[nodiscard]] ProduceResponse take_response() {
         const TopicName* checked = nullptr;
         Status allowed;
@@ -189,16 +191,12 @@ class ProduceCall {
                 auto& answer = topic_answer.partition_responses.emplace_back();
                 answer.index = data.index;
                 answer.log_append_time_ms = -1;
-                const runtime::ShardId owner = owner_of(services_, name, data.index);
+                const auto owner = owner_of(services_, name, data.index);
                 parts_.push_back({name, data, answer, owner});
-                if (owner == runtime::kEveryShard) {
-                    // An unknown topic ID is refused at once, so it need not pause the broker.
-                    parts_.back().written = fail(admit(name, data.index).error());
-                } else if (std::ranges::count(owners_, owner) == 0) {
-                    owners_.push_back(owner);
-                }
+                if (!owner) parts_.back().written = fail(admit(name, data.index).error());
             }
         }
+        owners_ = owning_shards(parts_);
     }
 
     // What is not found here is refused by its append.
@@ -206,8 +204,8 @@ class ProduceCall {
         const runtime::ShardId home = runtime::this_shard();
         for (const runtime::ShardId shard : owners_) {
             co_await services_.world.waits().move_to(shard);
-            for (const ProducedPart& part : parts_) {
-                if (part.owner != shard || !part.data.records) continue;
+            for (const ProducedPart& part : parts_on(shard, parts_)) {
+                if (!part.data.records) continue;
                 const auto led =
                     find_partition(services_, part.topic, part.data.index, kNoLeaderEpoch);
                 if (led) gate_.look(**led, *part.data.records);
@@ -219,8 +217,7 @@ class ProduceCall {
 
     Task<void> append_on(runtime::ShardId shard) {
         FirstWrites first_writes;
-        for (ProducedPart& part : parts_) {
-            if (part.owner != shard) continue;
+        for (ProducedPart& part : parts_on(shard, parts_)) {
             part.written = co_await append_one(part, first_writes);
             if (!part.written) report(part.written.error(), part.topic, part.data.index);
         }
@@ -308,8 +305,7 @@ class ProduceCall {
 
     Task<void> prepare_logs(runtime::ShardId shard, FirstWrites& first_writes) {
         std::vector<PartitionPtr> written;
-        for (const ProducedPart& part : parts_) {
-            if (part.owner != shard) continue;
+        for (const ProducedPart& part : parts_on(shard, parts_)) {
             if (auto admitted = admit(part.topic, part.data.index))
                 written.push_back(*std::move(admitted));
         }
@@ -321,7 +317,8 @@ class ProduceCall {
         PartitionAnswer& answer = part.answer;
         SEALANE_CO_TRY(PartitionPtr partition, admit(part.topic, data.index));
         if (!data.records) co_return fail(ErrorCode::kInvalidRecord, "no records");
-        if (first_writes.is_due(*partition)) co_await prepare_logs(part.owner, first_writes);
+        if (first_writes.is_due(*partition))
+            co_await prepare_logs(partition->owner(), first_writes);
         const auto rules =
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
         SEALANE_CO_TRY(

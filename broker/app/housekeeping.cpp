@@ -48,6 +48,21 @@ Duration Housekeeping::first_pause() {
     return std::max(interval - age, std::min<Duration>(interval, 30s));
 }
 
+Task<void> Housekeeping::visit_on_owners(
+    std::vector<PartitionPtr> partitions, std::function<Task<void>(PartitionPtr)> work
+) {
+    runtime::WaitQueue& waits = world_.waits();
+    const runtime::ShardId home = runtime::this_shard();
+    for (runtime::ShardId shard = 0; shard < world_.shard_count(); ++shard) {
+        for (const PartitionPtr& partition : partitions) {
+            if (partition->owner() != shard || tasks_.stopping()) continue;
+            if (!waits.is_on(shard)) co_await waits.move_to(shard);
+            if (!partition->closed()) co_await work(partition);
+        }
+    }
+    co_await waits.move_to(home);
+}
+
 Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
@@ -61,9 +76,7 @@ Task<void> Housekeeping::run_once() {
     }
     co_await hold_.look_at_disk();
     std::vector<LogDirectory*> completed = partitions_.store().online();
-    for (const PartitionPtr& partition : all) {
-        if (tasks_.stopping()) co_return;
-        if (partition->closed()) continue;
+    const auto clean_up = [&](PartitionPtr partition) -> Task<void> {
         const WallTime idle_since{now.ms - to_ms(config_.producer_id_expiration)};
         partition->producers().expire(idle_since, now);
         if (const Status done = co_await expire(partition, now); !done) {
@@ -75,7 +88,9 @@ Task<void> Housekeeping::run_once() {
             if (!partition->log().offline_cause())
                 std::erase(completed, &partitions_.directory_of(partition->id()));
         }
-    }
+    };
+    co_await visit_on_owners(std::move(all), clean_up);
+    if (tasks_.stopping()) co_return;
     for (LogDirectory* directory : completed)
         directory->upkeep().note_complete_pass(UpkeepTask::kRetention);
 }
@@ -113,11 +128,12 @@ Task<void> Housekeeping::free_space() {
         }
     }
     const WallTime now = partitions_.context().cleanup_time();
-    for (const PartitionPtr& partition : urgent) {
-        if (tasks_.stopping()) co_return;
+    const auto clean_up = [&](PartitionPtr partition) -> Task<void> {
         (void)co_await expire(partition, now);
         if (full && !partition->closed()) (void)co_await partition->log().delete_emptied_segment();
-    }
+    };
+    co_await visit_on_owners(std::move(urgent), clean_up);
+    if (tasks_.stopping()) co_return;
     for (LogDirectory* directory : partitions_.store().online()) {
         if (is_full(directory) || directory->disk().budget().is_filling())
             co_await directory->remove_deleted_now();

@@ -10,6 +10,7 @@
 #include "broker/replication/partition_table.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -34,6 +35,11 @@ class Housekeeping {
     [[nodiscard]] runtime::Task<void> free_space();
     // The partitions that this node leads with a replica out of sync.
     [[nodiscard]] const std::vector<TopicPartition>& under_replicated();
+    // Runs `work` for one partition at a time, on its shard. It skips closed partitions, and ends
+    // early when the broker stops.
+    [[nodiscard]] runtime::Task<void> visit_on_owners(
+        std::vector<PartitionPtr> partitions, std::function<runtime::Task<void>(PartitionPtr)> work
+    );
     // Logs what was deleted. A partition that has been closed is no failure.
     [[nodiscard]] runtime::Task<Status> expire(PartitionPtr partition, WallTime now);
 

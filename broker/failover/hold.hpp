@@ -30,7 +30,6 @@ class HoldTable {
  private:
     std::map<Uuid, std::vector<kafka::MirrorHold>> holds_;  // by topic
 };
-using HoldView = ImageView<HoldTable>;
 
 // How much of each log may wait for links, as a share of its size, after a look at the disk that
 // found so many bytes taken and free. Half as much as `before` while less than a tenth of the room

@@ -144,7 +144,7 @@ class LinkTable {
 };
 
 // The table of the newest image seen, made again only when the image is another one. It
-// belongs to one shard; PublishedView is for all.
+// belongs to one shard, and is for images that are not published yet. Otherwise use PublishedView.
 template <class Table>
 class ImageView {
  public:

@@ -19,6 +19,23 @@ std::string time_in_words(std::chrono::seconds time) {
     return std::to_string(time / days(1)) + " days";
 }
 
+Task<std::optional<DiskFacts>> read_disk_facts(runtime::FileSystem& files, std::string path) {
+    DiskFacts facts;
+    if (runtime::Resources* resources = runtime::resources_of(files)) {
+        const auto volume = co_await resources->volume_state(path);
+        if (!volume) co_return std::nullopt;
+        facts.total_inodes = volume->total_inodes;
+        facts.free_inodes = volume->free_inodes;
+        facts.read_only = volume->read_only;
+    }
+    const auto total = co_await files.total_bytes(path);
+    const auto free = co_await files.free_bytes(path);
+    if (!total || !free) co_return std::nullopt;
+    facts.total_bytes = *total;
+    facts.free_bytes = *free;
+    co_return facts;
+}
+
 }  // namespace
 
 std::string size_in_words(std::uint64_t bytes) {
@@ -32,20 +49,9 @@ std::string size_in_words(std::uint64_t bytes) {
 }
 
 Task<void> DiskSpace::observe() {
-    runtime::FileSystem& files = world_.files();
-    DiskFacts facts;
-    if (runtime::Resources* resources = runtime::resources_of(files)) {
-        const auto volume = co_await resources->volume_state(path_);
-        if (!volume) co_return;
-        facts.total_inodes = volume->total_inodes;
-        facts.free_inodes = volume->free_inodes;
-        facts.read_only = volume->read_only;
-    }
-    const auto total = co_await files.total_bytes(path_);
-    const auto free = co_await files.free_bytes(path_);
-    if (!total || !free) co_return;
-    facts.total_bytes = *total;
-    facts.free_bytes = *free;
+    const auto found = co_await read_disk_facts(world_.files(), path_);
+    if (!found) co_return;
+    DiskFacts facts = *found;
     facts.journal_bytes = journal_bytes_;
     co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
         co_return budget_.observe(world_.now(), facts);
@@ -53,7 +59,20 @@ Task<void> DiskSpace::observe() {
 }
 
 Task<Status> DiskSpace::admit(std::uint64_t bytes, ReserveAccess access) {
-    return runtime::on_every_shard(world_, [this, bytes, access]() -> Task<Status> {
+    // Producers keep retrying on a full disk. While its state stays the same, a copy of the budget
+    // can refuse them, and the other shards need not pause.
+    const auto is_still_refused = [this](const DiskFacts& facts) {
+        const std::lock_guard guard(allowance_mutex_);
+        DiskBudget trial = budget_;
+        trial.observe(world_.now(), facts);
+        return trial.state() == budget_.state() && trial.state() != DiskState::kWritable;
+    };
+    if (access == ReserveAccess::kNone && budget_.state() != DiskState::kWritable &&
+        !runtime::holds_shard(runtime::kEveryShard)) {
+        const auto facts = co_await read_disk_facts(world_.files(), path_);
+        if (facts && is_still_refused(*facts)) co_return fail(ErrorCode::kNoSpace, describe());
+    }
+    co_return co_await runtime::on_every_shard(world_, [this, bytes, access]() -> Task<Status> {
         if (access != ReserveAccess::kAll) co_await observe();
         if (budget_.admit(bytes, access)) co_return Status{};
         co_return fail(ErrorCode::kNoSpace, describe());

@@ -4,6 +4,7 @@
 // leadership in which its append began: what another one made of it, its own log says.
 // The shards that own the partitions append in parallel.
 
+#include "broker/api/by_owner.hpp"
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/root_append.hpp"
@@ -388,24 +389,19 @@ struct Pending {
     std::vector<Part> parts;
 
     [[nodiscard]] std::vector<runtime::ShardId> unanswered_shards() const {
-        std::vector<runtime::ShardId> shards;
-        for (const Part& part : parts)
-            if (!part.is_answered && std::ranges::count(shards, part.owner) == 0)
-                shards.push_back(part.owner);
-        return shards;
+        return owning_shards(parts, [](const Part& part) { return !part.is_answered; });
     }
 };
 
 bool is_durable(const Pending& pending, runtime::ShardId shard) {
-    return std::ranges::all_of(pending.parts, [shard](const Pending::Part& part) {
+    return std::ranges::all_of(parts_on(shard, pending.parts), [](const Pending::Part& part) {
         const Appended& one = part.appended;
-        return part.owner != shard || !one.partition || one.partition->high_watermark() >= one.end;
+        return !one.partition || one.partition->high_watermark() >= one.end;
     });
 }
 
 Task<void> answer_when_durable(Pending& pending, runtime::ShardId shard, Instant deadline) {
-    for (Pending::Part& part : pending.parts) {
-        if (part.owner != shard) continue;
+    for (Pending::Part& part : parts_on(shard, pending.parts)) {
         Appended& one = part.appended;
         if (one.partition) {
             const Status seen = co_await one.partition->wait_visible(one.end, deadline, one.reign);
@@ -459,8 +455,7 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     const std::chrono::milliseconds wait(std::clamp(request.timeout_ms, 1, kLongestWaitMs));
     const auto append_on = [&](runtime::ShardId shard) -> Task<void> {
         FirstWrites first_writes;
-        for (Pending::Part& part : pending->parts) {
-            if (part.owner != shard) continue;
+        for (Pending::Part& part : parts_on(shard, pending->parts)) {
             const Request::Topic& topic = request.topics[part.topic];
             part.appended = co_await append_partition(
                 mirror, link, topic.name, topic.partitions[part.index], request, first_writes

@@ -175,7 +175,7 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         if (request.link_name && *request.link_name != name) continue;
         response.fences.push_back(report_of(fence));
     }
-    for (const auto& [topic, holds] : mirror.holds.at(mirror.broker.metadata.image()).holds())
+    for (const auto& [topic, holds] : mirror.holds.get().holds())
         for (const kafka::MirrorHold& hold : holds)
             if (!request.link_name || *request.link_name == hold.link)
                 response.holds.push_back(hold);

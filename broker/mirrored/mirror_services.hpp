@@ -2,6 +2,7 @@
 // What the handlers of the private mirror APIs share. Shells: they ask the deciders of this folder
 // and act on partitions and the metadata log.
 
+#include "broker/api/partition_lookup.hpp"
 #include "broker/api/reply.hpp"
 #include "broker/api/request_context.hpp"
 #include "broker/api/services.hpp"
@@ -14,7 +15,6 @@
 #include "broker/failover/ready_standbys.hpp"
 #include "broker/failover/standby_watch.hpp"
 #include "broker/failover/unreadable_records.hpp"
-#include "broker/log/log_owner.hpp"
 #include "broker/mirrored/appends_under_way.hpp"
 #include "broker/mirrored/origin_index.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
@@ -50,7 +50,7 @@ struct MirrorServices {
     Services& broker;
     PublishedView<LinkTable> links{broker.metadata};
     PublishedView<FenceTable> fences{broker.metadata};
-    HoldView holds;
+    PublishedView<HoldTable> holds{broker.metadata};
     LeaseHolder leases;
     StandbyWatch watch{broker, links};
     ReadyStandbys ready_standbys;
@@ -70,7 +70,7 @@ struct MirrorServices {
         return unreadable_.last_result();
     }
     [[nodiscard]] runtime::ShardId shard_of(std::string_view topic, PartitionId partition) const {
-        return log_owner(topic, partition, broker.world.shard_count());
+        return owner_of(broker, topic, partition);
     }
     // The partition if this node leads it: kUnknownTopicOrPartition, kNotLeaderOrFollower.
     [[nodiscard]] Result<PartitionPtr> led(std::string_view topic, PartitionId partition) const;

@@ -42,7 +42,7 @@ double RetentionHold::share_of(const LogDirectory& directory) const {
 }
 
 std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
-    const HoldTable& table = view_.at(broker_.metadata.image());
+    const HoldTable& table = holds_.get();
     const auto carried = table.carried(partition.topic_id(), partition.id().partition);
     return carried && *carried < partition.log_end() ? carried : std::nullopt;
 }
@@ -62,8 +62,7 @@ bool RetentionHold::awaits_primary(const Partition& partition) const {
 Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime now) {
     // A pair's standby only frees the segments below the log start that its primary has set.
     if (!partition->closed() &&
-        (follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic) ||
-         awaits_primary(*partition)))
+        (follows_log_start(links_.get(), partition->id().topic) || awaits_primary(*partition)))
         co_return co_await partition->expire_below_start(now);
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
@@ -107,7 +106,7 @@ bool RetentionHold::may_compact(const Partition& partition) const {
     // A move to another disk would have to copy the cleaned segments again.
     if (broker_.partitions.is_being_copied(partition.id())) return false;
     const auto image = broker_.metadata.image();
-    const LinkTable& links = links_.at(image);
+    const LinkTable& links = links_.get();
     const auto topic = image->topic(partition.id().topic);
     if (topic == nullptr || !follows_log_start(links, topic->name)) return true;
     const std::string& link = links.owner_of(topic->name)->name;
@@ -132,7 +131,7 @@ void RetentionHold::collect(runtime::MetricSink& sink) const {
         std::int64_t lost = 0;
     };
     std::map<std::string, Figures> links;
-    for (const auto& [topic, holds] : view_.at(broker_.metadata.image()).holds()) {
+    for (const auto& [topic, holds] : holds_.get().holds()) {
         for (const kafka::MirrorHold& hold : holds) {
             for (const kafka::MirrorHold::Partition& one : hold.partitions) {
                 const PartitionPtr here = broker_.partitions.find(hold.topic, one.partition_index);

@@ -5,6 +5,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/failover/hold.hpp"
+#include "broker/failover/published_view.hpp"
 
 namespace sealane::broker {
 
@@ -14,7 +15,7 @@ class RetentionHold final : public runtime::MetricSource {
 
     // Before a round over all partitions: whether there is room for what waits.
     [[nodiscard]] runtime::Task<void> look_at_disk();
-    // Partition::apply_retention; how many segments went.
+    // Partition::apply_retention; how many segments went. It needs only the partition's shard.
     [[nodiscard]] runtime::Task<Result<std::size_t>> expire(PartitionPtr partition, WallTime now);
     [[nodiscard]] bool may_compact(const Partition& partition) const;
     // The holds on tombstones and markers, for links and for replicas outside the ISR.
@@ -37,8 +38,8 @@ class RetentionHold final : public runtime::MetricSource {
 
     Services& broker_;
     runtime::Log log_;
-    mutable HoldView view_;
-    mutable LinkView links_;
+    mutable PublishedView<HoldTable> holds_{broker_.metadata};
+    mutable PublishedView<LinkTable> links_{broker_.metadata};
     mutable std::map<std::string, Contact> contacts_;  // by link
     std::map<const LogDirectory*, double> shares_;
 };

@@ -49,7 +49,7 @@ runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations)
         const auto topic = topics_.find(one.of.topic_id);
         if (topic == topics_.end()) continue;
         const runtime::ShardId owner =
-            owner_of(services_, {topic->second.state->name, Uuid{}}, one.of.partition);
+            owner_of(services_, topic->second.state->name, one.of.partition);
         if (std::ranges::count(owners, owner) == 0) owners.push_back(owner);
     }
     co_await runtime::on_each_shard(

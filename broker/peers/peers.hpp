@@ -75,8 +75,8 @@ class Peers {
     // The address at which the next request to a voter is tried first.
     [[nodiscard]] std::optional<runtime::Endpoint> voter_address(BrokerId node) const;
 
-    // Breaks the connections to a node on the shards that the caller holds; whoever waits for an
-    // answer gets kConnectionReset.
+    // Breaks the connections to a node on the shards that the caller holds. Their pending
+    // requests fail with kConnectionReset.
     void disconnect(BrokerId node, PeerLane lane);
 
     // Whether nobody listens where the node is (its process is gone, as opposed to slow or cut

@@ -1,5 +1,6 @@
 #include "broker/replication/partition.hpp"
 
+#include "broker/log/disk_space.hpp"
 #include "broker/log/epoch_turns.hpp"
 #include "common/base/mutants.hpp"
 #include "common/runtime/damaged_file.hpp"
@@ -215,7 +216,10 @@ Status Partition::check_appends() const {
 Error Partition::refusal(Error cause) {
     if (closed_) return not_leader(id_).error();
     const ErrorCode code = cause.code();
-    if (code == ErrorCode::kNoSpace) context_.note_full_disk(directory_, reserve_access_);
+    // A report wakes tasks that pause all shards, so a disk that is known to be full gets none.
+    const bool is_known = disk_full() && directory_.disk().budget().state() != DiskState::kWritable;
+    if (code == ErrorCode::kNoSpace && !is_known)
+        context_.note_full_disk(directory_, reserve_access_);
     const bool disk = code == ErrorCode::kNoSpace || code == ErrorCode::kKafkaStorageError;
     if (!disk || !leads() || !leadership_.has_successor()) return cause;
     return not_leader(id_).error();

@@ -513,7 +513,11 @@ void Connection::park(const Answering& request, RawReply::Later later) {
 
 void Connection::answer(const Answering& request, BufferChain reply) {
     const Instant now = shared_.world.now();
-    shared_.traffic.local().answered[listener_][request.key].add(now - request.began);
+    if (latencies_ == nullptr || latencies_shard_ != runtime::local_shard()) {
+        latencies_ = &shared_.traffic.local().answered[listener_];
+        latencies_shard_ = runtime::local_shard();
+    }
+    (*latencies_)[request.key].add(now - request.began);
     if (request.key == kProduceApiKey) {
         --pending_produces_;
         produce_progress_at_ = now;

@@ -183,6 +183,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
         Rights rights;  // that the principal had by its name at that time
     };
     std::optional<Proved> proved_;  // empty until the peer is authenticated
+    // This listener's entry in ServerTraffic::answered of the shard `latencies_shard_`.
+    std::map<std::int16_t, telemetry::Histogram>* latencies_ = nullptr;
+    runtime::ShardId latencies_shard_ = runtime::kFirstShard;
     std::size_t pending_produces_ = 0;
     Instant produce_progress_at_;
     bool served_any_ = false;

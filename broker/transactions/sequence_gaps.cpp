@@ -14,7 +14,7 @@ bool is_later_sequence(std::int32_t sequence, std::int32_t than) {
 namespace {
 
 std::string sequence_gap_text(const kafka::RecordBatchView& batch) {
-    return "producer " + std::to_string(batch.producer_id().value) + " goes on at sequence " +
+    return "producer " + std::to_string(batch.producer_id().value) + " continues at sequence " +
            std::to_string(batch.base_sequence());
 }
 

@@ -189,6 +189,14 @@ groups:
           summary: "shard {{ $labels.shard }} of {{ $labels.instance }} uses over 90 % of a core"
           description: Raise the producers' linger.ms and batch.size. Add cores or brokers, or partitions if only one shard is busy.
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard
+      - alert: SealaneShardsPaused
+        expr: rate(sealane_shards_paused_seconds_total[5m]) > 0.25 and sealane_shards_in_use > 1 and sealane_broker_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "all shards of {{ $labels.instance }} pause for over 25 % of the time"
+          description: Look for clients that keep reconnecting or poll admin APIs, for frequent scrapes, and for a CPU limit that throttles the broker.
+          runbook_url: http://127.0.0.1:9600/ops/docs/reference/limits.md#shards
       - alert: SealaneRetentionHeldBack
         expr: sealane_log_future_timestamp_partitions > 0
         for: 10m

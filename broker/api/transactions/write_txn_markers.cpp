@@ -2,6 +2,7 @@
 // written by the leader of partitions. Answered when they are replicated. What goes to
 // __consumer_offsets goes through the group coordinator, whose state follows.
 
+#include "broker/api/by_owner.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/transactions/transaction_handlers.hpp"
 #include "broker/coordinator/transaction_marker.hpp"
@@ -9,7 +10,7 @@
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/runtime/on_shard.hpp"
 
-#include <map>
+#include <optional>
 
 namespace sealane::broker {
 namespace {
@@ -56,34 +57,34 @@ class MarkerCall {
     Task<void> write_all() {
         response_.markers.reserve(request_.markers.size());
         for (const auto& marker : request_.markers) plan(marker);
-        co_await on_owners([this](runtime::ShardId shard) { return write_part(parts_.at(shard)); });
+        const auto owners = owning_shards(targets_);
+        co_await runtime::on_each_shard(broker_.world, owners, [this](runtime::ShardId shard) {
+            return write_on(shard);
+        });
     }
 
     Task<Result<WriteTxnMarkersResponse>> wait_all() {
         const Instant deadline = broker_.world.now() + kReplicationPatience;
-        std::erase_if(parts_, [](const auto& part) { return part.second.waiting.empty(); });
-        co_await on_owners([this, deadline](runtime::ShardId shard) {
-            return wait_for_part(parts_.at(shard), deadline);
+        const auto owners =
+            owning_shards(targets_, [](const Target& one) { return one.waiting.has_value(); });
+        co_await runtime::on_each_shard(broker_.world, owners, [&](runtime::ShardId shard) {
+            return wait_on(shard, deadline);
         });
         co_return std::move(response_);
     }
 
  private:
-    struct Target {
-        TopicPartition id;
-        TransactionEnd end;
-        PartitionResult* result = nullptr;  // in response_, whose lists never reallocate
-    };
     struct Waiting {
-        const Target* target = nullptr;
         PartitionPtr partition;  // null: a group coordinator writes it
         Offset until;
         std::uint64_t reign = 0;
     };
-    // The work of one shard.
-    struct Part {
-        std::vector<Target> targets;
-        std::vector<Waiting> waiting;
+    struct Target {
+        TopicPartition id;
+        TransactionEnd end;
+        PartitionResult* result = nullptr;  // in response_, whose lists never reallocate
+        runtime::ShardId owner = runtime::kFirstShard;
+        std::optional<Waiting> waiting = std::nullopt;
     };
 
     void plan(const WriteTxnMarkersRequest::WritableTxnMarker& marker) {
@@ -99,41 +100,35 @@ class MarkerCall {
             for (const PartitionId partition : topic.partition_indexes) {
                 results.partitions.push_back({partition, ErrorCode::kNone});
                 const runtime::ShardId shard =
-                    stays ? runtime::kEveryShard
-                          : owner_of(broker_, {topic.name, Uuid{}}, partition);
-                parts_[shard].targets.push_back(
-                    {{topic.name, partition}, end_of(marker), &results.partitions.back()}
+                    stays ? runtime::kEveryShard : owner_of(broker_, topic.name, partition);
+                targets_.push_back(
+                    {{topic.name, partition}, end_of(marker), &results.partitions.back(), shard}
                 );
             }
         }
     }
 
-    Task<void> on_owners(std::function<Task<void>(runtime::ShardId)> work) {
-        std::vector<runtime::ShardId> owners;
-        owners.reserve(parts_.size());
-        for (const auto& [shard, part] : parts_) owners.push_back(shard);
-        co_await runtime::on_each_shard(broker_.world, owners, std::move(work));
-    }
-
-    Task<void> write_part(Part& part) {
-        for (const Target& target : part.targets) {
-            const Status written = co_await write(target, part);
+    Task<void> write_on(runtime::ShardId shard) {
+        for (Target& target : parts_on(shard, targets_)) {
+            const Status written = co_await write(target);
             if (!written) target.result->error_code = wire_code(written.error());
         }
     }
 
-    Task<void> wait_for_part(Part& part, Instant deadline) {
-        for (const Waiting& one : part.waiting) {
+    Task<void> wait_on(runtime::ShardId shard, Instant deadline) {
+        for (Target& target : parts_on(shard, targets_)) {
+            if (!target.waiting) continue;
+            // It may hold the last reference to the partition, which must end on this shard.
+            const Waiting one = *std::move(target.waiting);
             Status done;
             if (one.partition != nullptr) {
                 const Commit commit = one.partition->standby().commit_of_clean_up();
                 done = co_await one.partition->wait_visible(one.until, deadline, one.reign, commit);
             } else {
-                done = co_await broker_.groups.end_transaction(one.target->id, one.target->end);
+                done = co_await broker_.groups.end_transaction(target.id, target.end);
             }
-            if (!done) one.target->result->error_code = wire_code(done.error());
+            if (!done) target.result->error_code = wire_code(done.error());
         }
-        part.waiting.clear();  // it may hold the last reference to a partition of this shard
     }
 
     // A switchover moves a pair's transactions as they are, and the new primary writes the markers.
@@ -148,12 +143,11 @@ class MarkerCall {
         );
     }
 
-    Task<Status> write(const Target& target, Part& part) {
+    Task<Status> write(Target& target) {
         Services& broker = broker_;
         const TopicPartition& id = target.id;
         const TransactionEnd& end = target.end;
         Waiting waiting;
-        waiting.target = &target;
         SEALANE_CO_CHECK(check_not_moving(id, end.producer.id));
         // The other cluster of a pair writes its transaction log too, and must not reach topics
         // outside the pair that way.
@@ -165,7 +159,7 @@ class MarkerCall {
             if (!has_open_transaction(**outside, end.producer)) co_return Status{};
         }
         if (broker.groups.writes(id.topic)) {
-            part.waiting.push_back(std::move(waiting));
+            target.waiting = std::move(waiting);
             co_return Status{};
         }
         SEALANE_CO_TRY(
@@ -186,7 +180,7 @@ class MarkerCall {
             SEALANE_CO_CHECK(check_not_moving(id, end.producer.id));
             if (broker.is_fenced(id.topic) && !has_open_transaction(*partition, end.producer)) {
                 waiting.until = partition->log_end();  // an earlier marker may still be in flight
-                part.waiting.push_back(std::move(waiting));
+                target.waiting = std::move(waiting);
                 co_return Status{};
             }
         }
@@ -196,7 +190,7 @@ class MarkerCall {
             co_await partition->append(std::move(marker.batch), marker.origin)
         );
         waiting.until = outcome.last_offset + 1;
-        part.waiting.push_back(std::move(waiting));
+        target.waiting = std::move(waiting);
         co_return Status{};
     }
 
@@ -204,7 +198,7 @@ class MarkerCall {
     Services& broker_;
     WriteTxnMarkersRequest request_;
     WriteTxnMarkersResponse response_;
-    std::map<runtime::ShardId, Part> parts_;
+    std::vector<Target> targets_;
 };
 
 }  // namespace

@@ -91,6 +91,29 @@ tests:
           - {labels: '{alertname="SealaneDiskSaturated", instance="older"}', value: 1}
           - {labels: '{alertname="SealaneShardSaturated", instance="lasting"}', value: 2}
 
+  - name: only lasting pauses of a broker with several shards fire
+    interval: 30s
+    input_series:
+      - {series: 'sealane_shards_paused_seconds_total{instance="lasting"}', values: "0+9x40"}
+      - {series: 'sealane_shards_in_use{instance="lasting"}', values: "4x40"}
+      - {series: 'sealane_broker_ready{instance="lasting"}', values: "1x40"}
+      - {series: 'sealane_shards_paused_seconds_total{instance="low"}', values: "0+6x40"}
+      - {series: 'sealane_shards_in_use{instance="low"}', values: "4x40"}
+      - {series: 'sealane_broker_ready{instance="low"}', values: "1x40"}
+      - {series: 'sealane_shards_paused_seconds_total{instance="brief"}', values: "0+0x10 20+20x3 80+0x26"}
+      - {series: 'sealane_shards_in_use{instance="brief"}', values: "4x40"}
+      - {series: 'sealane_broker_ready{instance="brief"}', values: "1x40"}
+      - {series: 'sealane_shards_paused_seconds_total{instance="single"}', values: "0+9x40"}
+      - {series: 'sealane_shards_in_use{instance="single"}', values: "1x40"}
+      - {series: 'sealane_broker_ready{instance="single"}', values: "1x40"}
+      - {series: 'sealane_shards_paused_seconds_total{instance="mirror"}', values: "0+9x40"}
+      - {series: 'sealane_shards_in_use{instance="mirror"}', values: "4x40"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[20m]))'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SealaneShardsPaused", instance="lasting"}', value: 1}
+
   - name: one of two disks is offline
     interval: 30s
     input_series:

@@ -1,8 +1,11 @@
 // To its clients, a broker with several shards is one broker: in order, limits and wake-ups.
 
 #include "broker/api/fetch_session.hpp"
+#include "broker/api/registry.hpp"
 #include "broker/api/security/request_quotas.hpp"
 #include "broker/log/log_owner.hpp"
+#include "common/kafka/messages/list_offsets.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "tests/unit/broker/replication/replication_fixture.hpp"
 
@@ -154,6 +157,17 @@ class SeveralShards : public ReplicationTest {
         }
         EXPECT_TRUE(run_until(is_done, 200ms));
         EXPECT_EQ(served(receive(poll)), by);
+    }
+
+    // As after a failover. The client must be a super user.
+    void fence() {
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = "korea->tokyo";
+        request.operation = kafka::kLinkFence;
+        request.authority_epoch = 1;
+        request.writer_cluster_id = "tokyo-id";
+        request.topics.push_back({std::string(kTopic), topic_id(0), std::string(kTopic)});
+        ASSERT_EQ(receive(send(request, kShards)).error_code, ErrorCode::kNone);
     }
 
     Numbers all_ = Numbers(kCount);
@@ -352,6 +366,7 @@ TEST_F(SeveralShards, AcknowledgedRecordsSurviveACrashAndAnotherNumberOfShards) 
 }
 
 TEST_F(SeveralShards, AFenceRefusesWhatWasVisibleWhileALaterPartitionWaited) {
+    nodes_[0]->config.super_users = {"User:ANONYMOUS"};
     open({{"sealane.flush", "os"}});
     run([&]() -> runtime::Task<void> {
         client::ClusterClient cluster(client_world_, client_options());
@@ -372,16 +387,85 @@ TEST_F(SeveralShards, AFenceRefusesWhatWasVisibleWhileALaterPartitionWaited) {
     request.topic_data.back().topic_id = later->topic_id();
     expect_codes(receive(send(request)), ErrorCode::kNone);
 
-    nodes_[0]->disk.faults.sync_latency = 500ms;
+    const auto usual = std::exchange(nodes_[0]->disk.faults.sync_latency, 1s);
     const auto reply = send(request);
     ASSERT_FALSE(run_until([&] { return reply.is_done(); }, 200ms));
     for (const std::int32_t n : all_) ASSERT_EQ(partition(n)->high_watermark(), Offset(2));
-    services(0).may_acknowledge = [](const Image&, std::string_view topic) {
-        return topic == kTopic ? Status(fail(ErrorCode::kNotLeaderOrFollower)) : Status{};
-    };
+    // The sync that has begun stays slow, and the fence overtakes it.
+    nodes_[0]->disk.faults.sync_latency = usual;
+    fence();
+    ASSERT_EQ(later->high_watermark(), Offset(1));
     const auto response = receive(reply);
     expect_codes(response, ErrorCode::kNotLeaderOrFollower, 0);
     expect_codes(response, ErrorCode::kNone, 1);
+}
+
+TEST_F(SeveralShards, AFenceStopsEveryShardAndLeavesAnEarlierResponseInItsQueue) {
+    nodes_[0]->config.super_users = {"User:ANONYMOUS"};
+    open();
+    append(all_, 0);
+    kafka::FetchRequest poll = fetch_of(all_);
+    poll.min_bytes = kCount * 10'000;
+    poll.max_wait_ms = kLongPollMs;
+    const auto ahead = send(poll);
+    const auto before = send(batches_for(all_));
+    ASSERT_FALSE(run_until([&] { return before.is_done(); }, 1s));
+    for (const std::int32_t n : all_) ASSERT_EQ(partition(n)->high_watermark(), Offset(2));
+    fence();
+    ASSERT_FALSE(ahead.is_done());
+    for (std::size_t on = 0; on < kShards; ++on)
+        expect_codes(receive(send(batches_for(all_), on)), ErrorCode::kNotLeaderOrFollower);
+    expect_codes(receive(before), ErrorCode::kNone);
+    for (const std::int32_t n : all_) EXPECT_EQ(partition(n)->log_end(), Offset(2));
+}
+
+TEST_F(SeveralShards, ListOffsetsAsksTheOwnersAndKeepsTheOrderOfTheRequest) {
+    open();
+    const auto key = static_cast<std::int16_t>(kafka::ApiKey::kListOffsets);
+    EXPECT_EQ(services(0).registry.find(key)->runs_on, RunsOn::kAnyShard);
+    for (std::int32_t n = 1; n < kCount; ++n) append(Numbers(all_.begin() + n, all_.end()));
+    kafka::ListOffsetsRequest request;
+    request.replica_id = BrokerId(-1);
+    request.topics.emplace_back().name = kTopic;
+    for (std::int32_t n = 0; n <= kCount; ++n) {
+        auto& asked = request.topics.back().partitions.emplace_back();
+        asked.partition_index = PartitionId(n);
+        asked.timestamp = kafka::kLatestTimestamp;
+    }
+    const auto response = receive(send(request));
+    const auto& answers = response.topics.at(0).partitions;
+    for (const std::int32_t n : all_)
+        EXPECT_EQ(answers.at(static_cast<std::size_t>(n)).offset, Offset(n));
+    EXPECT_EQ(answers.at(kCount).error_code, ErrorCode::kUnknownTopicOrPartition);
+}
+
+TEST_F(SeveralShards, RetentionRunsOnTheOwners) {
+    nodes_[0]->config.retention_check_interval = 1s;
+    open({{"retention.ms", "1000"}});
+    // Retention asks this before each partition.
+    const auto askers = std::make_shared<std::set<runtime::ShardId>>();
+    services(0).is_in_touch = [askers] {
+        askers->insert(runtime::this_shard());
+        return true;
+    };
+    append(all_);
+    const auto is_empty = [this](std::int32_t n) { return partition(n)->log_start() == Offset(1); };
+    ASSERT_TRUE(run_until([&] { return std::ranges::all_of(all_, is_empty); }));
+    for (runtime::ShardId shard = 0; shard < kShards; ++shard) EXPECT_TRUE(askers->contains(shard));
+}
+
+TEST_F(SeveralShards, AFullDiskIsReportedOnceAndTakesWritesAsSoonAsItHasSpace) {
+    nodes_[0]->config.disk_reserve_bytes = 64 << 20;
+    open();
+    append(all_);
+    auto& disk = nodes_[0]->disk;
+    disk.faults.capacity = disk.used() + (60U << 20U);
+    ASSERT_TRUE(run_until([&] { return partition(0)->disk_full(); }));
+    const std::uint64_t upsets = services(0).partitions.context().upsets;
+    expect_codes(receive(send(batches_for(all_))), ErrorCode::kKafkaStorageError);
+    EXPECT_EQ(services(0).partitions.context().upsets.load(), upsets);
+    disk.faults.capacity = simulation::Disk::kNoLimit;
+    append(all_);
 }
 
 }  // namespace
