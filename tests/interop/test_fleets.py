@@ -178,6 +178,43 @@ def test_apply_skips_only_an_intermittent_site(reader):
     reader.do("sealane topology apply --yes && sealane topic describe sales --cluster=ship")
 
 
+def test_a_removed_domain_returns_only_with_a_new_ca_or_when_it_is_readmitted(reader):
+    clusters = [{"name": name, "domain": name, "intermittent": name == "ship",
+                 "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}
+                for name in ("hub", "ship")]  # fmt: skip
+    hub, ship, apps = {"name": "hub"}, {"name": "ship"}, {"name": "apps"}
+    renamed = {"name": "shop", "secrets": "pki/apps"}
+    file = reader.hosts.topology(json.dumps({"version": 1, "name": "sea", "domains": [hub, ship], "clusters": clusters}))
+    (reader.hosts.root / "ship").rmdir()
+
+    def apply(*domains, flags="", code=0):
+        edit = {"domains": [hub, *domains], "clusters": file["clusters"][:1 + (ship in domains)]}
+        reader.write("topology.yaml", yaml.safe_dump(file | edit))
+        ended, output = reader.terminal.type(f"sealane domain init; sealane topology apply --yes {flags}")
+        assert ended == code, output
+        return output
+
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml")
+    apply(ship, apps)
+    assert "old certificates" not in apply(ship, renamed)
+    reader.do("cp -a pki copy")
+    assert "adding domain ship again" in apply()
+    assert "old certificates" not in apply()
+    assert "--readmit=ship" in apply(ship, code=78)
+    assert "--readmit=apps" in apply(ship, apps, flags="--readmit=ship", code=78)
+    assert "has no domain sheep" in apply(ship, flags="--readmit=sheep", code=78)
+    assert "admitted again" in apply(ship, flags="--readmit=ship")
+    apply(ship)
+    reader.do("diff -r pki copy")
+
+    # The CA is remembered even if its folder is gone before the removal, and after its replacement.
+    reader.do("mv pki/ship lost")
+    apply()
+    apply(ship)
+    reader.do("mv pki current && mv copy pki")
+    assert "--readmit=ship" in apply(ship, code=78)
+
+
 @pytest.mark.long
 def test_plan_names_the_effects_of_changed_record_rules(reader):
     clusters = [{"name": name, "domain": name,

@@ -39,7 +39,7 @@ DeploymentOptions deployment_options(const Invocation& invocation) {
         unique.erase("");
         return unique;
     };
-    return {names("skip"), names("forget")};
+    return {names("skip"), names("forget"), names("readmit")};
 }
 
 // Scripts and the logs of pipelines always get the changed lines.
@@ -209,7 +209,7 @@ std::vector<CommandSpec> apply_commands() {
              "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
              "something would\n"
              "change, and 4 if something would stay pending, as on a host that does not answer.",
-         .flags = {"topology", "diff", "skip", "forget"},
+         .flags = {"topology", "diff", "skip", "forget", "readmit"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = plan},
@@ -235,7 +235,7 @@ std::vector<CommandSpec> apply_commands() {
                     "by then.\n"
                     "Replicated topics are created and changed at the current primary of their "
                     "link.",
-         .flags = {"topology", "diff", "skip", "forget", "yes"},
+         .flags = {"topology", "diff", "skip", "forget", "readmit", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = apply},

@@ -228,6 +228,9 @@ DEFINE_string(address_map, "", "HOST:PORT=HOST:PORT: reach a broker through a tu
 DEFINE_string(
     forget, "", "HOST: stop looking for this retired host, which is gone for good; repeatable"
 );
+DEFINE_string(
+    readmit, "", "DOMAIN: trust the old CA and hosts of this removed domain again; repeatable"
+);
 DEFINE_bool(diff, false, "show every step, file and changed line on a terminal too");
 DEFINE_bool(if_not_exists, false, "succeed without a change if the topic exists");
 DEFINE_string(
@@ -372,6 +375,7 @@ constexpr std::array kNames = {
     "skip",
     "address_map",
     "forget",
+    "readmit",
     "diff",
     "if_not_exists",
     "public_url",

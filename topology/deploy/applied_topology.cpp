@@ -55,6 +55,10 @@ void stored_fields(AppliedContent& one, auto field) {
     field("quota", one.quota);
     field("setting", one.setting);
 }
+void stored_fields(AppliedAuthority& one, auto field) {
+    field("domain", one.domain);
+    field("digest", one.digest);
+}
 void stored_fields(AppliedTopology& one, auto field) {
     field("revision", one.revision);
     field("serial", one.serial);
@@ -67,6 +71,8 @@ void stored_fields(AppliedTopology& one, auto field) {
     field("contents", one.contents);
     field("changing_voters", one.changing_voters);
     field("shut_out", one.shut_out);
+    field("authorities", one.authorities);
+    field("retired_authorities", one.retired_authorities);
 }
 
 template <class T>

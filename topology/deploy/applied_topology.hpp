@@ -50,6 +50,12 @@ struct AppliedContent {
     [[nodiscard]] auto key() const { return std::tie(cluster, what); }
 };
 
+// A CA that a domain trusts.
+struct AppliedAuthority {
+    std::string domain;
+    std::string digest;  // of its public key, which stays if its certificate is reissued
+};
+
 struct AppliedTopology {
     std::int64_t revision = 0;  // 0: nothing was stored yet
     std::int64_t serial = 0;    // grows with each write, also within a revision
@@ -62,6 +68,8 @@ struct AppliedTopology {
     std::vector<AppliedContent> contents;
     std::vector<std::string> changing_voters = {};  // clusters
     std::vector<std::string> shut_out = {};  // the mirrors of sites that were retired while down
+    std::vector<AppliedAuthority> authorities = {};
+    std::vector<std::string> retired_authorities = {};  // the digests of removed domains' CAs
 };
 
 [[nodiscard]] std::string applied_json(const AppliedTopology& applied);

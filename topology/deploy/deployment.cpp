@@ -7,6 +7,7 @@
 #include "topology/deploy/dropped_disks.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/retired_authorities.hpp"
 #include "topology/deploy/retired_sites.hpp"
 #include "topology/deploy/skipped_sites.hpp"
 #include "topology/deploy/step_safety.hpp"
@@ -292,20 +293,6 @@ Task<void> check_departed_links(runtime::World& world, DeploymentPlan& planned) 
     co_await pool.stop();
 }
 
-// It reads the applied revision, because the departed sites omit remote ones.
-void warn_of_kept_authorities(DeploymentPlan& planned) {
-    std::set<std::string> folders{""};
-    for (const AppliedSite& site : planned.hosts.file.sites) folders.insert(site.secrets);
-    for (const AppliedSite& site : planned.hosts.copies.newest.sites)
-        if (planned.topology.find_domain(site.domain) == nullptr &&
-            folders.insert(site.secrets).second)
-            planned.pairs.warnings.push_back(
-                "adding domain " + site.domain +
-                " again would admit its old certificates; to prevent that, move " + site.secrets +
-                " away once the site is retired"
-            );
-}
-
 // The links of a replaced site stay, but what they have not shipped remains on the old disks.
 Task<void> read_replaced_sources(runtime::World& world, DeploymentPlan& planned) {
     AppliedTopology old = planned.hosts.copies.newest;
@@ -402,12 +389,12 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await read_cluster_states(context.world, planned);
     co_await read_departures(context.world, planned, sites);
     co_await check_departed_links(context.world, planned);
-    warn_of_kept_authorities(planned);
     co_await check_dropped_disks(context.world, planned);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
     planned.work.needs_second_round |= is_interim;
     planned.pairs.refusals = planned.work.refusals;
+    SEALANE_CO_CHECK(plan_authorities(planned, options.readmitted));
     planned.hosts.file.shut_out =
         mirrors_to_shut_out(planned.hosts.copies, planned.hosts.file, planned.work);
     co_await read_replaced_sources(context.world, planned);
@@ -435,6 +422,8 @@ bool any_work(const DeploymentPlan& planned) {
     return !planned.work.steps.empty() || !planned.access.changes.empty() ||
            !planned.resets.due.empty() ||
            planned.hosts.file.shut_out != planned.hosts.copies.newest.shut_out ||
+           planned.hosts.file.retired_authorities !=
+               planned.hosts.copies.newest.retired_authorities ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }
 

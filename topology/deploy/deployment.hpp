@@ -12,8 +12,9 @@
 namespace sealane::topology {
 
 struct DeploymentOptions {
-    std::set<std::string> skipped;    // clusters and hosts that the operator knows to be off
-    std::set<std::string> forgotten;  // retired hosts that will never answer again
+    std::set<std::string> skipped;          // clusters and hosts that the operator knows to be off
+    std::set<std::string> forgotten;        // retired hosts that will never answer again
+    std::set<std::string> readmitted = {};  // removed domains that may return with their old CA
 };
 
 struct DeploymentPlan {
