@@ -69,7 +69,15 @@ def change_people(deployment):
     deployment.people["east"]["viewers"] = ["bob"]
     deployment.apply_without_restart(r"\+ viewer User:CN=bob,O=east: done")
     assert probe(confluent_kafka.Producer(deployment.certificate("bob", "east"))) == "TOPIC_AUTHORIZATION_FAILED"
-    deployment.sealane("domain issue apps leaked --days=2")
+    deployment.sealane("domain renew", "found no certificate to renew")
+    for place, domain in (("--pair=main", "apps"), ("--cluster=east", "east")):
+        quota = f"quota set {place} producer_byte_rate=1MB --user="
+        deployment.sealane(f"{quota}billing", f"matches no client.*CN=billing,O={domain}")
+        assert "matches no client" not in deployment.sealane(f"{quota}CN=billing,O={domain}")
+        deployment.sealane(f"{quota}User:billing", "without the prefix")
+        for user in ("billing", f"CN=billing,O={domain}", "User:billing"):
+            deployment.sealane(f"quota set {place} --unset=producer_byte_rate --user={user}")
+    assert "is revoked" not in deployment.sealane("domain issue apps leaked --days=2")
     deployment.sealane("domain renew", "leaked.crt is due", code=10)
     alice = deployment.certificate("alice", "east")
     with (
@@ -83,6 +91,7 @@ def change_people(deployment):
     deployment.sealane("cluster health --cluster=east --exit-when-healthy --timeout=120s")
     assert probe(confluent_kafka.Producer(alice | {"bootstrap.servers": f"{host(13)}:9093"}), 3)
     assert deployment.logged("CN=alice,O=east is revoked", host(13))
+    deployment.sealane("domain issue apps leaked", "CN=leaked,O=apps is revoked")
 
 
 def turn_on_acls_and_passwords(deployment):

@@ -557,7 +557,7 @@ def first_pair(reader):
     reader.expect("wc -l < topology.yaml", "19")
     reader.do(reader.hosts.local("echo 'paths: {data: /var/lib/sealane, run: /run/sealane}' >> topology.yaml"))
     reader.follow(FIRST_PAIR, "2. Create the certificates and deploy", "3. Write a record")
-    reader.until("sealane status", r"(?s)\A(?!.*->).*^korea +HEALTHY +3 of 3 +1 +1$.*^main +korea +tokyo .* automatic")
+    reader.until("sealane status", r"(?s)\A(?!.*->).*^korea +HEALTHY +3 of 3 +1 +1$.*^orders +korea +tokyo .* automatic")
     with hosts_are_lost(reader, "^k"):
         reader.follow(FIRST_PAIR, "4. Lose the primary's site")
     reader.follow(FIRST_PAIR, "5. Fail back")
@@ -613,7 +613,7 @@ def pair_security(reader):
     topology["pairs"][0] |= keys
     topology["crossings"] = [crossing | {"users": True, "acls": True} for crossing in topology["crossings"]]
     declare_pair(reader, topology)
-    reader.follow(PAIRS, "Users, ACLs and quotas")
+    check("matches no client" not in reader.follow(PAIRS, "Users, ACLs and quotas"), "the quota of a SCRAM user got a warning")
     reader.do("sealane pair switchover orders tokyo")
     reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.expect("sealane user list --pair=orders", "billing SCRAM-SHA-256, SCRAM-SHA-512")

@@ -336,6 +336,12 @@ Result<ExitCode> issue(const CommandContext& context) {
         std::string names;
         for (const std::string& one : role.names) names += (names.empty() ? ", for " : ", ") + one;
         note("issued " + role.files.certificate + names);
+        if (std::ranges::count(domain->revoked, role.files.principal) > 0)
+            note(
+                "warning: " + role.files.principal +
+                " is revoked, so brokers refuse this certificate too. Issue one under another "
+                "name, and give that name the ACLs and quotas"
+            );
     }
     return ExitCode::kOk;
 }
@@ -399,8 +405,11 @@ Result<ExitCode> expiry(const CommandContext& context) {
     return soon && context.invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;
 }
 
-// Returns whether a CA or a certificate of the domain's roles still expires before `due`.
-Result<bool> renew_due_roles(
+// In the order of urgency.
+enum class DueCertificates : std::uint8_t { kNone, kRenewed, kNeedOperator };
+
+// kNeedOperator: a CA or a certificate of the domain's roles still expires before `due`.
+Result<DueCertificates> renew_due_roles(
     const CommandContext& context, const Topology& topology, const Domain& domain, WallTime due
 ) {
     const auto is_due = [due](const std::string& file) {
@@ -408,6 +417,7 @@ Result<bool> renew_due_roles(
         return chain && chain->front().not_after < due;
     };
     const std::string trusted = client_identity(domain).ca;
+    bool has_renewed = false;
     bool needs_operator = is_due(trusted);
     if (needs_operator) note("warning: " + trusted + " is due; rotate the CA");
     for (const RoleKeys& role : roles_of(topology, domain)) {
@@ -423,6 +433,7 @@ Result<bool> renew_due_roles(
         );
         SEALANE_CHECK(issue_now(context, authority, domain, role));
         note("renewed " + file);
+        has_renewed = true;
     }
     // Renewing the copy here would hide that its holder's copy expires.
     std::vector<RoleKeys> holders = roles_of(topology, domain);
@@ -438,7 +449,8 @@ Result<bool> renew_due_roles(
         );
         needs_operator = true;
     }
-    return needs_operator;
+    if (needs_operator) return DueCertificates::kNeedOperator;
+    return has_renewed ? DueCertificates::kRenewed : DueCertificates::kNone;
 }
 
 Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
@@ -450,17 +462,21 @@ Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
     SEALANE_CO_TRY(const auto survey, co_await survey_hosts(context.operation(), topology, unseen));
     SEALANE_CO_CHECK(check_renewable(survey));
     const WallTime due{context.world.wall().ms + to_ms(*within)};
-    bool needs_operator = false;
+    DueCertificates worst = DueCertificates::kNone;
     for (const Domain& domain : topology.domains) {
-        SEALANE_CO_TRY(const bool is_due, renew_due_roles(context, topology, domain, due));
-        needs_operator = needs_operator || is_due;
+        SEALANE_CO_TRY(
+            const DueCertificates found, renew_due_roles(context, topology, domain, due)
+        );
+        worst = std::max(worst, found);
     }
+    if (worst == DueCertificates::kNone)
+        note("found no certificate to renew within " + context.invocation.text("within"));
     Progress progress(context.invocation.enabled("quiet"));
     SEALANE_CO_TRY(
         const auto pending, co_await deliver_certificates(context.operation(), topology, progress)
     );
     for (const std::string& line : pending) note("pending until a rerun: " + line);
-    if (needs_operator) co_return ExitCode::kUnhealthy;
+    if (worst == DueCertificates::kNeedOperator) co_return ExitCode::kUnhealthy;
     co_return pending.empty() ? ExitCode::kOk : ExitCode::kUnreachable;
 }
 

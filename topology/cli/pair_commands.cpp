@@ -191,6 +191,7 @@ Task<ExitCode> set_pair_hold(CommandContext context) {
             SuggestedCommand{"pair resume", {name}}.text() + "\n"
         );
     } else {
+        note("resumed pair " + name);
         print(name + " is not on hold, and no earlier failover delays the next one\n");
     }
     co_return ExitCode::kOk;

@@ -172,7 +172,8 @@ std::vector<ReadinessCheck> judge_clients(
             {kClientsCheck,
              Verdict::kOk,
              connected == 0
-                 ? "no application uses the replicated topics at " + link.from.value + " now"
+                 ? "no application of the replicated topics is connected to " + link.from.value +
+                       " at this moment"
                  : concat("all ", connected, " connected client(s) use the pair listener"),
              ""}
         );

@@ -136,7 +136,8 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
     // This is a comment because librdkafka's consumers warn of producer settings.
     if (library == ClientLibrary::kLibrdkafka)
         out +=
-            "# Producers need this, or a retry after a failover can store a record twice:\n"
+            "# Uncomment this for producers, or a retry after a timeout or a failover can store a\n"
+            "# record twice. Consumers ignore it with a warning.\n"
             "#enable.idempotence=true\n";
     return out + client_timeout_lines(topology, pair, library);
 }

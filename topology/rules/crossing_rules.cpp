@@ -143,8 +143,12 @@ void judge_rights_between_domains(Judgement& judgement) {
             "link " + link.name.value,
             "ACLs of topics such as '" + *slipping + "' would be replicated " + between(*passage) +
                 ", which no crossing allows",
-            std::string("add acls: true to the crossing, or remove it from the ") +
-                (pair != nullptr ? "pair" : "link")
+            pair != nullptr && !pair->acls && pair->access.has_acls()
+                ? std::string(
+                      "add acls: true to the crossing, because the pair's access declares ACLs"
+                  )
+                : std::string("add acls: true to the crossing, or remove it from the ") +
+                      (pair != nullptr ? "pair" : "link")
         );
     }
 }

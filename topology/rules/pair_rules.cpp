@@ -19,6 +19,21 @@ bool share_a_target(const Link& one, const Link& other) {
     return is_target(one.to) || (one.or_to && is_target(*one.or_to));
 }
 
+// A pair defines its own replica links, so its topics are what has to change. `partial` is the link
+// that already replicates some of the topics, if there is one.
+std::optional<std::string> wider_pair_remedy(
+    const Topology& topology, const std::string& one, const std::string& other, const Link* partial
+) {
+    for (const Pair& pair : topology.pairs) {
+        if (partial != nullptr && partial->pair != pair.name.value) continue;
+        if (std::ranges::count(pair.clusters, one, &Text::value) > 0 &&
+            std::ranges::count(pair.clusters, other, &Text::value) > 0)
+            return "add them to the topics of pair " + pair.name.value +
+                   ", and to any crossings between its clusters";
+    }
+    return std::nullopt;
+}
+
 void judge_target_pair(Judgement& judgement, const Link& link) {
     const Topology& topology = judgement.topology();
     const std::string where = "link " + link.name.value;
@@ -50,8 +65,10 @@ void judge_target_pair(Judgement& judgement, const Link& link) {
                                  " replicates topics such as '" + *missing + "'"
                            : "link " + forward->name.value + " replicates some of its topics to " +
                                  standby + ", but not those such as '" + *missing + "'",
-        forward == nullptr ? "add one, and name the primary first"
-                           : "let that link replicate all of them, or split this link"
+        forward != nullptr && forward->pair.empty()
+            ? "let that link replicate all of them, or split this link"
+            : wider_pair_remedy(topology, primary, standby, forward)
+                  .value_or("add one, and name the primary first")
     );
 }
 
@@ -166,7 +183,8 @@ void judge_pairs(Judgement& judgement) {
             "link " + link.name.value,
             "no replica link between " + link.from.value + " and " + link.or_from->value +
                 " replicates topics such as '" + *missing + "'",
-            "add one, or narrow the link's topics"
+            wider_pair_remedy(topology, link.from.value, link.or_from->value, nullptr)
+                .value_or("add one, or narrow the link's topics")
         );
     }
 }

@@ -3,6 +3,7 @@
 #include "common/client/client_quotas.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/link_choice.hpp"
 #include "topology/cli/name_value.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
@@ -12,6 +13,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include <algorithm>
 #include <cmath>
 
 namespace sealane::topology {
@@ -71,6 +73,49 @@ Result<client::QuotaEntity> entity_of(const Invocation& invocation) {
     return entity;
 }
 
+// The domain of the session's clients, if the topology shows that they have no other names than the
+// subjects of their certificates.
+std::optional<std::string> domain_of_subject_names(const ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    if (invocation.has("bootstrap")) return std::nullopt;
+    const auto topology = command_topology(session.context);
+    if (!topology) return std::nullopt;
+    const Pair* const pair =
+        invocation.has("pair") ? topology->find_pair(invocation.text("pair")) : nullptr;
+    const Cluster* const cluster =
+        topology->find_cluster(pair != nullptr ? pair->clusters.front().value : session.name);
+    if (cluster == nullptr || cluster->kind != ClusterKind::kSealane) return std::nullopt;
+    for (const BrokerOption& option : cluster->options)
+        if (option.key.value.ends_with("ssl.principal.mapping.rules")) return std::nullopt;
+    if (pair != nullptr) {
+        if (pair->sasl || !pair->client_domain) return std::nullopt;
+        return pair->client_domain->value;
+    }
+    // A cluster's quotas also apply on its pair listeners.
+    for (const Pair& one : topology->pairs)
+        if (one.sasl && std::ranges::count(one.clusters, session.name, &Text::value) > 0)
+            return std::nullopt;
+    for (const Broker& broker : cluster->brokers)
+        for (const auto& listener : broker.listeners)
+            if (listener.sasl) return std::nullopt;
+    if (!cluster->has_tls_listener()) return std::nullopt;
+    return cluster->domain.value;
+}
+
+void warn_of_unmatched_quota_user(const ClusterSession& session, const std::string& user) {
+    if (user.starts_with("User:")) {
+        note("warning: unlike an ACL, a quota names its user without the prefix User:");
+        return;
+    }
+    if (user == kEverybody || user == "ANONYMOUS" || user.contains('=')) return;
+    if (const auto domain = domain_of_subject_names(session))
+        note(
+            "warning: this quota matches no client, because " + session.name +
+            " knows its clients by the subjects of their certificates, as in --user=CN=" + user +
+            ",O=" + *domain
+        );
+}
+
 Task<Result<ExitCode>> set(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     SEALANE_CO_TRY(const auto entity, entity_of(invocation));
@@ -91,6 +136,8 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
         co_await client::change_quota(session.cluster, entity, limits, session.deadline)
     );
     note("quota of " + quota_holder(entity) + " changed in " + session.name);
+    if (invocation.has("user") && !invocation.arguments.empty())
+        warn_of_unmatched_quota_user(session, invocation.text("user"));
     co_return ExitCode::kOk;
 }
 

@@ -152,6 +152,28 @@ TEST(ClientIdentity, UsersAndAclsCrossOnlyWithPermissionInBothDirections) {
     );
 }
 
+TEST(ClientIdentity, DeclaredAclsAreNamedAsTheReasonForACrossing) {
+    Topology topology =
+        logins_with(
+            "    acls: true\n",
+            "    access: {trial: true, acls: [{allow: al, operations: [read], topics: [orders]}]}\n"
+        )
+            .value();
+    topology.crossings.front().acls = false;
+    EXPECT_THAT(errors_of(topology), HasSubstr("because the pair's access declares ACLs"));
+}
+
+TEST(ClientIdentity, ALinkIntoAPairIsToldToWidenThePair) {
+    const Topology topology =
+        logins_with(
+            "crossings:",
+            "  - {name: s, domain: east, hosts: [s1]}\n"
+            "links: [{from: s, to: [e, w], kind: aggregate, topics: [logs]}]\ncrossings:"
+        )
+            .value();
+    EXPECT_THAT(errors_of(topology), HasSubstr("add them to the topics of pair orders"));
+}
+
 TEST(ClientIdentity, MistakesAreNamed) {
     const auto problem = [](std::string_view before, std::string_view after) {
         const auto topology = logins_with(before, after);
