@@ -371,13 +371,13 @@ runtime::ShardId shard_count_of(const sealane::broker::BrokerConfig& config) {
     return cpus > 2 ? cpus : 1;
 }
 
-// Under a memory limit, the allocator keeps at most a sixteenth of it for later requests. The
-// threshold applies to the arena of each shard's thread.
+// The allocator keeps kKeepBytes for later requests, but at most a sixteenth of a memory limit.
+// Its threshold applies to the arena of each shard's thread.
 void keep_freed_memory(runtime::ShardId shards) {
-    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16 / shards;
-    const bool limited = share != 0 && share < kKeepBytes;
+    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16;
+    const std::uint64_t kept = share != 0 && share < kKeepBytes ? share : kKeepBytes;
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
-    mallopt(M_TRIM_THRESHOLD, limited ? static_cast<int>(share) : kKeepBytes);
+    mallopt(M_TRIM_THRESHOLD, static_cast<int>(kept / shards));
 }
 
 asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols) {

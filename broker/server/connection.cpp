@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t kWriteBytes = 4 * 1024 * 1024;
 // Who sends nothing for so long holds no memory for what it may send next.
 constexpr Duration kQuiet = 500ms;
+constexpr Duration kClosedCheck = 1s;  // while a connection waits for memory
 constexpr std::int32_t kBeforeHandshake = 8 * 1024;
 constexpr auto kProduceApiKey = static_cast<std::int16_t>(kafka::ApiKey::kProduce);
 constexpr std::size_t kHeaderPeek = 4;  // key and version
@@ -221,8 +222,7 @@ void Connection::wake_writer() {
 
 void Connection::become_quiet() {
     frames_.release_if_empty();
-    const bool holds_none = frames_.block_size() == 0;
-    if (holds_none && block_charge_ != 0) shared_.budget.release(std::exchange(block_charge_, 0));
+    if (frames_.block_size() == 0) claim_.reset();
     writer_may_rest_ = true;
     ready_.notify_all();
 }
@@ -260,6 +260,7 @@ Task<bool> Connection::serve_whole_frames() {
                                : serve(**std::move(frame));
         if (!co_await std::move(served) || closed_) co_return false;
         served_any_ = true;
+        if (claim_.has_overdraft()) co_await return_overdraft();
         co_await rest();
     }
 }
@@ -286,12 +287,32 @@ Task<bool> Connection::admit(std::size_t frame_bytes) {
                 static_cast<std::int64_t>(queue_.reply_bytes()) > limits.connection_reply_bytes);
     };
     while (full() && !closed_) (void)co_await drained_.wait_until(Instant::never());
-    if (closed_) co_return false;
-    if (block_charge_ != 0) shared_.budget.release(std::exchange(block_charge_, 0));
-    while (!co_await shared_.budget.acquire(frame_bytes, shared_.world.now() + 1s)) {
-        if (closed_) co_return false;
-    }
+    if (!co_await claim_memory(frame_bytes, Instant::never())) co_return false;
+    claim_.pass_to_request(frame_bytes);
     co_return true;
+}
+
+// Other nodes never wait, because the writes that fill the budget may be waiting for their fetches.
+Task<bool> Connection::claim_memory(std::size_t bytes, Instant deadline) {
+    using enum ByteBudget::IfFull;
+    const auto half_of_limit = static_cast<std::size_t>(shared_.budget.limit() / 2);
+    const bool is_large = bytes > std::min(FrameReader::kMaxSharedBlock, half_of_limit);
+    const auto if_full = of_node_ ? kExceed : is_large ? kOverdraw : kWait;
+    while (!closed_) {
+        if (claim_.grow_to(bytes, if_full)) co_return true;
+        const Instant now = shared_.world.now();
+        if (now >= deadline) break;
+        co_await claim_.wait_for_room(bytes, if_full, std::min(deadline, now + kClosedCheck));
+    }
+    co_return false;
+}
+
+// The request holds its memory until it is answered.
+Task<void> Connection::return_overdraft() {
+    while (queue_.size() != 0 && !closed_) (void)co_await drained_.wait_until(Instant::never());
+    frames_.release_if_empty();
+    claim_.reset();
+    frame_started_ = shared_.world.now();
 }
 
 Instant Connection::read_deadline() const {
@@ -307,21 +328,23 @@ Instant Connection::read_deadline() const {
 }
 
 Task<bool> Connection::read_more() {
-    const MutableByteView space = frames_.space();
-    if (frames_.block_size() > FrameReader::kMaxSharedBlock &&
-        frames_.block_size() > block_charge_) {
-        const std::size_t more = frames_.block_size() - block_charge_;
-        if (!co_await shared_.budget.acquire(more, read_deadline())) {
+    MutableByteView space = frames_.space();
+    const bool fresh = frames_.pending() == 0;
+    const std::size_t block = frames_.block_size();
+    if (block > FrameReader::kMaxSharedBlock && !claim_.grow_to(block, ByteBudget::IfFull::kWait)) {
+        if (fresh) {
+            // The block of the last request is not worth a wait.
+            frames_.release_if_empty();
+            space = frames_.space();
+        } else if (!co_await claim_memory(block, read_deadline())) {
+            if (closed_) co_return false;
             ++shared_.figures.stalled;
             co_return refuse(
                 "connection closed: no memory for its request",
                 Error(ErrorCode::kBusy, "queued.max.request.bytes are in use")
             );
         }
-        block_charge_ += more;
-        if (closed_) co_return false;
     }
-    const bool fresh = frames_.pending() == 0;
     const Instant deadline = read_deadline();
     const Instant quiet = shared_.world.now() + kQuiet;
     const bool has_more = frames_.holds_unused_block() || !writer_rests_;
@@ -545,7 +568,7 @@ Task<void> Connection::write_replies() {
             continue;
         }
         ReplyQueue::Batch batch = queue_.take_ready(kWriteBytes);
-        if (batch.request_bytes != 0) shared_.budget.release(batch.request_bytes);
+        shared_.budget.release(batch.request_bytes);
         drained_.notify_all();
         if (batch.bytes.empty()) continue;
         const std::size_t size = batch.bytes.size();
@@ -570,8 +593,8 @@ Task<void> Connection::write_replies() {
 
 // After the end: requests whose replies never left give their bytes back.
 void Connection::give_back_everything() {
-    const std::size_t held = queue_.request_bytes() + std::exchange(block_charge_, 0);
-    if (held != 0) shared_.budget.release(held);
+    claim_.reset();
+    shared_.budget.release(queue_.request_bytes());
     queue_.forget_requests();
 }
 

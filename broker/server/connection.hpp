@@ -105,6 +105,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<bool> serve_whole_frames();
     [[nodiscard]] runtime::Task<bool> read_more();
     [[nodiscard]] runtime::Task<bool> admit(std::size_t frame_bytes);
+    // False: the connection was closed, or the deadline passed.
+    [[nodiscard]] runtime::Task<bool> claim_memory(std::size_t bytes, Instant deadline);
+    [[nodiscard]] runtime::Task<void> return_overdraft();
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
     [[nodiscard]] runtime::Task<bool> admit_peer(std::string client_id);
     [[nodiscard]] bool take_identity();
@@ -176,7 +179,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Event ready_;    // a reply at the front, or the end
     runtime::Event drained_;  // the queue has become shorter
     Instant frame_started_;
-    std::size_t block_charge_ = 0;  // of the budget, for a frame that is not whole yet
+    ByteBudget::Claim claim_{shared_.budget};
     Rights rights_;
     struct Proved {
         Proof proof;

@@ -172,11 +172,18 @@ Task<void> Server::accept_on(Bound* bound) {
     }
 }
 
+// A follower needs a connection for each shard, so a limit for clients would stop its replication.
+void Server::stop_counting_nodes(const std::string& ip) {
+    const auto own = per_ip_.find(ip);
+    if (own != per_ip_.end() && own->second.size() >= config_.limits.max_connections_per_ip)
+        std::erase_if(own->second, std::mem_fn(&Connection::is_of_node));
+}
+
 std::string_view Server::limit_reached(const Bound& bound, const std::string& ip) const {
     const ServerLimits& limits = config_.limits;
     if (connections_.size() >= limits.max_connections) return "max.connections";
     const auto own = per_ip_.find(ip);
-    if (own != per_ip_.end() && own->second >= limits.max_connections_per_ip) {
+    if (own != per_ip_.end() && own->second.size() >= limits.max_connections_per_ip) {
         return "max.connections.per.ip";
     }
     const bool waits = bound.config.sasl.has_value();
@@ -243,6 +250,7 @@ bool Server::close_if_client(std::uint64_t number) {
 void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) {
     const std::string ip = ip_of(stream->peer());
     ++figures_.accepted;
+    stop_counting_nodes(ip);
     std::string_view limit = limit_reached(bound, ip);
     if (limit.empty() && !find_descriptor()) limit = "open files";
     if (!limit.empty()) {
@@ -255,11 +263,11 @@ void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) 
         return;
     }
     if (delays(bound, ip, stream)) return;
-    ++per_ip_[ip];
     const std::uint64_t number = next_number_++;
     auto connection =
         std::make_shared<Connection>(shared_, std::move(stream), bound.config, number);
     connections_.emplace(number, connection);
+    per_ip_[ip].insert(connection.get());
     figures_.open = connections_.size();
     if (descriptors() > client_descriptors_) keep_only_if_node(number);
     tasks_.spawn([this, connection, number, ip]() -> Task<void> {
@@ -267,7 +275,9 @@ void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) 
         connections_.erase(number);
         closed_(number);
         figures_.open = connections_.size();
-        if (const auto count = per_ip_.find(ip); --count->second == 0) per_ip_.erase(count);
+        auto& counted = per_ip_[ip];
+        counted.erase(connection.get());
+        if (counted.empty()) per_ip_.erase(ip);
         closed_one_.notify_all();
     });
 }

@@ -86,6 +86,7 @@ class Server final : public runtime::MetricSource {
     [[nodiscard]] bool find_descriptor();
     void keep_only_if_node(std::uint64_t number);
     bool close_if_client(std::uint64_t number);
+    void stop_counting_nodes(const std::string& ip);
     // Nothing: it is welcome. Else the limit that it is over.
     [[nodiscard]] std::string_view limit_reached(const Bound& bound, const std::string& ip) const;
     // An address that connects too often: closed after a while, so that it does not come at once.
@@ -114,7 +115,7 @@ class Server final : public runtime::MetricSource {
     std::vector<std::unique_ptr<Bound>> second_addresses_;  // their listeners are null while closed
     bool is_closing_ = false;
     std::map<std::uint64_t, std::shared_ptr<Connection>> connections_;  // ordered by arrival
-    std::map<std::string, std::size_t> per_ip_;
+    std::map<std::string, std::set<const Connection*>> per_ip_;
     std::uint64_t next_number_ = 1;
 };
 

@@ -215,12 +215,13 @@ int main(int argc, char** argv) {
     }
     std::signal(SIGHUP, SIG_IGN);  // asks for what is done anyway
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
-    mallopt(M_TRIM_THRESHOLD, kKeepBytes);
     telemetry::SpdlogSink sink(log_options);
     const auto started =
         asio_runtime::start_world(sink, {.shards = static_cast<std::uint32_t>(config->shards)});
     if (!started) return complain(started.error(), kFailed);
     asio_runtime::AsioWorld& world = **started;
+    // The threshold applies to the arena of each shard's thread.
+    mallopt(M_TRIM_THRESHOLD, kKeepBytes / static_cast<int>(world.shard_count()));
     source.use(*text);
     return world.run([&world, &config, &source](asio_runtime::StopSignal& stop) {
         return serve(world, *config, source, stop);

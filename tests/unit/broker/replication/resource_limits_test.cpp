@@ -96,6 +96,57 @@ TEST_F(ResourceLimits, ACrowdOfClientsLeavesDescriptorsForNodes) {
     EXPECT_TRUE(run_until([&] { return conditions(at).empty(); }, 5s));
 }
 
+TEST_F(ResourceLimits, TheLimitForEachAddressCountsOnlyClients) {
+    simulator_.set_shards(8);
+    make(3);
+    for (std::size_t i = 0; i < 3; ++i) {
+        nodes_[i]->config.limits.max_connections_per_ip = 3;
+        start(i);
+    }
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    std::vector<std::unique_ptr<runtime::Stream>> kept;
+    run([&]() -> runtime::Task<void> {
+        for (int i = 0; i < 5; ++i) {
+            const Instant deadline = client_world_.now() + 1s;
+            auto stream = co_await client_world_.network().connect(
+                {host(0), kPort, ""}, std::nullopt, deadline
+            );
+            if (!stream) continue;
+            std::array<std::byte, 1> space{};
+            const auto got = co_await (*stream)->read_some(space, deadline);
+            if (!got && got.error().code() == ErrorCode::kDeadlineExceeded)
+                kept.push_back(*std::move(stream));
+        }
+    });
+    EXPECT_EQ(kept.size(), 3U);
+    for (const auto& stream : kept) stream->close();
+    simulator_.run_for(1s);
+    partitions_ = 48;
+    administer([&](client::Admin& admin, Instant deadline) {
+        client::NewTopic topic;
+        topic.name = kTopic;
+        topic.partitions = partitions_;
+        topic.replication = 3;
+        return admin.create_topic(std::move(topic), deadline);
+    });
+    simulator_.run_for(60s);
+    for (std::int32_t i = 0; i < partitions_; ++i)
+        EXPECT_EQ(state(0, kTopic, i)->isr.size(), 3U) << i;
+}
+
+TEST_F(ResourceLimits, ARequestAboveTheMemoryForRequestsIsReplicated) {
+    make(3);
+    for (std::size_t i = 0; i < 3; ++i) {
+        nodes_[i]->config.limits.in_flight_bytes = 1 << 20;
+        start(i);
+    }
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    configs_ = {{"min.insync.replicas", "3"}, {"max.message.bytes", "4000000"}};
+    create_topic();
+    for (int round = 0; round < 2; ++round)
+        EXPECT_EQ(produce(leader(), 3'000'000), ErrorCode::kNone);
+}
+
 TEST_F(ResourceLimits, ABrokerRefusesToStartWithTooFewDescriptors) {
     make(1);
     nodes_[0]->disk.limits = {.descriptors = 40, .descriptors_open = 10};

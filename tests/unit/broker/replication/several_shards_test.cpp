@@ -336,6 +336,19 @@ TEST_F(SeveralShards, TheLimitOnQueuedRequestsHoldsForTheWholeBroker) {
     for (const auto& reply : replies) expect_codes(receive(reply), ErrorCode::kNone);
 }
 
+TEST_F(SeveralShards, PartlyReadRequestsDoNotWaitForEachOther) {
+    nodes_[0]->config.limits.in_flight_bytes = 4 << 20;
+    open({{"max.message.bytes", "4000000"}, {"segment.bytes", "8000000"}});
+    for (std::size_t on = 0; on < all_.size(); ++on) append(all_, on);
+    const Instant began = simulator_.now();
+    std::vector<client::Reply<kafka::ProduceResponse>> replies;
+    replies.reserve(all_.size());
+    for (std::size_t on = 0; on < all_.size(); ++on)
+        replies.push_back(send(batches_for({all_.at(on)}, 3'000'000), on));
+    for (const auto& reply : replies) expect_codes(receive(reply), ErrorCode::kNone);
+    EXPECT_LT(simulator_.now() - began, 5s);
+}
+
 TEST_F(SeveralShards, AcknowledgedRecordsSurviveACrashAndAnotherNumberOfShards) {
     open();
     const auto stored = [this] {
