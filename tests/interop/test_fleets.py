@@ -145,7 +145,9 @@ def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(wo
     workspace.write("hash.key", "b" * 32)
     workspace.write("outside.yaml", workspace.path("outside.yaml").read_text().replace('"sales*"', '"sales*", returns'))
     output = workspace.sealane("link", "status", fleet.outside)[1]
-    assert "1 replicates other topics" in output and "1 uses another hash key" in output, output
+    assert "1 replicates other topics" in output and output.count("1 uses another hash key") == 1, output
+    fleet.mirror.kill()
+    assert workspace.sealane("link", "status", fleet.outside)[1].count("warning: 1 uses another hash key") == 1
 
 
 def test_plan_waits_for_offline_sites_together(workspace):

@@ -366,6 +366,34 @@ def test_a_renamed_link_repeats_nothing(store, hub_kind):
     store.verify()
 
 
+def test_verify_accepts_lag_but_not_a_broken_link(store):
+    verify = ("link", "verify", "store->hub", f"--topology={store.pair.topology}")
+    store.pair.create("s.sales")
+    store.write("s.sales", "first", 20)
+    store.wait_complete()
+    store.pair.link("pause", "store->hub")
+    store.write("s.sales", "late", 5)
+    store.workspace.must(*verify)
+    store.pair.link("resume", "store->hub")
+    store.wait_complete()
+    store.replace_disk()
+    store.pair.create("s.sales")
+    store.write("s.sales", "new", 5)
+    code, output = store.workspace.sealane(*verify)
+    assert code == 10 and "link renew" in output and "verified store->hub" not in output, output
+    store.follow_advice()
+    store.verify()
+
+
+def test_the_status_of_an_unregistered_link_blames_no_broker(store):
+    store.pair.create("s.sales")
+    store.write("s.sales", "first", 5)
+    store.wait_complete()
+    renamed = store.workspace.write("renamed.yaml", store.pair.topology.read_text().replace("store->hub", "unregistered"))
+    output = store.workspace.sealane("link", "status", f"--topology={renamed}")[1]
+    assert "has not registered" in output and "DEADLINE_EXCEEDED" not in output, output
+
+
 def test_verify_reports_records_that_the_source_deleted_ahead_of_the_link(store):
     store.pair.create("s.sales")
     store.write("s.sales", "first", 20)

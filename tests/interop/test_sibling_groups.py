@@ -1,5 +1,6 @@
 """A stock consumer moves between two regions that aggregate the same sites, also after one is lost and rebuilt."""
 import contextlib
+import datetime
 import json
 import shutil
 
@@ -141,6 +142,10 @@ def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):
     wait_for("a difference", lambda: "the copy that another link has delivered" in verify("japan->global"), 60,
              lambda: verify("japan->global"), pause=1)
     assert verify("korea->global").split()[-3:] == ["20", "0", "0"]
+    assert verify("japan->global").count("pass --since") == 1
+    since = datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds")
+    regions.write("seoul", "global", *REGIONS)
+    regions.must("link", "verify", "japan->global", f"--since={since}")
 
 
 @pytest.mark.long

@@ -404,6 +404,23 @@ def regions(reader):
 
 
 @story(by_name=True)
+def region_snapshot(reader):
+    """A restored region refills beyond its link's position, so only the mirror knows that the link is broken."""
+    def restart_east(change):
+        reader.do(f'sealane demo kill east && sealane demo kill mirror-east && (cd "$(dirname "$EAST_CA")/../../clusters/east"; {change})')
+        reader.do("seq 10 | sealane topic produce trips --cluster=seoul")
+        return reader.terminal.type("sealane demo up --quiet")
+
+    reader.do("sealane topology init regions seoul=s east=e west=w global=g --topics=trips")
+    reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)" && sealane topic create trips --cluster=seoul')
+    reader.do("seq 10 | sealane topic produce trips --cluster=seoul && sealane demo up")
+    code, output = restart_east("cp -a data snapshot")
+    check(code == 0, output)
+    code, output = restart_east("rm -r data && mv snapshot data")
+    check(code == 1 and "link renew" in output, output)
+
+
+@story(by_name=True)
 def region_gap(reader):
     """A rebuilt region lacks records, so its link waits for the other region. Then a link begins inside a region's run."""
     def rebuild(cluster):

@@ -8,6 +8,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/profiles.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_console.hpp"
 #include "topology/demo/demo_daemons.hpp"
 #include "topology/demo/demo_env.hpp"
@@ -54,6 +55,22 @@ bool carries(const LinkStatus& status) {
 constexpr Duration kStoppedForGood = 15s;
 constexpr Duration kPairsInSync = 90s;
 
+// Only the mirrors notice some faults, such as a source that was restored from a snapshot. Their
+// other verdicts do not count, because a link of a new demo may have no topics yet.
+Task<void> add_faults_from_mirrors(
+    ClusterPool& pool, std::vector<LinkStatus>& all, Instant deadline
+) {
+    std::vector<const Link*> links;
+    for (const Link& link : pool.topology().links) links.push_back(&link);
+    const MirrorPages pages = co_await ask_mirrors(pool, std::move(links), deadline);
+    for (LinkStatus& status : all) {
+        if (!carries(status) || status.verdict == LinkHealth::kBroken) continue;
+        LinkStatus reported = status;
+        add_mirror_word(pool.topology(), pool.mirrors(), pages, reported);
+        if (reported.verdict == LinkHealth::kBroken) status = std::move(reported);
+    }
+}
+
 // Waits until no link lags, as long as the deadline allows and all go on.
 Task<Result<std::vector<LinkStatus>>> wait_until_equal(
     DemoRun& run, ClusterPool& pool, Instant deadline
@@ -76,6 +93,7 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
         }
         if (all_ok && lag == 0 && std::ranges::none_of(all, awaits_fence)) co_return all;
         if (run.context.interrupted()) co_return fail(Error::stopped());
+        co_await add_faults_from_mirrors(pool, all, deadline);
         const Instant now = run.context.world.now();
         if (std::ranges::find(all, LinkHealth::kBroken, &LinkStatus::verdict) == all.end())
             all_went_on = now;
@@ -134,7 +152,7 @@ Result<std::vector<LinkVerdict>> with_all_target_partitions(std::vector<LinkVerd
 }
 
 Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) {
-    ClusterPool pool(run.context.world, run.topology);
+    ClusterPool pool(run.context.world, run.topology, mirror_addresses(run.topology, run.home));
     const auto links = co_await wait_until_equal(run, pool, deadline);
     Result<std::vector<LinkVerdict>> verdicts = std::vector<LinkVerdict>();
     if (links) {

@@ -238,12 +238,17 @@ Task<ExitCode> verify(CommandContext context) {
                 ? verification_summary(*verdicts)
                 : link_verdicts_text(*verdicts)
         );
+        for (const LinkVerdict& one : *verdicts)
+            if (one.not_verified)
+                print(one.link + ": not verified: the link is " + *one.not_verified + "\n");
         if (times->since) print("not verified: records before " + utc_text(*times->since) + "\n");
         if (times->until) print("not verified: records since " + utc_text(*times->until) + "\n");
     }
     for (const LinkVerdict& verdict : *verdicts) {
         if (verdict.different() != 0) co_return ExitCode::kBadData;
     }
+    for (const LinkVerdict& verdict : *verdicts)
+        if (verdict.not_verified) co_return ExitCode::kUnhealthy;
     co_return links.empty() && !skipped.empty() ? ExitCode::kUnreachable : ExitCode::kOk;
 }
 
@@ -396,7 +401,8 @@ std::vector<CommandSpec> link_commands() {
                     "--since and --until each take a time or an age, as in --since=24h.\n"
                     "The exit code is 65 if anything differs. Records that the target does not "
                     "have yet count as\n"
-                    "behind, not as different. --timeout limits only the time without "
+                    "behind, not as different, but the exit code is 10 if their link is BROKEN.\n"
+                    "--timeout limits only the time without "
                     "progress.\nOn a terminal, equal partitions are listed only with --verbose.",
          .flags = {"topology", "records", "since", "until"},
          .arguments_min = 0,

@@ -25,13 +25,15 @@ using PositionAtTarget = kafka::MirrorPositionsResponse::Partition;
 struct Positions {
     std::set<TopicPartition> left;
     std::map<TopicPartition, PositionAtTarget> found;
-    Status trouble{};  // that does not pass by itself
+    Status trouble{};         // that does not pass by itself
+    bool lacks_link = false;  // according to the last response
 };
 
 // Partitions that the leader does not lead (any more) stay in `left`.
 void take(
     client::ClusterClient& target, Positions& positions, kafka::MirrorPositionsResponse told
 ) {
+    positions.lacks_link = told.error_code == ErrorCode::kResourceNotFound;
     for (auto& topic : told.topics) {
         for (PositionAtTarget& partition : topic.partitions) {
             const TopicPartition id{topic.name, partition.partition_index};
@@ -121,7 +123,9 @@ Task<Result<std::map<TopicPartition, PositionAtTarget>>> read_target_positions(
         if (target.world().now() + delay >= deadline)
             co_return fail(
                 ErrorCode::kDeadlineExceeded,
-                "no leader answers for " + positions.left.begin()->to_string()
+                positions.lacks_link
+                    ? "no mirror has registered link " + link.name.value + " at " + link.to.value
+                    : "no leader answers for " + positions.left.begin()->to_string()
             );
         if (!co_await target.pause(delay)) co_return fail(Error::stopped());
     }
@@ -170,7 +174,9 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     for (auto& [partition, place] : last) place = client::StartAt::latest();
     // The positions first: what is written meanwhile makes a lag, not a target that is ahead.
     std::map<TopicPartition, PositionAtTarget> positions;
-    if (!state.kept) {
+    // The target reports no positions until a mirror has registered the link.
+    const bool is_new = link.kind == LinkKind::kAggregate && state.state == LinkState::kAbsent;
+    if (!state.kept && !is_new) {
         SEALANE_CO_TRY(
             positions, co_await read_target_positions(target, link, std::move(copies), deadline)
         );

@@ -68,7 +68,8 @@ std::string notes_on(const LinkStatus& link) {
     for (const std::string& warning : link.warnings)
         text += link.link + ": warning: " + warning + "\n";
     for (const StatusFinding& one : link.findings)
-        if (one.kind == FindingKind::kOtherWarning && one.subject == link.from)
+        if (one.kind == FindingKind::kOtherWarning && one.subject == link.from &&
+            std::ranges::count(link.warnings, one.text) == 0)
             text += link.link + ": warning: " + one.text + "\n";
     if (!link.rights) return text;
     text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +

@@ -168,12 +168,21 @@ class DoublePathSearch {
                 "records of topics such as '" + topic + "' would reach '" + name + "' at " +
                     later.to.value + " twice, over " + one.text() + " and " + other.text() +
                     ", because " + obstacle,
-                "remove one of the links, exclude the topics on it, or give its copies another "
-                "name with target_topic"
+                spread_remedy(one, other) +
+                    "remove one of the links, exclude the topics on it, or give its copies another "
+                    "name with target_topic"
             );
             return true;
         }
         return false;
+    }
+
+    [[nodiscard]] static std::string spread_remedy(const TopicRoute& one, const TopicRoute& other) {
+        for (const TopicRoute* route : {&one, &other})
+            for (const Link* link : route->links)
+                if (link->partitions == config::PartitionPlacement::kSpread)
+                    return "remove `partitions: spread` from both paths; or ";
+        return "";
     }
 
     // Why the target cannot recognize the copies of the two routes as the same records. The result

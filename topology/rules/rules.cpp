@@ -542,7 +542,8 @@ constexpr std::array kRules{
         "A target stores a record once if all paths name the same first origin. That fails behind "
         "Apache Kafka, between active/active clusters, and if one path begins at a replica.",
         "Keep one path for each topic, or separate the copies with `target_topic`. Or begin "
-        "both paths at the same source, and lead them through Sealane clusters only.",
+        "both paths at the same source, and lead them through Sealane clusters only, without "
+        "`partitions: spread`.",
         judge_double_paths
     },
     Rule{

@@ -60,6 +60,9 @@ struct LinkVerdict {
     Result<std::vector<LedgeredGap>> gaps = {};
     VerifiedTimes times = {};
     std::set<std::string> missing_fields = {};  // see FieldSurvey
+    // The link's verdict and cause if it is BROKEN, and that leaves the comparison without a
+    // result.
+    std::optional<std::string> not_verified = std::nullopt;
     [[nodiscard]] std::int64_t compared() const;
     [[nodiscard]] std::int64_t by_digest() const;
     [[nodiscard]] std::int64_t behind() const;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace sealane::topology {
 namespace {
@@ -298,7 +299,8 @@ class OtherPathComparison {
                 block.source_offsets.start.value,
                 " to ",
                 block.source_offsets.end.value - 1,
-                ": at least one record differs from the copy that another link has delivered"
+                ": at least one record differs from the copy that another link has delivered",
+                std::exchange(advice_, "")
             ));
         }
     }
@@ -312,6 +314,10 @@ class OtherPathComparison {
     std::map<std::pair<std::size_t, std::int64_t>, Block> blocks_;
     std::multimap<std::uint64_t, Offset> lost_;  // source offsets by hash_of()
     std::vector<LogExtent> judged_;
+    // It follows the first difference. No log says under which rules a copy has left its site.
+    const char* advice_ =
+        ". This is expected if the site's record rules or hash key changed between the two copies; "
+        "in that case, pass --since with a time after the change";
 };
 
 }  // namespace

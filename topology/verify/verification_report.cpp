@@ -10,6 +10,7 @@
 #include "topology/links/hidden_topics.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/links/mirror_word.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/declared_settings.hpp"
@@ -136,6 +137,17 @@ runtime::Task<Result<Link>> link_as_compared(
     co_return read;
 }
 
+// What a BROKEN link has not delivered is no lag, because it does not arrive by itself.
+runtime::Task<void> note_broken_link(
+    ClusterPool& pool, const Link& link, LinkVerdict& verdict, Instant deadline
+) {
+    if (verdict.different() > 0 || (verdict.behind() == 0 && verdict.compared() > 0)) co_return;
+    const std::vector<const Link*> links{&link};
+    const auto statuses = co_await ask_links(pool, links, deadline);
+    if (statuses.front().verdict == LinkHealth::kBroken)
+        verdict.not_verified = statuses.front().verdict_and_cause();
+}
+
 std::string record_rule_notes(const PartitionVerdict& one) {
     const auto note = [&one](std::int64_t count, const char* what) {
         return count == 0 ? "" : concat(one.target.to_string(), ": ", count_text(count), what);
@@ -238,9 +250,12 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
                 *target, name, equal_topics(*verdict), world.now() + timeout
             ));
         SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
+        co_await note_broken_link(pool, *asked, *verdict, world.now() + timeout);
         progress.done(
-            "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
-            count_text(verdict->different()) + " different"
+            verdict->not_verified
+                ? "could not verify " + name
+                : "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
+                      count_text(verdict->different()) + " different"
         );
         verdict->missing_fields = rules.fields().missing_fields();
         verdicts.push_back(*std::move(verdict));
@@ -358,6 +373,7 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
              boost::json::array(verdict.missing_fields.begin(), verdict.missing_fields.end())},
             {"partitions", std::move(partitions)}
         });
+        if (verdict.not_verified) rows.back().as_object()["not_verified"] = *verdict.not_verified;
         if (verdict.times.since) rows.back().as_object()["since_ms"] = verdict.times.since->ms;
         if (verdict.times.until) rows.back().as_object()["until_ms"] = verdict.times.until->ms;
     }

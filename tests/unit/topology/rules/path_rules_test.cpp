@@ -57,6 +57,15 @@ TEST(DoublePaths, SealaneMergesPathsThatKeepTheOrigin) {
         EXPECT_EQ(relays_origins(layout, link), others.contains(link.name.value));
 }
 
+TEST(DoublePaths, SuggestsRemovingSpreadOnlyWhereItIsSet) {
+    const std::string rest = hop("site", "west") + hop("east", "global") + hop("west", "global");
+    const auto advice = testing::HasSubstr("remove `partitions: spread`");
+    EXPECT_THAT(
+        double_paths(hop("site", "east", "topics: ['*'], partitions: spread") + rest, ""), advice
+    );
+    EXPECT_THAT(double_paths(hop("site", "east") + rest), testing::Not(advice));
+}
+
 TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApartInKafka) {
     const std::string regions = hop("site", "east") + hop("site", "west");
     EXPECT_THAT(
