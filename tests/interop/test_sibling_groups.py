@@ -182,6 +182,48 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
     assert code != 0 and "its replacement arrived first" in output, output
 
 
+@pytest.mark.parametrize("fate", ["rebuilt", *(pytest.param(fate, marks=pytest.mark.long) for fate in ("retired", "trimmed"))])
+def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(workspace, fate):
+    regions = Regions(workspace)
+    first = regions.write("seoul", *REGIONS)
+    regions.read("korea", 5)
+    regions.wait_resumes_at("japan", first[5])
+    # Japan has earlier records of seoul, and none of osaka.
+    for site in SITES:
+        regions.must("link", "pause", f"{site}->japan")
+        regions.write(site, "korea")
+    assert "would miss" not in regions.status()
+
+    if fate == "rebuilt":
+        regions.daemons["seoul"].kill()
+        shutil.rmtree(workspace.path("seoul-1"))
+        regions.daemons["seoul"].start()
+        regions.must("topic", "create", "trips", "--partitions=1", "--cluster=seoul", "--timeout=60s")
+        regions.must("link", "resume", "seoul->japan")
+        wait_for("two broken links", lambda: regions.status().count("BROKEN") >= 2, 60, regions.status, pause=0.5)
+        for region in REGIONS:
+            regions.must("link", "renew", f"seoul->{region}", "--yes")
+        regions.write("seoul", *REGIONS)
+    elif fate == "retired":
+        topology = json.loads(workspace.path("topology.yaml").read_text())
+        topology["links"] = [link for link in topology["links"] if link["from"] != "seoul"]
+        workspace.write("topology.yaml", json.dumps(topology))
+    else:
+        regions.must("topic", "trim", "trips", "--offset=end", "--cluster=seoul", "--yes")
+
+    missed = "billing would miss up to 10 records that only korea has"
+    assert missed in regions.status()
+    code, output = workspace.sealane("drill", "run", "--link=korea->japan", f"--topology={regions.topology}")
+    assert code != 0 and missed in output, output
+    if fate != "trimmed":
+        def origins():
+            return regions.must("topic", "origins", "trips", "--cluster=japan")
+
+        wait_for("the old cluster's loss is a lower bound", lambda: "0 or more" in origins(), 60, origins, pause=0.5)
+    regions.read("korea", 15)
+    assert "would miss" not in regions.status()
+
+
 @pytest.mark.long
 def test_a_record_that_another_path_delivered_does_not_count_as_trimmed(workspace):
     regions = Regions(workspace, behind=("global",))

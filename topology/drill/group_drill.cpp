@@ -24,12 +24,13 @@ constexpr std::int64_t kProbeGroupLag = 10;  // offsets
 class GroupDrill {
  public:
     GroupDrill(
+        ClusterPool& pool,
         client::ClusterClient& source,
         client::ClusterClient& target,
         const Link& link,
         std::vector<ReadinessCheck>& checks
     )
-        : source_(source), target_(target), link_(link), checks_(checks) {}
+        : pool_(pool), source_(source), target_(target), link_(link), checks_(checks) {}
 
     Task<Status> run() {
         SEALANE_CO_TRY(const auto listed, co_await client::Admin(source_).list_topics(soon()));
@@ -60,8 +61,7 @@ class GroupDrill {
         for (const auto& [name, group] : groups)
             SEALANE_CO_CHECK(co_await check_group(name, group.offsets));
         SEALANE_CO_TRY(
-            const auto missed,
-            co_await describe_missed_records(source_, target_, link_, groups, soon())
+            const auto missed, co_await describe_missed_records(pool_, link_, groups, soon())
         );
         for (const std::string& text : missed)
             checks_.push_back({"groups", kFailed, text, kMissedRecordsRemedy});
@@ -185,7 +185,7 @@ class GroupDrill {
                          link_.to.value,
                          " in ",
                          duration_text(took),
-                         "; it skips no record, and rereads at most ",
+                         "; it skips no record there, and rereads at most ",
                          count_text(move.reread)
                      ),
                      ""}
@@ -218,6 +218,7 @@ class GroupDrill {
             );
     }
 
+    ClusterPool& pool_;
     client::ClusterClient& source_;
     client::ClusterClient& target_;
     const Link& link_;
@@ -254,7 +255,8 @@ Task<std::vector<ReadinessCheck>> drill_groups_link(ClusterPool& pool, const Lin
                  feed.link + " is " + feed.verdict_and_cause(),
                  "repair it, so that the groups get its records at " + link.to.value}
             );
-    if (const Status done = co_await GroupDrill(**source, **target, link, checks).run(); !done)
+    if (const Status done = co_await GroupDrill(pool, **source, **target, link, checks).run();
+        !done)
         checks.push_back({"groups", kFailed, done.error().to_string(), ""});
     co_return checks;
 }

@@ -2,9 +2,12 @@
 
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/sibling_places.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/site_progress.hpp"
 
 #include <algorithm>
 
@@ -14,22 +17,155 @@ using runtime::Task;
 
 namespace {
 
-// At most so many offsets of the root are unread at the source, and missing at the target although
-// it has later ones or none at all.
+// For all sites together, because any number of them may be offline.
+constexpr Duration kSiteLogStartPatience = 3s;
+
+// Tells the records that are on their way to a groups link's target from those that never arrive.
+class SiblingSupply {
+ public:
+    SiblingSupply(ClusterPool& pool, const Link& link, Instant deadline)
+        : pool_(pool), link_(link), deadline_(deadline) {}
+
+    // The target's state of the source's `root`, with a last gap for what no link will deliver.
+    Task<Result<kafka::RootState>> expected_state(
+        const std::string& topic,
+        const kafka::RootState& root,
+        const std::vector<kafka::RootState>& at_target
+    ) {
+        const auto found = std::ranges::find(at_target, root.origin, &kafka::RootState::origin);
+        const bool has_begun = found != at_target.end();
+        kafka::RootState there = has_begun ? *found : kafka::RootState{root.origin};
+        if (there.next >= root.next || root.arrived == 0) co_return there;
+        SEALANE_CO_TRY(const auto routes, routes_into(pool_.topology(), link_.to.value, topic));
+        SEALANE_CO_TRY(const Link* const feed, co_await find_feed(routes, topic, root.origin));
+        kafka::RootGap gap{there.next, root.next};
+        if (feed != nullptr && (has_begun || feed->begin.empty() || feed->begin == "earliest")) {
+            const auto start = co_await first_at_site(*feed, root);
+            gap.end = std::min(gap.end, start.value_or(has_begun ? there.next : root.next));
+        }
+        if (gap.from >= gap.end) co_return there;
+        SEALANE_CO_TRY(gap.from, co_await end_in_tiers(routes, root.origin, gap.from));
+        if (gap.from < gap.end) there.gaps.push_back(gap);
+        co_return there;
+    }
+
+ private:
+    enum class Binding : std::uint8_t { kNone, kThisRoot, kOtherRoot };
+
+    [[nodiscard]] bool stores_roots(const Link& feed) const {
+        const Cluster* const target = pool_.topology().find_cluster(feed.to.value);
+        return feed.kind == LinkKind::kAggregate && target != nullptr &&
+               target->kind != ClusterKind::kKafka;
+    }
+
+    // Which cluster and topic the link is registered to replicate. A renewal changes that.
+    Task<Result<Binding>> binding_of(const Link& feed, const kafka::MirrorOrigin& root) {
+        if (!stores_roots(feed)) co_return Binding::kNone;
+        if (!registered_.contains(feed.to.value)) {
+            SEALANE_CO_TRY(client::ClusterClient* const cluster, pool_.get(feed.to.value));
+            const kafka::MirrorLinksRequest request;
+            SEALANE_CO_TRY(auto response, co_await cluster->send_any(request, deadline_));
+            if (response.error_code != ErrorCode::kNone)
+                co_return fail(response.error_code, "listing the links into " + feed.to.value);
+            registered_.emplace(feed.to.value, std::move(response));
+        }
+        for (const auto& one : registered_.at(feed.to.value).links) {
+            if (one.name != feed.name.value || one.source_cluster_id.empty()) continue;
+            if (one.source_cluster_id != root.cluster_id) co_return Binding::kOtherRoot;
+            for (const kafka::MirrorLinkTopic& pin : one.topics)
+                if (pin.source_topic == root.topic_name)
+                    co_return pin.source_topic_id == root.topic_id ? Binding::kThisRoot
+                                                                   : Binding::kOtherRoot;
+        }
+        co_return Binding::kNone;
+    }
+
+    // The link that takes the root from its site towards the target, or null if the site was
+    // retired or replaced. The site's link towards the source may be the first to learn of either.
+    Task<Result<const Link*>> find_feed(
+        const std::vector<SiteRoute>& routes,
+        const std::string& topic,
+        const kafka::MirrorOrigin& root
+    ) {
+        SEALANE_CO_TRY(const auto siblings, routes_into(pool_.topology(), link_.from.value, topic));
+        for (const SiteRoute& route : routes) {
+            const Link* const feed = route.links.front();
+            if (!stores_roots(*feed) || !feed->topics.selects(root.topic_name)) continue;
+            SEALANE_CO_TRY(Binding binding, co_await binding_of(*feed, root));
+            for (const SiteRoute& sibling : siblings) {
+                if (binding == Binding::kOtherRoot) break;
+                if (sibling.links.front()->from != feed->from.value) continue;
+                SEALANE_CO_TRY(
+                    const Binding other, co_await binding_of(*sibling.links.front(), root)
+                );
+                if (other != Binding::kNone) binding = other;
+            }
+            if (binding == Binding::kThisRoot) co_return feed;
+        }
+        co_return nullptr;
+    }
+
+    // The site has deleted the root's records below this offset. Empty if it does not respond.
+    Task<std::optional<Offset>> first_at_site(const Link& feed, const kafka::RootState& root) {
+        const auto site = pool_.get(feed.from.value);
+        if (!site || pool_.silent(feed.from.value) != nullptr) co_return std::nullopt;
+        if (!sites_until_) sites_until_ = pool_.world().now() + kSiteLogStartPatience;
+        const Instant limit = std::min(*sites_until_, deadline_);
+        const TopicPartition partition{root.origin.topic_name, root.origin.partition_index};
+        const auto start =
+            co_await client::list_offset(**site, partition, client::StartAt::earliest(), limit);
+        if (start) co_return start->offset;
+        if (start.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return root.next;
+        co_return std::nullopt;
+    }
+
+    // The aggregates between the sites and the target still deliver the root from `end` to the
+    // result.
+    Task<Result<Offset>> end_in_tiers(
+        const std::vector<SiteRoute>& routes, const kafka::MirrorOrigin& root, Offset end
+    ) {
+        std::set<std::pair<std::string, std::string>> topics;  // with their clusters
+        for (const SiteRoute& route : routes) {
+            const Link& feed = *route.links.front();
+            if (route.links.size() > 1 && stores_roots(feed) &&
+                feed.topics.selects(root.topic_name))
+                topics.emplace(feed.to.value, feed.naming().target_of(root.topic_name));
+        }
+        for (const auto& [name, topic] : topics) {
+            SEALANE_CO_TRY(client::ClusterClient* const tier, pool_.get(name));
+            SEALANE_CO_TRY(const auto info, co_await tier->topic(topic, deadline_));
+            for (const client::PartitionInfo& one : info.partitions) {
+                const TopicPartition partition{topic, one.id};
+                SEALANE_CO_TRY(
+                    const auto states,
+                    co_await client::read_root_states(*tier, partition, deadline_)
+                );
+                for (const kafka::RootState& state : states)
+                    if (state.origin == root &&
+                        (state.gaps.empty() || state.gaps.back().end <= end))
+                        end = std::max(end, state.next);
+            }
+        }
+        co_return end;
+    }
+
+    ClusterPool& pool_;
+    const Link& link_;
+    Instant deadline_;
+    std::optional<Instant> sites_until_;
+    std::map<std::string, kafka::MirrorLinksResponse> registered_;  // by cluster
+};
+
+// At most so many offsets of the root are unread at the source, and never reach the target.
 std::int64_t count_only_at_source(
     const kafka::RootState& root,
     const kafka::RootReader& reader,
     Offset committed,
-    const std::vector<kafka::RootState>& at_target
+    const kafka::RootState& there
 ) {
     const auto read =
         std::ranges::find(reader.positions, root.origin, &kafka::RootPosition::origin);
     const Offset first = read == reader.positions.end() ? Offset(0) : read->offset;
-    const auto found = std::ranges::find(at_target, root.origin, &kafka::RootState::origin);
-    const kafka::RootState there =
-        found != at_target.end()
-            ? *found
-            : kafka::RootState{root.origin, root.next, {{Offset(0), root.next}}};
     std::int64_t count = 0;
     for (const kafka::RootGap& gap : there.gaps) {
         const auto overlap = [&](Offset from, Offset end) {
@@ -53,7 +189,6 @@ Task<Result<std::vector<std::string>>> read_missed_records(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     client::Admin admin(*source);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_topics(deadline));
     std::set<std::string> topics;
@@ -61,18 +196,17 @@ Task<Result<std::vector<std::string>>> read_missed_records(
         if (!topic.name.starts_with("__") && link.topics.selects(topic.name))
             topics.insert(topic.name);
     SEALANE_CO_TRY(const auto groups, co_await client::groups_of_topics(*source, topics, deadline));
-    co_return co_await describe_missed_records(*source, *target, link, groups, deadline);
+    co_return co_await describe_missed_records(pool, link, groups, deadline);
 }
 
 }  // namespace
 
 Task<Result<std::vector<std::string>>> describe_missed_records(
-    client::ClusterClient& source,
-    client::ClusterClient& target,
-    const Link& link,
-    const client::GroupsOfTopics& groups,
-    Instant deadline
+    ClusterPool& pool, const Link& link, const client::GroupsOfTopics& groups, Instant deadline
 ) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SiblingSupply supply(pool, link, deadline);
     struct Commits {
         std::vector<std::string> groups;
         std::vector<Offset> offsets;
@@ -92,23 +226,27 @@ Task<Result<std::vector<std::string>>> describe_missed_records(
     const auto add = [&](std::size_t index) -> Task<Status> {
         const auto& [partition, commits] = asked[index];
         SEALANE_CO_TRY(
-            const auto readers, co_await client::readers_at(source, partition, commits.offsets)
+            const auto readers, co_await client::readers_at(*source, partition, commits.offsets)
         );
         SEALANE_CO_TRY(
-            const auto roots, co_await client::read_root_states(source, partition, deadline)
+            const auto roots, co_await client::read_root_states(*source, partition, deadline)
         );
         SEALANE_CO_TRY(
-            const auto others, co_await client::read_root_states(target, partition, deadline)
+            const auto others, co_await client::read_root_states(*target, partition, deadline)
         );
-        for (std::size_t i = 0; i < readers.size(); ++i)
-            for (const kafka::RootState& root : roots)
+        for (const kafka::RootState& root : roots) {
+            SEALANE_CO_TRY(
+                const auto there, co_await supply.expected_state(partition.topic, root, others)
+            );
+            for (std::size_t i = 0; i < readers.size(); ++i)
                 missed[commits.groups[i]] +=
-                    count_only_at_source(root, readers[i], commits.offsets[i], others);
+                    count_only_at_source(root, readers[i], commits.offsets[i], there);
+        }
         co_return Status{};
     };
-    SEALANE_CO_CHECK(co_await client::for_each_index(
-        source.world(), asked.size(), client::kRootQueriesAtOnce, add
-    ));
+    SEALANE_CO_CHECK(
+        co_await client::for_each_index(pool.world(), asked.size(), client::kRootQueriesAtOnce, add)
+    );
     std::vector<std::string> sentences;
     for (const auto& [group, count] : missed)
         if (count > 0)

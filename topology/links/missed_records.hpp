@@ -12,11 +12,7 @@ inline constexpr const char* kMissedRecordsRemedy = "let it read them before it 
 // Returns a sentence for each of the source's `groups` that the link selects and that would miss
 // records.
 [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> describe_missed_records(
-    client::ClusterClient& source,
-    client::ClusterClient& target,
-    const Link& link,
-    const client::GroupsOfTopics& groups,
-    Instant deadline
+    ClusterPool& pool, const Link& link, const client::GroupsOfTopics& groups, Instant deadline
 );
 
 // Does nothing unless the link is a groups link that works.

@@ -285,6 +285,8 @@ std::string topic_origins_text(const TopicOrigins& origins, WallTime now) {
     }
     for (const auto& [id, counts] : other_roots(origins)) {
         auto cells = root_count_cells("cluster " + id, counts);
+        // Nothing tells how much the cluster wrote after the last record that has arrived.
+        cells[2] = count_text(counts.lost) + " or more";
         cells.insert(cells.end(), 3, "-");
         table.row(std::move(cells));
     }
@@ -326,8 +328,11 @@ boost::json::object topic_origins_json(const TopicOrigins& origins) {
         sites.push_back(std::move(row));
     }
     boost::json::array others;
-    for (const auto& [id, counts] : other_roots(origins))
-        others.push_back(root_counts_json(id, counts));
+    for (const auto& [id, counts] : other_roots(origins)) {
+        boost::json::object row = root_counts_json(id, counts);
+        row["possibly_lost"] = nullptr;
+        others.push_back(std::move(row));
+    }
     return {
         {"cluster", origins.cluster},
         {"topic", origins.topic},

@@ -47,7 +47,7 @@ export function originPicture(visit, cluster, name) {
     if (origins.failure) return words.replaceChildren(node("p", "soft", `No origins can be shown: ${origins.failure.message}`));
     words.replaceChildren(origins.complete_until_ms === null ? node("p", "bad", "The topic is not complete for any time.") : node("p", "", "The topic is complete until ", time(origins.complete_until_ms), "."),
       ...origins.warnings.map((warning) => node("p", "care", warning)),
-      ...origins.other_clusters.map((other) => node("p", "soft", `Cluster ${other.cluster_id}, which does not report: ${count(other.arrived)} arrived, ${count(other.lost)} lost.`)));
+      ...origins.other_clusters.map((other) => node("p", "soft", `Cluster ${other.cluster_id}, which does not report: ${count(other.arrived)} arrived, ${count(other.lost)} or more lost.`)));
     const rows = origins.sites.filter((site) => !site.relay_only || site.arrived).map((site) => ({ ...site, minute: Math.floor(clock() / SILENT_MS) }));
     sites.update(rows, (site) => site.site, (site) => [site.site, bar(site), count(site.arrived),
       node("span", site.lost ? "bad" : "", count(site.lost), site.possibly_lost ? ` to ${count(site.lost + site.possibly_lost)}` : null),
