@@ -253,7 +253,7 @@ Task<bool> Connection::serve_whole_frames() {
         if (!*frame) co_return true;
         shared_.traffic.local().bytes_in += (*frame)->size() + 4;
         frame_started_ = shared_.world.now();
-        if (finishing_ || !co_await admit((*frame)->size())) co_return false;
+        if (finishing_ || !co_await admit((*frame)->view())) co_return false;
         const bool is_token = sasl_ != nullptr && sasl_->wants_raw_token();
         const auto log_in = [&] { return serve_raw_token(**std::move(frame)); };
         auto served = is_token ? runtime::on_shard(shared_.world, login_shard(), log_in)
@@ -277,7 +277,8 @@ Task<void> Connection::rest() {
 }
 
 // Waits until the connection and the broker have room for one more request.
-Task<bool> Connection::admit(std::size_t frame_bytes) {
+Task<bool> Connection::admit(ByteView frame) {
+    const std::size_t frame_bytes = frame.size();
     const ServerLimits& limits = shared_.limits;
     const auto full = [this, &limits, frame_bytes] {
         const auto held = static_cast<std::int64_t>(queue_.request_bytes() + frame_bytes);
@@ -287,7 +288,16 @@ Task<bool> Connection::admit(std::size_t frame_bytes) {
                 static_cast<std::int64_t>(queue_.reply_bytes()) > limits.connection_reply_bytes);
     };
     while (full() && !closed_) (void)co_await drained_.wait_until(Instant::never());
-    if (!co_await claim_memory(frame_bytes, Instant::never())) co_return false;
+    // The writes that fill the budget may be waiting for a follower's login or a standby's fetch.
+    const bool is_write =
+        frame_bytes >= kHeaderPeek && load_be<std::int16_t>(frame.data()) == kProduceApiKey;
+    const bool is_urgent =
+        !is_write && queue_.size() == 0 && frame_bytes <= FrameReader::kMaxSharedBlock;
+    using enum ByteBudget::IfFull;
+    if (closed_) co_return false;
+    if (!claim_.grow_to(frame_bytes, is_urgent ? kExceed : kWait) &&
+        !co_await claim_memory(frame_bytes, Instant::never()))
+        co_return false;
     claim_.pass_to_request(frame_bytes);
     co_return true;
 }

@@ -104,7 +104,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<void> read_requests();
     [[nodiscard]] runtime::Task<bool> serve_whole_frames();
     [[nodiscard]] runtime::Task<bool> read_more();
-    [[nodiscard]] runtime::Task<bool> admit(std::size_t frame_bytes);
+    [[nodiscard]] runtime::Task<bool> admit(ByteView frame);
     // False: the connection was closed, or the deadline passed.
     [[nodiscard]] runtime::Task<bool> claim_memory(std::size_t bytes, Instant deadline);
     [[nodiscard]] runtime::Task<void> return_overdraft();
