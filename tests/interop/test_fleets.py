@@ -240,7 +240,10 @@ def test_plan_names_the_effects_of_changed_record_rules(reader):
     assert "Effects" not in plan()
     output = plan(headers=["region"])
     assert "Replication stops until" in output and "WITHOUT" not in output, output
-    assert "'sales' cross WITHOUT record rules from now on: ship->hub" in plan(topics=["sales.*"])
+    assert "T065" in plan(topics=["sales.*"])
+    del file["crossings"][0]["records"]
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    assert "cross WITHOUT record rules from now on: ship->hub" in reader.terminal.type("sealane topology plan")[1]
 
     assert "old certificates" not in output
     only_hub = {key: file[key][:1] for key in ("domains", "clusters")}

@@ -26,7 +26,8 @@ class SiblingSupply {
     SiblingSupply(ClusterPool& pool, const Link& link, Instant deadline)
         : pool_(pool), link_(link), deadline_(deadline) {}
 
-    // The target's state of the source's `root`, with a last gap for what no link will deliver.
+    // The target's state of the source's `root`, with a last gap for what its site cannot deliver.
+    // The gap includes what only an aggregate in between still has, until that has arrived.
     Task<Result<kafka::RootState>> expected_state(
         const std::string& topic,
         const kafka::RootState& root,
@@ -43,8 +44,6 @@ class SiblingSupply {
             const auto start = co_await first_at_site(*feed, root);
             gap.end = std::min(gap.end, start.value_or(has_begun ? there.next : root.next));
         }
-        if (gap.from >= gap.end) co_return there;
-        SEALANE_CO_TRY(gap.from, co_await end_in_tiers(routes, root.origin, gap.from));
         if (gap.from < gap.end) there.gaps.push_back(gap);
         co_return there;
     }
@@ -117,36 +116,6 @@ class SiblingSupply {
         if (start) co_return start->offset;
         if (start.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return root.next;
         co_return std::nullopt;
-    }
-
-    // The aggregates between the sites and the target still deliver the root from `end` to the
-    // result.
-    Task<Result<Offset>> end_in_tiers(
-        const std::vector<SiteRoute>& routes, const kafka::MirrorOrigin& root, Offset end
-    ) {
-        std::set<std::pair<std::string, std::string>> topics;  // with their clusters
-        for (const SiteRoute& route : routes) {
-            const Link& feed = *route.links.front();
-            if (route.links.size() > 1 && stores_roots(feed) &&
-                feed.topics.selects(root.topic_name))
-                topics.emplace(feed.to.value, feed.naming().target_of(root.topic_name));
-        }
-        for (const auto& [name, topic] : topics) {
-            SEALANE_CO_TRY(client::ClusterClient* const tier, pool_.get(name));
-            SEALANE_CO_TRY(const auto info, co_await tier->topic(topic, deadline_));
-            for (const client::PartitionInfo& one : info.partitions) {
-                const TopicPartition partition{topic, one.id};
-                SEALANE_CO_TRY(
-                    const auto states,
-                    co_await client::read_root_states(*tier, partition, deadline_)
-                );
-                for (const kafka::RootState& state : states)
-                    if (state.origin == root &&
-                        (state.gaps.empty() || state.gaps.back().end <= end))
-                        end = std::max(end, state.next);
-            }
-        }
-        co_return end;
     }
 
     ClusterPool& pool_;
