@@ -197,7 +197,7 @@ def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(work
     if fate == "rebuilt":
         regions.daemons["seoul"].kill()
         shutil.rmtree(workspace.path("seoul-1"))
-        regions.daemons["seoul"].start()
+        regions.start("seoul", "seoul-1", "sealane-broker", "broker.yaml")
         regions.must("topic", "create", "trips", "--partitions=1", "--cluster=seoul", "--timeout=60s")
         regions.must("link", "resume", "seoul->japan")
         wait_for("two broken links", lambda: regions.status().count("BROKEN") >= 2, 60, regions.status, pause=0.5)

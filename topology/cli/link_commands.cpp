@@ -371,6 +371,29 @@ std::vector<CommandSpec> moves() {
     };
 }
 
+CommandSpec link_verify_command() {
+    return {
+        .words = "link verify",
+        .arguments = "[LINK | PAIR ...]",
+        .summary = "Compare the records of source and target",
+        .details =
+            "Replica links are compared at equal offsets, and aggregate links through "
+            "their exact offset map.\n"
+            "A large replica link is compared by the brokers' digests, and read only where "
+            "those are not equal.\n"
+            "--since and --until each take a time or an age, as in --since=24h.\n"
+            "The exit code is 65 if anything differs. Records that the target does not "
+            "have yet count as\n"
+            "behind, not as different, but the exit code is 10 if their link is BROKEN.\n"
+            "--timeout limits only the time without progress.\n"
+            "On a terminal, equal partitions are listed only with --verbose.",
+        .flags = {"topology", "records", "since", "until"},
+        .arguments_min = 0,
+        .arguments_max = 100,
+        .body = verify
+    };
+}
+
 }  // namespace
 
 std::vector<CommandSpec> link_commands() {
@@ -391,23 +414,7 @@ std::vector<CommandSpec> link_commands() {
                     "RPO objective is LAGGING.",
          .flags = {"topology", "link", "watch", "exit-code"},
          .body = status},
-        {.words = "link verify",
-         .arguments = "[LINK | PAIR ...]",
-         .summary = "Compare the records of source and target",
-         .details = "Replica links are compared at equal offsets, and aggregate links through "
-                    "their exact offset map.\n"
-                    "A large replica link is compared by the brokers' digests, and read only where "
-                    "those are not equal.\n"
-                    "--since and --until each take a time or an age, as in --since=24h.\n"
-                    "The exit code is 65 if anything differs. Records that the target does not "
-                    "have yet count as\n"
-                    "behind, not as different, but the exit code is 10 if their link is BROKEN.\n"
-                    "--timeout limits only the time without "
-                    "progress.\nOn a terminal, equal partitions are listed only with --verbose.",
-         .flags = {"topology", "records", "since", "until"},
-         .arguments_min = 0,
-         .arguments_max = 100,
-         .body = verify},
+        link_verify_command(),
         change_command(
             "link pause", "Pause replication; the link keeps its positions", kafka::kLinkPause
         ),
