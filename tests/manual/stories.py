@@ -404,19 +404,24 @@ def regions(reader):
 
 
 @story(by_name=True)
-def region_snapshot(reader):
-    """A restored region refills beyond its link's position, so only the mirror knows that the link is broken."""
-    def restart_east(change):
-        reader.do(f'sealane demo kill east && sealane demo kill mirror-east && (cd "$(dirname "$EAST_CA")/../../clusters/east"; {change})')
-        reader.do("seq 10 | sealane topic produce trips --cluster=seoul")
-        return reader.terminal.type("sealane demo up --quiet")
+def site_snapshot(reader):
+    """A restored site grows beyond its links' positions, so only the mirrors know that the links are broken."""
+    def restart_seoul(change):
+        reader.do(f'sealane demo kill seoul && (cd "$(dirname "$SEOUL_CA")/../../clusters/seoul"; {change}) && sealane demo up')
+
+    def change_links(verb):
+        reader.do(f"sealane link {verb} 'seoul->east' && sealane link {verb} 'seoul->west'")
 
     reader.do("sealane topology init regions seoul=s east=e west=w global=g --topics=trips")
     reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)" && sealane topic create trips --cluster=seoul')
-    reader.do("seq 10 | sealane topic produce trips --cluster=seoul && sealane demo up")
-    code, output = restart_east("cp -a data snapshot")
-    check(code == 0, output)
-    code, output = restart_east("rm -r data && mv snapshot data")
+    reader.do("seq 1 10 | sealane topic produce trips --cluster=seoul")
+    restart_seoul("cp -a data snapshot")
+    reader.do("seq 11 20 | sealane topic produce trips --cluster=seoul && sealane demo up")
+    change_links("pause")
+    restart_seoul("rm -r data && mv snapshot data")
+    reader.do("seq 21 40 | sealane topic produce trips --cluster=seoul")
+    change_links("resume")
+    code, output = reader.terminal.type("sealane demo up --quiet")
     check(code == 1 and "link renew" in output, output)
 
 
