@@ -8,7 +8,7 @@ const WITHOUT_KEY = "To change something, open the whole address that sealane co
 function open({ title, explanation, path, link, done }) {
   const dialog = byId("question");
   const input = node("input", "");
-  const answer = node("p", "answer");
+  const answer = node("p", "refusal");
   answer.setAttribute("role", "alert");
   input.setAttribute("aria-label", "The link's name");
   input.autocomplete = "off";
