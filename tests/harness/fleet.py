@@ -58,9 +58,12 @@ class Fleet:
     def sell(self, site, count):
         self.workspace.must("topic", "produce", "sales", f"--cluster={site}", self.inside, stdin=f"{site}\n" * count)
 
-    def open_store(self, site, records):
-        """Returns its broker and its mirror."""
+    def fill_store(self, site, records):
         broker = self.start_broker(site)
         self.workspace.must("topic", "create", "sales", "--partitions=1", f"--cluster={site}", self.inside)
         self.sell(site, records)
-        return broker, self.start_mirror(site)
+        return broker
+
+    def open_store(self, site, records):
+        """Returns its broker and its mirror."""
+        return self.fill_store(site, records), self.start_mirror(site)

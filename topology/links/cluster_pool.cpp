@@ -16,13 +16,19 @@ using runtime::Task;
 constexpr Duration kConnectPatience = 2s;
 constexpr Duration kCallPatience = 5s;
 constexpr Duration kHealthyClusterRespondsWithin = 250ms;
+constexpr Duration kHandshakesOfOneCluster = 50ms;
+
+// A command connects to all clusters at once. In a fleet, its own TLS work delays every response.
+Duration patience_for(const Topology& topology, Duration usual) {
+    return std::max<Duration>(usual, kHandshakesOfOneCluster * std::ssize(topology.clusters));
+}
 
 // A client tries its bootstrap addresses in turn, so its silence may be that of one host. The
 // kernel accepts connections for a frozen process, so only a handshake shows that a broker runs.
-Task<Status> survey_cluster(client::ClusterClient& cluster, Instant deadline) {
+Task<Status> survey_cluster(client::ClusterClient& cluster, Duration patience, Instant deadline) {
     runtime::World& world = cluster.world();
     const Instant began = world.now();
-    const Instant limit = std::min(deadline, began + kConnectPatience);
+    const Instant limit = std::min(deadline, began + patience);
     bool is_alive = false;
     runtime::TaskGroup probes(world);
     for (const runtime::Endpoint& address : cluster.options().bootstrap)
@@ -47,14 +53,14 @@ Result<client::ClusterClient*> ClusterPool::get(const std::string& cluster) {
     if (described == nullptr)
         return fail(ErrorCode::kBadConfig, "the topology has no cluster " + cluster);
     SEALANE_TRY(auto options, client_options(topology_, *described));
-    options.connect_timeout = kConnectPatience;
+    options.connect_timeout = patience_for(topology_, kConnectPatience);
     auto opened = std::make_unique<client::ClusterClient>(world_, std::move(options));
     return clients_.emplace(cluster, std::move(opened)).first->second.get();
 }
 
 Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
     runtime::TaskGroup calls(world_);
-    const Instant limit = std::min(deadline, world_.now() + kCallPatience);
+    const Instant limit = std::min(deadline, world_.now() + patience_for(topology_, kCallPatience));
     for (const std::string& name : clusters) {
         if (lost_clusters_.contains(name)) continue;
         calls.spawn([this, name, limit]() -> Task<void> {
@@ -70,17 +76,18 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
 }
 
 Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline) {
+    const Duration patience = patience_for(topology_, kConnectPatience);
     runtime::TaskGroup calls(world_);
     for (const std::string& name : clusters)
         calls.spawn([&]() -> Task<void> {
             const auto cluster = get(name);
             if (!cluster) co_return;
-            const Status responded = co_await survey_cluster(**cluster, deadline);
+            const Status responded = co_await survey_cluster(**cluster, patience, deadline);
             if (responded) co_return;
             set_silent(name, responded.error());
             lost_clusters_.insert(name);
         });
-    const Instant limit = std::min(deadline, world_.now() + kConnectPatience);
+    const Instant limit = std::min(deadline, world_.now() + patience);
     for (const auto& mirror : mirrors_)
         calls.spawn([&]() -> Task<void> {
             const auto address = runtime::Endpoint::parse(mirror.second);
