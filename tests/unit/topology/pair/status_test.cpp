@@ -14,6 +14,8 @@
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/promotion.hpp"
 
+#include <gmock/gmock.h>
+
 #include <fstream>
 #include <random>
 #include <sstream>
@@ -298,6 +300,48 @@ TEST(StatusAtNight, DoesNotWaitForAFrozenSite) {
         co_await sites.apply("korea", &SiteProcess::pause);
         co_await sites.sleep(30s);
         co_await expect_pair_status(sites, "pair-old-primary-frozen", Writes::kYes);
+    });
+}
+
+struct SlowSurvey {
+    bool has_given_up = false;
+    Duration took{};
+};
+
+// Surveys tokyo while its broker is frozen for `delay`. The stores only enlarge the topology.
+Task<SlowSurvey> survey_slow_cluster(ThreeSites& sites, int stores, Duration delay) {
+    Topology topology = sites.topology;
+    for (int i = 0; i < stores; ++i)
+        topology.clusters.emplace_back().name.value = "store-" + std::to_string(i);
+    ClusterPool pool(sites.world(), topology);
+    co_await sites.apply("tokyo-1", &SiteProcess::pause);
+    const Instant began = sites.world().now();
+    runtime::TaskGroup resumption(sites.world());
+    resumption.spawn([&]() -> Task<void> {
+        co_await sites.sleep(delay);
+        co_await sites.apply("tokyo-1", &SiteProcess::resume);
+    });
+    const std::set<std::string> clusters{"tokyo"};
+    co_await pool.survey(clusters, sites.soon());
+    const SlowSurvey survey{pool.given_up("tokyo") != nullptr, sites.world().now() - began};
+    co_await resumption.join();
+    co_await pool.stop();
+    co_return survey;
+}
+
+TEST(StatusSurvey, WaitsForASlowClusterOfALargeTopology) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const SlowSurvey survey = co_await survey_slow_cluster(sites, 200, 4s);
+        EXPECT_FALSE(survey.has_given_up);
+        EXPECT_GE(survey.took, 4s);
+    });
+}
+
+TEST(StatusSurvey, GivesUpQuicklyOnASlowClusterOfASmallTopology) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const SlowSurvey survey = co_await survey_slow_cluster(sites, 0, 4s);
+        EXPECT_TRUE(survey.has_given_up);
+        EXPECT_LT(survey.took, 3s);
     });
 }
 
