@@ -25,7 +25,8 @@ sealane_library(sealane_simulation_scenario
          sealane_broker_config_file sealane_mirror sealane_mirror_config_file sealane_client sealane_telemetry
          sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules sealane_topology_verify)
 sealane_test(simulation_plan_test
-    SOURCES pair_face_test.cpp plan_test.cpp reference_model_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
+    SOURCES pair_face_test.cpp plan_test.cpp record_checks_test.cpp reference_model_test.cpp replica_watch_test.cpp
+            transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)
 sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
     DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)

@@ -53,8 +53,13 @@ void check_aggregated(const Aggregated& aggregated, checker::Report& report) {
     for (const auto& [value, count] : aggregated.aggregate)
         if (!aggregated.source.contains(value) && !aggregated.salvaged.contains(value))
             report.add("unexplained", value);
-    if (!aggregated.standby_was_abandoned)
-        check_once(aggregated.aggregate, "in the aggregate", report);
+    if (aggregated.standby_was_abandoned) return;
+    // If a failover lost both a record and its response, the producer has written it to both
+    // primaries.
+    RecordCounts copies = aggregated.aggregate;
+    for (auto& [value, count] : copies)
+        if (aggregated.source.contains(value) && aggregated.salvaged.contains(value)) --count;
+    check_once(copies, "in the aggregate", report);
 }
 
 }  // namespace sealane::simulation

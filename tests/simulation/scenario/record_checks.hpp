@@ -37,7 +37,7 @@ struct Aggregated {
 };
 //   not-carried  the aggregate lacks a record of the source
 //   unexplained  the aggregate has a record that is neither at the source nor salvaged
-//   doubled      the aggregate has a record twice
+//   doubled      the aggregate has more copies of a record than the primaries stored
 void check_aggregated(const Aggregated& aggregated, checker::Report& report);
 
 }  // namespace sealane::simulation
