@@ -12,18 +12,27 @@
 
 namespace sealane::broker {
 
-// Each owner of a wanted part, once.
+// Each shard that `owner_of` returns for one of the items, once.
+template <class Item, class OwnerOf>
+[[nodiscard]] std::vector<runtime::ShardId> distinct_owners(
+    const std::vector<Item>& items, OwnerOf owner_of
+) {
+    std::vector<runtime::ShardId> owners;
+    for (const Item& item : items) {
+        const std::optional<runtime::ShardId> owner = owner_of(item);
+        if (owner && std::ranges::count(owners, *owner) == 0) owners.push_back(*owner);
+    }
+    return owners;
+}
+
 template <class Part, class Predicate>
 [[nodiscard]] std::vector<runtime::ShardId> owning_shards(
     const std::vector<Part>& parts, Predicate is_wanted
 ) {
-    std::vector<runtime::ShardId> owners;
-    for (const Part& part : parts) {
+    return distinct_owners(parts, [&](const Part& part) {
         const std::optional<runtime::ShardId> owner = part.owner;
-        if (owner && is_wanted(part) && std::ranges::count(owners, *owner) == 0)
-            owners.push_back(*owner);
-    }
-    return owners;
+        return owner && is_wanted(part) ? owner : std::nullopt;
+    });
 }
 
 template <class Part>

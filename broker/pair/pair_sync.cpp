@@ -1,5 +1,6 @@
 #include "broker/pair/pair_sync.hpp"
 
+#include "broker/api/by_owner.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/runtime/on_shard.hpp"
@@ -43,15 +44,12 @@ void PairSync::read_new_image() {
 runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations) {
     read_image();
     runtime::World& world = services_.world;
-    std::vector<runtime::ShardId> owners;
-    for (const kafka::Confirmation& one : confirmations.offsets) {
-        if (owners.size() == world.shard_count()) break;
+    const auto owner = [this](const kafka::Confirmation& one) -> std::optional<runtime::ShardId> {
         const auto topic = topics_.find(one.of.topic_id);
-        if (topic == topics_.end()) continue;
-        const runtime::ShardId owner =
-            owner_of(services_, topic->second.state->name, one.of.partition);
-        if (std::ranges::count(owners, owner) == 0) owners.push_back(owner);
-    }
+        if (topic == topics_.end()) return std::nullopt;
+        return owner_of(services_, topic->second.state->name, one.of.partition);
+    };
+    const std::vector<runtime::ShardId> owners = distinct_owners(confirmations.offsets, owner);
     co_await runtime::on_each_shard(
         world,
         owners,

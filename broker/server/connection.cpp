@@ -288,26 +288,29 @@ Task<bool> Connection::admit(ByteView frame) {
                 static_cast<std::int64_t>(queue_.reply_bytes()) > limits.connection_reply_bytes);
     };
     while (full() && !closed_) (void)co_await drained_.wait_until(Instant::never());
-    // The writes that fill the budget may be waiting for a follower's login or a standby's fetch.
     const bool is_write =
         frame_bytes >= kHeaderPeek && load_be<std::int16_t>(frame.data()) == kProduceApiKey;
-    const bool is_urgent =
-        !is_write && queue_.size() == 0 && frame_bytes <= FrameReader::kMaxSharedBlock;
-    using enum ByteBudget::IfFull;
+    const auto if_full = policy_for(frame_bytes, !is_write && queue_.size() == 0);
     if (closed_) co_return false;
-    if (!claim_.grow_to(frame_bytes, is_urgent ? kExceed : kWait) &&
-        !co_await claim_memory(frame_bytes, Instant::never()))
+    if (!claim_.grow_to(frame_bytes, if_full) &&
+        !co_await claim_memory(frame_bytes, if_full, Instant::never()))
         co_return false;
     claim_.pass_to_request(frame_bytes);
     co_return true;
 }
 
-// Other nodes never wait, because the writes that fill the budget may be waiting for their fetches.
-Task<bool> Connection::claim_memory(std::size_t bytes, Instant deadline) {
+// The writes that fill the budget may be waiting for another node's fetch, for a follower's login
+// or for a standby's fetch, so none of these waits for memory.
+ByteBudget::IfFull Connection::policy_for(std::size_t bytes, bool may_unblock_writes) const {
     using enum ByteBudget::IfFull;
+    if (of_node_ || (may_unblock_writes && bytes <= FrameReader::kMaxSharedBlock)) return kExceed;
     const auto half_of_limit = static_cast<std::size_t>(shared_.budget.limit() / 2);
-    const bool is_large = bytes > std::min(FrameReader::kMaxSharedBlock, half_of_limit);
-    const auto if_full = of_node_ ? kExceed : is_large ? kOverdraw : kWait;
+    return bytes > std::min(FrameReader::kMaxSharedBlock, half_of_limit) ? kOverdraw : kWait;
+}
+
+Task<bool> Connection::claim_memory(
+    std::size_t bytes, ByteBudget::IfFull if_full, Instant deadline
+) {
     while (!closed_) {
         if (claim_.grow_to(bytes, if_full)) co_return true;
         const Instant now = shared_.world.now();
@@ -346,7 +349,7 @@ Task<bool> Connection::read_more() {
             // The block of the last request is not worth a wait.
             frames_.release_if_empty();
             space = frames_.space();
-        } else if (!co_await claim_memory(block, read_deadline())) {
+        } else if (!co_await claim_memory(block, policy_for(block, false), read_deadline())) {
             if (closed_) co_return false;
             ++shared_.figures.stalled;
             co_return refuse(

@@ -105,8 +105,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<bool> serve_whole_frames();
     [[nodiscard]] runtime::Task<bool> read_more();
     [[nodiscard]] runtime::Task<bool> admit(ByteView frame);
+    [[nodiscard]] ByteBudget::IfFull policy_for(std::size_t bytes, bool may_unblock_writes) const;
     // False: the connection was closed, or the deadline passed.
-    [[nodiscard]] runtime::Task<bool> claim_memory(std::size_t bytes, Instant deadline);
+    [[nodiscard]] runtime::Task<bool> claim_memory(
+        std::size_t bytes, ByteBudget::IfFull if_full, Instant deadline
+    );
     [[nodiscard]] runtime::Task<void> return_overdraft();
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
     [[nodiscard]] runtime::Task<bool> admit_peer(std::string client_id);
