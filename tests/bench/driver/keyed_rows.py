@@ -2,13 +2,12 @@
 
 import concurrent.futures
 import contextlib
-import itertools
 import math
 import os
 import pathlib
 import time
 
-from driver import kafka, memory, stolen
+from driver import kafka, memory, stolen, warm_up
 from driver.daemons import PARTITIONS
 from driver.figures import json_line
 from driver.leaders import records_in, wait_led
@@ -22,6 +21,7 @@ ONE_WRITER = {"partitions": 1, "rate": 100}
 LARGE_BATCH_BYTES = 256 << 10
 COLD_READERS = 32
 CHECKPOINT_SECONDS = 20
+WARM_UP_ROUND_SECONDS = 15
 JAVA_WARM_UPS = 4  # the Java client's warm-up is this many times as long
 
 
@@ -134,16 +134,26 @@ def _renice_compilers(system, nice):
                     os.setpriority(os.PRIO_PROCESS, int(thread.name), nice)
 
 
+def _cost_of_warm_up_round(system, seconds):
+    """Sends small requests and then large ones, and returns the brokers' CPU seconds for a million records."""
+    _renice_compilers(system, -10)
+    tree = system.tree()
+    before = tree.cpu_seconds()
+    try:
+        sent = sum(system.run("keyed", **_sized(load, system), seconds=seconds / 2)["sent"] for load in (STEADY, FLAT_OUT))
+    except Failed as reason:  # a cold JVM may lose its leaderships under this load
+        print(f"Warming up Apache Kafka: {reason}", flush=True)
+        return math.inf
+    cost = (tree.cpu_seconds() - before) * 1e6 / sent
+    print(f"Warming up Apache Kafka: {cost:.0f} CPU seconds for a million records", flush=True)
+    return cost
+
+
 def warm_up_kafka(system):
-    """Alternates small and large requests. The JIT compilers get priority meanwhile, or three JVMs on few cores starve them."""
+    """The JIT compilers get priority meanwhile, or three JVMs on few cores starve them."""
     system.topic(_sized(STEADY, system)["partitions"])
-    end, loads = time.monotonic() + system.options.kafka_warm_up, itertools.cycle((FLAT_OUT, STEADY))
-    while (left := end - time.monotonic()) > 0:
-        _renice_compilers(system, -10)
-        try:
-            found = system.run("keyed", **_sized(next(loads), system), seconds=min(max(left, 1), 15))
-            print(f"Warming up Apache Kafka: {found['mb_per_s']:.1f} MB/s, p50 {found['p50_ms']:.0f} ms", flush=True)
-        except Failed as reason:  # a cold JVM may lose its leaderships under this load
-            print(f"Warming up Apache Kafka: {reason}", flush=True)
+    least = max(system.options.kafka_warm_up, 1)
+    seconds = min(least, WARM_UP_ROUND_SECONDS)
+    warm_up.until_steady(lambda: _cost_of_warm_up_round(system, seconds), math.ceil(least / seconds))
     _renice_compilers(system, os.getpriority(os.PRIO_PROCESS, 0))
     system.wait_in_sync()

@@ -18,7 +18,7 @@ def until_steady(cost_of_round: Callable[[], float], fewest: int = 0) -> list[fl
     """Repeats a round until its CPU cost has stopped falling, and returns the cost of each round."""
     costs = []
     while len(costs) < fewest or not is_steady(costs):
-        if len(costs) == MOST_ROUNDS:
-            raise Failed(f"the CPU cost still falls after {MOST_ROUNDS} rounds of warm-up; use larger rounds")
+        if len(costs) >= max(MOST_ROUNDS, fewest):
+            raise Failed(f"the CPU cost still falls after {len(costs)} rounds of warm-up; use larger rounds")
         costs.append(cost_of_round())
     return costs
