@@ -182,7 +182,7 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
     assert code != 0 and "its replacement arrived first" in output, output
 
 
-@pytest.mark.parametrize("fate", ["rebuilt", *(pytest.param(fate, marks=pytest.mark.long) for fate in ("retired", "trimmed"))])
+@pytest.mark.parametrize("fate", ["rebuilt", *(pytest.param(fate, marks=pytest.mark.long) for fate in ("lost", "retired", "trimmed"))])
 def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(workspace, fate):
     regions = Regions(workspace)
     first = regions.write("seoul", *REGIONS)
@@ -204,6 +204,8 @@ def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(work
         for region in REGIONS:
             regions.must("link", "renew", f"seoul->{region}", "--yes")
         regions.write("seoul", *REGIONS)
+    elif fate == "lost":
+        regions.daemons["seoul"].kill()
     elif fate == "retired":
         topology = json.loads(workspace.path("topology.yaml").read_text())
         topology["links"] = [link for link in topology["links"] if link["from"] != "seoul"]
@@ -215,7 +217,7 @@ def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(work
     assert missed in regions.status()
     code, output = workspace.sealane("drill", "run", "--link=korea->japan", f"--topology={regions.topology}")
     assert code != 0 and missed in output, output
-    if fate != "trimmed":
+    if fate in ("rebuilt", "retired"):
         def origins():
             return regions.must("topic", "origins", "trips", "--cluster=japan")
 

@@ -8,6 +8,7 @@
 #include "common/link/sibling_places.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/site_progress.hpp"
+#include "topology/model/remote_sites.hpp"
 
 #include <algorithm>
 
@@ -42,7 +43,10 @@ class SiblingSupply {
         kafka::RootGap gap{there.next, root.next};
         if (feed != nullptr && (has_begun || feed->begin.empty() || feed->begin == "earliest")) {
             const auto start = co_await first_at_site(*feed, root);
-            gap.end = std::min(gap.end, start.value_or(has_begun ? there.next : root.next));
+            // A remote site may be out of reach while it works. Any other may be lost.
+            const bool may_deliver =
+                has_begun && is_remote_site(pool_.topology(), feed->from.value);
+            gap.end = std::min(gap.end, start.value_or(may_deliver ? there.next : root.next));
         }
         if (gap.from < gap.end) there.gaps.push_back(gap);
         co_return there;
