@@ -33,14 +33,14 @@ def _compare(brokers, *workloads):
 
 SECTIONS = {
     "keyed": Section(
-        "Keyed records on disks of 3,000 IOPS, three replicas, TLS, default durability", ["keyed"],
+        "Keyed records, three replicas, TLS, 3,000 IOPS", ["keyed"],
         {"seconds": (40, 2), "kafka-warm-up": (240, 1), "shrink": (1, 20)}, 1200),
     "pairs": Section(
         "Synchronous replication between two sites", ["pair", "--round-trips", *map(str, ROUND_TRIPS_MS)],
         {"mb": (300, 60), "seconds": (1, 0.5)}, 1500),
     "mirror": Section(
         "Replication between clusters, beside MirrorMaker 2", _compare(1, CATCH_UP, CATCH_UP_TLS),
-        {"mirror_mb": (1000, 150), "mb": (100, 20)}, 500),
+        {"mirror_mb": (1000, 150), "mb": (100, 20)}, 750),
     "one-broker": Section(
         "One broker", _compare(1, PRODUCE, PRODUCE_SYNCED, CONSUME, CONSUME_SMALL, START),
         {"mb": (500, 20), "seconds": (3, 1)}, 600),
@@ -48,7 +48,7 @@ SECTIONS = {
         "Three brokers, three replicas",
         _compare(3, *(name + REPLICATED for name in (PRODUCE, PRODUCE_DEFAULTS, PRODUCE_JAVA, CONSUME_SMALL, LATENCY, TRANSACTIONS)),
                  LEADER_KILLED),
-        {"mb": (300, 20), "seconds": (3, 1)}, 850),
+        {"mb": (300, 20), "seconds": (3, 1)}, 1100),
     "backup": Section("Backup to MinIO, encrypted", ["backup", "--only", "speed"], {"mb": (300, 50)}, 175),
     "tools": Section("Commands", ["tools"], {"records": (5_000_000, 100_000), "clusters": (400, 20)}, 60),
     # One round of Apache Kafka would take about as long as the longest section.
