@@ -6,19 +6,23 @@
 #include "common/runtime/shard_id.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 #include <ranges>
 #include <vector>
 
 namespace sealane::broker {
 
-// Each shard that `owner_of` returns for one of the items, once.
+// Each shard that `owner_of` returns for one of the items, once. The search ends at `most` shards.
 template <class Item, class OwnerOf>
 [[nodiscard]] std::vector<runtime::ShardId> distinct_owners(
-    const std::vector<Item>& items, OwnerOf owner_of
+    const std::vector<Item>& items,
+    OwnerOf owner_of,
+    std::size_t most = std::numeric_limits<std::size_t>::max()
 ) {
     std::vector<runtime::ShardId> owners;
     for (const Item& item : items) {
+        if (owners.size() == most) break;
         const std::optional<runtime::ShardId> owner = owner_of(item);
         if (owner && std::ranges::count(owners, *owner) == 0) owners.push_back(*owner);
     }

@@ -49,7 +49,8 @@ runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations)
         if (topic == topics_.end()) return std::nullopt;
         return owner_of(services_, topic->second.state->name, one.of.partition);
     };
-    const std::vector<runtime::ShardId> owners = distinct_owners(confirmations.offsets, owner);
+    const std::vector<runtime::ShardId> owners =
+        distinct_owners(confirmations.offsets, owner, world.shard_count());
     co_await runtime::on_each_shard(
         world,
         owners,
