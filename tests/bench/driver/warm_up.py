@@ -1,5 +1,6 @@
 """Warms a JVM up. Until it has compiled the code of a workload, it needs several times as much CPU time for it."""
 
+import math
 from collections.abc import Callable
 
 from harness.failures import Failed
@@ -11,6 +12,8 @@ MOST_ROUNDS = 40
 
 
 def is_steady(costs: list[float]) -> bool:
+    """A failed round has an infinite cost, and is no evidence that the cost has stopped falling."""
+    costs = [cost for cost in costs if math.isfinite(cost)]
     return len(costs) > WINDOW and min(costs[-WINDOW:]) >= (1 - TOLERANCE) * min(costs[:-WINDOW])
 
 
