@@ -12,7 +12,7 @@
 #include "common/base/version.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
-#include "common/runtime_asio/cgroup_limits.hpp"
+#include "common/runtime_asio/allocator.hpp"
 #include "common/runtime_asio/stall_watchdog.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/runtime_asio/thread_shards.hpp"
@@ -30,7 +30,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
-#include <malloc.h>
 #include <poll.h>
 #include <span>
 #include <sys/stat.h>
@@ -68,8 +67,6 @@ using runtime::Task;
 constexpr int kStopped = 0;
 constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
-// Blocks of large requests come and go: give them back to the system rarely.
-constexpr int kKeepBytes = 256 * 1024 * 1024;
 // After the session of a silent broker has ended, others lead within this time.
 constexpr Duration kFailoverTime = 3s;
 
@@ -371,15 +368,6 @@ runtime::ShardId shard_count_of(const sealane::broker::BrokerConfig& config) {
     return cpus > 2 ? cpus : 1;
 }
 
-// The allocator keeps kKeepBytes for later requests, but at most a sixteenth of a memory limit.
-// Its threshold applies to the arena of each shard's thread.
-void keep_freed_memory(runtime::ShardId shards) {
-    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16;
-    const std::uint64_t kept = share != 0 && share < kKeepBytes ? share : kKeepBytes;
-    mallopt(M_MMAP_THRESHOLD, kKeepBytes);
-    mallopt(M_TRIM_THRESHOLD, static_cast<int>(kept / shards));
-}
-
 asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols) {
     using asio_runtime::TlsVersion;
     const bool has_12 = std::ranges::find(protocols, "TLSv1.2") != protocols.end();
@@ -443,7 +431,7 @@ int main(int argc, char** argv) {
     );
     if (!made) return complain(made.error(), kFailed);
     asio_runtime::AsioWorld& world = **made;
-    keep_freed_memory(world.shard_count());
+    asio_runtime::keep_freed_memory(world);
     return world.run([&world, &config, &file, &watchdog_sink](asio_runtime::StopSignal& stop) {
         if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
         return serve(world, *config, file, watchdog_sink, stop);

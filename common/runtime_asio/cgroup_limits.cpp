@@ -51,7 +51,12 @@ std::uint64_t cgroup_memory_limit(const std::string& root) {
     return lowest_cgroup_limit(
         root,
         "memory",
-        [](const std::string& at) { return number_in_cgroup_file(at + "/memory.max"); },
+        [](const std::string& at) {
+            return std::min(
+                number_in_cgroup_file(at + "/memory.max"),
+                number_in_cgroup_file(at + "/memory.high")
+            );
+        },
         [](const std::string& at) { return number_in_cgroup_file(at + "/memory.limit_in_bytes"); }
     );
 }

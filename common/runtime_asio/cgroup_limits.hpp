@@ -8,7 +8,7 @@
 
 namespace sealane::asio_runtime {
 
-// In bytes.
+// In bytes. memory.high counts too, because the kernel throttles a process that exceeds it.
 [[nodiscard]] std::uint64_t cgroup_memory_limit(const std::string& root = "");
 // The CPU quota in processors, rounded up.
 [[nodiscard]] std::uint64_t cgroup_cpu_limit(const std::string& root = "");

@@ -44,23 +44,26 @@ int flags_of(runtime::OpenMode mode) {
     return O_RDONLY;
 }
 
-// How far a read came and why it stopped there.
 struct ReadState {
     std::size_t got = 0;
-    bool at_end = false;
     int error_number = 0;
 };
 
-// Reads until `into` is full, the file ends or an error (EAGAIN with RWF_NOWAIT: not cached).
-void read_on(int fd, std::uint64_t at, MutableByteView into, int flags, ReadState& state) {
+enum class ReadFrom : std::uint8_t { kPageCache, kDisk };
+
+// Reads until `into` is full, or a call returns 0 or fails. EAGAIN means that the page cache lacks
+// the next byte. Only the shortcut needs preadv2(2), which a sandbox may deny.
+void read_on(int fd, std::uint64_t at, MutableByteView into, ReadFrom from, ReadState& state) {
+    state.error_number = 0;
     while (state.got < into.size()) {
-        iovec part{into.data() + state.got, into.size() - state.got};
-        const ssize_t count = ::preadv2(fd, &part, 1, static_cast<off_t>(at + state.got), flags);
+        const iovec part{into.data() + state.got, into.size() - state.got};
+        const auto offset = static_cast<off_t>(at + state.got);
+        const ssize_t count = from == ReadFrom::kPageCache
+                                  ? ::preadv2(fd, &part, 1, offset, RWF_NOWAIT)
+                                  : ::pread(fd, part.iov_base, part.iov_len, offset);
+        if (count == 0) return;
         if (count > 0) {
             state.got += static_cast<std::size_t>(count);
-        } else if (count == 0) {
-            state.at_end = true;
-            return;
         } else if (last_errno() != EINTR) {
             state.error_number = last_errno();
             return;
@@ -133,16 +136,18 @@ Task<Result<BufferSlice>> LinuxFile::read_at(std::uint64_t at, std::size_t count
     }
     auto buffer = std::make_shared<MutableBuffer>(count);
     ReadState state;
+    bool is_at_end = false;
     if (can_read_inline_) {
-        read_on(file_->fd, at, buffer->view(), RWF_NOWAIT, state);
-        if (state.error_number == EOPNOTSUPP) can_read_inline_ = false;
+        read_on(file_->fd, at, buffer->view(), ReadFrom::kPageCache, state);
+        if (state.error_number != 0 && state.error_number != EAGAIN) can_read_inline_ = false;
+        // On Linux 5.9 and 5.10, RWF_NOWAIT may return 0 before the end: see BUGS in readv(2).
+        if (state.got < count && state.error_number == 0)
+            is_at_end = at + state.got >= size().value_or(UINT64_MAX);
     }
-    const bool cold = state.error_number == EAGAIN || state.error_number == EOPNOTSUPP;
-    if (cold || (state.got < count && !state.at_end && state.error_number == 0)) {
-        state.error_number = 0;
+    if (state.got < count && !is_at_end) {
         ++cold_reads_;
         state = co_await pools_.reads.run([file = file_, at, buffer, state]() mutable {
-            read_on(file->fd, at, buffer->view(), 0, state);
+            read_on(file->fd, at, buffer->view(), ReadFrom::kDisk, state);
             return state;
         });
     }

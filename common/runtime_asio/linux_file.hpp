@@ -63,7 +63,7 @@ class LinuxFile final : public runtime::File,
     std::shared_ptr<OpenFile> file_;
     const FilePools& pools_;
     SyncQueue& syncs_;
-    bool can_read_inline_ = true;  // false: the file system knows no RWF_NOWAIT
+    bool can_read_inline_ = true;  // false: the system has refused RWF_NOWAIT
     std::uint64_t cold_reads_ = 0;
 };
 

@@ -20,13 +20,17 @@ constexpr std::uint64_t kLargeBacklog = 32U << 20U;
 // Appends continue meanwhile, perhaps faster than the disk takes them.
 constexpr std::uint64_t kBacklogsPerSync = 3;
 
+// Whether the kernel, the file system or a sandbox does not offer the call.
+bool is_call_unavailable(int error_number) {
+    return error_number == ENOSYS || error_number == EPERM || error_number == EOPNOTSUPP;
+}
+
 // The call reports a failed write only once, so its error must count as that of the sync.
 int write_back_piece(int fd, std::uint64_t at) {
     constexpr unsigned kFlags =
         SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
     if (::sync_file_range(fd, static_cast<off_t>(at), kWriteBackPiece, kFlags) == 0) return 0;
-    const bool is_unavailable = errno == ENOSYS || errno == EPERM || errno == EOPNOTSUPP;
-    return is_unavailable ? 0 : errno;
+    return is_call_unavailable(errno) ? 0 : errno;
 }
 
 int sync_alone(const OpenFile& file, SyncQueue::Of what) {
@@ -55,9 +59,12 @@ void sync_together(std::vector<SyncQueue::Request>& requests) {
         return;
     first.failure = sync_alone(*first.file, first.what);
     if (first.failure != 0) return;
-    for (SyncQueue::Request& other : std::span(requests).subspan(1))
-        other.failure =
+    for (SyncQueue::Request& other : std::span(requests).subspan(1)) {
+        const int failure =
             ::sync_file_range(other.file->fd, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE) == 0 ? 0 : errno;
+        other.failure =
+            is_call_unavailable(failure) ? sync_alone(*other.file, other.what) : failure;
+    }
 }
 
 }  // namespace

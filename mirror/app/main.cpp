@@ -6,6 +6,7 @@
 #include "common/identity/file_stamp.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
+#include "common/runtime_asio/allocator.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
@@ -22,7 +23,6 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <malloc.h>
 
 DEFINE_string(config, "", "the mirror's YAML file, or a file of MirrorMaker 2");
 DEFINE_bool(check_config, false, "check the file and exit");
@@ -39,8 +39,6 @@ using runtime::Task;
 constexpr int kStopped = 0;
 constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
-// Blocks of large fetches and frames come and go: give them back to the system rarely.
-constexpr int kKeepBytes = 256 * 1024 * 1024;
 
 int complain(const Error& error, int code) {
     std::fprintf(stderr, "sealane-mirror: %s\n", error.to_string().c_str());
@@ -214,14 +212,12 @@ int main(int argc, char** argv) {
         return kStopped;
     }
     std::signal(SIGHUP, SIG_IGN);  // asks for what is done anyway
-    mallopt(M_MMAP_THRESHOLD, kKeepBytes);
     telemetry::SpdlogSink sink(log_options);
     const auto started =
         asio_runtime::start_world(sink, {.shards = static_cast<std::uint32_t>(config->shards)});
     if (!started) return complain(started.error(), kFailed);
     asio_runtime::AsioWorld& world = **started;
-    // The threshold applies to the arena of each shard's thread.
-    mallopt(M_TRIM_THRESHOLD, kKeepBytes / static_cast<int>(world.shard_count()));
+    asio_runtime::keep_freed_memory(world);
     source.use(*text);
     return world.run([&world, &config, &source](asio_runtime::StopSignal& stop) {
         return serve(world, *config, source, stop);

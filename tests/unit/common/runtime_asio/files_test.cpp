@@ -9,6 +9,11 @@
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <thread>
 #include <unistd.h>
 
 namespace sealane::asio_runtime {
@@ -224,6 +229,60 @@ TEST_F(Files, AFileMayDieWhileItIsSynced) {
         }
         co_await group.join();
         EXPECT_EQ((*co_await files().list(directory_)).size(), 20U);
+    });
+}
+
+// Runs `body` in a World whose threads get `error` from that system call. With 0, it returns 0.
+void run_with_failing_call(
+    std::uint32_t call, std::uint32_t error, const std::function<Task<void>(AsioWorld&)>& body
+) {
+    std::thread([&] {
+        std::array<sock_filter, 4> steps{{
+            {BPF_LD | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
+            {BPF_JMP | BPF_JEQ, 0, 1, call},
+            {BPF_RET, 0, 0, SECCOMP_RET_ERRNO | error},
+            {BPF_RET, 0, 0, SECCOMP_RET_ALLOW},
+        }};
+        const sock_fprog filter{steps.size(), steps.data()};
+        ASSERT_EQ(::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L), 0);
+        ASSERT_EQ(::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter), 0);
+        StderrLogSink sink(runtime::LogLevel::kWarning);
+        AsioWorld world(sink, {});
+        (void)world.run([&](StopSignal&) -> Task<int> {
+            co_await body(world);
+            co_return 0;
+        });
+    }).join();
+}
+
+TEST_F(Files, AReadSurvivesAFalseEndOfFileAndADeniedPreadv2) {
+    std::ofstream(path("log")) << "records";
+    for (const int error : {0, EPERM, ENOSYS, EINVAL}) {
+        std::string text;
+        run_with_failing_call(
+            SYS_preadv2,
+            static_cast<std::uint32_t>(error),
+            [&](AsioWorld& world) -> Task<void> {
+                const auto file = *co_await world.files().open(path("log"), OpenMode::kRead);
+                for (const std::uint64_t at : {0U, 4U, 7U}) {
+                    const auto bytes = co_await file->read_at(at, 4);
+                    text += bytes ? bytes->text() : "?";
+                }
+            }
+        );
+        EXPECT_EQ(text, "records") << error;
+    }
+}
+
+TEST_F(Files, GatheredSyncsSurviveADeniedSyncFileRange) {
+    run_with_failing_call(SYS_sync_file_range, EPERM, [&](AsioWorld& world) -> Task<void> {
+        const auto sync = [&world](std::string name) -> Task<void> {
+            const auto file = *co_await world.files().open(name, OpenMode::kCreate);
+            EXPECT_TRUE(co_await file->sync());
+        };
+        const std::vector<std::string> names(20, path("log"));
+        world.files().gather_syncs(true);
+        co_await runtime::for_each_at_once<std::string>(world, names, sync, names.size());
     });
 }
 

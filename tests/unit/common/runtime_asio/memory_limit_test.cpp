@@ -1,7 +1,10 @@
+#include "common/runtime_asio/allocator.hpp"
 #include "common/runtime_asio/cgroup_limits.hpp"
 #include "tests/unit/common/runtime_asio/world_fixture.hpp"
 
 #include <fstream>
+#include <malloc.h>
+#include <map>
 
 namespace sealane::asio_runtime {
 namespace {
@@ -50,6 +53,34 @@ TEST_F(CpuLimit, IsFoundInAContainerWithVersionOne) {
     EXPECT_EQ(cgroup_cpu_limit(directory_), 0U);
     put("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "200000");
     EXPECT_EQ(cgroup_cpu_limit(directory_), 2U);
+}
+
+TEST_F(MemoryLimit, IncludesTheLimitAtWhichTheKernelThrottles) {
+    put("proc/self/cgroup", "0::/broker");
+    put("sys/fs/cgroup/broker/memory.max", "3000");
+    put("sys/fs/cgroup/broker/memory.high", "max");
+    EXPECT_EQ(cgroup_memory_limit(directory_), 3000U);
+    put("sys/fs/cgroup/broker/memory.high", "2000");
+    EXPECT_EQ(cgroup_memory_limit(directory_), 2000U);
+}
+
+TEST(Allocator, GetsTheHighestMmapThresholdThatItAccepts) {
+    using Options = std::map<int, int>;
+    const auto set_with_highest = [](int highest) {
+        Options options;
+        const bool is_set = set_allocator_thresholds(7, [&](int option, int value) {
+            if (option == M_MMAP_THRESHOLD && value > highest) return 0;
+            options[option] = value;
+            return 1;
+        });
+        EXPECT_EQ(is_set, !options.empty());
+        return options;
+    };
+    for (const int highest : {256 << 20, 32 << 20})
+        EXPECT_EQ(
+            set_with_highest(highest), (Options{{M_MMAP_THRESHOLD, highest}, {M_TRIM_THRESHOLD, 7}})
+        );
+    EXPECT_EQ(set_with_highest(0), Options{});
 }
 
 }  // namespace
