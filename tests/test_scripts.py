@@ -9,7 +9,7 @@ from manual.stories import STORIES
 
 smoke, root, serial, online = pytest.mark.smoke, pytest.mark.root, pytest.mark.serial, pytest.mark.online
 # Each of a broker's four shards runs only on its own thread, as under a heavy load.
-FOUR_SHARDS = "env SEALANE_SHARDS=4 SEALANE_HAND_OVER_ALL=1"
+FOUR_SHARDS = "env SEALANE_CPUS=4 SEALANE_HAND_OVER_ALL=1"
 
 # CI runs these. The slowest come first, so that the parallel workers end at about the same time.
 SHORT_FORMS = [

@@ -22,12 +22,12 @@ constexpr std::string_view kJaasOption = "-Djava.security.auth.login.config=";
 // Apache Kafka's image uses this id without CLUSTER_ID, and compose files rely on that.
 constexpr std::string_view kImageClusterId = "5L6g3nShT-eMCtK--X86sw";
 
-// Variables of the JVM and of its logging, and those that read_store_variables() reads.
+// Variables of the JVM, its logging and our runtime, and those that read_store_variables() reads.
 bool is_no_setting(std::string_view name) {
     const bool of_store = name.starts_with("KAFKA_SSL_") &&
                           (name.ends_with("_FILENAME") || name.ends_with("_CREDENTIALS"));
     return of_store || name.ends_with("_OPTS") || name.contains("_LOG4J_") ||
-           name.starts_with("KAFKA_JMX_") || name == "KAFKA_VERSION";
+           name.starts_with("KAFKA_JMX_") || name == "KAFKA_VERSION" || name == "SEALANE_CPUS";
 }
 
 // One underscore stands for a dot, two for an underscore, three for a hyphen.

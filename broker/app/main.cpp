@@ -361,11 +361,12 @@ Task<int> recover_quorum(
 }
 
 // A second shard costs about a fifth more CPU time for each batch, so of two CPUs, one is left to
-// the disk threads and the kernel.
+// the disk threads and the kernel. More than eight shards have not been measured.
 runtime::ShardId shard_count_of(const sealane::broker::BrokerConfig& config) {
     if (config.limits.shards != 0) return config.limits.shards;
+    constexpr runtime::ShardId kMostShardsByDefault = 8;
     const runtime::ShardId cpus = asio_runtime::usable_cpus();
-    return cpus > 2 ? cpus : 1;
+    return cpus > 2 ? std::min(cpus, kMostShardsByDefault) : 1;
 }
 
 asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols) {

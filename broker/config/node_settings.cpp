@@ -190,7 +190,7 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .least = 0,
      .most = 256,
      .meaning = "The event loops that share the partitions and connections. 0: one for each "
-                "processor that the CPU limit allows, up to 32, but one on two processors.",
+                "processor that the CPU limit allows, up to 8, but one on two processors.",
      .place = kAt<&B::limits, &ServerLimits::shards>},
     {.broker = {{{"connections.max.idle.ms"}}},
      .type = Type::kLong,

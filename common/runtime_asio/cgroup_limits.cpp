@@ -1,6 +1,8 @@
 #include "common/runtime_asio/cgroup_limits.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdlib>
 #include <fstream>
 
 namespace sealane::asio_runtime {
@@ -77,6 +79,18 @@ std::uint64_t cgroup_cpu_limit(const std::string& root) {
                 number_in_cgroup_file(at + "/cpu.cfs_period_us")
             );
         }
+    );
+}
+
+Result<std::uint32_t> declared_cpus() {
+    const char* const variable = ::secure_getenv("SEALANE_CPUS");
+    const std::string_view text = variable == nullptr ? "" : variable;
+    std::uint32_t count = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+    if (text.empty() || (error == std::errc() && *end == '\0')) return count;
+    return fail(
+        ErrorCode::kBadConfig,
+        "SEALANE_CPUS is '" + std::string(text) + "'; set a whole number of CPUs, or unset it"
     );
 }
 

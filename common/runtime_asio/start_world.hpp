@@ -3,6 +3,7 @@
 // start here, so the limit cannot affect a program that runs.
 
 #include "common/runtime_asio/asio_world.hpp"
+#include "common/runtime_asio/cgroup_limits.hpp"
 
 #include <memory>
 #include <string>
@@ -14,6 +15,7 @@ namespace sealane::asio_runtime {
 [[nodiscard]] inline Result<std::unique_ptr<AsioWorld>> start_world(
     runtime::LogSink& sink, AsioWorldOptions options = {}
 ) {
+    SEALANE_CHECK(declared_cpus());
     for (bool fewest = false;; fewest = true) {
         try {
             return std::make_unique<AsioWorld>(sink, options);

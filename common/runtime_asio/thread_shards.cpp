@@ -24,6 +24,8 @@ constexpr Duration kTimeSlice = std::chrono::microseconds(250);
 }  // namespace
 
 runtime::ShardId usable_cpus() {
+    if (const std::uint32_t declared = declared_cpus().value_or(0); declared != 0)
+        return std::min<std::uint32_t>(declared, kMostByDefault);
     cpu_set_t allowed;
     // It fails where the kernel counts more processors than the set holds.
     const bool known = ::sched_getaffinity(0, sizeof allowed, &allowed) == 0;

@@ -17,7 +17,7 @@
 
 namespace sealane::asio_runtime {
 
-// The CPUs that the affinity and the quota of this process allow, up to 32.
+// The declared CPUs, or else those that the affinity and the quota allow, up to 32.
 [[nodiscard]] runtime::ShardId usable_cpus();
 
 // kOwnThread is for tests and measurements: it makes a light load as parallel as a heavy one.

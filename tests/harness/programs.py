@@ -9,6 +9,10 @@ import tempfile
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BIN_HELP = "folder of the programs; default: $SEALANE_PROGRAMS, or else they are built first"
 
+# Brokers and mirrors under test run several shards on any machine, as they do for users. Benchmarks measure the real machine.
+if not pathlib.Path(sys.argv[0]).resolve().is_relative_to(ROOT / "tests/bench"):
+    os.environ.setdefault("SEALANE_CPUS", "3")
+
 
 def prebuilt(given=None):
     """Returns the folder that the caller chose, or None if the programs must be built."""

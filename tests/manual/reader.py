@@ -109,7 +109,7 @@ class Reader(PageReader):
         for directory in (stage.work, work):
             directory.chmod(0o755)  # the demo's processes run as users of their own
         self.hosts = Hosts(work)
-        shards = ("SEALANE_SHARDS", "SEALANE_HAND_OVER_ALL")
+        shards = ("SEALANE_CPUS", "SEALANE_HAND_OVER_ALL")
         self.environment = {name: value for name, value in os.environ.items() if name in shards or not name.startswith("SEALANE_")} | {
             "PATH": f"{self.hosts.programs}:{stage.binaries}:{os.environ['PATH']}",
             "HOME": str(work), "SEALANE_DEMO_HOME": str(work / "demo"), "NO_COLOR": "1", "TERM": "dumb",

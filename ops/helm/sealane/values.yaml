@@ -87,6 +87,7 @@ brokers:
   storage: {size: 100Gi, className: ""}
   # More volumes for each broker, such as [{name: disk2, size: 1Ti, className: ""}]. Each adds /var/lib/sealane/disks/NAME to log.dirs.
   disks: []
+  # A broker runs a shard for each requested CPU, up to eight, but one for two CPUs. sealane.shards in `config` overrides that.
   resources:
     requests: {cpu: "1", memory: 2Gi}
     limits: {memory: 2Gi}

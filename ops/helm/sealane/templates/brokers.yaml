@@ -93,6 +93,7 @@ spec:
             {{- if eq .Values.rack.source "podLabel" }}
             - {name: ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.rack.label }}']"}}}
             {{- end }}
+            - {name: SEALANE_CPUS, valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: "1"}}}
             - {name: AUTO_BALANCE, value: {{ quote .Values.autoBalance }}}
             - {name: EXTERNAL_PORT_BASE, value: {{ ternary (sub .Values.external.firstNodePort .Values.firstNodeId) .Values.external.port $nodePorts | quote }}}
             - {name: EXTERNAL_PORT_STEP, value: {{ ternary 1 0 $nodePorts | quote }}}
