@@ -1,7 +1,7 @@
 # Deciders: access control, principals. They see no key and no certificate.
 sealane_core_library(sealane_identity_core
-    SOURCES acl.cpp acl_table.cpp ip_address.cpp kerberos_rules.cpp name_patterns.cpp principal_rules.cpp
-    DEPS sealane_base)
+    SOURCES acl.cpp acl_table.cpp ip_address.cpp java_pattern.cpp kerberos_rules.cpp name_patterns.cpp principal_rules.cpp
+    DEPS sealane_base PkgConfig::RE2)
 sealane_library(sealane_identity
     SOURCES certificate_facts.cpp file_stamp.cpp identity_files.cpp issue.cpp jks.cpp key_store.cpp
             openssl_owner.cpp sha256.cpp certificate_chain.cpp

@@ -16,10 +16,9 @@ constexpr std::size_t kLongestKerberosRule = 1024;
 struct KerberosRule {
     std::size_t components = 0;  // 0: DEFAULT
     std::string format;
-    std::optional<std::regex> match;
-    std::optional<std::regex> from;
-    std::string to;
-    bool replaces_all = false;
+    std::optional<RulePattern> match;
+    std::optional<RulePattern> substitution;
+    RulePattern::Extent extent = RulePattern::Extent::kFirstMatch;
     LetterCase letters = LetterCase::kKeep;
 };
 
@@ -73,13 +72,13 @@ Result<KerberosRule> parse_kerberos_rule(std::string_view text) {
     );
     if (take_rule_prefix(text, "(")) {
         SEALANE_TRY(const auto pattern, take_rule_part(text, ")"));
-        SEALANE_TRY(rule.match, compile_name_pattern(pattern));
+        SEALANE_TRY(rule.match, RulePattern::compile(pattern, ""));
     }
     if (take_rule_prefix(text, "s/")) {
         SEALANE_TRY(const auto pattern, take_rule_part(text, "/"));
-        SEALANE_TRY(rule.from, compile_name_pattern(pattern));
-        SEALANE_TRY(rule.to, take_rule_part(text, "/"));
-        rule.replaces_all = take_rule_prefix(text, "g");
+        SEALANE_TRY(const auto replacement, take_rule_part(text, "/"));
+        SEALANE_TRY(rule.substitution, RulePattern::compile(pattern, replacement));
+        if (take_rule_prefix(text, "g")) rule.extent = RulePattern::Extent::kEveryMatch;
     }
     take_rule_prefix(text, "/");
     rule.letters = take_letter_case(text);
@@ -87,17 +86,21 @@ Result<KerberosRule> parse_kerberos_rule(std::string_view text) {
     return rule;
 }
 
-std::optional<std::string> apply_kerberos_rule(
+Result<std::optional<std::string>> apply_kerberos_rule(
     const KerberosRule& rule, const std::vector<std::string_view>& parts, std::string_view realm
 ) {
     if (rule.components == 0 && parts[0] == realm) return std::string(parts[1]);
     if (rule.components + 1 != parts.size()) return std::nullopt;
     std::string name = format_principal(rule.format, parts).value();
     if (name.size() > kLongestMappedName) return "";
-    if (rule.match && !std::regex_match(name, *rule.match)) return std::nullopt;
-    const auto extent = rule.replaces_all ? std::regex_constants::format_default
-                                          : std::regex_constants::format_first_only;
-    if (rule.from) name = std::regex_replace(name, *rule.from, rule.to, extent);
+    if (rule.match) {
+        SEALANE_TRY(const auto matched, rule.match->replace(name, RulePattern::Extent::kWholeName));
+        if (!matched) return std::nullopt;
+    }
+    if (rule.substitution) {
+        SEALANE_TRY(const auto replaced, rule.substitution->replace(name, rule.extent));
+        if (replaced) name = *replaced;
+    }
     return in_letter_case(std::move(name), rule.letters);
 }
 
@@ -145,7 +148,9 @@ Result<std::string> KerberosRules::name(std::string_view principal, std::string_
     const std::vector<std::string_view> parts = parts_of_principal(principal);
     if (parts.empty()) return refused("it is not NAME@REALM or NAME/HOST@REALM");
     for (const KerberosRule& rule : rules_->all) {
-        auto name = apply_kerberos_rule(rule, parts, local_realm);
+        auto applied = apply_kerberos_rule(rule, parts, local_realm);
+        if (!applied) return refused(applied.error().detail());
+        std::optional<std::string>& name = *applied;
         if (!name) continue;
         if (name->empty() || name->find_first_of("/@") != std::string::npos)
             return refused("its rule gives a name that is empty, too long, or contains / or @");

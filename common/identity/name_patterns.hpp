@@ -4,17 +4,37 @@
 #include "common/base/result.hpp"
 
 #include <cstdint>
-#include <regex>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace sealane::identity {
 
-// Matching takes a stack frame for each character.
 inline constexpr std::size_t kLongestMappedName = 2048;
 
-// An ECMAScript regular expression that matches in polynomial time. kBadConfig gives the reason.
-[[nodiscard]] Result<std::regex> compile_name_pattern(std::string_view pattern);
+// A Java regular expression and its replacement. Clients choose their names, so no pattern takes
+// exponential time.
+class RulePattern {
+ public:
+    enum class Extent : std::uint8_t { kWholeName, kFirstMatch, kEveryMatch };
+
+    // kBadConfig gives the reason.
+    [[nodiscard]] static Result<RulePattern> compile(
+        std::string_view pattern, std::string_view replacement
+    );
+    // Returns no name if nothing matches. kPermissionDenied: Java might match this name
+    // differently, so the caller must not continue with the next rule.
+    [[nodiscard]] Result<std::optional<std::string>> replace(const std::string& name, Extent extent)
+        const;
+
+ private:
+    struct Compiled;
+    explicit RulePattern(std::shared_ptr<const Compiled> compiled)
+        : compiled_(std::move(compiled)) {}
+
+    std::shared_ptr<const Compiled> compiled_;
+};
 
 enum class LetterCase : std::uint8_t { kKeep, kLower, kUpper };
 

@@ -10,8 +10,7 @@ namespace sealane::identity {
 namespace {
 
 struct Rule {
-    std::optional<std::regex> pattern;  // none: DEFAULT
-    std::string replacement;
+    std::optional<RulePattern> pattern;  // none: DEFAULT
     LetterCase letters = LetterCase::kKeep;
 };
 
@@ -55,9 +54,9 @@ Result<Rule> parse_rule(std::string_view& text) {
     const auto pattern = take_part(text);
     const auto replacement = pattern ? take_part(text) : std::nullopt;
     if (!replacement) return bad(whole, "a rule is RULE:pattern/replacement/ with both slashes");
-    auto compiled = compile_name_pattern(*pattern);
+    auto compiled = RulePattern::compile(*pattern, *replacement);
     if (!compiled) return bad(whole, compiled.error().detail());
-    return Rule{*std::move(compiled), *replacement, take_letter_case(text)};
+    return Rule{*std::move(compiled), take_letter_case(text)};
 }
 
 void skip_spaces(std::string_view& text) {
@@ -110,9 +109,10 @@ Result<std::string> PrincipalRules::name(std::string_view subject) const {
     const std::string whole(subject);
     for (const Rule& rule : rules_->all) {
         if (!rule.pattern) return whole;
-        std::smatch match;
-        if (!std::regex_match(whole, match, *rule.pattern)) continue;
-        std::string name = in_letter_case(match.format(rule.replacement), rule.letters);
+        const auto replaced = rule.pattern->replace(whole, RulePattern::Extent::kWholeName);
+        if (!replaced) return refused(replaced.error().detail());
+        if (!*replaced) continue;
+        std::string name = in_letter_case(**replaced, rule.letters);
         if (name.empty()) return refused("its mapping rule makes an empty name");
         return name;
     }

@@ -5,7 +5,7 @@
 //   RULE:pattern/replacement/[LU]    where the whole subject matches the pattern: the replacement
 //                                    with $1 to $9, made lower or upper case
 // The first rule that fits wins; a subject that none fits is refused. A slash inside a pattern is
-// written \/. Patterns are ECMAScript regular expressions of at most 256 characters.
+// written \/. Patterns are Java regular expressions of at most 256 characters.
 
 #include "common/base/result.hpp"
 

@@ -2,11 +2,11 @@
 
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/identity/java_pattern.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/mirrormaker/name_patterns.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 namespace sealane::mirror::mirrormaker {
 namespace {
@@ -14,103 +14,27 @@ namespace {
 constexpr std::size_t kMostListBytes = std::size_t{1} << 20U;
 constexpr std::size_t kMostGlobsOfAList = 20'000;
 
-// Finds what Java and RE2 would not read alike. RE2 reports plain syntax errors itself.
-class JavaDialect {
- public:
-    explicit JavaDialect(std::string_view expression) : rest_(expression) {}
-
-    Status check() {
-        while (!rest_.empty()) {
-            const char c = rest_.front();
-            rest_.remove_prefix(1);
-            if (c == '\\') {
-                SEALANE_CHECK(escape());
-            } else {
-                SEALANE_CHECK(in_class_ ? inside_class(c) : outside_class(c));
-            }
-        }
-        return {};
-    }
-
- private:
-    static std::unexpected<Error> differs(std::string_view construct, std::string_view fix = {}) {
+Result<std::string> re2_of_joined_list(std::string_view joined) {
+    auto pattern = identity::translate_java_pattern(joined);
+    if (!pattern && pattern.error().code() == ErrorCode::kOutOfBounds)
         return fail(
             ErrorCode::kUnsupported,
-            concat(
-                "the mirror's regular expressions (RE2) lack ",
-                construct,
-                fix.empty() ? "" : "; ",
-                fix
-            )
+            "MirrorMaker splits the list at every comma, so a count must be one number such as {3}"
         );
-    }
-
-    Status escape() {
-        if (rest_.empty()) return {};
-        const char c = rest_.front();
-        rest_.remove_prefix(1);
-        if (c == 'Q' && !in_class_) {
-            const auto end = rest_.find("\\E");
-            rest_.remove_prefix(end == std::string_view::npos ? rest_.size() : end + 2);
-            return {};
-        }
-        const bool is_letter_or_digit = std::isalnum(static_cast<unsigned char>(c)) != 0;
-        if (!is_letter_or_digit || std::string_view("dDwWsSbBAztnrf").contains(c)) return {};
-        return differs(concat("Java's \\", std::string(1, c)));
-    }
-
-    Status inside_class(char c) {
-        if (c == '[') return differs("Java's nested character classes");
-        if (c == '&' && rest_.starts_with('&')) return differs("the intersection of classes (&&)");
-        in_class_ = c != ']';
-        return {};
-    }
-
-    Status outside_class(char c) {
-        if (c == '[') {
-            in_class_ = true;
-            if (rest_.starts_with('^')) rest_.remove_prefix(1);
-            if (rest_.starts_with(']')) rest_.remove_prefix(1);
-        }
-        if (c == '(' && rest_.starts_with('?')) return group();
-        if (c == '{') SEALANE_CHECK(count());
-        if (std::string_view("*+?{").contains(c) && rest_.starts_with('+'))
-            return differs("possessive quantifiers");
-        return {};
-    }
-
-    // After "(". Only the flag i is common enough to be worth comparing.
-    Status group() {
-        for (const std::string_view same : {"?:", "?i)", "?i:", "?-i)", "?-i:"}) {
-            if (!rest_.starts_with(same)) continue;
-            rest_.remove_prefix(same.size());
-            return {};
-        }
-        for (const std::string_view look : {"?!", "?=", "?<!", "?<="})
-            if (rest_.starts_with(look))
-                return differs(
-                    "lookahead and lookbehind", "list unwanted names in the exclude key"
-                );
-        return differs(concat("Java's group (", rest_.substr(0, 2)));
-    }
-
-    // After "{". RE2 takes a malformed count as literal text, where Java fails.
-    Status count() {
-        const auto end = rest_.find_first_not_of("0123456789");
-        const bool is_number = end != 0 && end != std::string_view::npos && rest_[end] == '}';
-        if (!is_number || (end > 1 && rest_.front() == '0'))
-            return fail(
-                ErrorCode::kUnsupported,
-                "MirrorMaker splits the list at every comma, so a count must be one number such as "
-                "{3}"
-            );
-        rest_.remove_prefix(end + 1);
-        return {};
-    }
-
-    std::string_view rest_;
-    bool in_class_ = false;
-};
+    if (!pattern) return fail(pattern.error());
+    if (pattern->has_lookahead)
+        return fail(
+            ErrorCode::kUnsupported,
+            "the mirror's regular expressions (RE2) lack lookahead; list unwanted names in the "
+            "exclude key"
+        );
+    if (pattern->has_posix_class)
+        return fail(
+            ErrorCode::kUnsupported,
+            "Java reads [[:name:]] as nested character classes; list the characters instead"
+        );
+    return std::move(pattern->text);
+}
 
 }  // namespace
 
@@ -135,8 +59,8 @@ Result<std::vector<std::string>> patterns_of_java_list(std::string_view list) {
         if (globs_suffice) globs.insert(globs.end(), some->begin(), some->end());
     }
     if (globs_suffice) return globs;
-    SEALANE_CHECK(JavaDialect(joined).check());
-    std::string pattern = concat(kRegexPrefix, joined);
+    SEALANE_TRY(const std::string translated, re2_of_joined_list(joined));
+    std::string pattern = concat(kRegexPrefix, translated);
     if (const Status valid = check_pattern(pattern); !valid)
         return fail(
             valid.error().code(),

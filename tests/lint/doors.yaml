@@ -28,7 +28,7 @@ folders:
   common/placement: {core: true, allow: [common/base]}
   common/runtime: {allow: [common/base], external: [boost]}
   common/runtime_asio: {allow: [common/base, common/runtime, common/identity], external: [boost, curl, kerberos, openssl, posix]}
-  common/identity: {allow: [common/base, common/runtime], external: [boost, openssl, posix]}  # Boost.JSON for tokens
+  common/identity: {allow: [common/base, common/runtime], external: [boost, openssl, posix, re2]}  # Boost.JSON for tokens
   common/config: {allow: [common/base, common/runtime], external: [yaml]}
   common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
@@ -74,7 +74,7 @@ folders:
   mirror/target: {allow: [common/schemas, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
   # A backup link has one side: it reads a cluster and writes a store of the same domain.
   mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source, mirror/transport]}
-  mirror/mirrormaker: {allow: [common/base, common/config, common/login, mirror/config, mirror/link]}
+  mirror/mirrormaker: {allow: [common/base, common/config, common/identity, common/login, mirror/config, mirror/link]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}
   mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/failover, common/link, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}

@@ -102,5 +102,69 @@ TEST(KerberosRules, NameTheRuleThatIsWrong) {
     }
 }
 
+// The expected names are those of Java's String.replaceAll.
+TEST(KerberosRules, ReplaceAsJavaDoes) {
+    for (const auto& [substitution, user, name] : std::vector<std::array<std::string, 3>>{
+             {R"(\Q.a+\E/-)", "b.a+xaa", "b-xaa"},
+             {R"([\Qa-c\E]/_)", "ab-c", "_b__"},
+             {R"(\Q.x/)", "a.xbx", "abx"},
+             {R"(\Aa|c\z/_)", "aacc", "_ac_"},
+             {R"(\p{Lu}/_)", "aÉp", "a_p"},
+             {R"(\u00e9|\x41/_)", "éAb", "__b"},
+             {"(?i)SVC-/", "svc-pay", "pay"},
+             {"^.{2}/_", "éèa", "_a"},
+             {"x*/-", "éxb", "-é--b-"},
+             {"a|ab/_", "abc", "_bc"},
+             {"(a)|(b)/$2$10", "ab", "a0b0"},
+             {"[]a]/_", "a]b", "__b"},
+             {R"(^(.+)/CORP\\$1)", "bob", R"(CORP\bob)"},
+             {R"(a(?!\Q.\E)/_)", "a.aba", "a._b_"},
+         }) {
+        const auto rules = KerberosRules::parse("RULE:[1:$1]s/" + substitution + "/g");
+        ASSERT_TRUE(rules) << rules.error().to_string();
+        EXPECT_EQ(rules->name(user + "@CORP", "CORP").value_or(""), name) << substitution;
+    }
+}
+
+TEST(PrincipalRules, QuotedTextMatchesLiterally) {
+    const char* const rules = R"(RULE:^CN=(.*?),O=\QA.B\E$/$1/L,DEFAULT)";
+    EXPECT_EQ(mapped(rules, "CN=Bob,O=A.B"), "bob");
+    EXPECT_EQ(mapped(rules, "CN=Bob,O=AxB"), "CN=Bob,O=AxB");
+}
+
+TEST(PrincipalRules, RulesOfReleasedVersionsKeepTheirMeaning) {
+    EXPECT_EQ(mapped("RULE:^CN=(?!admin)(.*)$/$1/,DEFAULT", "CN=bob"), "bob");
+    EXPECT_EQ(mapped("RULE:^CN=(?!admin)(.*)$/$1/,DEFAULT", "CN=admin"), "CN=admin");
+    EXPECT_EQ(mapped("RULE:^CN=([[:alpha:]]+)$/$1$$-$&$/", "CN=bob"), "bob$-CN=bob$");
+    EXPECT_EQ(mapped("RULE:.*/guest/", "CN=bob"), "guest");
+}
+
+TEST(PrincipalRules, ARuleThatCannotBeEvaluatedIsRefused) {
+    for (const std::string rule :
+         {R"(\h/x)",
+          R"(a\Z/x)",
+          R"(\p{Alpha}/x)",
+          R"(\uD83D/x)",
+          "[a-z&&[^b]]/x",
+          "[a[b]]/x",
+          "a*+/x",
+          "(?<=a)b/x",
+          "(?U)a/x",
+          "a{,2}/x",
+          "(?i)é/x",
+          R"(\A(?!a).*/x)",
+          "(a)/$2",
+          "(a)/${user}",
+          R"((a)/CORP\$1)"})
+        EXPECT_FALSE(PrincipalRules::parse("RULE:" + rule + "/")) << rule;
+}
+
+TEST(PrincipalRules, ANameThatCannotBeMatchedDoesNotReachTheNextRule) {
+    const char* const rules = "RULE:(?i)cn=kafka.*/broker/,DEFAULT";
+    EXPECT_EQ(mapped(rules, "CN=Kafkaé"), "broker");
+    EXPECT_EQ(mapped(rules, "CN=\u212Aafka"), "");
+    EXPECT_EQ(mapped(rules, "CN=kafka\xE9"), "");
+}
+
 }  // namespace
 }  // namespace sealane::identity
