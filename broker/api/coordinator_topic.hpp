@@ -35,6 +35,9 @@ class InternalTopic final : public CoordinatorTopic {
     [[nodiscard]] std::optional<Leadership> leadership(PartitionId partition) const override;
     [[nodiscard]] runtime::Event& changed() override { return services_.metadata.changed(); }
     [[nodiscard]] bool is_in_touch() const override { return services_.is_in_touch(); }
+    [[nodiscard]] runtime::Task<void> wait_for_controller() override {
+        return services_.wait_for_controller();
+    }
     [[nodiscard]] Result<std::unique_ptr<CoordinatorLog>> open(
         PartitionId partition, Leadership leadership
     ) override;

@@ -49,6 +49,8 @@ struct Services {
     // knowing: it has answered no heartbeat for a session (a paused process, a cut network). What
     // is answered from memory alone, like committed offsets, is not given then.
     std::function<bool()> is_in_touch = [] { return true; };
+    // Waits while the controller may only be pausing. Ask is_in_touch() again afterwards.
+    std::function<runtime::Task<void>()> wait_for_controller = {};
     // Whether clients may produce to a topic now. The owner of mirrored topics replaces it: a
     // replica topic that was not promoted answers kPolicyViolation with the link's name, one that
     // another cluster has taken over kNotLeaderOrFollower.

@@ -251,6 +251,7 @@ class Broker::Impl {
 
     void register_apis() {
         services_.is_in_touch = [this] { return lifecycle_.is_in_touch() && !may_miss_metadata(); };
+        services_.wait_for_controller = [this] { return lifecycle_.wait_for_controller(); };
         services_.conditions = [this] { return conditions(); };
         services_.node_faults = [this] { return step_down_.faults(); };
         watch_certificates();

@@ -16,6 +16,8 @@ namespace {
 constexpr Duration kRegistrationTry = 2s;
 constexpr Duration kRegistrationPause = 200ms;
 constexpr Duration kTellWaiting = 5s;
+// is_in_touch() depends on the last contact of the quorum, which has no event.
+constexpr Duration kTouchCheckInterval = 25ms;
 constexpr std::int16_t kPlaintext = 0;
 constexpr std::int16_t kSsl = 1;
 
@@ -200,6 +202,16 @@ bool BrokerLifecycle::is_in_touch() {
     if (answered_here_ && !metadata_.is_active()) return false;
     if (!knows_leaderships_ && knows_of_(back_since_)) knows_leaderships_ = true;
     return knows_leaderships_ && world_.now() - answered_ < shortest_session(config_.cluster);
+}
+
+Task<void> BrokerLifecycle::wait_for_controller() {
+    // A pause may begin just before a heartbeat, and end just after another one.
+    const Duration timeout =
+        config_.cluster.session_timeout + 2 * config_.cluster.heartbeat_interval;
+    const Instant latest = world_.now() + 2 * timeout;
+    while (!is_in_touch() && !wants_fence_ && !tasks_.stopping() &&
+           world_.now() < std::min(answered_ + timeout, latest))
+        co_await world_.sleep(kTouchCheckInterval);
 }
 
 void BrokerLifecycle::take_answer(const BrokerHeartbeatResponse& answer) {

@@ -67,6 +67,8 @@ class BrokerLifecycle {
     // False when the controller may have fenced this broker, and given its leaderships to others,
     // without this node having heard of it.
     [[nodiscard]] bool is_in_touch();
+    // Waits for is_in_touch(), unless the controller has been silent for longer than a session.
+    [[nodiscard]] runtime::Task<void> wait_for_controller();
 
  private:
     [[nodiscard]] runtime::Task<Status> register_once();

@@ -66,6 +66,8 @@ class CoordinatorTopic {
     [[nodiscard]] virtual runtime::Event& changed() = 0;
     // False when another node may have become the leader without this one knowing.
     [[nodiscard]] virtual bool is_in_touch() const = 0;
+    // Waits for a few seconds at most, while is_in_touch() is likely to become true again.
+    [[nodiscard]] virtual runtime::Task<void> wait_for_controller() = 0;
     // kNotLeaderOrFollower: the partition is not led in `leadership` here, or not yet.
     [[nodiscard]] virtual Result<std::unique_ptr<CoordinatorLog>> open(
         PartitionId partition, Leadership leadership

@@ -89,6 +89,8 @@ class CoordinatorShard {
         SEALANE_CO_CHECK(co_await wait_shown());
         co_return seen;
     }
+    // Succeeds if no other node can have become the leader. Waits out a late heartbeat.
+    [[nodiscard]] runtime::Task<Status> confirm_leadership();
     // What it shows now, durable or not; of a loaded shard.
     template <class Look>
     std::invoke_result_t<Look, const Core&> shows(Look look) const {
@@ -108,6 +110,7 @@ class CoordinatorShard {
     struct Waiting {
         explicit Waiting(runtime::WaitQueue& queue) : changed(queue) {}
         std::optional<Result<Reply>> reply;
+        bool is_read = false;  // no write has confirmed the leadership for this reply
         runtime::Event changed;
     };
     struct Queued {
@@ -121,7 +124,6 @@ class CoordinatorShard {
     };
 
     [[nodiscard]] Status check_open() const;
-    [[nodiscard]] Status check_readable() const;
     [[nodiscard]] runtime::Task<Status> wait_turn();
     [[nodiscard]] runtime::Task<Status> wait_shown();
     [[nodiscard]] runtime::Task<void> run();

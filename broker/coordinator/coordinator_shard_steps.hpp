@@ -92,11 +92,12 @@ Status CoordinatorShard<Machine>::check_open() const {
 }
 
 template <class Machine>
-Status CoordinatorShard<Machine>::check_readable() const {
-    SEALANE_CHECK(check_open());
+runtime::Task<Status> CoordinatorShard<Machine>::confirm_leadership() {
+    if (check_open() && !topic_.is_in_touch()) co_await topic_.wait_for_controller();
+    SEALANE_CO_CHECK(check_open());
     if (!topic_.is_in_touch())
-        return fail(ErrorCode::kCoordinatorNotAvailable, "somebody else may lead by now");
-    return {};
+        co_return fail(ErrorCode::kCoordinatorNotAvailable, "another broker may lead by now");
+    co_return Status{};
 }
 
 template <class Machine>
@@ -116,6 +117,7 @@ runtime::Task<Result<typename CoordinatorShard<Machine>::Reply>> CoordinatorShar
         waiting_.erase(ticket);
         co_return fail(ErrorCode::kRequestTimedOut);
     }
+    if (mine->is_read) SEALANE_CO_CHECK(co_await confirm_leadership());
     co_return *std::move(mine->reply);
 }
 
@@ -124,7 +126,7 @@ runtime::Task<Status> CoordinatorShard<Machine>::wait_turn() {
     const Ticket before = next_ticket_ - 1;
     while (state_ == State::kLoaded && stepped_ < before)
         (void)co_await turn_.wait_until(Instant::never());
-    co_return check_readable();
+    co_return co_await confirm_leadership();
 }
 
 template <class Machine>
@@ -138,7 +140,7 @@ runtime::Task<Status> CoordinatorShard<Machine>::wait_shown() {
         if (!durable)
             co_return fail(coordinator_code(durable.error().code()), durable.error().detail());
     }
-    co_return check_readable();
+    co_return co_await confirm_leadership();
 }
 
 template <class Machine>
@@ -354,12 +356,9 @@ runtime::Task<void> CoordinatorShard<Machine>::release() {
 
 template <class Machine>
 void CoordinatorShard<Machine>::release_one(Answer done, bool is_read) {
-    const Status readable = is_read ? check_readable() : Status{};
-    if (readable) {
-        answer(done.ticket, std::move(done.reply));
-    } else {
-        answer(done.ticket, fail(readable.error()));
-    }
+    if (const auto found = waiting_.find(done.ticket); found != waiting_.end())
+        found->second->is_read = is_read;
+    answer(done.ticket, std::move(done.reply));
 }
 
 template <class Machine>

@@ -74,12 +74,12 @@ runtime::Task<Result<DeleteOffsetsReply>> GroupCoordinator::delete_offsets(
 runtime::Task<Result<ConsumerHeartbeatReply>> GroupCoordinator::consumer_heartbeat(
     ConsumerHeartbeatRequest request
 ) {
-    auto reply = co_await ask<ConsumerHeartbeatReply>(std::move(request));
+    SEALANE_CO_TRY(const Shards::ShardPtr shard, co_await shards_.shard_of(request.group_id));
+    SEALANE_CO_TRY(Reply reply, co_await shard->submit(Request(std::move(request))));
     // Another node may lead the group by now, and give away what this member has: the member must
     // not be told to go on.
-    if (reply && !topic_.is_in_touch())
-        co_return fail(ErrorCode::kCoordinatorNotAvailable, "somebody else may lead by now");
-    co_return reply;
+    SEALANE_CO_CHECK(co_await shard->confirm_leadership());
+    co_return std::get<ConsumerHeartbeatReply>(std::move(reply));
 }
 
 bool GroupCoordinator::counts(const TopicPartition& partition, const CommittedOffset& offset)

@@ -87,6 +87,13 @@ void BrokerSessions::extend(Instant now, BrokerId broker) {
     if (is_alive(now, broker)) sessions_.at(broker).ends = now + settings_.session_timeout;
 }
 
+void BrokerSessions::on_paused(Instant now, Instant since) {
+    for (auto& [id, session] : sessions_) {
+        if (session.ends > since)
+            session.ends = std::min(session.ends + (now - since), now + settings_.session_timeout);
+    }
+}
+
 void BrokerSessions::on_disconnected(Instant now, BrokerId broker) {
     const auto found = sessions_.find(broker);
     if (found == sessions_.end()) return;

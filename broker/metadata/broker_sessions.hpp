@@ -51,6 +51,8 @@ class BrokerSessions {
     );
     // The broker is known to run although it sends no heartbeat. An ended session stays ended.
     void extend(Instant now, BrokerId broker);
+    // The controller did not run from `since` until now, so that time counts against no broker.
+    void on_paused(Instant now, Instant since);
     // The broker's connection broke: a living broker comes back at once.
     void on_disconnected(Instant now, BrokerId broker);
     // Between on_disconnected() and whatever it says next.

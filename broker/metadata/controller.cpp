@@ -138,8 +138,17 @@ Task<void> Controller::lead() {
             }
             wake = std::min(wake, balance_not_before_);
         }
-        (void)co_await kick_.wait_until(wake);
+        co_await wait_for_work(wake);
     }
+}
+
+// Waits in steps, because a step that ends late is the only sign that this process was paused. The
+// heartbeats of that time have not been read yet.
+Task<void> Controller::wait_for_work(Instant deadline) {
+    const Duration step = settings_.sessions.session_timeout / 4;
+    const Instant due = std::min(deadline, world_.now() + step);
+    (void)co_await kick_.wait_until(due);
+    if (world_.now() - due > step) sessions_.on_paused(world_.now(), due);
 }
 
 // The first broker to return then leads every partition that it has a replica of.

@@ -72,6 +72,7 @@ class Controller {
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> lead();
     [[nodiscard]] runtime::Task<void> fence_expired();
+    [[nodiscard]] runtime::Task<void> wait_for_work(Instant deadline);
     [[nodiscard]] runtime::Task<void> grow_topics();
     [[nodiscard]] runtime::Task<void> balance_replicas();
     [[nodiscard]] bool all_brokers_restarted(const Image& image) const;

@@ -114,6 +114,7 @@ class MemoryOffsetsTopic final : public CoordinatorTopic {
     }
     runtime::Event& changed() override { return changed_; }
     bool is_in_touch() const override { return in_touch; }
+    runtime::Task<void> wait_for_controller() override { co_return; }
     Result<std::unique_ptr<CoordinatorLog>> open(PartitionId partition, Leadership leadership)
         override {
         StoredLog& log = logs.at(static_cast<std::size_t>(partition.value));
