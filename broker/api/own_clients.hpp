@@ -1,6 +1,6 @@
 #pragma once
-// Recognizes Sealane's own programs among the clients. A client ID proves nothing, so only
-// is_trusted_mirror() may lift a limit.
+// Recognizes Sealane's own programs among the clients. A client ID proves nothing, so it lifts a
+// limit only together with the rights of the principal.
 
 #include "broker/api/request_context.hpp"
 #include "common/kafka/messages/mirror.hpp"

@@ -243,6 +243,13 @@ class Broker::Impl {
             all.push_back(
                 {std::string(kafka::condition::kTlsFiles), "the certificate " + problem, {}}
             );
+        if (server_.slots().is_at_max_connections())
+            all.push_back(
+                {std::string(kafka::condition::kConnections),
+                 "new clients are refused at max.connections=" +
+                     std::to_string(config_.limits.max_connections),
+                 {}}
+            );
         for (std::string& problem : sasl_.keytab_problems())
             all.push_back({"keytab", std::move(problem), {}});
         if (auto delayed = audit_.condition()) all.push_back(*std::move(delayed));
@@ -358,6 +365,7 @@ class Broker::Impl {
                                access_.policy().certificate_listeners, listener.name
                            ) > 0;
                 },
+            .enforces_acls = [this] { return access_.enabled(); },
         };
     }
 
@@ -395,7 +403,8 @@ class Broker::Impl {
     NodeHealth::Ports health_ports() {
         return {
             .is_serving = [this] { return serving_; },
-            .is_out_of_connections = [this] { return server_.is_out_of_descriptors(); },
+            .is_out_of_connections =
+                [this] { return server_.slots().free_client_descriptors() == 0; },
             .pauses_cleanup = [this] { return metadata_loss_.pauses_cleanup(); },
             .late_transactions = [this] { return late_transactions_.partitions(); },
         };

@@ -13,7 +13,7 @@ namespace sealane::broker {
 struct DescriptorPlan {
     std::size_t log_files = SIZE_MAX;
     std::size_t client_connections = SIZE_MAX;
-    std::size_t node_connections = 0;  // in addition, for the other nodes of the cluster
+    std::size_t node_connections = 0;  // in addition, for nodes, mirrors and the command line
 };
 
 // Fails with kBadConfig when the limit is too low to run a broker.

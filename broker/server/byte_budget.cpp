@@ -4,17 +4,41 @@
 
 namespace sealane::broker {
 
-bool ByteBudget::take_if_it_fits(std::int64_t bytes) {
-    for (std::int64_t used = used_; fits(used + bytes);)
-        if (used_.compare_exchange_weak(used, used + bytes)) return true;
+runtime::Task<void> ByteBudget::wait_for_release(Instant deadline) {
+    (void)co_await freed_.wait_unless([this] { return !is_exceeded(); }, deadline);
+}
+
+void ByteBudget::Claim::use_share_of_mirrors() {
+    if (share_ == &budget_.mirrors_) return;
+    end_overdraft();
+    share_ = &budget_.mirrors_;
+    budget_.used_by_mirrors_ += held_;
+}
+
+bool ByteBudget::Claim::fits(std::int64_t used, std::int64_t more) const {
+    const std::int64_t overdrafts = budget_.clients_.overdraft + budget_.mirrors_.overdraft;
+    if (used + more - overdrafts <= budget_.limit_) return true;
+    return share_ == &budget_.mirrors_ &&
+           budget_.used_by_mirrors_ + more - share_->overdraft <= budget_.limit_ / 8;
+}
+
+bool ByteBudget::Claim::take_if_it_fits(std::int64_t bytes) {
+    for (std::int64_t used = budget_.used_; fits(used, bytes);)
+        if (budget_.used_.compare_exchange_weak(used, used + bytes)) return true;
     return false;
 }
 
-void ByteBudget::release(std::size_t bytes) {
+void ByteBudget::Claim::count(std::int64_t bytes) {
+    held_ += bytes;
+    SEALANE_ASSERT(held_ >= 0);
+    if (share_ == &budget_.mirrors_) budget_.used_by_mirrors_ += bytes;
+}
+
+void ByteBudget::Claim::release(std::size_t bytes) {
     if (bytes == 0) return;
-    const std::int64_t left = used_ -= static_cast<std::int64_t>(bytes);
-    SEALANE_ASSERT(left >= 0);
-    freed_.notify_all();
+    count(-static_cast<std::int64_t>(bytes));
+    budget_.used_ -= static_cast<std::int64_t>(bytes);
+    budget_.freed_.notify_all();
 }
 
 bool ByteBudget::Claim::grow_to(std::size_t bytes, IfFull if_full) {
@@ -22,15 +46,16 @@ bool ByteBudget::Claim::grow_to(std::size_t bytes, IfFull if_full) {
     if (more <= 0) return true;
     if (has_overdraft() || if_full == IfFull::kExceed) {
         budget_.used_ += more;
-    } else if (!budget_.take_if_it_fits(more)) {
+    } else if (!take_if_it_fits(more)) {
         const Claim* none = nullptr;
-        if (if_full == IfFull::kWait || !budget_.overdrawn_by_.compare_exchange_strong(none, this))
+        if (if_full == IfFull::kWait || !share_->overdrawn_by.compare_exchange_strong(none, this))
             return false;
         budget_.used_ += more;
     }
     bytes_ += more;
+    count(more);
     if (has_overdraft()) {
-        budget_.overdraft_ = bytes_;
+        share_->overdraft = bytes_;
         budget_.freed_.notify_all();
     }
     return true;
@@ -40,8 +65,8 @@ runtime::Task<void> ByteBudget::Claim::wait_for_room(
     std::size_t bytes, IfFull if_full, Instant deadline
 ) {
     const auto has_room = [&] {
-        return budget_.fits(budget_.used_ + static_cast<std::int64_t>(bytes) - bytes_) ||
-               (if_full == IfFull::kOverdraw && budget_.overdrawn_by_ == nullptr);
+        return fits(budget_.used_, static_cast<std::int64_t>(bytes) - bytes_) ||
+               (if_full == IfFull::kOverdraw && share_->overdrawn_by == nullptr);
     };
     (void)co_await budget_.freed_.wait_unless(has_room, deadline);
 }
@@ -49,14 +74,18 @@ runtime::Task<void> ByteBudget::Claim::wait_for_room(
 void ByteBudget::Claim::pass_to_request(std::size_t bytes) {
     const auto claimed = static_cast<std::size_t>(std::exchange(bytes_, 0));
     SEALANE_ASSERT(bytes <= claimed);
-    budget_.release(claimed - bytes);
+    release(claimed - bytes);
 }
 
 void ByteBudget::Claim::reset() {
     pass_to_request(0);
+    end_overdraft();
+}
+
+void ByteBudget::Claim::end_overdraft() {
     if (!has_overdraft()) return;
-    budget_.overdraft_ = 0;
-    budget_.overdrawn_by_ = nullptr;
+    share_->overdraft = 0;
+    share_->overdrawn_by = nullptr;
     budget_.freed_.notify_all();
 }
 

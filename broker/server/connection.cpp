@@ -2,6 +2,7 @@
 #include "common/base/endian.hpp"
 #include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/headers.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/runtime/on_shard.hpp"
 #include "common/runtime/peer_checks.hpp"
 
@@ -260,6 +261,8 @@ Task<bool> Connection::serve_whole_frames() {
                                : serve(**std::move(frame));
         if (!co_await std::move(served) || closed_) co_return false;
         served_any_ = true;
+        // A login may have changed the kind.
+        if (needs_review() && !co_await review_kind()) co_return false;
         if (claim_.has_overdraft()) co_await return_overdraft();
         co_await rest();
     }
@@ -288,9 +291,12 @@ Task<bool> Connection::admit(ByteView frame) {
                 static_cast<std::int64_t>(queue_.reply_bytes()) > limits.connection_reply_bytes);
     };
     while (full() && !closed_) (void)co_await drained_.wait_until(Instant::never());
-    const bool is_write =
-        frame_bytes >= kHeaderPeek && load_be<std::int16_t>(frame.data()) == kProduceApiKey;
-    const auto if_full = policy_for(frame_bytes, !is_write && queue_.size() == 0);
+    const kafka::ApiKey key{
+        frame_bytes < kHeaderPeek ? std::int16_t{-1} : load_be<std::int16_t>(frame.data())
+    };
+    const bool is_write = key == kafka::ApiKey::kProduce || key == kafka::kMirrorAppendApi;
+    const bool may_pass = queue_.size() == 0 || kind_ != PeerKind::kClient;
+    const auto if_full = policy_for(frame_bytes, !is_write && may_pass);
     if (closed_) co_return false;
     if (!claim_.grow_to(frame_bytes, if_full) &&
         !co_await claim_memory(frame_bytes, if_full, Instant::never()))
@@ -300,10 +306,12 @@ Task<bool> Connection::admit(ByteView frame) {
 }
 
 // The writes that fill the budget may be waiting for another node's fetch, for a follower's login
-// or for a standby's fetch, so none of these waits for memory.
+// or for a standby's fetch, so none of these waits for memory. Nor does a health check.
 ByteBudget::IfFull Connection::policy_for(std::size_t bytes, bool may_unblock_writes) const {
     using enum ByteBudget::IfFull;
-    if (of_node_ || (may_unblock_writes && bytes <= FrameReader::kMaxSharedBlock)) return kExceed;
+    if (kind_ == PeerKind::kNode || (may_unblock_writes && bytes <= FrameReader::kMaxSharedBlock))
+        return kExceed;
+    if (kind_ == PeerKind::kMirror) return kOverdraw;
     const auto half_of_limit = static_cast<std::size_t>(shared_.budget.limit() / 2);
     return bytes > std::min(FrameReader::kMaxSharedBlock, half_of_limit) ? kOverdraw : kWait;
 }
@@ -320,9 +328,10 @@ Task<bool> Connection::claim_memory(
     co_return false;
 }
 
-// The request holds its memory until it is answered.
+// A request may be parked for minutes, so it keeps the overdraft only until it fits the limit.
 Task<void> Connection::return_overdraft() {
-    while (queue_.size() != 0 && !closed_) (void)co_await drained_.wait_until(Instant::never());
+    while (queue_.size() != 0 && !closed_ && shared_.budget.is_exceeded())
+        co_await shared_.budget.wait_for_release(shared_.world.now() + kClosedCheck);
     frames_.release_if_empty();
     claim_.reset();
     frame_started_ = shared_.world.now();
@@ -473,20 +482,10 @@ Task<bool> Connection::serve(BufferSlice frame) {
     }
     RequestContext context = context_of(request.key, request.version);
     context.client_id = std::move(header->client_id).value_or("");
-    // On a plaintext listener, clients may have the same principal as the nodes.
-    of_node_ |= rights_.node && (claims_node_ || context.client_id.starts_with("broker-"));
+    note_client_id(context);
+    if (needs_review() && !co_await review_kind()) co_return false;
     if (!is_introduced_ && !co_await admit_peer(context.client_id)) co_return false;
     co_return co_await run_handler(*api, request, std::move(context), std::move(frame));
-}
-
-Task<bool> Connection::admit_peer(std::string client_id) {
-    is_introduced_ = true;
-    const bool names_node = claims_node_ || client_id.starts_with("broker-");
-    of_client_ = !serves_controller_ && !(names_node && shared_.config.is_node_listener(listener_));
-    if (!of_client_) co_return true;
-    const Instant until = shared_.delays_clients_until;
-    while (!closed_ && shared_.world.now() < until) (void)co_await drained_.wait_until(until);
-    co_return !closed_ && !shared_.refuses_clients;
 }
 
 Duration Connection::produce_wait() const {
@@ -581,7 +580,7 @@ Task<void> Connection::write_replies() {
             continue;
         }
         ReplyQueue::Batch batch = queue_.take_ready(kWriteBytes);
-        shared_.budget.release(batch.request_bytes);
+        claim_.release(batch.request_bytes);
         drained_.notify_all();
         if (batch.bytes.empty()) continue;
         const std::size_t size = batch.bytes.size();
@@ -607,7 +606,7 @@ Task<void> Connection::write_replies() {
 // After the end: requests whose replies never left give their bytes back.
 void Connection::give_back_everything() {
     claim_.reset();
-    shared_.budget.release(queue_.request_bytes());
+    claim_.release(queue_.request_bytes());
     queue_.forget_requests();
 }
 

@@ -13,6 +13,7 @@
 #include "broker/api/security/line_budget.hpp"
 #include "broker/config/broker_config.hpp"
 #include "broker/server/byte_budget.hpp"
+#include "broker/server/connection_slots.hpp"
 #include "broker/server/frame_reader.hpp"
 #include "broker/server/reply_queue.hpp"
 #include "broker/server/sasl_authenticator.hpp"
@@ -47,6 +48,7 @@ struct ServerPorts {
     };
     // Whether a certificate can replace the listener's SASL login.
     std::function<bool(const ListenerConfig& listener)> accepts_certificates = {};
+    std::function<bool()> enforces_acls = [] { return false; };
 };
 
 // What all connections of a server share; outlives them.
@@ -59,7 +61,8 @@ struct ConnectionShared {
     LineBudget& refusals;  // lines about failed authentications
     ByteBudget& budget;
     ServerFigures& figures;
-    runtime::TaskGroup& tasks;  // parked replies run here
+    runtime::TaskGroup& tasks;                                  // parked replies run here
+    std::function<void(std::uint64_t connection)> review_slot;  // call it on kEveryShard
     bool refuses_clients = false;
     Instant delays_clients_until = {};  // applies to the first request of a connection
     runtime::PerShard<ServerTraffic> traffic{world};
@@ -88,8 +91,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] const runtime::Peer& peer() const { return stream_->peer(); }
     [[nodiscard]] const runtime::Stream& stream() const { return *stream_; }
     [[nodiscard]] const std::string& listener() const { return listener_; }
-    // Whether another node of the cluster has sent a request on it.
-    [[nodiscard]] bool is_of_node() const { return of_node_; }
+    // The connection is over a limit, or over its address's quota by `throttle`. It has its slot
+    // reviewed before it serves a request.
+    void put_in_reserve(Duration throttle);
+    [[nodiscard]] bool is_throttled() const { return throttle_ > Duration::zero(); }
+    // What the peer has both claimed by its client ID, and proved by its principal.
+    [[nodiscard]] PeerKind kind() const { return kind_; }
+    [[nodiscard]] bool needs_login() const { return unauthenticated_; }
+    [[nodiscard]] bool may_prove_kind() const {
+        return unauthenticated_ && claimed_ != PeerKind::kClient;
+    }
     // Whether the peer has introduced itself, and not as a node. This is known before it logs in.
     [[nodiscard]] bool is_of_client() const { return of_client_; }
     // How long Produce requests have waited without any response; zero if none waits.
@@ -113,6 +124,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<void> return_overdraft();
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
     [[nodiscard]] runtime::Task<bool> admit_peer(std::string client_id);
+    void note_client_id(const RequestContext& context);
+    [[nodiscard]] PeerKind proved_kind() const;
+    [[nodiscard]] bool needs_review() const { return awaits_review_ || proved_kind() > kind_; }
+    // False: the connection was closed.
+    [[nodiscard]] runtime::Task<bool> review_kind();
     [[nodiscard]] bool take_identity();
     void take_principal(std::string principal, Proof proof);
     void grant_node_rights();
@@ -195,7 +211,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::size_t pending_produces_ = 0;
     Instant produce_progress_at_;
     bool served_any_ = false;
-    bool of_node_ = false;
+    PeerKind claimed_ = PeerKind::kClient;
+    PeerKind kind_ = PeerKind::kClient;
+    bool awaits_review_ = false;
+    Duration throttle_{};
     bool is_introduced_ = false;
     bool of_client_ = false;
     bool closed_ = false;

@@ -10,7 +10,7 @@ using runtime::Task;
 namespace {
 constexpr std::size_t kMostDelayed = 1000;
 constexpr Duration kLongestDelay = 10s;
-constexpr Duration kProvisionalTime = 2s;
+constexpr Duration kTimeToIntroduce = 2s;  // for a connection in the reserve
 constexpr Duration kBlockedProduceTime = 2s;
 constexpr Duration kClientReturnDelay = 500ms;
 constexpr Duration kTrustCheck = 2s;
@@ -47,6 +47,7 @@ Server::Server(
           .budget = budget_,
           .figures = figures_,
           .tasks = tasks_,
+          .review_slot = [this](std::uint64_t number) { review_slot(number); },
       },
       closed_one_(world.waits()) {}
 
@@ -172,113 +173,111 @@ Task<void> Server::accept_on(Bound* bound) {
     }
 }
 
-// A follower needs a connection for each shard, so a limit for clients would stop its replication.
-void Server::stop_counting_nodes(const std::string& ip) {
-    const auto own = per_ip_.find(ip);
-    if (own != per_ip_.end() && own->second.size() >= config_.limits.max_connections_per_ip)
-        std::erase_if(own->second, std::mem_fn(&Connection::is_of_node));
+void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) {
+    using Slot = ConnectionSlots::Slot;
+    const ListenerConfig& listener = bound.config;
+    const std::string ip = ip_of(stream->peer());
+    ++figures_.accepted;
+    const std::string_view limit = limit_reached(ip, listener.sasl.has_value());
+    // A pair listener has only clients.
+    if (!limit.empty() && listener.pair) {
+        note_refusal(stream->peer(), limit);
+        return stream->close();
+    }
+    const Duration throttle = throttle_time(listener, ip);
+    const bool is_throttled = throttle > Duration::zero();
+    // The quota is there to save handshakes, so only the nodes' listener looks at such a peer.
+    if (is_throttled && !config_.is_node_listener(listener.name))
+        return close_after(throttle, std::move(stream));
+    const std::uint64_t number = next_number_++;
+    const auto connection =
+        std::make_shared<Connection>(shared_, std::move(stream), listener, number);
+    connections_.emplace(number, connection);
+    figures_.open = connections_.size();
+    const bool is_counted = limit.empty() && !is_throttled;
+    slots_.put(number, ip, is_counted ? Slot::kCounted : Slot::kSilent);
+    if (!is_counted) {
+        connection->put_in_reserve(throttle);
+        tasks_.spawn([this, number]() -> Task<void> {
+            if (co_await tasks_.sleep(kTimeToIntroduce) && slots_.find(number) == Slot::kSilent)
+                review_slot(number);
+        });
+    }
+    if (const auto excess = slots_.excess()) evict(*excess, limit.empty() ? "the reserve" : limit);
+    serve_connection(number);
 }
 
-std::string_view Server::limit_reached(const Bound& bound, const std::string& ip) const {
-    const ServerLimits& limits = config_.limits;
-    if (connections_.size() >= limits.max_connections) return "max.connections";
-    const auto own = per_ip_.find(ip);
-    if (own != per_ip_.end() && own->second.size() >= limits.max_connections_per_ip) {
-        return "max.connections.per.ip";
-    }
-    const bool waits = bound.config.sasl.has_value();
-    if (waits && figures_.unauthenticated >= config_.sasl_limits.max_unauthenticated) {
-        return "sealane.sasl.max.unauthenticated.connections";
-    }
-    return {};
-}
-
-bool Server::delays(
-    const Bound& bound, const std::string& ip, std::unique_ptr<runtime::Stream>& stream
-) {
-    const bool of_nodes = bound_.size() > 1 && config_.is_node_listener(bound.config.name);
-    if (of_nodes) return false;
-    const Duration rest = ports_.connection_rest ? ports_.connection_rest(ip) : Duration::zero();
-    if (rest <= Duration::zero()) return false;
-    ++figures_.throttled_connections;
-    if (delayed_ >= kMostDelayed || descriptors() >= client_descriptors_) {
-        stream->close();
-        return true;
-    }
-    ++delayed_;
-    auto held = std::shared_ptr<runtime::Stream>(std::move(stream));
-    tasks_.spawn([this, held, rest]() -> Task<void> {
-        (void)co_await tasks_.sleep(std::min(rest, kLongestDelay));
-        held->close();
-        --delayed_;
-    });
-    return true;
-}
-
-bool Server::find_descriptor() {
-    if (descriptors() < client_descriptors_) return true;
-    if (descriptors() - client_descriptors_ < node_descriptors_) return true;
-    while (!provisional_.empty()) {
-        if (close_if_client(provisional_.extract(provisional_.begin()).value())) return true;
-    }
-    return false;
-}
-
-void Server::keep_only_if_node(std::uint64_t number) {
-    provisional_.insert(number);
-    tasks_.spawn([this, number]() -> Task<void> {
-        if (!co_await tasks_.sleep(kProvisionalTime)) co_return;
-        if (provisional_.erase(number) != 0 && descriptors() > client_descriptors_)
-            close_if_client(number);
+void Server::serve_connection(std::uint64_t number) {
+    tasks_.spawn([this, connection = connections_.at(number), number]() -> Task<void> {
+        co_await runtime::on_shard(world_, runtime::kFirstShard, [&] { return connection->run(); });
+        connections_.erase(number);
+        slots_.erase(number);
+        closed_(number);
+        figures_.open = connections_.size();
+        closed_one_.notify_all();
     });
 }
 
-bool Server::close_if_client(std::uint64_t number) {
-    const auto found = connections_.find(number);
-    if (found == connections_.end() || found->second->is_of_node()) return false;
+void Server::review_slot(std::uint64_t number) {
+    using Slot = ConnectionSlots::Slot;
+    const auto slot = slots_.find(number);
+    if (!slot) return;  // it was evicted
+    const Connection& connection = *connections_.at(number);
+    const std::string ip = ip_of(connection.peer());
+    if (connection.kind() >= PeerKind::kMirror) return slots_.put(number, ip, Slot::kExempt);
+    if (slot == Slot::kCounted) return;
+    const std::string_view limit = connection.is_throttled()
+                                       ? "connection_creation_rate"
+                                       : limit_reached(ip, connection.needs_login());
+    if (limit.empty()) return slots_.put(number, ip, Slot::kCounted);
+    if (connection.kind() == PeerKind::kTool) return slots_.put(number, ip, Slot::kTool);
+    if (connection.may_prove_kind()) return slots_.put(number, ip, Slot::kLoggingIn);
+    evict(number, limit);
+}
+
+void Server::evict(std::uint64_t number, std::string_view limit) {
+    Connection& connection = *connections_.at(number);
+    if (!connection.is_throttled()) note_refusal(connection.peer(), limit);
+    slots_.erase(number);
+    connection.close();
+}
+
+void Server::note_refusal(const runtime::Peer& peer, std::string_view limit) {
     ++figures_.refused;
     log_.warning(
         "connection refused: too many",
-        {{"peer", found->second->peer().address},
-         {"limit", "open files"},
-         {"open", connections_.size()}}
+        {{"peer", peer.address}, {"limit", limit}, {"open", connections_.size()}}
     );
-    found->second->close();
-    return true;
 }
 
-void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) {
-    const std::string ip = ip_of(stream->peer());
-    ++figures_.accepted;
-    stop_counting_nodes(ip);
-    std::string_view limit = limit_reached(bound, ip);
-    if (limit.empty() && !find_descriptor()) limit = "open files";
-    if (!limit.empty()) {
-        ++figures_.refused;
-        log_.warning(
-            "connection refused: too many",
-            {{"peer", stream->peer().address}, {"limit", limit}, {"open", connections_.size()}}
-        );
+std::string_view Server::limit_reached(const std::string& ip, bool needs_login) const {
+    if (const std::string_view limit = slots_.limit_reached(ip); !limit.empty()) return limit;
+    if (slots_.free_client_descriptors() <= delayed_) return "open files";
+    if (!needs_login) return {};
+    std::size_t waiting = figures_.unauthenticated;
+    for (const std::uint64_t number : slots_.reserve())
+        if (connections_.at(number)->needs_login()) --waiting;
+    return waiting < config_.sasl_limits.max_unauthenticated
+               ? ""
+               : "sealane.sasl.max.unauthenticated.connections";
+}
+
+Duration Server::throttle_time(const ListenerConfig& listener, const std::string& ip) {
+    const bool is_only_for_nodes = bound_.size() > 1 && config_.is_node_listener(listener.name);
+    if (is_only_for_nodes || !ports_.connection_rest) return Duration::zero();
+    const Duration rest = ports_.connection_rest(ip);
+    if (rest > Duration::zero()) ++figures_.throttled_connections;
+    return std::min(rest, kLongestDelay);
+}
+
+void Server::close_after(Duration delay, std::shared_ptr<runtime::Stream> stream) {
+    if (delayed_ >= std::min(kMostDelayed, slots_.free_client_descriptors()))
+        return stream->close();
+    ++delayed_;
+    tasks_.spawn([this, stream, delay]() -> Task<void> {
+        (void)co_await tasks_.sleep(delay);
         stream->close();
-        return;
-    }
-    if (delays(bound, ip, stream)) return;
-    const std::uint64_t number = next_number_++;
-    auto connection =
-        std::make_shared<Connection>(shared_, std::move(stream), bound.config, number);
-    connections_.emplace(number, connection);
-    per_ip_[ip].insert(connection.get());
-    figures_.open = connections_.size();
-    if (descriptors() > client_descriptors_) keep_only_if_node(number);
-    tasks_.spawn([this, connection, number, ip]() -> Task<void> {
-        co_await runtime::on_shard(world_, runtime::kFirstShard, [&] { return connection->run(); });
-        connections_.erase(number);
-        closed_(number);
-        figures_.open = connections_.size();
-        auto& counted = per_ip_[ip];
-        counted.erase(connection.get());
-        if (counted.empty()) per_ip_.erase(ip);
-        closed_one_.notify_all();
+        --delayed_;
     });
 }
 
@@ -334,7 +333,8 @@ std::map<std::string, std::size_t> Server::connections_by_listener() const {
 
 std::optional<ClientPeer> Server::client_peer(std::uint64_t connection) const {
     const auto found = connections_.find(connection);
-    if (found == connections_.end() || found->second->is_of_node()) return std::nullopt;
+    if (found == connections_.end() || found->second->kind() == PeerKind::kNode)
+        return std::nullopt;
     const runtime::Stream& stream = found->second->stream();
     ClientPeer peer{ip_of(stream.peer())};
     if (stream.peer().tls) peer.certificate = runtime::peer_checks_of(world_).validity_of(stream);

@@ -9,7 +9,6 @@
 
 #include <functional>
 #include <map>
-#include <set>
 
 namespace sealane::broker {
 
@@ -25,16 +24,10 @@ class Server final : public runtime::MetricSource {
 
     // kAddressInUse names listener and address.
     [[nodiscard]] runtime::Task<Status> bind();
-    // Bounds connections by their share of the file descriptors. Beyond `clients`, up to `nodes`
-    // more are accepted, and closed after 2 s unless they come from another node. Nodes and clients
-    // may share a listener, so only a request tells them apart.
-    void limit_descriptors(std::size_t clients, std::size_t nodes) {
-        client_descriptors_ = clients;
-        node_descriptors_ = nodes;
+    void limit_descriptors(std::size_t clients, std::size_t further) {
+        slots_.limit_descriptors(clients, further);
     }
-    [[nodiscard]] bool is_out_of_descriptors() const {
-        return descriptors() >= client_descriptors_;
-    }
+    [[nodiscard]] const ConnectionSlots& slots() const { return slots_; }
     // Accepts from now on.
     void serve();
     // Accepts nobody, reads no new requests; waits until replies have left or `grace` is over.
@@ -81,19 +74,17 @@ class Server final : public runtime::MetricSource {
     void close_listeners();
     void disconnect(Connection& connection);
     void admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream);
-    [[nodiscard]] std::size_t descriptors() const { return connections_.size() + delayed_; }
-    // Closes the oldest provisional client if all descriptors are taken. False: there is none.
-    [[nodiscard]] bool find_descriptor();
-    void keep_only_if_node(std::uint64_t number);
-    bool close_if_client(std::uint64_t number);
-    void stop_counting_nodes(const std::string& ip);
-    // Nothing: it is welcome. Else the limit that it is over.
-    [[nodiscard]] std::string_view limit_reached(const Bound& bound, const std::string& ip) const;
-    // An address that connects too often: closed after a while, so that it does not come at once.
-    // Not where the cluster's nodes meet, if clients have another listener.
-    [[nodiscard]] bool delays(
-        const Bound& bound, const std::string& ip, std::unique_ptr<runtime::Stream>& stream
-    );
+    void serve_connection(std::uint64_t number);
+    // Gives a connection the slot that fits what it has shown of itself, or closes it.
+    void review_slot(std::uint64_t number);
+    void evict(std::uint64_t number, std::string_view limit);
+    void note_refusal(const runtime::Peer& peer, std::string_view limit);
+    // Names the limit that one more client would exceed. Empty: there is none.
+    [[nodiscard]] std::string_view limit_reached(const std::string& ip, bool needs_login) const;
+    // Charges the address's connection_creation_rate. Zero: it is within that quota.
+    [[nodiscard]] Duration throttle_time(const ListenerConfig& listener, const std::string& ip);
+    // The delay keeps a throttled client from returning at once.
+    void close_after(Duration delay, std::shared_ptr<runtime::Stream> stream);
 
     std::function<void(std::uint64_t connection)> closed_ = [](std::uint64_t) {};
     runtime::World& world_;
@@ -103,10 +94,7 @@ class Server final : public runtime::MetricSource {
     ServerPorts ports_;
     LineBudget refusals_;
     std::size_t delayed_ = 0;  // connections that wait for their end
-    std::size_t client_descriptors_ = SIZE_MAX;
-    std::size_t node_descriptors_ = 0;
-    std::set<std::uint64_t>
-        provisional_;  // connections that were accepted beyond the clients' share
+    ConnectionSlots slots_{config_.limits};
     ByteBudget budget_;
     runtime::TaskGroup tasks_;
     ConnectionShared shared_;
@@ -115,7 +103,6 @@ class Server final : public runtime::MetricSource {
     std::vector<std::unique_ptr<Bound>> second_addresses_;  // their listeners are null while closed
     bool is_closing_ = false;
     std::map<std::uint64_t, std::shared_ptr<Connection>> connections_;  // ordered by arrival
-    std::map<std::string, std::set<const Connection*>> per_ip_;
     std::uint64_t next_number_ = 1;
 };
 

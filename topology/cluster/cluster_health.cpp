@@ -305,6 +305,8 @@ class Judge {
         if (reported.kind == kind::kRepairLacksSpace)
             return "free that space, or reassign the partition; if the other replicas are intact, "
                    "you can also delete that directory while the broker is stopped";
+        if (reported.kind == kind::kConnections)
+            return "close idle clients, or raise max.connections";
         if (reported.kind == kind::kFileDescriptors)
             return "close idle clients, or raise the limit (LimitNOFILE, ulimit -Hn)";
         if (is_about_address(reported))

@@ -18,6 +18,7 @@ inline constexpr std::string_view kLogOffline = "log-offline";
 inline constexpr std::string_view kMetadataFailed = "metadata-failed";
 inline constexpr std::string_view kLinkUnreadable = "link-unreadable";
 inline constexpr std::string_view kFileDescriptors = "file-descriptors";
+inline constexpr std::string_view kConnections = "connections";
 inline constexpr std::string_view kMemory = "memory";
 inline constexpr std::string_view kFutureTimestamp = "future-timestamp";
 inline constexpr std::string_view kClockSkew = "clock-skew";

@@ -57,13 +57,16 @@ class RawClient {
 
     template <class Request>
     static std::string frame_of(
-        const Request& request, std::int16_t version, std::int32_t correlation
+        const Request& request,
+        std::int16_t version,
+        std::int32_t correlation,
+        const char* client_id = "test"
     ) {
         kafka::RequestHeader header;
         header.request_api_key = Request::kSchema.number;
         header.request_api_version = version;
         header.correlation_id = correlation;
-        header.client_id = "test";
+        header.client_id = client_id;
         const bool flexible = Request::kSchema.flexible(version);
         std::string content(kafka::encode(header, flexible ? 2 : 1)->text());
         content += kafka::encode(request, version)->text();

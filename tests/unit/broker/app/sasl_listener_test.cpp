@@ -332,5 +332,31 @@ TEST_F(SaslListenerTest, ABrokerDoesNotStartHalfConfigured) {
     EXPECT_TRUE(refused()) << "nodes of the cluster use certificates";
 }
 
+TEST_F(SaslListenerTest, OnlyAnOperatorLogsInBeyondTheLimits) {
+    config_.authorizer.enabled = true;
+    config_.super_users = {"User:alice"};
+    config_.sasl_limits.max_unauthenticated = 1;
+    config_.limits.max_connections = 1;
+    with_broker([this](Broker& broker) -> Task<void> {
+        const RawClient idle = co_await sasl_client(broker);
+        const std::string hello =
+            RawClient::frame_of(kafka::ApiVersionsRequest{}, 0, 0, "sealane-cli");
+        RawClient alice = co_await sasl_client(broker);
+        RawClient bob = co_await sasl_client(broker);
+        for (RawClient* one : {&alice, &bob}) {
+            co_await one->send(hello);
+            EXPECT_TRUE(co_await one->receive());
+        }
+        EXPECT_EQ(co_await plain(alice, "alice", "secret"), ErrorCode::kNone);
+        EXPECT_TRUE(co_await works(alice));
+        EXPECT_EQ(co_await handshake(bob, "PLAIN"), ErrorCode::kNone);
+        kafka::SaslAuthenticateRequest login;
+        login.auth_bytes = BufferSlice::copy_of(std::string("\0bob\0other", 10));
+        co_await bob.send(RawClient::frame_of(login, 2, 9));
+        // The response to the login may still leave.
+        EXPECT_TRUE(co_await bob.closed_by_broker() || co_await bob.closed_by_broker());
+    });
+}
+
 }  // namespace
 }  // namespace sealane::broker

@@ -107,7 +107,7 @@ TEST_F(ResourceLimits, TheLimitForEachAddressCountsOnlyClients) {
     std::vector<std::unique_ptr<runtime::Stream>> kept;
     run([&]() -> runtime::Task<void> {
         for (int i = 0; i < 5; ++i) {
-            const Instant deadline = client_world_.now() + 1s;
+            const Instant deadline = client_world_.now() + 3s;
             auto stream = co_await client_world_.network().connect(
                 {host(0), kPort, ""}, std::nullopt, deadline
             );
