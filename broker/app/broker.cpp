@@ -397,6 +397,7 @@ class Broker::Impl {
             .set_refuses_clients = [this](bool refuses) { server_.set_refuses_clients(refuses); },
             .disconnect_clients = [this] { server_.disconnect_clients(); },
             .disconnect_blocked_producers = [this] { server_.disconnect_blocked_producers(); },
+            .data_disk_ms = [this] { return disks_.data_disk_ms(); },
         };
     }
 
@@ -461,6 +462,7 @@ class Broker::Impl {
             .metadata_settings = metadata_log_settings(),
             .on_progress = [this](const std::string& text) { told_(text); },
             .replication = replication_ports(),
+            .nodes = [this] { return step_down_.nodes(); },
         };
     }
 

@@ -1,5 +1,6 @@
 #include "broker/disks/disk_guard.hpp"
 
+#include "broker/stepdown/timed_file.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/file_time.hpp"
 #include "common/runtime/page_cache.hpp"
@@ -15,8 +16,6 @@ namespace {
 constexpr Duration kSuspiciousWait = 1s;
 constexpr Duration kTimeToNoteFailedSync = 250ms;
 constexpr Duration kDiskTestInterval = 10s;
-// One operation may take this many stall timeouts while others complete.
-constexpr int kTimeoutsOfOneOperation = 15;
 
 class GuardedFile final : public runtime::File,
                           public runtime::FileTime,
@@ -32,7 +31,7 @@ class GuardedFile final : public runtime::File,
     Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
         return change(guard_, guard_->run(file_->write_at(at, std::move(bytes)), file_));
     }
-    Task<Status> sync() override { return change(guard_, sync_and_note(guard_, file_)); }
+    Task<Status> sync() override { return change(guard_, guard_->run(file_->sync(), file_)); }
     Task<Status> truncate(std::uint64_t size) override {
         return change(guard_, guard_->run(file_->truncate(size), file_));
     }
@@ -52,17 +51,10 @@ class GuardedFile final : public runtime::File,
     }
 
  private:
-    // These are static because a file may be closed while its sync runs.
+    // This is static because a file may be closed while its sync runs.
     static Task<Status> change(std::shared_ptr<DiskGuard> guard, Task<Status> operation) {
         Status done = co_await std::move(operation);
         if (!done && done.error().code() == ErrorCode::kIo) guard->note_failed_change(done.error());
-        co_return done;
-    }
-    static Task<Status> sync_and_note(
-        std::shared_ptr<DiskGuard> guard, std::shared_ptr<File> file
-    ) {
-        Status done = co_await guard->run(file->sync(), file);
-        if (done) guard->note_synced();
         co_return done;
     }
 
@@ -73,7 +65,9 @@ class GuardedFile final : public runtime::File,
 }  // namespace
 
 std::unique_ptr<runtime::File> DiskGuard::guard(std::unique_ptr<runtime::File> file) {
-    return std::make_unique<GuardedFile>(shared_from_this(), std::move(file));
+    return std::make_unique<GuardedFile>(
+        shared_from_this(), timed_file(world_, timer_, std::move(file))
+    );
 }
 
 bool DiskGuard::contains(std::string_view path) const {
@@ -83,10 +77,9 @@ bool DiskGuard::contains(std::string_view path) const {
 Task<void> DiskGuard::await_unless_failed(std::function<Task<void>()> work) {
     if (failure_) co_return;
     std::unique_lock lock(mutex_);
-    if (waiters_.empty()) progress_ = world_.now();
     const auto waiter = std::make_shared<Waiter>(world_.waits());
     const auto place = waiters_.insert(waiters_.end(), waiter);
-    const DiskTimer::Ticket ticket = timer_.begin(world_.now());
+    const DiskTimer::Ticket ticket = pending_.begin(world_.now());
     lock.unlock();
     operations_.spawn([self = shared_from_this(), waiter, work = std::move(work)]() -> Task<void> {
         co_await work();
@@ -95,7 +88,7 @@ Task<void> DiskGuard::await_unless_failed(std::function<Task<void>()> work) {
     });
     while (!waiter->is_done && !failure_) (void)co_await waiter->woken.wait_until(Instant::never());
     lock.lock();
-    timer_.end(world_.now(), ticket);
+    pending_.end(world_.now(), ticket);
     waiters_.erase(place);
 }
 
@@ -118,22 +111,37 @@ void DiskGuard::note_failed_change(const Error& cause) {
     if (!failed_change_) failed_change_.emplace(world_.now(), cause.detail());
 }
 
-void DiskGuard::check(Duration stall_timeout) {
+DiskReading DiskGuard::reading() const {
     const Instant now = world_.now();
-    // If the process was paused, it has not seen the completions of that time yet.
-    const bool was_paused = now - std::exchange(checked_, now) > kSuspiciousWait;
-    if (was_paused) progress_ = now;
-    if (failure_ || was_paused) return;
+    return {to_ms(timer().wait(now)), to_ms(timer().latency(now)), pending_.wait(now)};
+}
+
+void DiskGuard::test_if_idle() {
+    if (!timer().has_synced_within(world_.now(), kSyncEvidenceLifetime / 4)) next_test_ = {};
+}
+
+void DiskGuard::check(Duration stall_timeout, Successors successors) {
+    const Instant now = world_.now();
+    if (failure_) return;
     if (failed_change_) {
         if (now - failed_change_->first >= kTimeToNoteFailedSync) fail_disk(failed_change_->second);
         return;
     }
-    const Duration stalled = std::min(timer_.wait(now), now - progress_);
-    if (stalled > stall_timeout || timer_.wait(now) > stall_timeout * kTimeoutsOfOneOperation) {
+    DiskReading disk = reading();
+    disk.has_synced_within_limit = timer().has_synced_within(now, stall_timeout);
+    const DiskVerdict verdict = rule_.judge(now, disk, successors, stall_timeout);
+    if (verdict.is_hung || (verdict.is_unfit && verdict.is_outlier)) {
         has_only_stalled_ = true;
-        return fail_disk(concat("its disk did not respond for ", to_ms(timer_.wait(now)), " ms"));
+        return fail_disk(
+            verdict.is_hung
+                ? concat("its disk did not respond for ", to_ms(disk.blocked), " ms")
+                : concat(
+                      "its disk took ", disk.latency_ms, " ms, and other replicas have faster disks"
+                  )
+        );
     }
-    if (!may_test_ || is_testing_ || (stalled < kSuspiciousWait && now < next_test_)) return;
+    if (disk.blocked >= kSuspiciousWait) test_if_idle();
+    if (!may_test_ || is_testing_ || now < next_test_) return;
     is_testing_ = true;
     operations_.spawn([this, self = shared_from_this()]() -> Task<void> {
         const Status written = co_await write_test_file();

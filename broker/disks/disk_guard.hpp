@@ -2,10 +2,13 @@
 // DiskGuard: every file operation on one of several disks passes through it. Once the disk has
 // failed, pending and new operations return that failure, so nothing waits for a hung disk.
 //
-// A failed write or sync fails the disk. Other I/O errors and slow operations start a test
-// write, because a bad sector or a long queue is no failure of the disk.
+// A failed write or sync fails the disk, and so does the verdict of DiskRule. Other I/O errors and
+// slow operations start a test write, because a bad sector or a long queue is no failure of the
+// disk.
 
+#include "broker/stepdown/disk_rule.hpp"
 #include "broker/stepdown/disk_timer.hpp"
+#include "common/runtime/locked.hpp"
 #include "common/runtime/task_group.hpp"
 
 #include <list>
@@ -41,7 +44,9 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     [[nodiscard]] std::unique_ptr<runtime::File> guard(std::unique_ptr<runtime::File> file);
 
     // Call it several times a second. No test write is made before allow_tests().
-    void check(Duration stall_timeout);
+    void check(Duration stall_timeout, Successors successors);
+    // Gives other brokers a recent sync to compare their disks with.
+    void test_if_idle();
     void allow_tests() { may_test_ = true; }
     [[nodiscard]] runtime::Task<Status> write_test_file();
     void fail_disk(const std::string& reason);
@@ -50,10 +55,6 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     void note_failed_change(const Error& cause);
     // Whether the disk failed only by a stall, and has since completed everything without an error.
     [[nodiscard]] bool has_recovered() const { return has_only_stalled_ && !has_operations(); }
-    void note_synced() {
-        const std::lock_guard lock(mutex_);
-        progress_ = world_.now();
-    }
     void on_failure(std::function<void(const Error&)> callback) {
         on_failure_ = std::move(callback);
     }
@@ -63,7 +64,8 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
     [[nodiscard]] bool has_operations() const { return operations_.running() > 0; }
     [[nodiscard]] runtime::FileSystem& files() { return files_; }
-    [[nodiscard]] const DiskTimer& timer() const { return timer_; }
+    [[nodiscard]] const DiskTimer& timer() const { return timer_.while_paused(); }
+    [[nodiscard]] DiskReading reading() const;
 
  private:
     struct Waiter {
@@ -79,14 +81,14 @@ class DiskGuard : public std::enable_shared_from_this<DiskGuard> {
     runtime::World& world_;
     runtime::FileSystem& files_;
     std::string path_;
+    runtime::Locked<DiskTimer> timer_;  // the operations that commits wait for
+    DiskRule rule_;
     // Operations change the members under this mutex. All other calls are for kEveryShard.
     std::mutex mutex_;
-    DiskTimer timer_;
+    DiskTimer pending_;  // all operations
     std::list<std::shared_ptr<Waiter>> waiters_;
     std::optional<Error> failure_;
     std::function<void(const Error&)> on_failure_;
-    Instant progress_;  // since then, operations have been pending without a completed sync
-    Instant checked_;
     Instant next_test_;
     std::optional<std::pair<Instant, std::string>> failed_change_;
     bool has_only_stalled_ = false;

@@ -7,6 +7,7 @@
 #include "broker/disks/new_disk.hpp"
 #include "broker/log/directory_plan.hpp"
 #include "broker/replication/replica_moves.hpp"
+#include "broker/stepdown/node_view.hpp"
 
 namespace sealane::broker {
 
@@ -21,6 +22,7 @@ class Disks {
         LogSettings metadata_settings;
         std::function<void(const std::string&)> on_progress;
         ReplicationPorts replication;
+        std::function<std::optional<NodeViews>()> nodes;  // empty while this node starts
     };
     Disks(Services& services, Ports ports);
 
@@ -43,6 +45,7 @@ class Disks {
     [[nodiscard]] runtime::Task<Status> abandon(std::string path, Destinations destinations);
     [[nodiscard]] runtime::Task<Status> replace(std::string path, NewDiskNeeds needs);
     [[nodiscard]] ReplicaMoves& moves() { return moves_; }
+    [[nodiscard]] std::int64_t data_disk_ms() const;  // for NodeStatus
     void add_conditions(std::vector<Condition>& conditions) const;
     void collect(runtime::MetricSink& sink) const;
 
@@ -56,6 +59,7 @@ class Disks {
     [[nodiscard]] Status add_guard(const std::string& path);
     [[nodiscard]] DiskGuard& guard_of(const std::string& path) const;
     [[nodiscard]] runtime::Task<void> check_guards();
+    [[nodiscard]] Successors successors_of(const DiskGuard& guard, const NodeViews& nodes) const;
     void take_offline(LogDirectory& directory, const Error& cause);
     [[nodiscard]] Result<LogDirectory*> find_offline(const std::string& path) const;
     [[nodiscard]] runtime::Task<Status> declare_lost(LogDirectory& directory);

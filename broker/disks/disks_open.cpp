@@ -3,6 +3,7 @@
 #include "broker/disks/directory_survey.hpp"
 #include "broker/disks/disks.hpp"
 #include "broker/log/segment_name.hpp"
+#include "broker/stepdown/step_down_rule.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/separate_disks.hpp"
 
@@ -57,8 +58,41 @@ Task<void> Disks::check_guards() {
         constexpr int kTimeoutsOfARecovery = 8;
         const Duration timeout =
             services_.config.disks.stall_timeout * (is_opening_ ? kTimeoutsOfARecovery : 1);
-        for (const auto& guard : ports_.guards) guard->check(timeout);
+        const auto nodes = ports_.nodes();
+        for (const auto& guard : ports_.guards) {
+            if (nodes && needs_disk_test(*nodes)) guard->test_if_idle();
+            guard->check(timeout, nodes ? successors_of(*guard, *nodes) : Successors::kNone);
+        }
     }
+}
+
+Successors Disks::successors_of(const DiskGuard& guard, const NodeViews& nodes) const {
+    const DiskReading disk = guard.reading();
+    if (guard.failure() || !disk.is_slow()) return Successors::kNotFaster;
+    std::vector<TopicPartition> replicas;
+    for (const auto& [id, replica] : table_.replicas())
+        if (replica.directory != nullptr && replica.directory->path() == guard.path())
+            replicas.push_back(id);
+    const auto image = services_.metadata.image();
+    return successors_of_replicas(
+        *image,
+        services_.controller_duties.policy(*image),
+        nodes.self.id,
+        replicas,
+        brokers_faster_than(disk, nodes)
+    );
+}
+
+std::int64_t Disks::data_disk_ms() const {
+    std::int64_t highest = 0;
+    bool is_known = true;
+    for (const auto& guard : ports_.guards) {
+        if (guard->failure()) continue;
+        highest = std::max(highest, guard->reading().latency_ms);
+        is_known = is_known &&
+                   guard->timer().has_synced_within(services_.world.now(), kSyncEvidenceLifetime);
+    }
+    return is_known || highest >= kSlowDiskMs ? highest : -1;
 }
 
 Task<Result<std::vector<FoundDirectory>>> Disks::survey() {

@@ -1,5 +1,5 @@
 sealane_core_library(sealane_broker_stepdown_core
-    SOURCES demotion_rule.cpp disk_timer.cpp hysteresis.cpp reachability.cpp step_down_rule.cpp
+    SOURCES demotion_rule.cpp disk_rule.cpp disk_timer.cpp hysteresis.cpp reachability.cpp step_down_rule.cpp
     DEPS sealane_broker_metadata_core sealane_kafka)
 sealane_library(sealane_broker_timed_file
     SOURCES timed_file.cpp

@@ -1,6 +1,7 @@
 #pragma once
 // What one node knows about itself and the other nodes at a moment: the input of the deciders.
 
+#include "broker/stepdown/disk_rule.hpp"
 #include "common/kafka/messages/node_status.hpp"
 
 #include <cstdint>
@@ -8,9 +9,6 @@
 #include <vector>
 
 namespace sealane::broker {
-
-// A disk that takes this long for one operation is slow.
-inline constexpr std::int64_t kSlowDiskMs = 1000;
 
 struct NodeView {
     enum class Contact : std::uint8_t {

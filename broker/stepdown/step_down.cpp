@@ -12,7 +12,6 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kStepDownInterval = 500ms;
-constexpr Duration kSyncEvidenceLifetime = 2s;
 constexpr std::string_view kSyncTestFile = "/.sync-test";
 // ISR changes wait from this silence on, until the controller has had the time to demote.
 constexpr Duration kSuspiciousSilence = 2500ms;
@@ -183,6 +182,7 @@ kafka::NodeStatus StepDown::own_status() const {
     status.disk_wait_ms = to_ms(disk_.wait(now));
     status.disk_latency_ms = to_ms(disk_.latency(now));
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);
+    status.data_disk_ms = ports_.data_disk_ms();
     status.disk_full =
         std::ranges::any_of(services_.partitions.store().online(), [this](LogDirectory* one) {
             return one->fullness().is_full && services_.partitions.store().is_in_use(*one);

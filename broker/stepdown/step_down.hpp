@@ -16,6 +16,7 @@ class StepDown {
         std::function<void(bool)> set_refuses_clients;
         std::function<void()> disconnect_clients;
         std::function<void()> disconnect_blocked_producers;
+        std::function<std::int64_t()> data_disk_ms;  // for NodeStatus
     };
 
     StepDown(Services& services, const DiskTimer& disk, PeerOptions options, Ports ports);
@@ -35,6 +36,10 @@ class StepDown {
     [[nodiscard]] std::optional<std::size_t> blocked_partitions() const;
     [[nodiscard]] NodeFaults faults() const {
         return has_started_ ? faults_of(exchange_.views()) : NodeFaults{};
+    }
+    // Empty until this node has started.
+    [[nodiscard]] std::optional<NodeViews> nodes() const {
+        return has_started_ ? std::optional(exchange_.views()) : std::nullopt;
     }
     // Includes the faults of other nodes, because those may refuse clients.
     void add_conditions(std::vector<Condition>& conditions) const;

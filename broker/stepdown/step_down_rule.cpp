@@ -11,17 +11,6 @@ namespace sealane::broker {
 namespace {
 
 constexpr Duration kShortestStall = 5s;
-// A process that was paused sees an old operation once, before it handles the completion.
-constexpr Duration kStallConfirmation = 400ms;
-// Bridges the moment between two slow operations.
-constexpr Duration kStallReportTime = 2s;
-// Only stalls in close succession prolong the report. A pair acts on it, so a report that outlasts
-// the stall could replace a primary that works, or rule out a standby that works.
-constexpr Duration kStallSeriesGap = 20s;
-constexpr Duration kDiskRecoveryTime = 5s;
-constexpr std::int64_t kOutlierFactor = 5;
-// A transaction waits for many syncs in a row, so a disk that stays slow blocks it like a stall.
-constexpr Duration kOutlierSeriesGap = 3s;
 constexpr std::int64_t kDelaysHeartbeatsMs = 500;
 // After the session and this time, the other side of a network partition has new leaders.
 constexpr Duration kElectionAllowance = 1s;
@@ -58,18 +47,14 @@ bool peers_form_quorum(const NodeViews& nodes, const auto& matches) {
     return balance > 0;
 }
 
-// The wait is sampled early in most operations, and concurrent ones each get only a share of it.
-// The latency shows how long they take, but also counts a queue that advances quickly.
-bool has_slow_disk(const kafka::NodeStatus& status) {
-    return status.disk_latency_ms >= kSlowDiskMs &&
-           status.disk_wait_ms >= kSlowDiskMs / kOutlierFactor;
+DiskReading metadata_disk_of(const kafka::NodeStatus& status) {
+    return {status.disk_wait_ms, status.disk_latency_ms};
 }
 
-// Whether at least half of the possible successors have shown a much faster disk, and a quorum that
+// They count as faster if at least half of them have shown a much faster disk, and a quorum that
 // can record the change does not wait for its disks too.
-bool has_faster_successors(const NodeViews& nodes) {
-    const std::int64_t fast_ms =
-        std::max(nodes.self.status->disk_wait_ms, kSlowDiskMs) / kOutlierFactor;
+Successors successors_of_node(const NodeViews& nodes) {
+    const std::int64_t fast_ms = metadata_disk_of(*nodes.self.status).faster_ms();
     int successors = 0;
     int faster = 0;
     for (const NodeView& peer : nodes.peers) {
@@ -80,7 +65,9 @@ bool has_faster_successors(const NodeViews& nodes) {
     const auto can_vote = [fast_ms](const NodeView& peer) {
         return !node_is_absent(peer) && (!peer.status || peer.status->disk_wait_ms <= fast_ms);
     };
-    return faster > 0 && faster * 2 >= successors && peers_form_quorum(nodes, can_vote);
+    if (successors == 0) return Successors::kNone;
+    return faster * 2 >= successors && peers_form_quorum(nodes, can_vote) ? Successors::kFaster
+                                                                          : Successors::kNotFaster;
 }
 
 // Whether a peer with current metadata shows this broker as fenced, and another broker as serving.
@@ -119,9 +106,7 @@ bool is_harder_to_reach(const NodeViews& nodes) {
 }  // namespace
 
 StepDownRule::StepDownRule(Duration session_timeout)
-    : stall_limit_ms_(to_ms(std::max(session_timeout, kShortestStall))),
-      stalled_(kStallConfirmation, kStallReportTime, kStallSeriesGap),
-      stepped_down_(kStallConfirmation, kDiskRecoveryTime),
+    : stall_limit_(std::max(session_timeout, kShortestStall)),
       without_controller_(session_timeout + kElectionAllowance, 0s) {}
 
 StepDownVerdict StepDownRule::decide(Instant now, const NodeViews& nodes) {
@@ -147,28 +132,12 @@ StepDownVerdict StepDownRule::decide(Instant now, const NodeViews& nodes) {
 }
 
 void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict) {
-    const std::int64_t wait_ms = nodes.self.status->disk_wait_ms;
-    const bool is_stalled = wait_ms >= stall_limit_ms_;
-    const bool is_outlier = has_slow_disk(*nodes.self.status) && has_faster_successors(nodes);
-    const bool is_still_slow =
-        wait_ms >= kSlowDiskMs && nodes.self.status->disk_latency_ms >= stall_limit_ms_;
-    stalled_.observe(now, is_stalled || (stalled_.is_set() && is_still_slow));
-    const bool is_unfit = stays_outlier(now, is_outlier) || (is_stalled && is_outlier);
-    // Either sign postpones the return.
-    stepped_down_.observe(now, stepped_down_.is_set() ? is_stalled || is_outlier : is_unfit);
-    const auto is_successor = [&](const NodeView& peer) { return could_succeed(nodes.self, peer); };
-    if (!is_stalled && std::ranges::none_of(nodes.peers, is_successor)) stepped_down_.clear(now);
-
-    verdict.wants_fence = stepped_down_.is_set();
-    verdict.resigns_as_controller = stepped_down_.is_set() && is_outlier;
-    if (stalled_.is_set() || stepped_down_.is_set())
-        verdict.fault = StepDownVerdict::Fault::kDiskStalled;
-}
-
-bool StepDownRule::stays_outlier(Instant now, bool is_outlier) {
-    if (outliers_ && now - outliers_->last > kOutlierSeriesGap) outliers_.reset();
-    if (is_outlier) outliers_ = {outliers_ ? outliers_->first : now, now};
-    return outliers_ && to_ms(outliers_->last - outliers_->first) >= 2 * stall_limit_ms_;
+    const DiskVerdict disk = disk_.judge(
+        now, metadata_disk_of(*nodes.self.status), successors_of_node(nodes), stall_limit_
+    );
+    verdict.wants_fence = disk.is_unfit;
+    verdict.resigns_as_controller = disk.is_unfit && disk.is_outlier;
+    if (disk.is_stalled || disk.is_unfit) verdict.fault = StepDownVerdict::Fault::kDiskStalled;
 }
 
 // An isolated broker and the survivor of a lost quorum see the same. A disconnect suits both: the
@@ -185,9 +154,41 @@ StepDownVerdict::Clients StepDownRule::next_disconnect(Instant now, bool voters_
 
 bool needs_disk_test(const NodeViews& nodes) {
     const auto is_suspect = [](const NodeView& node) {
-        return node_is_stalled(node) || (node.status && has_slow_disk(*node.status));
+        return node_is_stalled(node) || (node.status && (metadata_disk_of(*node.status).is_slow() ||
+                                                         node.status->data_disk_ms >= kSlowDiskMs));
     };
     return is_suspect(nodes.self) || std::ranges::any_of(nodes.peers, is_suspect);
+}
+
+std::vector<BrokerId> brokers_faster_than(const DiskReading& disk, const NodeViews& nodes) {
+    std::vector<BrokerId> faster;
+    for (const NodeView& peer : nodes.peers) {
+        if (!peer.is_active_broker || !peer.status) continue;
+        const kafka::NodeStatus& status = *peer.status;
+        if (status.disk_synced && status.data_disk_ms >= 0 &&
+            std::max(status.disk_latency_ms, status.data_disk_ms) <= disk.faster_ms())
+            faster.push_back(peer.id);
+    }
+    return faster;
+}
+
+Successors successors_of_replicas(
+    const Image& image,
+    const ClusterPolicy& policy,
+    BrokerId self,
+    const std::vector<TopicPartition>& replicas,
+    const std::vector<BrokerId>& faster
+) {
+    Successors found = Successors::kNone;
+    for (const TopicPartition& id : replicas) {
+        const PartitionState* const state = image.partition(id);
+        if (state == nullptr || !has(state->isr, self)) continue;
+        const TopicRules rules = rules_of(policy, *image.topic(id.topic));
+        if (only(state->isr, faster).size() < effective_min_isr(*state, rules.min_insync_replicas))
+            return Successors::kNotFaster;
+        found = Successors::kFaster;
+    }
+    return found;
 }
 
 std::vector<BrokerId> equally_slow_brokers(const NodeViews& nodes) {

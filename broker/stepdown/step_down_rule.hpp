@@ -40,25 +40,32 @@ class StepDownRule {
 
  private:
     void decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict);
-    [[nodiscard]] bool stays_outlier(Instant now, bool is_outlier);
     [[nodiscard]] StepDownVerdict::Clients next_disconnect(Instant now, bool voters_are_silent);
 
-    std::int64_t stall_limit_ms_;
-    Hysteresis stalled_;
-    Hysteresis stepped_down_;
+    Duration stall_limit_;
+    DiskRule disk_;
     Hysteresis without_controller_;
     Hysteresis hard_to_reach_{1s, 0s};
-    struct Series {
-        Instant first;
-        Instant last;
-    };
-    std::optional<Series> outliers_;  // slow operations in close succession
     int disconnects_ = 0;
     Instant disconnect_at_;
 };
 
-// Whether a decision of this node or a peer depends on this node's disk, which may be idle.
+// Whether a decision of this node or a peer depends on this node's disks, which may be idle.
 [[nodiscard]] bool needs_disk_test(const NodeViews& nodes);
+
+// The other brokers that have shown all their disks to be much faster.
+[[nodiscard]] std::vector<BrokerId> brokers_faster_than(
+    const DiskReading& disk, const NodeViews& nodes
+);
+// For the `replicas` on one disk of `self`. Their successors count as faster only if each partition
+// can commit on the `faster` brokers alone, so brokers that decide at the same time block none.
+[[nodiscard]] Successors successors_of_replicas(
+    const Image& image,
+    const ClusterPolicy& policy,
+    BrokerId self,
+    const std::vector<TopicPartition>& replicas,
+    const std::vector<BrokerId>& faster
+);
 
 // A node learns of a new controller only after it has synced its quorum state, so a slow disk
 // delays its heartbeats. Returns the brokers that the controller does not fence for that, because

@@ -43,6 +43,9 @@ struct NodeStatus {
     // The metadata does not show these if they have no other replica, or if the quorum has failed.
     std::vector<OfflineLog> offline_logs;
     std::int64_t clock_ms = -1;  // its wall clock; -1 if it does not report one
+    // The highest latency of its online disks other than the metadata disk. -1: it is unknown,
+    // because one of them is idle, or the node does not report it.
+    std::int64_t data_disk_ms = -1;
 
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
@@ -60,6 +63,7 @@ struct NodeStatus {
         io.field("OfflineLogs", m.offline_logs, Since{0}, Tagged{55});
         io.field("ReachedBy", m.reached_by, Since{0}, Tagged{56});
         io.field("ClockMs", m.clock_ms, Since{0}, Tagged{57});
+        io.field("DataDiskMs", m.data_disk_ms, Since{0}, Tagged{58});
     }
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

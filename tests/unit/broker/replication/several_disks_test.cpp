@@ -374,6 +374,26 @@ TEST_F(SeveralDisks, ABrokerWithOneDirectoryKeepsItsMetadataWhenItGetsMore) {
     EXPECT_EQ(replica(0)->high_watermark(), Offset(1));
 }
 
+TEST_F(SeveralDisks, ADiskThatStaysSlowGoesOfflineAndReturns) {
+    configs_["min.insync.replicas"] = "2";
+    start_with_disks(3);
+    disk("/a").faults.sync_latency = 1500ms;
+    ASSERT_TRUE(run_until([&] { return in_sync() == 2 && leader() < 3; }, 40s));
+    EXPECT_THAT(reported(), HasSubstr("other replicas have faster disks"));
+    EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+    disk("/a").faults = {};
+    EXPECT_TRUE(run_until([&] { return in_sync() == 3; }));
+}
+
+TEST_F(SeveralDisks, SlowDisksStayOnlineIfTooFewReplicasAreFaster) {
+    configs_["min.insync.replicas"] = "2";
+    start_with_disks(3);
+    for (const std::size_t i : {0U, 1U})
+        for (const auto& [path, mounted] : nodes_[i]->disk.mounts)
+            mounted->faults.sync_latency = 1500ms;
+    EXPECT_FALSE(run_until([&] { return in_sync() < 3; }, 50s));
+}
+
 }  // namespace
 
 }  // namespace sealane::broker
