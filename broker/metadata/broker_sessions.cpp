@@ -88,6 +88,7 @@ void BrokerSessions::extend(Instant now, BrokerId broker) {
 }
 
 void BrokerSessions::on_paused(Instant now, Instant since) {
+    resumed_at_ = now;
     for (auto& [id, session] : sessions_) {
         if (session.ends > since)
             session.ends = std::min(session.ends + (now - since), now + settings_.session_timeout);
@@ -97,8 +98,10 @@ void BrokerSessions::on_paused(Instant now, Instant since) {
 void BrokerSessions::on_disconnected(Instant now, BrokerId broker) {
     const auto found = sessions_.find(broker);
     if (found == sessions_.end()) return;
-    found->second.ends = std::min(found->second.ends, now + settings_.session_timeout_disconnected);
     found->second.disconnected = true;
+    // A broker closes its connection to a paused controller, and must then find it again.
+    if (resumed_at_ && now - *resumed_at_ < settings_.session_timeout_disconnected) return;
+    found->second.ends = std::min(found->second.ends, now + settings_.session_timeout_disconnected);
 }
 
 bool BrokerSessions::is_disconnected(BrokerId broker) const {

@@ -97,6 +97,7 @@ class BrokerSessions {
     );
 
     Settings settings_;
+    std::optional<Instant> resumed_at_;  // the end of the last pause
     std::map<BrokerId, Session> sessions_;
 };
 

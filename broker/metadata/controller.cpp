@@ -145,7 +145,7 @@ Task<void> Controller::lead() {
 // Waits in steps, because a step that ends late is the only sign that this process was paused. The
 // heartbeats of that time have not been read yet.
 Task<void> Controller::wait_for_work(Instant deadline) {
-    const Duration step = settings_.sessions.session_timeout / 4;
+    const Duration step = settings_.sessions.session_timeout / 6;
     const Instant due = std::min(deadline, world_.now() + step);
     (void)co_await kick_.wait_until(due);
     if (world_.now() - due > step) sessions_.on_paused(world_.now(), due);

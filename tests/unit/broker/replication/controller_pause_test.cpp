@@ -55,15 +55,15 @@ class ControllerPause : public ReplicationTest {
 
 TEST_F(ControllerPause, FailsNoRequestIfItCausesNoElection) {
     start_with_voters(3);
-    for (int round = 0; round < 4; ++round) {
-        EXPECT_EQ(codes_around_pause(700ms), std::set{ErrorCode::kNone});
+    for (int round = 0; round < 8; ++round) {
+        EXPECT_EQ(codes_around_pause(450ms), std::set{ErrorCode::kNone});
         ASSERT_EQ(controller(), paused_);
     }
 }
 
 TEST_F(ControllerPause, OfTheOnlyVoterFailsNoRequestWithinASession) {
     start_with_voters(1);
-    for (const Duration pause : {1200ms, 2100ms, 2900ms})
+    for (Duration pause = 900ms; pause < 3s; pause += 170ms)
         EXPECT_EQ(codes_around_pause(pause), std::set{ErrorCode::kNone}) << to_ms(pause);
 }
 
