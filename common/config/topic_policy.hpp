@@ -52,11 +52,17 @@ struct TopicPolicy {
     // The settings that the target's operator has declared, by target topic. An aggregate link
     // creates the topic with them, and never changes them.
     std::map<std::string, std::map<std::string, std::string>> declared = {};
+    // The partition counts of those topics, where they are declared. No link adds more.
+    std::map<std::string, std::int32_t> declared_partitions = {};
+    // With `partitions: spread`: the link whose placement this one repeats. Empty: its own.
+    std::string spread_as = {};
 
     // The policy for one target topic, which excludes its declared settings and has no others.
     [[nodiscard]] TopicPolicy for_topic(const std::string& target) const;
     // Whether the topic has a declared limit of age or size.
     [[nodiscard]] bool declares_retention(const std::string& target) const;
+    // Returns 0 if the topic has no declared partition count.
+    [[nodiscard]] std::int32_t partitions_of(const std::string& target) const;
     [[nodiscard]] bool excludes(std::string_view setting) const;
     // Whether a change of the setting at the source is applied to an existing topic.
     [[nodiscard]] bool follows(std::string_view setting) const;

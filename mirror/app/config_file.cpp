@@ -189,6 +189,7 @@ void read_half_options(ObjectReader& reader, HalfConfig& half) {
     parse_acl_principals(reader, options.acl_principals, half);
     read_begin(reader, options.begin, half);
     config::read_declared_topics(reader, half.topic_policy);
+    reader.optional("spread.as", half.topic_policy.spread_as, config::not_empty());
 }
 
 void read_kafka_role(ObjectReader& reader, HalfConfig& half) {

@@ -1,7 +1,10 @@
 #include "mirror/target/partition_spread.hpp"
 
+#include "common/base/mutants.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/target/target_leaders.hpp"
+
+#include <charconv>
 
 namespace sealane::mirror {
 
@@ -9,12 +12,71 @@ using runtime::Task;
 
 namespace {
 
-// Links whose names differ only in a serial number get different partitions.
-std::int64_t spread_shift(std::string_view link, std::int64_t partitions) {
-    constexpr std::int64_t kPrime = 1'000'003;
-    std::int64_t shift = 0;
-    for (const char c : link) shift = (shift * kPrime + static_cast<unsigned char>(c)) % partitions;
-    return shift;
+// Rotates the first `count` partitions by a hash of `name`. Names that differ only in a serial
+// number get different partitions.
+struct Rotation {
+    std::string name;
+    std::int32_t count = 0;
+
+    [[nodiscard]] PartitionId place(std::int32_t partition) const {
+        if (partition >= count) return PartitionId(partition);
+        constexpr std::int64_t kPrime = 1'000'003;
+        std::int64_t shift = 0;
+        for (const char c : name) shift = (shift * kPrime + static_cast<unsigned char>(c)) % count;
+        return PartitionId(static_cast<std::int32_t>((partition + shift) % count));
+    }
+};
+
+// All links of a site have this name in common.
+std::string rotation_name_of(const HalfConfig& half) {
+    const std::string& shared = half.topic_policy.spread_as;
+    return shared.empty() || SEALANE_MUTANT("spread-by-link-name") ? half.link : shared;
+}
+
+// Returns the rotation that the link has noted for this target topic, if it has noted one.
+std::optional<Rotation> noted_rotation(
+    const kafka::LinkNotes& notes,
+    const std::string& note_name,
+    const std::string& link,
+    const client::TopicInfo& target
+) {
+    if (!notes.settings.contains(note_name)) return std::nullopt;
+    std::map<std::string, std::string> values;
+    for (const auto& [key, value] : notes.settings.at(note_name).settings) values[key] = value;
+    const auto present = static_cast<std::int32_t>(target.partitions.size());
+    // Earlier versions noted no rotation, and used the link's name and the present count.
+    if (!values.contains("name")) return Rotation{link, present};
+    if (values["topic.id"] != target.id.to_string() || SEALANE_MUTANT("spread-follows-growth"))
+        return std::nullopt;
+    Rotation rotation{values["name"]};
+    const std::string& count = values["count"];
+    std::from_chars(count.data(), count.data() + count.size(), rotation.count);
+    return rotation;
+}
+
+// The first rotation is stored, so that a rebuilt site gets its old partitions after the target
+// has grown.
+Task<Result<Rotation>> settle_rotation(
+    LinkBoard& board, std::string note_name, const client::TopicInfo& target, Instant deadline
+) {
+    const HalfConfig& half = board.context.half;
+    if (auto noted = noted_rotation(board.notebook.notes(), note_name, half.link, target))
+        co_return *std::move(noted);
+    // Topics are placed concurrently, so each uses a reader of its own.
+    client::LinkNotebook notebook(board.notebook);
+    if (notebook.is_listed()) SEALANE_CO_CHECK(co_await notebook.read(deadline));
+    if (auto noted = noted_rotation(notebook.notes(), note_name, half.link, target))
+        co_return *std::move(noted);
+    Rotation rotation{rotation_name_of(half), static_cast<std::int32_t>(target.partitions.size())};
+    const kafka::LinkSettings values{
+        {{"partitions", "spread"},
+         {"name", rotation.name},
+         {"count", std::to_string(rotation.count)},
+         {"topic.id", target.id.to_string()}}
+    };
+    SEALANE_CO_TRY(auto note, kafka::note_of(note_name, values, board.world().wall()));
+    SEALANE_CO_CHECK(co_await notebook.write(std::vector(1, note), deadline));
+    co_return rotation;
 }
 
 // A recreated topic follows its predecessor, whose records a restore check compares with its own.
@@ -53,22 +115,14 @@ Task<Status> place_partitions(LinkBoard& board, const Topics::Topic& topic, std:
     SEALANE_CO_TRY(const auto there, co_await board.context.cluster.topic(target, deadline));
     const auto count =
         std::max(static_cast<std::int32_t>(there.partitions.size()), topic.partition_count);
-    const std::int64_t shift =
-        spreads && !compacts(topic.configs) ? spread_shift(half.link, count) : 0;
     // No topic has a space in its name.
     const std::string note_name = topic.name + " spread";
     const bool was_spread = board.notebook.notes().settings.contains(note_name);
     // A renamed link, or the other cluster of a target pair, lacks the note.
     if (!spreads && !was_spread && count == topic.partition_count) co_return Status{};
-    if (spreads && !was_spread) {
-        SEALANE_CO_TRY(
-            auto note,
-            kafka::note_of(
-                note_name, kafka::LinkSettings{{{"partitions", "spread"}}}, board.world().wall()
-            )
-        );
-        client::LinkNotebook notebook(board.context.cluster, half.link);
-        SEALANE_CO_CHECK(co_await notebook.write(std::vector(1, note), deadline));
+    Rotation rotation;
+    if (spreads && !compacts(topic.configs)) {
+        SEALANE_CO_TRY(rotation, co_await settle_rotation(board, note_name, there, deadline));
     }
     std::set<TopicPartition> all;
     for (std::int32_t i = 0; i < count; ++i) all.insert({target, PartitionId(i)});
@@ -83,8 +137,7 @@ Task<Status> place_partitions(LinkBoard& board, const Topics::Topic& topic, std:
             );
     }
     std::vector<PartitionId> placement;
-    for (std::int32_t i = 0; i < topic.partition_count; ++i)
-        placement.emplace_back(static_cast<std::int32_t>((i + shift) % count));
+    for (std::int32_t i = 0; i < topic.partition_count; ++i) placement.push_back(rotation.place(i));
     keep_placed(found, board.source_cluster_id, topic, placement);
     board.topics[topic.name].placement = std::move(placement);
     co_return Status{};

@@ -37,9 +37,12 @@ std::string name_of(const PartitionStatus& partition) {
     return partition.source_topic + "-" + std::to_string(partition.partition.value);
 }
 
-StopCause with_renewal_advice(StopCause stop, const HalfConfig& half) {
+StopCause with_advice(StopCause stop, const HalfConfig& half) {
     if (is_replaced_log(stop.cause) && half.kind == LinkKind::kAggregate)
         stop.detail += "; " + client::renewal_advice(half.link);
+    // For a site behind NAT, this text is all that the status has.
+    if (stop.cause == Cause::kExpired && half.kind == LinkKind::kAggregate)
+        stop.detail += "; to accept the loss and continue, set on_gap: ledger on the link";
     return stop;
 }
 
@@ -318,8 +321,7 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
             status.warn_of_topic(topic.source, kafka::report_code::kOther, *warning);
             trouble += (trouble.empty() ? "" : "; ") + *warning;
         }
-        const StopCause stop =
-            with_renewal_advice(topic.cause.value_or(StopCause{}), board_.context.half);
+        const StopCause stop = with_advice(topic.cause.value_or(StopCause{}), board_.context.half);
         status.topics.push_back({topic.source, topic.target, stop, std::move(trouble)});
         if (topic.cause && topic.cause->cause == Cause::kTopicDeleted && others_flow && !settled) {
             status.warn_of_topic(topic.source, kafka::report_code::kTopicDeleted, stop.detail);
@@ -355,7 +357,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.verdict = copy.verdict(now, limits);
         // Such a backlog may be of any age.
         if (one.verdict == Verdict::kOk && !copy.lag().is_dated()) one.verdict = Verdict::kLagging;
-        one.cause = with_renewal_advice(copy.cause().value_or(StopCause{}), board_.context.half);
+        one.cause = with_advice(copy.cause().value_or(StopCause{}), board_.context.half);
         one.trouble = copy.trouble();
         one.position = copy.lag().position();
         one.source_end = copy.lag().source_end();

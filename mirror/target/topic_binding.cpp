@@ -1,9 +1,11 @@
 // TopicKeeper: which source topic (by id) fills which target topic. A Sealane target keeps that in
 // the link; elsewhere what was carried tells.
 
+#include "common/link/cloned_site.hpp"
 #include "common/link/link_order.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/mapped_topic.hpp"
+#include "mirror/target/site_identity.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -96,6 +98,21 @@ Task<Status> TopicKeeper::bind(const Topics& told) {
     co_return Status{};
 }
 
+Task<Status> TopicKeeper::refuse_clones(std::vector<kafka::MirrorLinkTopic>& pins) {
+    SEALANE_CO_TRY(const auto cloned, co_await find_cloned_topics(board_, pins));
+    for (const auto& [name, other_link] : cloned) {
+        const auto pin = std::ranges::find(pins, name, &kafka::MirrorLinkTopic::source_topic);
+        CarriedTopic& topic = board_.topics[name];
+        topic.source = name;
+        topic.id = pin->source_topic_id;
+        topic.target = pin->target_topic;
+        const Error why = client::cloned_site_error(board_.context.half.link, other_link);
+        stop_topic(topic, Cause::kTargetRefused, why.detail());
+        pins.erase(pin);
+    }
+    co_return Status{};
+}
+
 Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = board_.context.half.link;
@@ -113,6 +130,7 @@ Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
         bound.target_topic = target_of(topic.name);
         request.topics.push_back(std::move(bound));
     }
+    SEALANE_CO_CHECK(co_await refuse_clones(request.topics));
     if (request.topics.empty()) co_return Status{};
     const auto answer = co_await client::send_link_request(
         board_.context.cluster, request, board_.world().now() + kPatience
@@ -123,6 +141,8 @@ Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
     // A rejoin has written positions that this mirror has not read yet.
     if (board_.foreign != nullptr && answer->link_epoch != board_.link_epoch)
         co_return fail(Error::stopped());
+    // Two sites may have pinned a topic at the same time.
+    SEALANE_CO_CHECK(co_await refuse_clones(request.topics));
     for (const auto& result : answer->topics) {
         const auto asked = std::ranges::find(
             request.topics, result.source_topic, &kafka::MirrorLinkTopic::source_topic

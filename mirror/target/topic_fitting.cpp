@@ -1,5 +1,6 @@
 // TopicKeeper: target topics with enough partitions. Their settings are in topic_configuring.cpp.
 
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
@@ -44,6 +45,21 @@ void add_declared_settings(const config::TopicPolicy& policy, client::NewTopic& 
     for (const auto& [name, value] : policy.declared.at(topic.name)) topic.configs[name] = value;
 }
 
+// Partitions cannot be removed again, so no source adds any beyond a declared count.
+std::int32_t most_partitions(
+    const HalfConfig& half, const std::string& target, std::int32_t wanted
+) {
+    const std::int32_t declared = half.topic_policy.partitions_of(target);
+    return declared == 0 || SEALANE_MUTANT("source-repartitions-hub") ? wanted : declared;
+}
+
+std::string unreplicated_partitions_text(
+    const Topics::Topic& source, const std::string& target, std::int32_t count
+) {
+    return concat("partitions ", count, " and above are not replicated: ", target, " has ", count) +
+           concat(" partitions at the target and ", source.partition_count, " at the source, and ");
+}
+
 // Whether links have written to the partitions, but not from this topic of the link's source.
 Task<bool> has_only_other_origins(
     LinkBoard& board, const Topics::Topic& topic, std::string target
@@ -70,6 +86,15 @@ std::string placement_mismatch(
 ) {
     const std::int16_t replication_factor = half.topic_policy.replication_factor;
     const bool spreads = half.partitions == config::PartitionPlacement::kSpread;
+    if (half.kind == LinkKind::kAggregate && compacts(source.configs) &&
+        std::ssize(target.partitions) > source.partition_count &&
+        !SEALANE_MUTANT("silently-split-keys"))
+        return concat(target.name, " has ", target.partitions.size(), " partitions at the target") +
+               concat(" and ", source.partition_count, " at the source: records keep their ") +
+               "partition, so equal keys from writers with different counts do not meet, and "
+               "compaction keeps old values and deleted keys; give all these topics the same "
+               "count, "
+               "or each site its own keys";
     if (spreads && compacts(source.configs))
         return "it is compacted, so new partitions are not spread: a key must stay in one "
                "partition; give it a link without partitions: spread";
@@ -247,23 +272,23 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
         placement_mismatch(topic, existing, board_.context.half)
     );
     const auto count = static_cast<std::int32_t>(existing.partitions.size());
-    if (count < topic.partition_count) {
+    const std::int32_t most =
+        std::max(count, most_partitions(board_.context.half, existing.name, topic.partition_count));
+    if (count < std::min(most, topic.partition_count)) {
         SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
         if (spared) {
             warn(
                 topic.name,
                 &CarriedTopic::blocker,
-                "partitions " + std::to_string(count) + " and above are not replicated: " +
-                    existing.name + " has " + std::to_string(count) +
-                    " partitions at the target and " + std::to_string(topic.partition_count) +
-                    " at the source, and more would move the keys of its local producers; add the "
+                unreplicated_partitions_text(topic, existing.name, count) +
+                    "more would move the keys of its local producers; add the "
                     "partitions yourself, or set alter_shared_topics on the link "
                     "(alter.shared.topics in a mirror's own file)"
             );
             co_return count;
         }
         const Status added = co_await admin_.create_partitions(
-            existing.name, topic.partition_count, board_.world().now() + kPatience
+            existing.name, most, board_.world().now() + kPatience
         );
         if (!added && lacks_permission(added.error().code())) {
             warn(
@@ -283,8 +308,14 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
         }
         SEALANE_CO_CHECK(added);
     }
-    warn(topic.name, &CarriedTopic::blocker, "");
-    co_return topic.partition_count;
+    std::string blocker;
+    if (most < topic.partition_count)
+        blocker =
+            unreplicated_partitions_text(topic, existing.name, most) +
+            "the target's count is declared; raise `partitions` in the topology and apply it, "
+            "or move the source's records to a topic with fewer partitions";
+    warn(topic.name, &CarriedTopic::blocker, std::move(blocker));
+    co_return std::min(most, topic.partition_count);
 }
 
 LinkRecords TopicKeeper::link_records_in(const std::string& target) const {
@@ -338,7 +369,9 @@ Task<std::map<std::string, Status>> TopicKeeper::create_missing(
         client::NewTopic& one = missing[target];
         one.name = target;
         one.replication = board_.context.half.topic_policy.replication_factor;
-        one.partitions = std::max(one.partitions, topic.partition_count);
+        one.partitions = most_partitions(
+            board_.context.half, target, std::max(one.partitions, topic.partition_count)
+        );
         for (const auto& config : settings_for(topic)) one.configs[config.name] = config.value;
         add_declared_settings(board_.context.half.topic_policy, one);
     }

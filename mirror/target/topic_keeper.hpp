@@ -103,6 +103,8 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<Status> pin(std::vector<Topics::Topic> wanted);
     // The same where the target keeps no links: what was carried tells the ids.
     void pin_here(const std::vector<Topics::Topic>& wanted);
+    // Stops the topics whose IDs the source of another link has too, and takes them out of `pins`.
+    [[nodiscard]] runtime::Task<Status> refuse_clones(std::vector<kafka::MirrorLinkTopic>& pins);
     // Fails, and ends the session, when links fill a target topic through the mirror API.
     [[nodiscard]] runtime::Task<Status> refuse_mapped(std::vector<Topics::Topic> topics);
     // Which of these the target has. Asked for by name, and again where one seems to be missing: a

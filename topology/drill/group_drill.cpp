@@ -48,6 +48,7 @@ class GroupDrill {
         SEALANE_CO_TRY(
             const auto groups, co_await client::groups_of_topics(source_, topics, soon())
         );
+        SEALANE_CO_CHECK(co_await check_placement());
         const std::string probe = concat(audit::kProbeTopicPrefix, source_.world().wall().ms);
         if (link_.groups.selects(probe)) {
             const Status moved = co_await move_probe(probe);
@@ -106,6 +107,37 @@ class GroupDrill {
             source_.world(), partitions_.size(), client::kRootQueriesAtOnce, add
         ));
         co_return move;
+    }
+
+    // The link sets offsets by partition number, so both clusters must place each root alike.
+    Task<Status> check_placement() {
+        std::map<std::pair<std::string, kafka::MirrorOrigin>, PartitionId> homes;
+        const auto add = [&](std::size_t i) -> Task<Status> {
+            const TopicPartition& partition = partitions_[i];
+            for (client::ClusterClient* const cluster : {&source_, &target_}) {
+                SEALANE_CO_TRY(
+                    const auto roots, co_await client::read_root_states(*cluster, partition, soon())
+                );
+                for (const kafka::RootState& root : roots) {
+                    const auto home =
+                        homes.try_emplace({partition.topic, root.origin}, partition.partition)
+                            .first;
+                    if (home->second != partition.partition)
+                        co_return fail(
+                            ErrorCode::kCorrupt,
+                            concat("a site's records are in ", partition.to_string()) +
+                                concat(" at one cluster and in partition ", home->second.value) +
+                                " at the other, so a group that moves would skip records; reset "
+                                "its "
+                                "offsets by time instead"
+                        );
+                }
+            }
+            co_return Status{};
+        };
+        co_return co_await client::for_each_index(
+            source_.world(), partitions_.size(), client::kRootQueriesAtOnce, add
+        );
     }
 
     Task<Status> check_group(std::string name, const client::GroupOffsets& offsets) {

@@ -1,5 +1,6 @@
 #include "topology/links/topic_origins.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/link/lost_progress.hpp"
 #include "common/link/many_partitions.hpp"
@@ -71,8 +72,17 @@ bool decodes_values(const SiteRoute& route) {
     });
 }
 
+// Whether the links are meant to replicate the site's log from its first offset.
+bool wants_whole_log(const SiteRoute& route) {
+    if (SEALANE_MUTANT("uncounted-beginning")) return false;
+    return std::ranges::all_of(route.links, [](const Link* link) {
+        return link->begin.empty() || link->begin == "earliest";
+    });
+}
+
 // The origin maps lack two results of record rules, for which the links' reports give bounds: the
-// undecodable records, and the filtered ones after the last record that has arrived.
+// undecodable records, and the filtered ones after the last record that has arrived. They also lack
+// a partition whose records had all expired before its link began.
 void add_reported_bounds(
     const SiteRoute& route, const client::StoredProgress& stored, TopicOrigins& origins
 ) {
@@ -86,14 +96,18 @@ void add_reported_bounds(
             continue;
         std::int64_t passed = 0;
         std::int64_t lost = 0;
+        bool began_late = false;
         for (const kafka::TopicProgress& one : report.topics) {
             if (one.target_topic != origins.topic || one.hops.empty()) continue;
             passed += one.hops.back().passed;
             for (const auto& hop : one.hops) lost += hop.lost;
+            began_late = began_late || (one.hops.front().lost_ms > 0 && one.hops.front().lost == 0);
         }
         RootCounts& counts = (*origins.counts)[report.hops.front().cluster_id];
         if (has_filter(route))
             counts.filtered = std::max(counts.filtered, passed - counts.arrived - counts.lost);
+        if (began_late && wants_whole_log(route))
+            counts.unknown = std::max(counts.unknown, passed - counts.arrived - counts.lost);
         if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
     }
 }
@@ -101,9 +115,11 @@ void add_reported_bounds(
 Task<Result<std::map<std::string, RootCounts>>> count_roots(
     client::ClusterClient& cluster,
     const client::TopicInfo& topic,
-    bool is_filtered,
+    const std::vector<SiteRoute>& routes,
     Instant deadline
 ) {
+    const bool is_filtered = std::ranges::any_of(routes, has_filter);
+    const bool wants_all = std::ranges::all_of(routes, wants_whole_log);
     std::map<std::string, RootCounts> counts;
     const auto add = [&](std::size_t i) -> Task<Status> {
         const kafka::MirrorRootsRequest request{topic.name, topic.partitions[i].id, true};
@@ -116,9 +132,11 @@ Task<Result<std::map<std::string, RootCounts>>> count_roots(
             if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
-            // A rebuilt region begins later than its sibling, which may still deliver the rest.
+            // A new or rebuilt aggregate begins where the site's log does by then. The offsets
+            // before
+            // that need not all have been records, and another path may still deliver them.
             const auto is_relay = [&root](const auto& path) { return path.source != root.origin; };
-            if (std::ranges::any_of(root.paths, is_relay))
+            if (wants_all || std::ranges::any_of(root.paths, is_relay))
                 sum.unknown += root.missing(kafka::kHoleBeforeFirst);
         }
         co_return Status{};
@@ -247,8 +265,7 @@ Task<Result<TopicOrigins>> read_topic_origins(
     );
     TopicOrigins origins{cluster, topic};
     if (detail == OriginDetail::kAll) {
-        auto counts =
-            co_await count_roots(*target, info, std::ranges::any_of(routes, has_filter), deadline);
+        auto counts = co_await count_roots(*target, info, routes, deadline);
         if (counts) {
             origins.counts = *std::move(counts);
         } else {

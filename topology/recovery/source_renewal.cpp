@@ -68,9 +68,19 @@ class RenewalPlanner {
                 "source and target are the same cluster; check their addresses in the topology"
             );
         if (link_.or_from) co_return co_await use_ids_of_pair();
-        if (link_.dial == config::Dial::kSource && !plan_.state.kept)
-            co_return co_await refuse_cloned_site();
+        if (!plan_.state.kept) co_return co_await refuse_cloned_site();
         co_return Status{};
+    }
+
+    [[nodiscard]] bool shares_an_origin(const kafka::MirrorLinksResponse::Link& other) const {
+        const config::TopicNaming naming = link_.naming();
+        return std::ranges::any_of(topics_, [&](const auto& topic) {
+            kafka::MirrorLinkTopic pin;
+            pin.source_topic = topic.first;
+            pin.source_topic_id = topic.second.id;
+            pin.target_topic = naming.target_of(topic.first);
+            return client::has_same_origin(other, plan_.source_id, pin);
+        });
     }
 
     // Positions belong to cluster IDs, so the renewal would move those of the other site.
@@ -79,7 +89,8 @@ class RenewalPlanner {
         SEALANE_CO_TRY(const auto report, co_await target_.send_any(request, deadline()));
         for (const auto& known : report.links)
             if (const Link* const other = pool_.topology().find_link(known.name);
-                other != nullptr && !other->or_from && other->from != link_.from.value)
+                other != nullptr && !other->or_from && other->from != link_.from.value &&
+                (link_.dial == config::Dial::kSource || shares_an_origin(known)))
                 co_return fail(client::cloned_site_error(link_.name.value, known.name));
         co_return Status{};
     }

@@ -37,6 +37,7 @@ void judge_double_paths(Judgement& judgement);
 
 // sibling_rules.cpp
 void judge_groups_link_ends(Judgement& judgement);
+void judge_groups_of_pairs(Judgement& judgement);
 void judge_sibling_sources(Judgement& judgement);
 void judge_merged_compaction(Judgement& judgement);
 
@@ -72,6 +73,7 @@ void judge_single_mirrors(Judgement& judgement);
 void judge_second_mirrors(Judgement& judgement);
 void judge_remote_sites(Judgement& judgement);
 void judge_spread_partitions(Judgement& judgement);
+void judge_partition_counts(Judgement& judgement);
 
 // place_rules.cpp
 void judge_addresses(Judgement& judgement);

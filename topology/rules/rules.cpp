@@ -636,6 +636,26 @@ constexpr std::array kRules{
         "Remove `partitions`, or replicate those topics over a link of their own.",
         judge_spread_partitions
     },
+    Rule{
+        "T068",
+        kWarning,
+        "a groups link at one cluster of a pair",
+        "A pair stores its applications' groups apart from those of its clusters. A groups link "
+        "moves only the latter, so an application that moves finds no offset and may skip records.",
+        "Protect the region either with a pair, or with a sibling and groups links.",
+        judge_groups_of_pairs
+    },
+    Rule{
+        "T069",
+        kWarning,
+        "partition counts that do not fit an aggregate",
+        "A link adds no partitions beyond a declared count. Equal keys meet in one partition only "
+        "if their sites have equal counts. Two regions place a site alike only if both spread it "
+        "over the same count, or neither does.",
+        "Declare the topic with equal counts at all sites, and with at least as many at each "
+        "aggregate.",
+        judge_partition_counts
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.

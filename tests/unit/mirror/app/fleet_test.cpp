@@ -1,6 +1,7 @@
 // What a fleet needs of a link: a source that dials, spread partitions, and completeness.
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_request.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/link/lost_progress.hpp"
 #include "tests/unit/mirror/app/transactional_writer.hpp"
 
@@ -225,6 +226,28 @@ TEST(Spread, APartitionStaysWhereItBegan) {
             EXPECT_EQ(std::ranges::count(sizes, 0U), count - 1);
             EXPECT_EQ(std::ranges::max(sizes), 15U);
             EXPECT_EQ(sizes.front() == 0, first == kSpread);
+        });
+}
+
+TEST(Spread, KeepsTheRotationOfAnEarlierVersion) {
+    for (const bool is_upgraded : {true, false})
+        LinkBench(LinkKind::kAggregate).run([is_upgraded](LinkBench& b) -> Task<void> {
+            co_await b.create("target", "log", 7);
+            const kafka::LinkSettings old_note{{{"partitions", "spread"}}};
+            const std::vector notes(1, kafka::note_of("log spread", old_note, wall(b)).value());
+            client::LinkNotebook notebook(b.cluster("target"), "store->hub");
+            if (is_upgraded) EXPECT_TRUE(co_await notebook.write(notes, b.soon()));
+            b.mirror_config().halves.back().partitions = config::PartitionPlacement::kSpread;
+            b.mirror_config().halves.back().topic_policy.spread_as = "store";
+            for (HalfConfig& half : b.mirror_config().halves) {
+                half.link = "store->hub";
+                half.groups_include.clear();
+            }
+            b.crash_soon(b.mirror(), 0s, 1s);
+            co_await b.create("source", "log", 1);
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+            const TopicPartition placed{"log", PartitionId(is_upgraded ? 2 : 4)};
+            EXPECT_TRUE(co_await b.target_equals_source(kLog0, placed));
         });
 }
 
