@@ -40,7 +40,7 @@ sealane_seldom(sealane_simulation_accidents)
 sealane_test(simulation_accidents_test SOURCES accidents_test.cpp DEPS sealane_simulation_accidents)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
-    DEPS sealane_simulation_accidents sealane_topology_cli gflags)
+    DEPS sealane_simulation_accidents sealane_simulation_deployments gflags)
 # Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)
@@ -74,3 +74,4 @@ add_test(NAME simulation_sees_loss
     COMMAND sealane-simulation --scenario mirrored --seeds 7-9 --lying_disks --shrink_seconds 0)
 set_tests_properties(simulation_sees_loss PROPERTIES PASS_REGULAR_EXPRESSION "(lost-write|unreadable): ")
 sealane_time_limit(simulation_sees_loss 120)
+add_subdirectory(deployments)

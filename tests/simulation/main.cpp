@@ -3,6 +3,7 @@
 
 #include "common/base/mutants.hpp"
 #include "tests/simulation/accidents/accident_plan.hpp"
+#include "tests/simulation/deployments/pair_table.hpp"
 #include "tests/simulation/driver/isolated_run.hpp"
 #include "tests/simulation/driver/mutant_table.hpp"
 #include "tests/simulation/driver/shrink.hpp"
@@ -29,7 +30,7 @@ DEFINE_string(
     "moves and operations (failover between two clusters), active-active, regions, continuity, "
     "synchronous "
     "and automatic (a pair and its clients), far (with a far standby), accidents (to disks and "
-    "data directories), or all in "
+    "data directories), deployments (drawn topology files), or all in "
     "turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
@@ -43,6 +44,8 @@ DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
 DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");
+DEFINE_string(plan, "", "with --scenario deployments: run this plan instead of a drawn one");
+DEFINE_bool(pair_table, false, "with --scenario deployments: print which options and events met");
 DEFINE_string(history, "", "replicated, --seed: write the clients' history there (sealane-check)");
 DEFINE_int32(shrink_seconds, 120, "time to shrink the first failure; 0: do not");
 DEFINE_bool(show_plan, false, "print what the seed does");
@@ -63,6 +66,7 @@ struct Totals {
     std::uint64_t passed = 0;
     std::uint64_t failed = 0;
     double virtual_seconds = 0;
+    deployments::PairTable pairs;
 };
 
 // 0: the seed decides.
@@ -97,6 +101,8 @@ RunRequest request_for(std::uint64_t seed) {
     request.options.history = FLAGS_history;
     request.mutant = FLAGS_mutant;
     request.twice = FLAGS_twice;
+    if (!gflags::GetCommandLineFlagInfoOrDie("plan").is_default)
+        request.plan = deployments::parse_plan_text(FLAGS_plan).value();
     return request;
 }
 
@@ -111,6 +117,7 @@ std::string replay_flags(const RunRequest& request) {
     if (!request.options.without.empty()) flags += " --without " + request.options.without;
     if (!request.options.accidents.empty()) flags += " --accidents " + request.options.accidents;
     if (!request.mutant.empty()) flags += " --mutant " + request.mutant;
+    if (request.plan) flags += " --plan '" + request.plan->text() + "'";
     return flags;
 }
 
@@ -159,6 +166,8 @@ void shrink_and_print(const RunRequest& request, const ScenarioResult& failed) {
 void take(const RunRequest& request, const ScenarioResult& result, Totals& totals) {
     totals.virtual_seconds += result.virtual_seconds;
     ++(result.violations.empty() ? totals.passed : totals.failed);
+    if (request.scenario == "deployments" && !result.plan.empty())
+        totals.pairs.add(deployments::parse_plan(result.plan).value());
     print_result(request, result);
     if (!result.violations.empty() && totals.failed == 1) shrink_and_print(request, result);
     std::fflush(stdout);
@@ -199,12 +208,27 @@ int hunt() {
     return hunt_mutants(options);
 }
 
+void print_totals(const Totals& totals, double seconds) {
+    if (FLAGS_pair_table) std::fputs(totals.pairs.text().c_str(), stdout);
+    std::printf(
+        "%.2f simulated hours in %.1f s: %.0f simulated hours per hour\n",
+        totals.virtual_seconds / 3600,
+        seconds,
+        totals.virtual_seconds / seconds
+    );
+    std::printf(
+        "%llu passed, %llu failed\n",
+        static_cast<unsigned long long>(totals.passed),
+        static_cast<unsigned long long>(totals.failed)
+    );
+}
+
 int usage() {
     std::fprintf(
         stderr,
         "usage: tests/simulation/run "
         "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
-        "active-active|regions|continuity|synchronous|automatic|far|accidents|all] "
+        "active-active|regions|continuity|synchronous|automatic|far|accidents|deployments|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -222,6 +246,7 @@ int main(int argc, char** argv) {
         "all",
         "automatic",
         "continuity",
+        "deployments",
         "far",
         "leases",
         "mirrored",
@@ -242,6 +267,10 @@ int main(int argc, char** argv) {
         std::fprintf(stderr, "--accidents: %s\n", kinds.error().to_string().c_str());
         return 64;
     }
+    if (const auto plan = deployments::parse_plan_text(FLAGS_plan); !plan) {
+        std::fprintf(stderr, "--plan: %s\n", plan.error().detail().c_str());
+        return 64;
+    }
     if (FLAGS_hunt) return hunt();
     const auto start = std::chrono::steady_clock::now();
     const auto elapsed = [start] {
@@ -260,16 +289,6 @@ int main(int argc, char** argv) {
     } else {
         return usage();
     }
-    std::printf(
-        "%.2f simulated hours in %.1f s: %.0f simulated hours per hour\n",
-        totals.virtual_seconds / 3600,
-        elapsed(),
-        totals.virtual_seconds / elapsed()
-    );
-    std::printf(
-        "%llu passed, %llu failed\n",
-        static_cast<unsigned long long>(totals.passed),
-        static_cast<unsigned long long>(totals.failed)
-    );
+    print_totals(totals, elapsed());
     return totals.failed == 0 ? 0 : 1;
 }

@@ -2,6 +2,7 @@
 
 #include "common/base/mutants.hpp"
 #include "tests/simulation/accidents/accidents.hpp"
+#include "tests/simulation/deployments/run.hpp"
 #include "tests/simulation/scenario/active_active.hpp"
 #include "tests/simulation/scenario/continuity.hpp"
 #include "tests/simulation/scenario/mirrored_clusters.hpp"
@@ -118,7 +119,13 @@ ScenarioOptions options_of(const RunRequest& request) {
     return options;
 }
 
+deployments::Plan deployment_plan_of(const RunRequest& request) {
+    return request.plan ? *request.plan : deployments::draw_plan(request.seed);
+}
+
 ScenarioResult run_once(const RunRequest& request) {
+    if (request.scenario == "deployments")
+        return deployments::run_plan(deployment_plan_of(request), request.seed, request.options);
     if (request.scenario == "moves")
         return run_moves(request.seed, OnIsolation::kWrite, request.options);
     if (request.scenario == "leases")
@@ -167,6 +174,7 @@ std::string tail_of(std::FILE* file) {
 }  // namespace
 
 std::vector<std::string> describe(const RunRequest& request) {
+    if (request.scenario == "deployments") return deployment_plan_of(request).lines();
     if (const auto mode = pair_mode_of(request.scenario))
         return draw_continuity(request.seed, *mode, request.options).describe();
     if (request.scenario == "accidents")

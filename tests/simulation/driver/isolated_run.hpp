@@ -2,6 +2,7 @@
 // Runs of scenarios in processes of their own, so that a failed assertion or an endless loop is the
 // result of one seed and not the end of all, and two cores run two seeds.
 
+#include "tests/simulation/deployments/plan.hpp"
 #include "tests/simulation/scenario/scenario_result.hpp"
 
 #include <cstdint>
@@ -17,6 +18,7 @@ struct RunRequest {
     ScenarioOptions options;
     std::string mutant = {};  // its name; empty: none
     bool twice = false;
+    std::optional<deployments::Plan> plan = {};  // for "deployments"; empty: the seed draws one
 };
 
 // What the run does, line by line, where its scenario has a plan.

@@ -51,6 +51,7 @@ class Shrinking {
     Shrunk run() {
         // What crashed left no plan behind: one look at it first.
         if (best_.result.plan.empty()) best_.result.plan = describe(best_.request);
+        if (best_.request.scenario == "deployments") return shrink_deployment();
         for (const std::string& kind : parts_of(best_.result.plan).kinds) {
             attempt([&kind](Omissions& more) { more.kinds.insert(kind); });
         }
@@ -66,6 +67,19 @@ class Shrinking {
     }
 
  private:
+    Shrunk shrink_deployment() {
+        // Its later violations often follow from the first one.
+        wanted_ = {best_.result.violations.front().kind};
+        best_.request.plan = deployments::shrink_plan(
+            deployments::parse_plan(best_.result.plan).value(),
+            [this](const deployments::Plan& plan) {
+                RunRequest smaller = best_.request;
+                smaller.plan = plan;
+                return keep_if_failing(smaller);
+            }
+        );
+        return std::move(best_);
+    }
     // Delta debugging: halves first, then smaller pieces.
     void drop_faults() {
         for (std::size_t size = parts_of(best_.result.plan).faults.size(); size > 0; size /= 2) {
@@ -80,21 +94,24 @@ class Shrinking {
     }
     template <class Change>
     void attempt(Change change) {
-        if (std::chrono::steady_clock::now() > limit_) return;
         Omissions more = omitted_;
         change(more);
         RunRequest smaller = best_.request;
         smaller.options.without = more.to_string();
+        if (keep_if_failing(smaller)) omitted_ = more;
+    }
+    bool keep_if_failing(const RunRequest& smaller) {
+        if (std::chrono::steady_clock::now() > limit_) return false;
         ScenarioResult result = IsolatedRun(smaller).wait();
         ++best_.runs;
         const bool same = std::ranges::any_of(result.violations, [this](const auto& one) {
             return wanted_.contains(one.kind);
         });
-        if (!same) return;
-        omitted_ = more;
+        if (!same) return false;
         if (result.plan.empty()) result.plan = describe(smaller);
         best_.request = smaller;
         best_.result = std::move(result);
+        return true;
     }
     Shrunk best_;
     std::chrono::steady_clock::time_point limit_;

@@ -130,7 +130,7 @@ Task<Status> SimWorld::handshake(runtime::Stream&, Instant) {
     co_return Status{};
 }
 
-// Simulated certificates have a subject only: no host names, key usages or CAs.
+// Simulated certificates have a subject only: no host names or key usages.
 Task<Result<std::unique_ptr<runtime::Stream>>> SimWorld::connect_expecting(
     runtime::Endpoint to, runtime::TlsIdentity tls, std::string /*server_name*/, Instant deadline
 ) {
@@ -148,12 +148,21 @@ bool SimWorld::has_spoken(const runtime::Stream&) {
     return false;
 }
 
-std::vector<runtime::Authority> SimWorld::authorities_of(const runtime::Stream&) {
-    return {};
+// A certificate's domain stands for its CA.
+std::vector<runtime::Authority> SimWorld::authorities_of(const runtime::Stream& stream) {
+    const std::string& principal = stream.peer().principal;
+    const std::size_t at = principal.find(",O=");
+    if (at == std::string::npos) return {};
+    const std::string subject = principal.substr(at + 1);
+    return {{subject, subject}};
 }
 
-Result<std::vector<runtime::Authority>> SimWorld::authorities_in(const runtime::TlsIdentity&) {
-    return {};
+// Only the path peers/<domain>.crt tells which CA a file holds.
+Result<std::vector<runtime::Authority>> SimWorld::authorities_in(const runtime::TlsIdentity& tls) {
+    const std::filesystem::path file(tls.ca_file);
+    if (file.parent_path().filename() != "peers") return {};
+    const std::string subject = "O=" + file.stem().string();
+    return std::vector{runtime::Authority{subject, subject}};
 }
 
 bool SimWorld::enabled(runtime::LogLevel level, std::string_view) const {

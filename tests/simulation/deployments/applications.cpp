@@ -1,0 +1,178 @@
+#include "tests/simulation/deployments/applications.hpp"
+
+#include "common/base/text.hpp"
+#include "common/client/group_consumer.hpp"
+#include "common/client/producer.hpp"
+
+#include <algorithm>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+using runtime::Task;
+
+constexpr int kKeysOfSite = 8;
+constexpr Duration kApplicationTimeout = 5s;
+
+client::ClientOptions application_options(const Layout& layout, const Place& place) {
+    client::ClientOptions options;
+    options.client_id = "application";
+    options.connect_timeout = 1s;
+    std::uint16_t port = place.is_pair() ? kFirstPairPort : kApplicationPort;
+    for (const std::string& cluster : place.clusters) {
+        for (const std::string& host : layout.broker_hosts(cluster)) {
+            runtime::Endpoint& address = options.bootstrap.emplace_back();
+            address.host = host;
+            address.port = port;
+        }
+        ++port;
+    }
+    return options;
+}
+
+SeenRecord seen_record(const kafka::Record& record) {
+    SeenRecord seen{std::numeric_limits<RecordId>::max(), {}, {}};
+    if (record.headers.size() == 1 && record.headers[0].value)
+        seen.id = std::stoul(std::string(record.headers[0].value->text()));
+    if (record.key) seen.key = record.key->text();
+    if (record.value) seen.value = record.value->text();
+    return seen;
+}
+
+Task<Result<TopicContent>> read_to_end(
+    client::ClusterClient& cluster, client::Consumer& consumer, std::string topic
+) {
+    runtime::World& world = cluster.world();
+    const Instant deadline = world.now() + kApplicationTimeout;
+    SEALANE_CO_TRY(const client::TopicInfo info, co_await cluster.topic(topic, deadline));
+    for (const auto& partition : info.partitions)
+        consumer.assign({topic, partition.id}, client::StartAt::earliest());
+    TopicContent content(info.partitions.size());
+    const auto is_read = [&consumer](const TopicPartition& one) { return consumer.lag(one) == 0; };
+    while (!std::ranges::all_of(consumer.assigned(), is_read)) {
+        if (world.now() >= deadline) co_return fail(ErrorCode::kDeadlineExceeded, topic);
+        SEALANE_CO_TRY(const auto records, co_await consumer.poll(world.now() + 50ms));
+        for (const client::ConsumerRecord& one : records)
+            content.at(static_cast<std::size_t>(one.partition.partition.value))
+                .push_back(seen_record(one.record));
+    }
+    co_return content;
+}
+
+}  // namespace
+
+std::set<std::string> Applications::write() {
+    std::set<std::string> failed;
+    machines_.run("producers", [&](SimWorld& world) -> Task<void> {
+        runtime::TaskGroup producers(world);
+        for (const std::string& site : layout_.names_in(Tier::kSite))
+            producers.spawn([&, site]() -> Task<void> {
+                if (!co_await produce(world, layout_.place_of(site))) failed.insert(site);
+            });
+        co_await producers.join();
+    });
+    machines_.say(concat(ledger_.size(), " records sent so far; ", failed.size(), " sites failed"));
+    return failed;
+}
+
+Task<bool> Applications::produce(SimWorld& world, const Place& site) {
+    client::ClusterClient cluster(world, application_options(layout_, site));
+    client::Producer producer(cluster, {.delivery_timeout = kApplicationTimeout});
+    int written = 0;
+    for (; written < kKeysOfSite; ++written) {
+        co_await world.sleep(std::chrono::milliseconds(world.rng().between(1, 60)));
+        const RecordId id = ledger_.size();
+        const std::string owner = layout_.choices.has("keys") ? "item" : site.name;
+        SeenRecord content{id, concat(owner, "-", written), concat("sale ", id)};
+        if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) content.value.reset();
+        kafka::Record record = kafka::text_record(content.key, content.value, world.wall());
+        record.headers.push_back({"id", BufferSlice::copy_of(std::to_string(id))});
+        ledger_.push_back({content, site.name});
+        const auto sent = co_await producer.send(
+            site.topic, std::nullopt, std::move(record), world.now() + kApplicationTimeout
+        );
+        if (!sent) break;
+        ledger_[id].fate = SentRecord::Fate::kStored;
+        ledger_[id].partition = sent->partition.partition.value;
+        ledger_[id].acknowledged_ms = world.wall().ms;
+    }
+    co_await producer.stop();
+    co_await cluster.stop();
+    co_return written == kKeysOfSite;
+}
+
+void Applications::give_up(const std::string& site, SentRecord::Fate fate, RecordId first) {
+    for (SentRecord& record : std::span(ledger_).subspan(first))
+        if (record.site == site && record.fate != SentRecord::Fate::kUnacknowledged)
+            record.fate = std::max(record.fate, fate);
+}
+
+Result<TopicContent> Applications::read(const Place& place) {
+    Result<TopicContent> content = fail(ErrorCode::kConnectionRefused, place.name);
+    const auto is_on = [this](const std::string& cluster) { return machines_.is_on(cluster); };
+    if (std::ranges::none_of(place.clusters, is_on)) return content;
+    machines_.run("reader", [&](SimWorld& world) -> Task<void> {
+        client::ClusterClient cluster(world, application_options(layout_, place));
+        client::Consumer consumer(cluster, {.max_wait = 50ms});
+        content = co_await read_to_end(cluster, consumer, place.topic);
+        co_await consumer.stop();
+        co_await cluster.stop();
+    });
+    if (!content) machines_.say("cannot read " + place.name + ": " + content.error().to_string());
+    return content;
+}
+
+Judge Applications::read_everything() {
+    std::map<std::string, TopicContent> contents;
+    for (const Place& place : layout_.places) {
+        if (place.topic.empty()) continue;
+        if (auto content = read(place)) contents[place.name] = *std::move(content);
+    }
+    return {layout_, ledger_, std::move(contents)};
+}
+
+void Applications::start_group(const std::string& place) {
+    if (member_) member_->kill();
+    group_place_ = place;
+    is_member_stopping_ = false;
+    member_ = machines_.start(kGroup, [this](SimWorld& world) -> Task<void> {
+        while (!is_member_stopping_) co_await consume(world, layout_.place_of(group_place_));
+    });
+}
+
+void Applications::stop_group() {
+    is_member_stopping_ = true;
+    Simulator& simulator = machines_.simulator();
+    simulator.run_until([this] { return member_->ended(); }, simulator.now() + 10s);
+    member_->kill();
+}
+
+// Returns after an error, or when the member has to join again for new partitions.
+Task<void> Applications::consume(SimWorld& world, const Place& place) {
+    client::ClusterClient cluster(world, application_options(layout_, place));
+    client::GroupOptions options;
+    options.group_id = kGroup;
+    options.topics = {place.topic};
+    options.session_timeout = options.rebalance_timeout = 10s;
+    options.auto_commit_interval = 1s;
+    options.without_commit = client::StartAt::latest();
+    options.consumer.out_of_range = client::OutOfRange::kLatest;
+    client::GroupConsumer member(cluster, options);
+    const std::set topics{place.topic};
+    while (!is_member_stopping_) {
+        const auto records = co_await member.poll(world.now() + 1s);
+        if (!records) {
+            world.log("member").info("poll failed", {{"error", records.error()}});
+            co_await world.sleep(500ms);
+            break;
+        }
+        for (const client::ConsumerRecord& one : *records) group_.add(seen_record(one.record).id);
+        if (!records->empty() || !co_await cluster.refresh(topics, world.now() + 1s)) continue;
+        const client::TopicInfo* const topic = cluster.metadata().topic(place.topic);
+        if (topic != nullptr && topic->partitions.size() > member.assigned().size()) break;
+    }
+    co_await member.stop();
+    co_await cluster.stop();
+}
+
+}  // namespace sealane::simulation::deployments

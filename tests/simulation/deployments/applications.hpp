@@ -1,0 +1,43 @@
+#pragma once
+// The producers and consumers of a deployment. They use only Kafka's protocol, on the applications'
+// listeners, and have Kafka's default settings except for shorter timeouts and intervals.
+
+#include "tests/simulation/deployments/judge.hpp"
+#include "tests/simulation/deployments/machines.hpp"
+
+namespace sealane::simulation::deployments {
+
+class Applications {
+ public:
+    Applications(Machines& machines, const Layout& layout) : machines_(machines), layout_(layout) {}
+
+    // All sites write a record for each key, at the same time. Returns the sites that have failed.
+    std::set<std::string> write();
+    // The site no longer has to keep its records from `first` on.
+    void give_up(const std::string& site, SentRecord::Fate fate, RecordId first = 0);
+    [[nodiscard]] const Ledger& ledger() const { return ledger_; }
+
+    [[nodiscard]] Result<TopicContent> read(const Place& place);
+    [[nodiscard]] Judge read_everything();
+
+    // Kills the group's member, if it runs, and starts one at that place.
+    void start_group(const std::string& place);
+    // The member commits and leaves.
+    void stop_group();
+    [[nodiscard]] const std::string& group_place() const { return group_place_; }
+    [[nodiscard]] GroupHistory& group() { return group_; }
+
+ private:
+    runtime::Task<bool> produce(SimWorld& world, const Place& site);
+    runtime::Task<void> consume(SimWorld& world, const Place& place);
+
+    Machines& machines_;
+    const Layout& layout_;
+    Ledger ledger_;
+    GroupHistory group_;
+    std::string group_place_;
+    bool is_member_stopping_ = false;
+    std::unique_ptr<SimProcess> member_;
+};
+
+}  // namespace sealane::simulation::deployments

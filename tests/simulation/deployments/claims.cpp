@@ -1,0 +1,222 @@
+#include "tests/simulation/deployments/claims.hpp"
+
+#include "common/base/text.hpp"
+#include "tests/simulation/deployments/operator.hpp"
+
+#include <algorithm>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+// A link notices a silent peer after 10 s, and an automatic failover takes a few more.
+constexpr Duration kDetectionTime = 12s;
+constexpr Duration kReactionTime = 8s;
+constexpr Duration kRecoveryLimit = 90s;
+// A healthy link has delivered a record or a commit by then.
+constexpr Duration kDeliveryTime = 3s;
+// "Protected: yes" allows a copy to be this far behind, which is the limit of the verdict LAGGING.
+constexpr Duration kLagLimit = 10s;
+
+// What `sealane topic origins` says about one aggregate.
+struct Completeness {
+    std::int64_t until_ms = 0;
+    Admissions admitted;
+};
+
+Reply ask_origins(Deployment& deployment, const Place& place, const std::string& flags = "") {
+    return deployment.shell.run(
+        concat("sealane topic origins ", place.topic, " --cluster=", place.name_in_file(), flags)
+    );
+}
+
+Completeness completeness_in(const Layout& layout, const Reply& origins) {
+    const auto number = [](const boost::json::value& row, const char* key) {
+        return row.at(key).is_null() ? 0 : row.at(key).as_int64();
+    };
+    if (!origins.succeeded()) return {};
+    Completeness claim{number(origins.json, "complete_until_ms"), {}};
+    for (const auto& site : origins.json.at("sites").as_array())
+        for (const Place& place : layout.places)
+            if (const std::string name = text_of(site.at("site"));
+                name == place.name || name == place.name_in_file())
+                claim.admitted.losses[place.name] = {
+                    number(site, "lost"), number(site, "lost") + number(site, "possibly_lost")
+                };
+    claim.admitted.has_uncounted_loss = !origins.json.at("other_clusters").as_array().empty();
+    return claim;
+}
+
+void check_complete_until(Deployment& deployment) {
+    std::map<std::string, Completeness> claims;
+    for (const Place& place : deployment.layout.places)
+        if (place.is_aggregate() && (place.is_pair() || deployment.machines.is_on(place.name)))
+            claims[place.name] =
+                completeness_in(deployment.layout, ask_origins(deployment, place, " --timeout=3s"));
+    const Judge judge = deployment.applications.read_everything();
+    for (const auto& [name, claim] : claims) {
+        const Place& place = deployment.layout.place_of(name);
+        if (!judge.could_read(place)) continue;
+        deployment.report(judge.check_log(place));
+        for (const auto& found : judge.check_complete(place, claim.admitted, claim.until_ms))
+            deployment.report("false-complete", found.detail);
+    }
+}
+
+// The number of clusters that have the site's last record.
+int count_copies(Deployment& deployment, const Place& site) {
+    const Ledger& ledger = deployment.applications.ledger();
+    const auto last =
+        std::ranges::find(ledger.rbegin(), ledger.rend(), site.name, &SentRecord::site);
+    int copies = 0;
+    for (const std::string& cluster : deployment.layout.clusters()) {
+        Place alone = deployment.layout.place_of(cluster);
+        if (!deployment.layout.reaches(site.name, alone)) continue;
+        alone.clusters = {cluster};
+        const auto content = deployment.applications.read(alone);
+        if (content && ids_in(*content).contains(last->content.id) && ++copies == 2) break;
+    }
+    return copies;
+}
+
+// The sites write. An answer counts only if the status gives it both before and afterwards.
+std::set<std::string> write_and_check_answers(Deployment& deployment, const ShownStatus& status) {
+    std::set<std::string> failed = deployment.applications.write();
+    deployment.wait(kDeliveryTime);
+    for (const std::string& name : deployment.layout.names_in(Tier::kSite)) {
+        const Place& site = deployment.layout.place_of(name);
+        if (!status.answers.contains(site.name_in_file())) continue;
+        const ShownStatus::Answer& answer = status.answers.at(site.name_in_file());
+        const auto check = [&](const char* kind, const std::string& said, bool is_true) {
+            if (said == (is_true ? "no" : "yes") &&
+                read_status(deployment).answers[site.name_in_file()] == answer)
+                deployment.report(kind, "the status says '" + said + "' for " + name);
+        };
+        check("false-writes", answer.writes, !failed.contains(name));
+        if (failed.contains(name)) continue;
+        bool is_copied = count_copies(deployment, site) > 1;
+        if (!is_copied && answer.protection == "yes") {
+            deployment.wait(kLagLimit);
+            is_copied = count_copies(deployment, site) > 1;
+        }
+        check("false-protected", answer.protection, is_copied);
+    }
+    return failed;
+}
+
+ShownStatus recover(Deployment& deployment) {
+    ShownStatus status = follow_advice(deployment, kRecoveryLimit);
+    if (!deployment.applied) deployment.apply();  // its error says to rerun it
+    if (!deployment.applied)
+        deployment.report("failed-apply", deployment.applied.error().to_string());
+    if (!status.is_ok || !status.command.empty())
+        deployment.report("no-way-out", "the advice is '" + status.command + "'" + status.findings);
+    return status;
+}
+
+// Waits until every aggregate calls itself complete. The operator keeps watching, because a link
+// may notice a fault only with the next record.
+std::map<std::string, Admissions> await_completeness(Deployment& deployment) {
+    const Ledger& ledger = deployment.applications.ledger();
+    const auto last_ms = std::ranges::max(ledger, {}, &SentRecord::acknowledged_ms).acknowledged_ms;
+    std::map<std::string, Admissions> admitted;
+    for (const Place& place : deployment.layout.places)
+        for (int attempt = 1; place.is_aggregate() && !deployment.has_failed(); ++attempt) {
+            const Reply reply = ask_origins(deployment, place);
+            const Completeness claim = completeness_in(deployment.layout, reply);
+            admitted[place.name] = claim.admitted;
+            if (claim.until_ms > last_ms) break;
+            if (attempt % 5 == 0) recover(deployment);
+            if (attempt == 20) deployment.report("never-complete", reply.summary());
+            deployment.wait(kDeliveryTime);
+        }
+    return admitted;
+}
+
+void check_place(
+    Deployment& deployment, const Judge& judge, const Place& place, const Admissions& admitted
+) {
+    if (!judge.could_read(place)) return deployment.report("unreadable", place.name);
+    deployment.report(judge.check_log(place));
+    deployment.report(judge.check_complete(place, admitted));
+    deployment.report(judge.check_placement(place, admitted));
+    if (!place.is_aggregate()) return;
+    for (const RecordId id : std::exchange(deployment.held[place.name], judge.ids_at(place)))
+        if (const SentRecord& record = deployment.applications.ledger().at(id);
+            !judge.covers(place, record))
+            deployment.report("vanished", record.text() + " is no longer at " + place.name);
+}
+
+void check_verify(Deployment& deployment) {
+    const bool differs = std::ranges::any_of(deployment.violations, [](const auto& one) {
+        return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered";
+    });
+    if (deployment.has_failed() && !differs) return;
+    // From the head office, the command would skip the sites behind NAT.
+    const Reply reply = deployment.shell.run("sealane link verify", kOnSite);
+    std::string complaint = reply.succeeded() ? "" : reply.summary();
+    if (reply.json.is_object() && reply.json.as_object().contains("links"))
+        for (const auto& link : reply.json.at("links").as_array())
+            for (const auto& partition : link.at("partitions").as_array())
+                if (partition.at("different") != 0 || partition.at("behind") != 0)
+                    complaint = text_of(link.at("link")) + ": " +
+                                Reply{reply.exit_code, partition}.summary();
+    if (differs == complaint.empty())
+        deployment.report("false-verify", differs ? "it finds no difference" : complaint);
+}
+
+void check_group(Deployment& deployment) {
+    Applications& applications = deployment.applications;
+    const Place& place = deployment.layout.place_of(applications.group_place());
+    std::vector<RecordId> unread;
+    for (const Instant limit = deployment.now() + 45s; deployment.now() < limit;) {
+        // The cleaner may remove a record before the group gets to it.
+        const auto content = applications.read(place);
+        if (!content) return deployment.report("unreadable", place.name);
+        unread = applications.group().unread(applications.ledger(), ids_in(*content));
+        deployment.wait(kDeliveryTime);
+        if (unread.empty()) return applications.group().note_commits(applications.ledger());
+    }
+    deployment.report(
+        "skipped",
+        concat("the group at ", place.name, " has skipped ", unread.size(), " records, first ") +
+            applications.ledger()[unread.front()].text()
+    );
+}
+
+}  // namespace
+
+void check_during_fault(Deployment& deployment) {
+    deployment.wait(kDetectionTime);
+    write_and_check_answers(deployment, follow_advice(deployment, kReactionTime));
+    check_complete_until(deployment);
+}
+
+void check_quiet_moment(Deployment& deployment) {
+    if (deployment.has_failed()) return;
+    check_complete_until(deployment);
+    const ShownStatus status = recover(deployment);
+    if (deployment.has_failed()) return;
+    for (const std::string& site : write_and_check_answers(deployment, status))
+        deployment.report("failed-write", site + " refuses records, although the status is OK");
+    std::map<std::string, Admissions> admitted = await_completeness(deployment);
+    if (deployment.has_failed()) return;
+    const bool splits_keys = recover(deployment).findings.contains("equal keys");
+    const Judge judge = deployment.applications.read_everything();
+    for (const Place& place : deployment.layout.places) {
+        admitted[place.name].splits_keys = splits_keys;
+        if (!place.topic.empty()) check_place(deployment, judge, place, admitted[place.name]);
+    }
+    check_verify(deployment);
+    check_group(deployment);
+    deployment.settled = deployment.applications.ledger().size();
+}
+
+void check_rehearsal(Deployment& deployment, const Reply& rehearsal) {
+    if (rehearsal.succeeded() &&
+        std::ranges::count(deployment.violations, "skipped", &checker::Violation::kind) > 0)
+        deployment.report("false-rehearsal", "it has passed");
+    if (!rehearsal.succeeded() && !deployment.has_failed())
+        deployment.report("false-rehearsal", "the move has worked after " + rehearsal.summary());
+}
+
+}  // namespace sealane::simulation::deployments

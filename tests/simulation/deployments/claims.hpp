@@ -1,0 +1,19 @@
+#pragma once
+// Checks what the product says against what the applications see, in both directions.
+
+#include "tests/simulation/deployments/deployment.hpp"
+
+namespace sealane::simulation::deployments {
+
+// While something is broken: the operator reacts, the sites write, and "Writes", "Protected" and
+// "complete until" must be true.
+void check_during_fault(Deployment& deployment);
+
+// When all hosts run and are connected: the advice must lead to a healthy deployment, every promise
+// must hold, and the status, "complete until" and `verify` must say so.
+void check_quiet_moment(Deployment& deployment);
+
+// Call it after the quiet moment that follows the rehearsed move.
+void check_rehearsal(Deployment& deployment, const Reply& rehearsal);
+
+}  // namespace sealane::simulation::deployments

@@ -1,0 +1,74 @@
+#include "tests/simulation/deployments/deployment.hpp"
+
+#include "common/base/text.hpp"
+#include "tests/simulation/deployments/topology_file.hpp"
+
+#include <algorithm>
+
+namespace sealane::simulation::deployments {
+
+void Deployment::apply() {
+    const std::string file = topology_file(layout);
+    shell.save_topology(file);
+    machines.say("APPLY");
+    applied = machines.apply(file);
+    if (applied) return;
+    if (applied.error().code() == ErrorCode::kBadConfig)
+        report("invalid-file", applied.error().detail());
+    machines.say("the apply has failed: " + applied.error().to_string());
+}
+
+void Deployment::administer_topic(
+    const Place& site, const std::string& verb, const std::string& flags
+) {
+    const std::string where = (site.is_pair() ? " --pair=" : " --cluster=") + site.name_in_file();
+    const std::string line = concat("sealane topic ", verb, " ", site.topic, where, " ", flags);
+    for (const Instant limit = now() + 30s; !has_failed(); wait(2s)) {
+        const Reply reply = shell.run(line, kOnSite);
+        if (reply.succeeded()) return;
+        if (now() >= limit) report("refused", line + ": " + reply.summary());
+    }
+}
+
+void Deployment::create_topic(const Place& site) {
+    std::string flags = concat("--if-not-exists --partitions=", site.partitions);
+    for (const auto& [name, value] : layout.topic_settings())
+        flags += concat(" --config=", name, "=", value);
+    administer_topic(site, "create", flags);
+}
+
+void Deployment::destroy(const std::string& cluster) {
+    machines.switch_off(cluster);
+    for (const std::string& host : layout.hosts(cluster)) machines.disk(host).wipe();
+    clones.erase(cluster);
+    note_disk_loss(cluster, 0);
+}
+
+void Deployment::note_disk_loss(const std::string& cluster, RecordId first) {
+    if (layout.place_of(cluster).is_pair()) return;
+    applications.give_up(cluster, SentRecord::Fate::kDestroyed, first);
+    std::erase_if(held[cluster], [first](RecordId id) { return id >= first; });
+    if (applications.group_place() != cluster) return;
+    // A running consumer would keep its position in the lost log, also with Kafka.
+    applications.start_group(cluster);
+    if (first == 0 && !layout.choices.has("groups-links")) applications.group() = {};
+}
+
+void Deployment::bring_back(const std::string& cluster) {
+    machines.switch_on(cluster);
+    apply();
+    const Place& place = layout.place_of(cluster);
+    if (place.tier == Tier::kSite && !place.is_pair()) create_topic(place);
+}
+
+void Deployment::report(const std::string& kind, const std::string& detail) {
+    machines.say("VIOLATION " + kind + ": " + detail);
+    if (std::ranges::count(violations, kind, &checker::Violation::kind) == 0)
+        violations.push_back({kind, detail});
+}
+
+void Deployment::report(const Violations& found) {
+    for (const auto& [kind, detail] : found) report(kind, detail);
+}
+
+}  // namespace sealane::simulation::deployments

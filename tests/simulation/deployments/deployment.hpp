@@ -1,0 +1,42 @@
+#pragma once
+// One running deployment: the state that the events, the operator and the claims share.
+
+#include "tests/simulation/deployments/applications.hpp"
+#include "tests/simulation/deployments/shell.hpp"
+
+namespace sealane::simulation::deployments {
+
+struct Deployment {
+    Deployment(const Choices& choices, std::uint64_t seed, const ScenarioOptions& options)
+        : layout(choices), machines(seed, options, layout) {}
+
+    // Writes the layout's file, validates it and applies it.
+    void apply();
+    // Runs `sealane topic VERB` for the site's topic, at the site.
+    void administer_topic(const Place& site, const std::string& verb, const std::string& flags);
+    void create_topic(const Place& site);
+    // Switches the cluster off, and gives it empty disks.
+    void destroy(const std::string& cluster);
+    // Notes that the cluster's disks have lost the records from `first` on.
+    void note_disk_loss(const std::string& cluster, RecordId first);
+    // Starts a cluster that is off. A site that has lost its topic creates it again.
+    void bring_back(const std::string& cluster);
+
+    void wait(Duration time) { machines.simulator().run_for(time); }
+    [[nodiscard]] Instant now() { return machines.simulator().now(); }
+    void report(const std::string& kind, const std::string& detail);
+    void report(const Violations& found);
+    [[nodiscard]] bool has_failed() const { return !violations.empty(); }
+
+    Layout layout;
+    Machines machines;
+    Shell shell{machines};
+    Applications applications{machines, layout};
+    Status applied;        // the result of the last apply
+    RecordId settled = 0;  // all earlier records had arrived everywhere at the last quiet moment
+    std::map<std::string, std::set<RecordId>> held;  // by aggregate, at that moment
+    std::set<std::string> clones;                    // sites that run on a copy of another's disk
+    Violations violations;
+};
+
+}  // namespace sealane::simulation::deployments

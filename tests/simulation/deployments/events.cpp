@@ -1,0 +1,223 @@
+#include "tests/simulation/deployments/events.hpp"
+
+#include "common/base/text.hpp"
+#include "tests/simulation/accidents/data_directory.hpp"
+#include "tests/simulation/deployments/claims.hpp"
+
+#include <algorithm>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+using Subjects = std::vector<std::string>;
+
+Subjects any_cluster(const Layout& layout) {
+    return layout.clusters();
+}
+
+Subjects places_where(const Layout& layout, bool (*fits)(const Place&)) {
+    Subjects names;
+    for (const Place& place : layout.places)
+        if (fits(place)) names.push_back(place.name);
+    return names;
+}
+
+Subjects any_site(const Layout& layout) {
+    return layout.names_in(Tier::kSite);
+}
+
+Subjects any_single_site(const Layout& layout) {
+    return places_where(layout, [](const Place& one) {
+        return one.tier == Tier::kSite && !one.is_pair();
+    });
+}
+
+// The manual advises against snapshots for the clusters around a pair.
+Subjects any_restorable(const Layout& layout) {
+    return places_where(layout, [](const Place& one) {
+        return (one.tier == Tier::kSite || one.is_aggregate()) && !one.is_pair();
+    });
+}
+
+Subjects any_pair(const Layout& layout) {
+    return places_where(layout, [](const Place& one) { return one.is_pair(); });
+}
+
+Subjects the_group(const Layout&) {
+    return {kGroup};
+}
+
+Subjects the_file(const Layout&) {
+    return {"topology"};
+}
+
+Subjects any_edit(const Layout& layout) {
+    Subjects edits;
+    for (const Option& option : option_table()) {
+        if (!option.is_editable) continue;
+        for (const Option::Value& value : option.values) {
+            Choices edited = layout.choices;
+            edited.set(option.name, value.name);
+            if (edited != layout.choices && is_allowed(edited))
+                edits.push_back(concat(option.name, "=", value.name));
+        }
+    }
+    return edits;
+}
+
+void power_outage(Deployment& deployment, const std::string& cluster) {
+    deployment.machines.switch_off(cluster);
+    check_during_fault(deployment);
+    deployment.bring_back(cluster);
+}
+
+void network_outage(Deployment& deployment, const std::string& cluster) {
+    deployment.machines.disconnect(cluster);
+    check_during_fault(deployment);
+    deployment.machines.reconnect_all();
+}
+
+void rebuild_cluster(Deployment& deployment, const std::string& cluster) {
+    deployment.destroy(cluster);
+    check_during_fault(deployment);
+    deployment.bring_back(cluster);
+}
+
+void restore_cluster(Deployment& deployment, const std::string& cluster) {
+    Machines& machines = deployment.machines;
+    const RecordId first_lost = deployment.applications.ledger().size();
+    std::map<std::string, DirectorySnapshot> snapshots;
+    for (const std::string& host : deployment.layout.broker_hosts(cluster))
+        snapshots[host] = take_snapshot(machines.disk(host), kBrokerData);
+    deployment.applications.write();
+    deployment.wait(3s);
+    machines.switch_off(cluster);
+    for (const auto& [host, snapshot] : snapshots) restore_snapshot(machines.disk(host), snapshot);
+    deployment.note_disk_loss(cluster, first_lost);
+    deployment.bring_back(cluster);
+}
+
+void open_site(Deployment& deployment, const std::string&) {
+    deployment.bring_back(deployment.layout.add_site().name);
+}
+
+// A new site starts from a disk image of an old one.
+void clone_site(Deployment& deployment, const std::string& site) {
+    Layout& layout = deployment.layout;
+    Machines& machines = deployment.machines;
+    Place& clone = layout.add_site();
+    clone.partitions = layout.place_of(site).partitions;
+    machines.switch_off(site);
+    restore_snapshot(
+        machines.disk(layout.broker_hosts(clone.name).front()),
+        take_snapshot(machines.disk(layout.broker_hosts(site).front()), kBrokerData)
+    );
+    deployment.clones.insert(clone.name);
+    deployment.bring_back(site);
+}
+
+void grow_site_topic(Deployment& deployment, const std::string& name) {
+    Place& site = deployment.layout.place_of(name);
+    site.partitions += 2;
+    deployment.administer_topic(site, "grow", std::to_string(site.partitions));
+}
+
+void grow_declared_topics(Deployment& deployment, const std::string&) {
+    for (Place& place : deployment.layout.places)
+        if (place.is_aggregate()) place.partitions += 3;
+    deployment.apply();
+}
+
+void recreate_topic(Deployment& deployment, const std::string& site) {
+    deployment.administer_topic(deployment.layout.place_of(site), "delete", "");
+    deployment.applications.give_up(site, SentRecord::Fate::kDestroyed);
+    deployment.create_topic(deployment.layout.place_of(site));
+}
+
+void expire_records(Deployment& deployment, const std::string& site) {
+    deployment.wait(3s);
+    deployment.administer_topic(deployment.layout.place_of(site), "trim", "--offset=end");
+    deployment.applications.give_up(site, SentRecord::Fate::kExpired);
+}
+
+// The site is offline for longer than it keeps its records.
+void outlast_retention(Deployment& deployment, const std::string& site) {
+    deployment.machines.disconnect(site);
+    check_during_fault(deployment);
+    expire_records(deployment, site);
+    deployment.machines.reconnect_all();
+}
+
+void edit_file(Deployment& deployment, const std::string& assignment) {
+    deployment.layout.choices.set(assignment);
+    deployment.apply();
+}
+
+std::string other_region(const std::string& region) {
+    return region == "east" ? "west" : "east";
+}
+
+void move_group(Deployment& deployment, const std::string&) {
+    Applications& applications = deployment.applications;
+    const std::string from = applications.group_place();
+    const Reply rehearsal = deployment.shell.run(
+        concat("sealane drill run --rehearse --link=", from, "->", other_region(from))
+    );
+    applications.stop_group();
+    applications.write();
+    deployment.wait(2s);
+    applications.start_group(other_region(from));
+    check_quiet_moment(deployment);
+    check_rehearsal(deployment, rehearsal);
+}
+
+// The group moves because its region has lost power.
+void evacuate_group(Deployment& deployment, const std::string&) {
+    const std::string from = deployment.applications.group_place();
+    deployment.machines.switch_off(from);
+    deployment.applications.write();
+    deployment.applications.start_group(other_region(from));
+    power_outage(deployment, from);
+}
+
+void switch_over(Deployment& deployment, const std::string& place) {
+    const std::string line =
+        "sealane pair switchover " + deployment.layout.place_of(place).name_in_file();
+    if (const Reply reply = deployment.shell.run(line); !reply.succeeded())
+        deployment.report("refused", line + ": " + reply.summary());
+}
+
+constexpr EventKind kEventKinds[] = {
+    {"power-outage", 2, "", any_cluster, power_outage},
+    {"network-outage", 1, "", any_cluster, network_outage},
+    {"rebuild", 4, "", any_cluster, rebuild_cluster},
+    {"restore", 2, "", any_restorable, restore_cluster},
+    {"add-site", 1, "", the_file, open_site},
+    {"clone", 1, "", any_single_site, clone_site},
+    {"grow", 1, "", any_site, grow_site_topic},
+    {"grow-declared", 2, "declared-partitions", the_file, grow_declared_topics},
+    {"recreate", 1, "", any_site, recreate_topic},
+    {"expire", 2, "cleanup=delete", any_site, expire_records},
+    {"outlast-retention", 1, "cleanup=delete", any_single_site, outlast_retention},
+    {"edit", 1, "", any_edit, edit_file},
+    {"move", 4, "groups-links", the_group, move_group},
+    {"evacuate", 4, "groups-links", the_group, evacuate_group},
+    {"switchover", 3, "pair", any_pair, switch_over},
+};
+
+}  // namespace
+
+std::vector<std::string> EventKind::subjects(const Layout& layout) const {
+    return needs.empty() || layout.choices.meets(needs) ? candidates(layout) : Subjects{};
+}
+
+std::span<const EventKind> event_table() {
+    return kEventKinds;
+}
+
+const EventKind* find_event_kind(std::string_view name) {
+    const EventKind* const found = std::ranges::find(kEventKinds, name, &EventKind::name);
+    return found == std::end(kEventKinds) ? nullptr : found;
+}
+
+}  // namespace sealane::simulation::deployments

@@ -1,0 +1,108 @@
+#pragma once
+// Compares what producers were told with what consumers read. It does no I/O, and knows nothing of
+// offsets, origins or links.
+
+#include "tests/checker/violation.hpp"
+#include "tests/simulation/deployments/layout.hpp"
+
+#include <limits>
+#include <optional>
+#include <set>
+
+namespace sealane::simulation::deployments {
+
+using Violations = std::vector<checker::Violation>;
+// A record's place in the Ledger. Producers put it into a header, so that tombstones have it too.
+using RecordId = std::size_t;
+
+struct SeenRecord {
+    RecordId id = 0;
+    std::string key;
+    std::optional<std::string> value;
+    friend bool operator==(const SeenRecord&, const SeenRecord&) = default;
+};
+
+struct SentRecord {
+    enum class Fate : std::uint8_t {
+        kUnacknowledged,
+        kStored,
+        kExpired,    // the site has deleted it, and its log continues
+        kDestroyed,  // the site may have lost it with a disk, a topic or an asynchronous primary
+    };
+    SeenRecord content;
+    std::string site;
+    Fate fate = Fate::kUnacknowledged;
+    std::int32_t partition = -1;
+    std::int64_t acknowledged_ms = 0;
+
+    [[nodiscard]] std::string text() const;
+};
+using Ledger = std::vector<SentRecord>;
+
+// A topic from its beginning, by partition.
+using TopicContent = std::vector<std::vector<SeenRecord>>;
+[[nodiscard]] std::set<RecordId> ids_in(const TopicContent& content);
+
+// What the product has admitted about one place. Nothing else excuses it.
+struct Admissions {
+    struct Loss {
+        std::int64_t least = 0;
+        std::int64_t most = 0;
+    };
+    std::map<std::string, Loss> losses;  // by site
+    bool has_uncounted_loss = false;     // of a cluster that was replaced
+    bool splits_keys = false;
+};
+
+class Judge {
+ public:
+    // `contents` has the places that could be read.
+    Judge(const Layout& layout, const Ledger& ledger, std::map<std::string, TopicContent> contents);
+
+    [[nodiscard]] bool could_read(const Place& place) const { return ids_.contains(place.name); }
+    [[nodiscard]] const std::set<RecordId>& ids_at(const Place& place) const {
+        return ids_.at(place.name);
+    }
+    // Whether the place has the record, or has one that replaces it in a compacted topic.
+    [[nodiscard]] bool covers(const Place& place, const SentRecord& record) const;
+
+    // What holds at every moment: each record is unchanged, single, and in its key's order.
+    [[nodiscard]] Violations check_log(const Place& place) const;
+    // The place has every record that was acknowledged before that time.
+    [[nodiscard]] Violations check_complete(
+        const Place& place,
+        const Admissions& admitted,
+        std::int64_t until_ms = std::numeric_limits<std::int64_t>::max()
+    ) const;
+    // The topic has its declared partitions, and a compacted one yields one table.
+    [[nodiscard]] Violations check_placement(const Place& place, const Admissions& admitted) const;
+
+ private:
+    [[nodiscard]] bool is_deliverable(const Place& place, const SentRecord& record) const;
+
+    const Layout& layout_;
+    const Ledger& ledger_;
+    std::map<std::string, TopicContent> contents_;
+    std::map<std::string, std::set<RecordId>> ids_;
+    std::set<RecordId> anywhere_;
+};
+
+// What a consumer group with auto.offset.reset=latest has read, and what it is owed. As in Kafka,
+// it is owed the records of a site's partition only after it has committed one of them.
+class GroupHistory {
+ public:
+    void add(RecordId id) { read_.insert(id); }
+    // All that the group has read is committed, and links have had time to replicate the commits.
+    void note_commits(const Ledger& ledger);
+    [[nodiscard]] bool is_empty() const { return read_.empty(); }
+    // Those of `available` that the group is owed, and has not read.
+    [[nodiscard]] std::vector<RecordId> unread(
+        const Ledger& ledger, const std::set<RecordId>& available
+    ) const;
+
+ private:
+    std::set<RecordId> read_;
+    std::map<std::pair<std::string, std::int32_t>, RecordId> owed_after_;  // by site and partition
+};
+
+}  // namespace sealane::simulation::deployments

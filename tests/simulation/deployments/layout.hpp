@@ -1,0 +1,59 @@
+#pragma once
+// The places of a deployment and the paths between them, as its owner intends them. The topology
+// file and the judge both follow from this, so the judge needs nothing of the product's model.
+
+#include "tests/simulation/deployments/options.hpp"
+
+#include <cstdint>
+#include <deque>
+
+namespace sealane::simulation::deployments {
+
+inline constexpr const char* kGroup = "billing";
+inline constexpr const char* kBrokerData = "/data";
+inline constexpr std::uint16_t kApplicationPort = 9092;
+inline constexpr std::uint16_t kFirstPairPort = 9095;
+
+enum class Tier : std::uint8_t { kSite, kRegion, kGlobal, kFarStandby, kWitness };
+
+// What an application connects to: one cluster, or a pair.
+struct Place {
+    std::string name;
+    Tier tier = Tier::kSite;
+    std::string topic = {};  // empty at a witness
+    // A site creates its topic with this count. An aggregate declares it, unless it is 0.
+    int partitions = 0;
+    std::vector<std::string> sources = {};  // the places that replicate to it
+    std::vector<std::string> clusters = {name};
+    int brokers = 1;  // in each cluster
+    int mirrors = 1;
+
+    [[nodiscard]] bool is_pair() const { return clusters.size() == 2; }
+    [[nodiscard]] bool is_aggregate() const {
+        return tier == Tier::kRegion || tier == Tier::kGlobal;
+    }
+    [[nodiscard]] std::string name_in_file() const { return is_pair() ? name + "-pair" : name; }
+};
+
+struct Layout {
+    explicit Layout(Choices chosen);
+    // Adds a site that feeds all regions.
+    Place& add_site();
+
+    // A place has the name of its first cluster.
+    [[nodiscard]] Place& place_of(std::string_view cluster);
+    [[nodiscard]] const Place& place_of(std::string_view cluster) const;
+    [[nodiscard]] std::vector<std::string> names_in(Tier tier) const;
+    [[nodiscard]] std::vector<std::string> clusters() const;
+    // Whether the records of `site` belong at `place`.
+    [[nodiscard]] bool reaches(const std::string& site, const Place& place) const;
+    [[nodiscard]] std::vector<std::string> broker_hosts(const std::string& cluster) const;
+    [[nodiscard]] std::vector<std::string> mirror_hosts(const std::string& cluster) const;
+    [[nodiscard]] std::vector<std::string> hosts(const std::string& cluster) const;
+    [[nodiscard]] std::map<std::string, std::string> topic_settings() const;
+
+    Choices choices;
+    std::deque<Place> places;
+};
+
+}  // namespace sealane::simulation::deployments

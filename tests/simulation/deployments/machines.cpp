@@ -1,0 +1,154 @@
+#include "tests/simulation/deployments/machines.hpp"
+
+#include "broker/app/config_file.hpp"
+#include "mirror/app/config_file.hpp"
+#include "tests/simulation/scenario/programs.hpp"
+#include "topology/deploy/cluster_contents.hpp"
+#include "topology/model/parse.hpp"
+#include "topology/plan/render.hpp"
+#include "topology/rules/rules.hpp"
+
+namespace sealane::simulation::deployments {
+namespace {
+
+using runtime::Task;
+
+// The time between two steps of a deployment.
+constexpr Duration kApplyStep = 2s;
+
+class WorkProgram final : public Program {
+ public:
+    WorkProgram(SimWorld& world, Machines::Work work) : world_(world), work_(std::move(work)) {}
+    Task<Status> run() override {
+        co_await work_(world_);
+        co_return Status{};
+    }
+
+ private:
+    SimWorld& world_;
+    Machines::Work work_;
+};
+
+Task<Status> apply_topics(SimWorld& world, const topology::Topology& topology) {
+    const topology::OperationContext context{world, [] { return false; }};
+    topology::ProgressSink quiet;
+    for (auto& one : co_await topology::look_at_contents(context, topology, world.now() + 10s)) {
+        if (one.trouble) co_return fail(one.trouble->in(one.cluster));
+        if (!one.plan.impossible.empty())
+            co_return fail(ErrorCode::kInvalidRequest, one.plan.impossible.front());
+        SEALANE_CO_CHECK(
+            co_await topology::change_contents(context, topology, one, quiet, world.now() + 10s)
+        );
+    }
+    co_return Status{};
+}
+
+}  // namespace
+
+Status Machines::apply(const std::string& file) {
+    SEALANE_TRY(const auto topology, topology::parse_topology(file, std::string("topology.yaml")));
+    for (const topology::Finding& finding : topology::judge(topology))
+        if (finding.severity == topology::Severity::kError)
+            return fail(ErrorCode::kBadConfig, to_string(finding, topology.file));
+    raise_firewalls();
+    std::vector<std::string> clusters = layout_.clusters();
+    std::erase_if(clusters, [this](const std::string& cluster) { return !is_on(cluster); });
+    for (const std::string& cluster : clusters)
+        for (std::int32_t id = 1; const std::string& host : layout_.broker_hosts(cluster)) {
+            SEALANE_TRY(const std::string text, topology::render_broker(topology, cluster, id++));
+            SEALANE_TRY(auto config, broker::parse_broker_config(text, host));
+            install(host, text, broker_program(std::move(config)));
+        }
+    simulator_.run_for(kApplyStep);
+    for (const std::string& cluster : clusters)
+        for (std::size_t i = 0; const std::string& host : layout_.mirror_hosts(cluster)) {
+            SEALANE_TRY(
+                const std::string text, topology::render_mirror(topology, cluster, {}, i++)
+            );
+            SEALANE_TRY(auto config, mirror::parse_config(text, host));
+            install(host, text, mirror_program(std::move(config)));
+        }
+    simulator_.run_for(kApplyStep);
+    for (const auto& [host, one] : servers_)
+        if (one.process->ended() && one.process->failed())
+            return fail(one.process->failed()->in(host));
+    Status done = fail(ErrorCode::kDeadlineExceeded, "the topics were not applied");
+    run(kHeadOffice,
+        [&](SimWorld& world) -> Task<void> { done = co_await apply_topics(world, topology); });
+    return done;
+}
+
+SimProcess& Machines::server(const std::string& host) {
+    Server& one = servers_[host];
+    const auto program = [&one](SimWorld& world) { return one.program(world); };
+    if (!one.process)
+        one.process = std::make_unique<SimProcess>(simulator_, network_, host, program);
+    return *one.process;
+}
+
+void Machines::install(const std::string& host, std::string config, SimProcess::Factory program) {
+    SimProcess& process = server(host);
+    Server& one = servers_.at(host);
+    if (process.running()) {
+        if (!process.ended() && one.config == config) return;
+        process.ask_to_stop();
+        simulator_.run_until([&process] { return process.ended(); }, simulator_.now() + 30s);
+        process.kill();
+    }
+    one.config = std::move(config);
+    one.program = std::move(program);
+    process.start();
+}
+
+void Machines::raise_firewalls() {
+    if (!layout_.choices.has("nat")) return;
+    for (const std::string& site : layout_.names_in(Tier::kSite))
+        for (const std::string& inside : layout_.hosts(site)) {
+            network_.block_connections(kHeadOffice, inside);
+            for (const std::string& cluster : layout_.clusters())
+                for (const std::string& outside : layout_.hosts(cluster))
+                    if (cluster != site) network_.block_connections(outside, inside);
+        }
+}
+
+void Machines::switch_off(const std::string& cluster) {
+    off_.insert(cluster);
+    for (const std::string& host : layout_.hosts(cluster))
+        if (server(host).running()) server(host).crash();
+}
+
+void Machines::disconnect(const std::string& cluster) {
+    for (const std::string& other : layout_.clusters()) {
+        if (other == cluster) continue;
+        for (const std::string& inside : layout_.hosts(cluster))
+            for (const std::string& outside : layout_.hosts(other)) {
+                network_.cut(inside, outside);
+                network_.cut(outside, inside);
+            }
+    }
+}
+
+void Machines::reconnect_all() {
+    network_.heal_all();
+    raise_firewalls();
+}
+
+std::unique_ptr<SimProcess> Machines::start(std::string host, Work work) {
+    const auto program = [work = std::move(work)](SimWorld& world) {
+        return std::make_unique<WorkProgram>(world, work);
+    };
+    auto process = std::make_unique<SimProcess>(simulator_, network_, std::move(host), program);
+    process->start();
+    return process;
+}
+
+bool Machines::run(std::string host, Work work) {
+    const auto process = start(std::move(host), std::move(work));
+    return simulator_.run_until([&process] { return process->ended(); }, simulator_.now() + 5min);
+}
+
+void Machines::say(const std::string& text) {
+    simulator_.trace().line(simulator_.now(), "scenario", text);
+}
+
+}  // namespace sealane::simulation::deployments

@@ -1,0 +1,64 @@
+#pragma once
+// The simulated hosts of a deployment, with the brokers and mirrors that its file renders.
+
+#include "tests/simulation/deployments/layout.hpp"
+#include "tests/simulation/scenario/scenario_result.hpp"
+
+#include <set>
+
+namespace sealane::simulation::deployments {
+
+// The host of the operator, which does not reach a site behind NAT.
+inline constexpr const char* kHeadOffice = "head-office";
+// Stands for a host beside whichever cluster it talks to, or with a tunnel to it.
+inline constexpr const char* kOnSite = "on-site";
+
+class Machines {
+ public:
+    using Work = std::function<runtime::Task<void>(SimWorld&)>;
+
+    Machines(std::uint64_t seed, const ScenarioOptions& options, const Layout& layout)
+        : layout_(layout),
+          simulator_(seed, options.verbose, options.shards),
+          network_(simulator_) {}
+
+    // Stands in for `sealane topology apply`, which needs a shell on each host. In the same order,
+    // it validates the file, starts the brokers and the mirrors that are stopped or have another
+    // configuration, and applies the declared topics. It leaves out the clusters that are switched
+    // off.
+    [[nodiscard]] Status apply(const std::string& file);
+
+    void switch_off(const std::string& cluster);
+    // The processes start with the next apply().
+    void switch_on(const std::string& cluster) { off_.erase(cluster); }
+    [[nodiscard]] bool is_on(const std::string& cluster) const { return !off_.contains(cluster); }
+    // Drops all packets between this cluster's hosts and those of other clusters.
+    void disconnect(const std::string& cluster);
+    void reconnect_all();
+    [[nodiscard]] Disk& disk(const std::string& host) { return server(host).disk(); }
+
+    // The work ends, as in a crash, when its process is destroyed.
+    [[nodiscard]] std::unique_ptr<SimProcess> start(std::string host, Work work);
+    // Returns false if the work has not ended within 5 minutes.
+    bool run(std::string host, Work work);
+    void say(const std::string& text);
+    [[nodiscard]] Simulator& simulator() { return simulator_; }
+
+ private:
+    struct Server {
+        std::string config;
+        SimProcess::Factory program;
+        std::unique_ptr<SimProcess> process;
+    };
+    SimProcess& server(const std::string& host);
+    void install(const std::string& host, std::string config, SimProcess::Factory program);
+    void raise_firewalls();
+
+    const Layout& layout_;
+    Simulator simulator_;
+    SimNetwork network_;
+    std::map<std::string, Server> servers_;
+    std::set<std::string> off_;
+};
+
+}  // namespace sealane::simulation::deployments

@@ -1,0 +1,115 @@
+#include "tests/simulation/deployments/operator.hpp"
+
+#include <algorithm>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+void accept_gaps(Deployment& deployment) {
+    deployment.layout.choices.set("on-gap", "ledger");
+    deployment.apply();
+}
+
+void empty_the_clones(Deployment& deployment) {
+    for (const std::string& site : std::set(deployment.clones)) {
+        deployment.destroy(site);
+        deployment.bring_back(site);
+    }
+}
+
+void declare_more_partitions(Deployment& deployment) {
+    auto& places = deployment.layout.places;
+    const int most = std::ranges::max(places, {}, &Place::partitions).partitions;
+    for (Place& place : places)
+        if (place.is_aggregate() && place.partitions != 0) place.partitions = most;
+    deployment.apply();
+}
+
+// Advice that is no command, by the words with which the status or a refusal gives it.
+struct ManualRemedy {
+    std::string_view words;
+    void (*perform)(Deployment&);
+};
+constexpr ManualRemedy kManualRemedies[] = {
+    {"on_gap: ledger", accept_gaps},
+    {"with its own data or empty data directories", empty_the_clones},
+    {"raise `partitions` in the topology", declare_more_partitions},
+};
+
+// An asynchronous failover warns that it loses the records which are not replicated yet.
+void accept_failover_loss(Deployment& deployment) {
+    if (deployment.layout.choices.has("pair-mode")) return;
+    for (const Place& place : deployment.layout.places)
+        if (place.is_pair())
+            deployment.applications.give_up(
+                place.name, SentRecord::Fate::kDestroyed, deployment.settled
+            );
+}
+
+// A finding's text may end with a command.
+std::string command_in(const std::string& findings) {
+    const std::size_t advice = findings.find("run: sealane ");
+    if (advice == std::string::npos) return "";
+    const std::size_t start = findings.find("sealane", advice);
+    return findings.substr(start, findings.find_first_of(";\n", start) - start);
+}
+
+void perform_remedies_in(Deployment& deployment, const std::string& text) {
+    for (const ManualRemedy& remedy : kManualRemedies)
+        if (text.contains(remedy.words)) remedy.perform(deployment);
+}
+
+void obey(Deployment& deployment, const ShownStatus& status) {
+    perform_remedies_in(deployment, status.findings);
+    if (status.command.empty()) return;
+    if (status.command.contains(" apply")) return deployment.apply();
+    constexpr int kUsageError = 64;
+    Reply reply = deployment.shell.run(status.command);
+    if (reply.summary().contains("open a tunnel"))
+        reply = deployment.shell.run(status.command, kOnSite);
+    if (!reply.succeeded()) perform_remedies_in(deployment, reply.summary());
+    if (reply.exit_code == kUsageError)
+        deployment.report("bad-advice", status.command + ": " + reply.summary());
+    if (status.command.contains(" failover ")) accept_failover_loss(deployment);
+}
+
+}  // namespace
+
+ShownStatus read_status(Deployment& deployment) {
+    const Reply reply = deployment.shell.run("sealane status");
+    ShownStatus status;
+    if (!reply.succeeded()) {
+        deployment.report("refused", "sealane status: " + reply.summary());
+        return status;
+    }
+    status.is_ok = reply.json.at("ok").as_bool();
+    const boost::json::value& answer = reply.json.at("answer");
+    status.command = text_of(answer.at("command"));
+    for (const auto& place : answer.at("places").as_array())
+        status.answers[text_of(place.at("name"))] = {
+            text_of(place.at("writes")), text_of(place.at("protected"))
+        };
+    for (const auto& [list, name] : {std::pair("pairs", "pair"), std::pair("links", "link")})
+        for (const auto& row : reply.json.at(list).as_array())
+            for (const auto& finding : row.at("findings").as_array()) {
+                status.findings += "\n    " + text_of(row.at(name)) + " [" +
+                                   text_of(finding.at("code")) + "] " + text_of(finding.at("text"));
+            }
+    if (status.command.empty() && !status.is_ok) status.command = command_in(status.findings);
+    deployment.machines.say((status.is_ok ? "OK" : "not OK") + status.findings);
+    return status;
+}
+
+ShownStatus follow_advice(Deployment& deployment, Duration time) {
+    const Instant limit = deployment.now() + time;
+    for (Duration pause = 2s;; pause += 1s) {
+        ShownStatus status = read_status(deployment);
+        if ((status.is_ok && status.command.empty()) || deployment.now() >= limit ||
+            deployment.has_failed())
+            return status;
+        obey(deployment, status);
+        deployment.wait(pause);
+    }
+}
+
+}  // namespace sealane::simulation::deployments

@@ -1,0 +1,126 @@
+#include "tests/simulation/deployments/plan.hpp"
+
+#include "common/base/rng.hpp"
+#include "common/base/text.hpp"
+#include "tests/simulation/deployments/events.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+// Some plans have few options and others many, because one option can hide the fault of another.
+Choices draw_choices(Rng& rng) {
+    const std::uint64_t tenths = 2 + rng.below(5);
+    while (true) {
+        Choices choices;
+        for (const Option& option : option_table()) {
+            const bool is_drawn = option.needs.empty()
+                                      ? rng.chance(tenths, 10)
+                                      : choices.meets(option.needs) && rng.chance(1, 2);
+            if (!is_drawn) continue;
+            choices.set(option.name, option.values[1 + rng.below(option.values.size() - 1)].name);
+        }
+        if (is_allowed(choices)) return choices;
+    }
+}
+
+std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) {
+    Choices edited = plan.choices;
+    for (const Event& event : plan.events)
+        if (event.kind == "edit") edited.set(event.subject);
+    return kind.subjects(Layout(edited));
+}
+
+bool read_option_line(std::string_view assignment, Plan& plan) {
+    for (const Option& option : option_table())
+        for (const Option::Value& value : option.values) {
+            if (assignment != concat(option.name, "=", value.name)) continue;
+            plan.choices.set(assignment);
+            return plan.events.empty() && is_allowed(plan.choices);
+        }
+    return false;
+}
+
+bool read_event_line(const Event& event, Plan& plan) {
+    const EventKind* const kind = find_event_kind(event.kind);
+    if (kind == nullptr || std::ranges::count(next_subjects(plan, *kind), event.subject) == 0)
+        return false;
+    plan.events.push_back(event);
+    return true;
+}
+
+}  // namespace
+
+std::vector<std::string> Plan::lines() const {
+    std::vector<std::string> all;
+    for (const Option& option : option_table())
+        if (choices.has(option.name)) all.push_back(concat(option.name, "=", choices[option.name]));
+    for (const Event& event : events) all.push_back(event.kind + " " + event.subject);
+    return all;
+}
+
+std::string Plan::text() const {
+    std::string all;
+    for (const std::string& line : lines()) all += (all.empty() ? "" : "; ") + line;
+    return all;
+}
+
+Plan draw_plan(std::uint64_t seed) {
+    Rng rng(seed ^ 0x3d8a41c6f07be925ULL);
+    Plan plan{draw_choices(rng), {}};
+    for (const std::size_t count = 2 + rng.below(3); plan.events.size() < count;) {
+        const EventKind& kind = event_table()[rng.below(event_table().size())];
+        if (!rng.chance(kind.weight, kEventWeightMax)) continue;
+        const std::vector<std::string> subjects = next_subjects(plan, kind);
+        if (subjects.empty()) continue;
+        plan.events.push_back({std::string(kind.name), subjects[rng.below(subjects.size())]});
+    }
+    return plan;
+}
+
+Result<Plan> parse_plan(const std::vector<std::string>& lines) {
+    Plan plan;
+    for (const std::string& line : lines) {
+        std::istringstream text(line);
+        std::vector<std::string> words;
+        for (std::string word; text >> word;) words.push_back(word);
+        if (words.empty() || (words.size() == 1 && read_option_line(words[0], plan))) continue;
+        if (words.size() == 2 && read_event_line({words[0], words[1]}, plan)) continue;
+        return fail(
+            ErrorCode::kBadConfig, "'" + line + "' is unknown, or does not fit the lines before it"
+        );
+    }
+    return plan;
+}
+
+Result<Plan> parse_plan_text(std::string text) {
+    std::ranges::replace(text, ';', '\n');
+    std::istringstream rest(text);
+    std::vector<std::string> lines;
+    for (std::string line; std::getline(rest >> std::ws, line);) lines.push_back(line);
+    return parse_plan(lines);
+}
+
+Plan shrink_plan(Plan plan, const std::function<bool(const Plan&)>& still_fails) {
+    const auto attempt = [&](const Plan& simpler) {
+        if (parse_plan(simpler.lines()) && still_fails(simpler)) plan = simpler;
+    };
+    for (auto i = std::ssize(plan.events) - 1; i >= 0; --i) {
+        Plan simpler = plan;
+        simpler.events.erase(simpler.events.begin() + i);
+        attempt(simpler);
+    }
+    // Backwards, so that an option goes before the one that it needs.
+    for (auto option = option_table().rbegin(); option != option_table().rend(); ++option)
+        for (const Option::Value& value : option->values) {
+            Plan simpler = plan;
+            simpler.choices.set(option->name, value.name);
+            if (simpler != plan) attempt(simpler);
+            if (simpler == plan) break;
+        }
+    return plan;
+}
+
+}  // namespace sealane::simulation::deployments

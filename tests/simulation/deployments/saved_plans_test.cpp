@@ -1,0 +1,67 @@
+// Explicit plans, which stay the same when the generator's tables change.
+#include "tests/simulation/deployments/run.hpp"
+
+#include <gtest/gtest.h>
+
+namespace sealane::simulation::deployments {
+namespace {
+
+// Returns the hash of the trace.
+std::uint64_t expect_promises_kept(const std::string& text) {
+    const ScenarioResult result = run_plan(parse_plan_text(text).value(), 1, {});
+    for (const auto& [kind, detail] : result.violations)
+        ADD_FAILURE() << kind << ": " << detail << "\nreplay: tests/simulation/run --scenario "
+                      << "deployments --seed 1 --shards 1 --plan '" << text << "'";
+    return result.hash;
+}
+
+TEST(SavedDeployments, ADeclaredPartitionCountWins) {
+    expect_promises_kept("site-partitions=3; declared-partitions=2");
+}
+
+TEST(SavedDeployments, AClonedSiteIsRefused) {
+    expect_promises_kept("clone store1");
+}
+
+TEST(SavedDeployments, BothRegionsSpreadASiteAlike) {
+    expect_promises_kept(
+        "regions=2; groups-links=yes; declared-partitions=4; partitions=spread; move billing"
+    );
+}
+
+TEST(SavedDeployments, ARebuiltSiteKeepsItsPartition) {
+    expect_promises_kept(
+        "declared-partitions=4; partitions=spread; grow-declared topology; rebuild store1"
+    );
+}
+
+TEST(SavedDeployments, SplitKeysAreReported) {
+    expect_promises_kept("sites=2; cleanup=compact; keys=shared; site-partitions=mixed");
+}
+
+TEST(SavedDeployments, ARebuiltRegionReportsItsLoss) {
+    expect_promises_kept("expire store1; rebuild east");
+}
+
+TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {
+    expect_promises_kept(
+        "fleet=yes; dial=source; nat=yes; naming=rename; add-site topology; recreate store1; "
+        "outlast-retention store1; grow store1; edit line=narrow"
+    );
+}
+
+TEST(SavedDeployments, AGroupLeavesALostRegion) {
+    expect_promises_kept("regions=2; global=yes; groups-links=yes; evacuate billing");
+}
+
+TEST(SavedDeployments, ARegionThatIsAPairChangesItsPrimary) {
+    expect_promises_kept("pair=first-region; switchover east");
+}
+
+TEST(SavedDeployments, ReplayExactly) {
+    const std::string plan = "restore store1";
+    EXPECT_EQ(expect_promises_kept(plan), expect_promises_kept(plan));
+}
+
+}  // namespace
+}  // namespace sealane::simulation::deployments

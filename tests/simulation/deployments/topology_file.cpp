@@ -1,0 +1,165 @@
+#include "tests/simulation/deployments/topology_file.hpp"
+
+#include "common/base/text.hpp"
+
+namespace sealane::simulation::deployments {
+namespace {
+
+std::string yaml_list(const std::vector<std::string>& items) {
+    std::string text;
+    for (const std::string& item : items) text += (text.empty() ? "" : ", ") + item;
+    return "[" + text + "]";
+}
+
+std::string broker_entry(const std::string& cluster, int id) {
+    const std::string host = concat("'", cluster, "-", id);
+    std::string text = concat("{id: ", id, ", data_dir: ", kBrokerData, ", listeners: [");
+    text += "{name: tls, address: " + host + ":9093'}, ";
+    return text + concat("{name: plain, tls: none, address: ", host, ":", kApplicationPort, "'}]}");
+}
+
+std::string mirror_keys(const std::string& host) {
+    return concat("host: '", host, "', address: '", host, ":9790', admin: '", host, ":9744'");
+}
+
+std::string crossing_keys(const std::string& to) {
+    return "to: " + to + ", topics: ['*'], why: replication";
+}
+
+class FileWriter {
+ public:
+    explicit FileWriter(const Layout& layout) : layout_(layout), choices_(layout.choices) {}
+
+    std::string write() {
+        std::vector<std::string> fleet;
+        for (const Place& place : layout_.places) {
+            if (is_in_fleet(place)) {
+                fleet.push_back(place.name);
+            } else {
+                add_place(place);
+            }
+        }
+        if (!fleet.empty()) add_fleet(fleet);
+        if (choices_.has("groups-links")) add_groups_links();
+        std::string text = "version: 1\nname: drawn\n";
+        for (const auto& [name, entries] : lists_) text += concat(name, ":\n", entries);
+        return text;
+    }
+
+ private:
+    [[nodiscard]] bool is_in_fleet(const Place& place) const {
+        return choices_.has("fleet") && place.tier == Tier::kSite && !place.is_pair();
+    }
+
+    void add(const std::string& list, const std::string& keys) {
+        lists_[list] += "  - {" + keys + "}\n";
+    }
+
+    void add_place(const Place& place) {
+        for (const std::string& name : place.clusters) {
+            add("domains", "name: " + name);
+            add("datacenters", "name: " + name);
+            const std::string names =
+                concat("name: ", name, ", domain: ", name, ", datacenter: ", name);
+            add("clusters", names + ",\n     " + cluster_keys(place, name));
+            for (const std::string& host : layout_.mirror_hosts(name))
+                add("mirrors", "domain: " + name + ", " + mirror_keys(host));
+        }
+        if (place.is_pair()) add_pair(place);
+        for (const std::string& name : place.sources) {
+            const Place& source = layout_.place_of(name);
+            if (!is_in_fleet(source)) add_link(source, place, link_keys(source, place));
+            if (place.tier == Tier::kFarStandby) add_link(place, source, link_keys(source, place));
+        }
+    }
+
+    [[nodiscard]] std::string cluster_keys(const Place& place, const std::string& name) const {
+        std::vector<std::string> brokers;
+        for (int id = 1; id <= place.brokers; ++id) brokers.push_back(broker_entry(name, id));
+        std::string keys = "brokers: " + yaml_list(brokers) +
+                           ",\n     options: {offsets.topic.num.partitions: 1, "
+                           "transaction.state.log.num.partitions: 1}";
+        if (place.tier == Tier::kSite && !place.is_pair() && choices_.has("intermittent"))
+            keys += ", intermittent: true";
+        if (!place.is_aggregate() || place.partitions == 0 || name != place.name) return keys;
+        keys += concat(",\n     topics: [{name: ", place.topic, ", partitions: ", place.partitions);
+        std::string settings;
+        for (const auto& [setting, value] : layout_.topic_settings())
+            settings += concat(settings.empty() ? "" : ", ", setting, ": ", value);
+        return keys + (settings.empty() ? "" : ", config: {" + settings + "}") + "}]";
+    }
+
+    [[nodiscard]] std::string link_keys(const Place& from, const Place& to) const {
+        std::string keys = "topics: [" + from.topic + "], kind: ";
+        if (to.tier == Tier::kFarStandby) return keys + "replica, groups: [" + kGroup + "]";
+        keys += "aggregate";
+        if (from.tier != Tier::kSite) return keys;
+        for (const Option& option : option_table())
+            for (const Option::Value& value : option.values)
+                if (!value.link_keys.empty() && choices_[option.name] == value.name)
+                    keys += concat(", ", value.link_keys);
+        return keys;
+    }
+
+    void add_crossings(const Place& from, const Place& to) {
+        for (const std::string& source : from.clusters)
+            for (const std::string& target : to.clusters)
+                if (source != target)
+                    add("crossings", "from: " + source + ", " + crossing_keys(target));
+    }
+
+    void add_link(const Place& from, const Place& to, const std::string& keys) {
+        add_crossings(from, to);
+        add("links", "from: " + from.name_in_file() + ", to: " + to.name_in_file() + ", " + keys);
+    }
+
+    void add_pair(const Place& place) {
+        add_crossings(place, place);
+        const std::string name = place.name_in_file();
+        std::string keys = "name: " + name + ", clusters: " + yaml_list(place.clusters);
+        keys += ", topics: [" + place.topic + ", drill." + name + ".*], clients: {tls: none}";
+        if (choices_.has("pair-mode")) keys += ", synchronous: true";
+        if (choices_["pair-mode"] == "automatic")
+            keys += ", witness: witness, failover: automatic, lease: 10s";
+        add("pairs", keys);
+    }
+
+    // A groups link cannot name a pair.
+    void add_groups_links() {
+        for (const auto& [from, to] : {std::pair("east", "west"), std::pair("west", "east")}) {
+            add("crossings", concat("from: ", from, ", ", crossing_keys(to)));
+            const std::string scope =
+                "topics: [" + layout_.place_of(from).topic + "], groups: [" + kGroup + ", drill.*]";
+            add("links", concat("from: ", from, ", to: ", to, ", kind: groups, ", scope));
+        }
+    }
+
+    void add_fleet(const std::vector<std::string>& sites) {
+        const Place& site = layout_.place_of(sites.front());
+        std::vector<std::string> crossings;
+        std::vector<std::string> links;
+        for (const std::string& name : layout_.names_in(Tier::kRegion)) {
+            const Place& region = layout_.place_of(name);
+            for (const std::string& cluster : region.clusters)
+                crossings.push_back("{" + crossing_keys(cluster) + "}");
+            links.push_back("{to: " + region.name_in_file() + ", " + link_keys(site, region) + "}");
+        }
+        std::string keys = "sites: " + yaml_list(sites) + ", datacenter: {}";
+        keys += ",\n     cluster: {" + cluster_keys(site, "{site}") + "}";
+        keys += ",\n     mirrors: [{" + mirror_keys("{site}-m1") + "}]";
+        keys += ",\n     crossings: " + yaml_list(crossings);
+        add("fleets", keys + ",\n     links: " + yaml_list(links));
+    }
+
+    const Layout& layout_;
+    const Choices& choices_;
+    std::map<std::string, std::string> lists_;  // the top-level keys
+};
+
+}  // namespace
+
+std::string topology_file(const Layout& layout) {
+    return FileWriter(layout).write();
+}
+
+}  // namespace sealane::simulation::deployments
