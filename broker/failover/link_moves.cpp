@@ -66,8 +66,8 @@ Status check_one_primary(const LinkState& link, RoleKind from, RoleKind to, bool
     if (from == RoleKind::kStandby && to == RoleKind::kDetaching && belongs_to_pair(link))
         return fail(
             ErrorCode::kPolicyViolation,
-            "promoting the link of a pair would leave two primaries; use sealane pair switchover "
-            "or sealane pair failover"
+            "promoting the link of a pair would leave two primaries; use sealane switchover "
+            "or sealane failover"
         );
     if (from == RoleKind::kFenced && to == RoleKind::kTakingOver && link.lease_ms > 0 &&
         !source_is_off)

@@ -153,7 +153,7 @@ std::string why_taken(const Image& image, const TopicState& topic) {
     const FenceTable fences = FenceTable::of(image);
     if (const std::string* link = fences.link_over(topic.id))
         return "clients wrote it here; to salvage what only this cluster has, and to make it the "
-               "standby: sealane link rejoin '" +
+               "standby: sealane rejoin '" +
                *link + "'";
     if (HoldTable::of(image).holds().contains(topic.id))
         return "clients write it here, and links replicate it from here: see sealane link status";

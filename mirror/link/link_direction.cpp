@@ -33,8 +33,7 @@ bool covers_any(const kafka::TopicScope& scope, const auto& names) {
 
 std::string notice_of(const ReverseLink& reverse, bool both_replicate) {
     if (reverse.promoted)
-        return "idle: the target does not follow yet; run: sealane link rejoin '" + reverse.name +
-               "'";
+        return "idle: the target does not follow yet; run: sealane rejoin '" + reverse.name + "'";
     if (!both_replicate) return "idle: the target is the primary of link " + reverse.name;
     return "link " + reverse.name +
            " replicates topics of the same patterns in the other direction; delete the topics "

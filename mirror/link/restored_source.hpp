@@ -15,8 +15,7 @@ namespace sealane::mirror {
 [[nodiscard]] inline std::string restored_source_text(Offset offset, const HalfConfig& half) {
     std::string text = different_record_text(offset) + ", as after a restore from a snapshot";
     if (!half.pair.empty()) {
-        text += ". To salvage the standby's records and continue, run: sealane pair rejoin " +
-                half.pair;
+        text += ". To salvage the standby's records and continue, run: sealane rejoin " + half.pair;
     } else if (half.kind == LinkKind::kReplica) {
         text +=
             ". Save the records that only the target has, and delete the topic there to copy it "

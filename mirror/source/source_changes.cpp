@@ -57,7 +57,7 @@ Task<Status> check_standby_starts(HalfContext& context, const ChangesApplied& re
     if (late.empty()) co_return Status{};
     co_return fail(
         ErrorCode::kBusy,
-        "the standby lacks records of " + late.front().topic + "; run: sealane pair rejoin " +
+        "the standby lacks records of " + late.front().topic + "; run: sealane rejoin " +
             context.half.pair
     );
 }

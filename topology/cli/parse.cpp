@@ -405,7 +405,7 @@ std::string Invocation::command_line(std::string_view extra_flag) const {
     }
     if (const auto extra = flag_word(std::string(extra_flag)))
         command.flags.push_back({extra->long_name(), extra->value});
-    return command.text({});
+    return command.verbatim();
 }
 
 std::int64_t Invocation::number(std::string_view flag) const {

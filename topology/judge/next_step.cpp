@@ -81,7 +81,7 @@ Status check_source_was_replaced(const Link& link, const LinkStatus& state) {
             "the promotion has left " + old + " writable. To fence it and let it follow: " +
             (link.wave_of.empty() ? link_command("failover", link.name.value, " --force") +
                                         ", and rerun this command"
-                                  : "run `sealane link switchover` with the same --topic")
+                                  : "run `sealane switchover` with the same --topic")
         );
     if (state.writes_at_target() && !state.ends.empty()) return {};
     return refuse_step(

@@ -106,7 +106,7 @@ Task<void> StandbyGuard::scan(LinkBoard::Key key, Offset start, Offset end) {
         );
     carried->second.copy.stop(
         {Cause::kDiverged,
-         "another producer has written to the standby; stop it, and run: sealane link rejoin '" +
+         "another producer has written to the standby; stop it, and run: sealane rejoin '" +
              board_.context.half.link + "'"}
     );
     board_.stir(carried->second);

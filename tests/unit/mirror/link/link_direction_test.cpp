@@ -70,7 +70,7 @@ TEST(LinkDirection, AnOldPrimaryFollowsOnlyAfterARejoinOrWithNewDisks) {
     const LinkDirection waiting = decide_direction(source, {{}, {}, {"orders"}});
     EXPECT_TRUE(waiting.awaits_rejoin);
     EXPECT_THAT(waiting.held_back, ElementsAre("orders", "orders.new"));
-    EXPECT_THAT(waiting.notice, HasSubstr("sealane link rejoin 'a->b'"));
+    EXPECT_THAT(waiting.notice, HasSubstr("sealane rejoin 'a->b'"));
     EXPECT_THAT(decide_direction(source, {{"orders"}, {}, {"orders"}}).held_back, IsEmpty());
     EXPECT_THAT(decide_direction(source, {}).held_back, IsEmpty());
 }

@@ -16,7 +16,7 @@ TEST(SuggestedCommand, NamesTheTopologyWhereTheCommandNeedsIt) {
     const CommandFlags place{{"topology", "my file.yaml"}, {"home", "/h"}};
     EXPECT_EQ(
         (SuggestedCommand{"link rejoin", {"korea->tokyo"}}.text(place)),
-        "sealane link rejoin 'korea->tokyo' --topology='my file.yaml' --home=/h"
+        "sealane rejoin 'korea->tokyo' --topology='my file.yaml' --home=/h"
     );
     EXPECT_EQ(SuggestedCommand{"demo up"}.text(place), "sealane demo up --home=/h");
     EXPECT_EQ(
@@ -27,6 +27,13 @@ TEST(SuggestedCommand, NamesTheTopologyWhereTheCommandNeedsIt) {
         SuggestedCommand{"acl list"}.with({{"bootstrap", "h:1"}}).text(place),
         "sealane acl list --bootstrap=h:1"
     );
+}
+
+TEST(SuggestedCommand, KeepsTheNounOfARecoveryVerbOnlyBeforeAnAmbiguousName) {
+    keep_noun_before("twice");
+    EXPECT_EQ((SuggestedCommand{"pair failover", {"twice"}}.text()), "sealane pair failover twice");
+    EXPECT_EQ((SuggestedCommand{"pair failover", {"once"}}.text()), "sealane failover once");
+    EXPECT_EQ((SuggestedCommand{"pair resume", {"once"}}.text()), "sealane pair resume once");
 }
 
 }  // namespace

@@ -130,7 +130,7 @@ TEST_F(ConsolePairRow, OffersAFailoverOnlyIfTheStatusDoes) {
         return std::string(row().at("next").as_string());
     };
     EXPECT_EQ(row().at("verdict"), "PRIMARY_LOST");
-    EXPECT_EQ(next(Recovery::kManual, false), "sealane pair failover shop b");
+    EXPECT_EQ(next(Recovery::kManual, false), "sealane failover shop b");
     EXPECT_EQ(next(Recovery::kManual, true), "");
     EXPECT_EQ(next(Recovery::kAutomatic, false), "");
     facts.roles["a->b"].changed_at = Instant() + 1s;

@@ -86,20 +86,20 @@ TEST(WatchedPair, FollowsAFailoverAndTheRejoin) {
         co_await pair.set_running(pair.bench.broker("source"), false);
         EXPECT_THAT(
             co_await pair.shown(fields),
-            ElementsAre("PRIMARY_LOST", "source", "link", "sealane link failover 'link'")
+            ElementsAre("PRIMARY_LOST", "source", "link", "sealane failover 'link'")
         );
         co_await pair.lose_primary();
         EXPECT_THAT(co_await pair.shown(fields), ElementsAre("FAILED_OVER", "target", "back", ""));
         co_await pair.restart("source");
         EXPECT_THAT(
             co_await pair.shown(fields),
-            ElementsAre("FAILED_OVER", "target", "back", "sealane link rejoin 'link'")
+            ElementsAre("FAILED_OVER", "target", "back", "sealane rejoin 'link'")
         );
         co_await pair.rejoin();
         const Texts rejoined{"verdict", "primary", "failback"};
         EXPECT_THAT(
             co_await pair.shown(rejoined),
-            ElementsAre("READY", "target", "sealane link switchover 'back'")
+            ElementsAre("READY", "target", "sealane switchover 'back'")
         );
         co_await pair.set_running(pair.bench.broker("source"), false);
         const Texts lost{"verdict", "cause"};

@@ -67,7 +67,7 @@ TEST_F(RecoveryPlanning, AFailoverFromARunningPrimaryNeedsForceAndTheWitness) {
     facts.source = SourceLife::kAlive;
     const auto refused = next_step(link, &back, facts, {});
     ASSERT_FALSE(refused);
-    EXPECT_THAT(refused.error().detail(), ::testing::HasSubstr("pair switchover shop b"));
+    EXPECT_THAT(refused.error().detail(), ::testing::HasSubstr("sealane switchover shop b"));
     EXPECT_EQ(std::get<0>(forced().value()), FailoverFact::kWitness);
     for (const bool responds : {false, true}) {
         facts.witness_responds = responds;

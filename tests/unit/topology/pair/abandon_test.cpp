@@ -34,7 +34,7 @@ Task<FailoverOutcome> fail_over_to_source(PairBench& b, FailoverOptions options)
 
 Task<void> expect_source_stays_primary(PairBench& b) {
     const FailoverOutcome gentle = co_await fail_over_to_source(b, {});
-    EXPECT_THAT(gentle.source.text, HasSubstr("run now: sealane link failover 'back' --force"));
+    EXPECT_THAT(gentle.source.text, HasSubstr("run now: sealane failover 'back' --force"));
     const auto plan =
         must(co_await plan_failover(*b.pool, b.link("back"), {.force = true}, b.soon()));
     EXPECT_THAT(failover_plan_text(plan), HasSubstr("source is not fenced, and stays the primary"));

@@ -189,7 +189,7 @@ TEST(AutomaticFailover, AStandbyThatIsOutOfSyncDoesNotTakeOver) {
         const PairStatus down = co_await sites.status();
         EXPECT_THAT(
             pair_status_text({down}),
-            HasSubstr("to fail over, run: sealane pair failover " + down.pair + " tokyo")
+            HasSubstr("to fail over, run: sealane failover " + down.pair + " tokyo")
         );
         const Link& link = *sites.topology.find_link("korea->tokyo");
         const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));

@@ -136,7 +136,7 @@ TEST(CompleteStandby, MakesUpForASegmentThatEitherClusterHasLost) {
         EXPECT_NE(status.sync.state, SyncHealth::kInSync);
         co_await rejoin_pair(sites, "korea");
         status = co_await lose_segment("korea-1");
-        EXPECT_THAT(pair_status_text({status}), HasSubstr("pair switchover shop tokyo"));
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("sealane switchover shop tokyo"));
         const auto plan =
             must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
         must(co_await run_switchover(*sites.pool, plan, 30s));
@@ -306,7 +306,7 @@ Task<void> continue_from(ThreeSites& sites, simulation::Disk& snapshot, Texts wr
     co_await sites.apply("tokyo", &SiteProcess::start);
     co_await sites.sleep(45s);
     const PairStatus status = co_await sites.status();
-    EXPECT_THAT(pair_status_text({status}), HasSubstr("run: sealane pair rejoin shop"));
+    EXPECT_THAT(pair_status_text({status}), HasSubstr("run: sealane rejoin shop"));
     EXPECT_NE(status.sync.state, SyncHealth::kInSync);
 }
 
@@ -559,9 +559,7 @@ TEST(InterruptedSwitchover, ThatEndsInAForcedFailoverLeavesTheRejoinToTheOperato
         must(co_await run_failover(*sites.pool, forced, sites.soon()));
         co_await sites.apply("tokyo-m", &SiteProcess::start);
         co_await sites.sleep(60s);
-        EXPECT_THAT(
-            pair_status_text({co_await sites.status()}), HasSubstr("sealane pair rejoin shop")
-        );
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("sealane rejoin shop"));
         co_await rejoin_pair(sites, "tokyo");
     });
 }
@@ -599,7 +597,7 @@ TEST(RebuiltCluster, HasATopicFromATimeWithoutThePairSalvagedOnceAndReplaced) {
             co_await sites.apply(rebuilt + "-1", &SiteProcess::crash);
             co_await sites.apply(rebuilt, &SiteProcess::start);
             co_await sites.becomes([](const PairStatus& now) {
-                return pair_status_text({now}).contains("run: sealane pair rejoin shop");
+                return pair_status_text({now}).contains("run: sealane rejoin shop");
             });
             co_await sites.sleep(5s);
             const Link& inward = *sites.topology.find_link(rebuilt + "->" + primary);

@@ -140,7 +140,7 @@ TEST(FarStandby, TheStatusFollowsThePrimaryOfThePair) {
         );
         co_await sites.apply("tokyo", &SiteProcess::crash);
         co_await sites.sleep(30s);
-        co_await op.expect_status({"fail over to region: sealane link failover"});
+        co_await op.expect_status({"fail over to region: sealane failover"});
         const Link* const far = co_await op.open("dr");
         const Texts notes = co_await far_takeover_notes(*sites.pool, *far);
         EXPECT_TRUE(notes.at(0).contains("point them to region. The users, ACLs"));
@@ -177,8 +177,7 @@ TEST(FarStandby, StaysThePrimaryThroughAFailoverWithinThePair) {
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(20s);
         co_await op.expect_refusal("korea");
-        co_await op.expect_status({"tokyo is fenced; 0 records", "follows it: sealane link rejoin"}
-        );
+        co_await op.expect_status({"tokyo is fenced; 0 records", "follows it: sealane rejoin"});
         EXPECT_EQ(co_await op.rejoin("dr"), 0);
         must(co_await op.switch_over("region->tokyo"));
         co_await op.write("tokyo", "d");
@@ -260,12 +259,12 @@ TEST(FarStandby, TheStatusLeadsThroughItsLossAsThePrimary) {
         co_await op.write("region", "b");
         co_await sites.apply("region", &SiteProcess::crash);
         co_await sites.sleep(30s);
-        co_await op.expect_status({"to the pair: sealane link failover 'region->korea'"});
+        co_await op.expect_status({"to the pair: sealane failover 'region->korea'"});
         must(co_await op.fail_over("region->korea"));
         co_await sites.apply("region", &SiteProcess::start);
         co_await sites.sleep(15s);
         co_await op.expect_refusal("region");
-        co_await op.expect_status({"Writes:    yes, korea", "sealane link rejoin 'dr'"});
+        co_await op.expect_status({"Writes:    yes, korea", "sealane rejoin 'dr'"});
     });
 }
 
@@ -297,7 +296,7 @@ Task<void> expect_without_far_links(ThreeSites& sites, std::string advice) {
 TEST(FarStandby, CanBeRemovedOnlyAfterTheFailback) {
     play_far([](ThreeSites& sites, FarOperator& op) -> Task<void> {
         must(co_await op.switch_over("dr"));
-        co_await expect_without_far_links(sites, "sealane link switchover 'region->korea'");
+        co_await expect_without_far_links(sites, "sealane switchover 'region->korea'");
         must(co_await op.switch_over("region->korea"));
         co_await expect_without_far_links(sites, "");
     });

@@ -226,7 +226,7 @@ TEST(ForcedFailover, LeavesThePrimaryAloneIfTheWitnessCannotConsent) {
         co_await sites.apply("region", &SiteProcess::crash);
         co_await sites.sleep(6s);
         const auto plan = co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon());
-        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("pair switchover shop tokyo"));
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("sealane switchover shop tokyo"));
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "still the primary"));
 
         EXPECT_FALSE(co_await run_failover(*sites.pool, earlier, sites.soon()));
@@ -366,7 +366,7 @@ TEST(PairStatus, AdvisesARestartWhenAnOfflineLogBlocksTheRejoin) {
         sites.heal();
         co_await expect_advice(sites, "korea cannot rejoin by itself", "restart its broker");
         const PairStatus blocked = co_await sites.status();
-        EXPECT_THAT(pair_status_text({blocked}), ::testing::Not(HasSubstr("link rejoin")));
+        EXPECT_THAT(pair_status_text({blocked}), ::testing::Not(HasSubstr("sealane rejoin '")));
         EXPECT_FALSE(is_ready_for_switchover(sites.pair(), blocked));
         const Link& link = *sites.topology.find_link("korea->tokyo");
         const auto plan = co_await plan_rejoin(*sites.pool, link, sites.soon());
@@ -385,7 +385,7 @@ TEST(PairStatus, AdvisesASwitchoverFromANewPrimaryThatIsFull) {
         sites.heal();
         co_await expect_rejoin(sites, writer);
         sites.fill_disk("tokyo-1");
-        co_await expect_advice(sites, "has a full disk", "sealane pair switchover shop korea");
+        co_await expect_advice(sites, "has a full disk", "sealane switchover shop korea");
         const PairStatus full = co_await sites.status();
         EXPECT_TRUE(is_ready_for_switchover(sites.pair(), full)) << pair_status_text({full});
         const Link& link = *sites.topology.find_link("tokyo->korea");

@@ -228,11 +228,13 @@ class ObedientOperator {
         if (text.contains("CORRECTION")) was_warned_ = true;
         if (text.contains("sealane pair resume"))
             note("advised: resume", co_await resume_pair(pool_, sites_.pair(), soon()));
-        if (text.contains("sealane pair rejoin"))
+        if (text.contains("sealane rejoin shop"))
             co_return note("advised: rejoin", co_await rejoin(link_to(status.primary)));
         for (const std::string site : {"korea", "tokyo"}) {
             const auto advises = [&](const std::string& verb, const std::string& flags = "") {
-                return text.contains("sealane pair " + verb + " shop " + site + flags) ||
+                return text.contains(
+                           SuggestedCommand{"pair " + verb, {"shop", site}}.text() + flags
+                       ) ||
                        text.contains(link_command(verb, link_to(site).name.value) + flags);
             };
             const FailoverOptions options{

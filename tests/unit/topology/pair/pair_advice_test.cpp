@@ -10,14 +10,14 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// `inward` is the link that `sealane pair rejoin` names: the one to the primary.
+// `inward` is the link that `sealane rejoin` names: the one to the primary.
 Task<void> expect_rejoin_advice(ListeningPair& pair, std::string inward) {
     const std::string standby = pair.link(inward).from.value;
     PairStatus status = co_await pair.status();
     EXPECT_EQ(status.if_lost.recovery, Recovery::kNone) << inward;
     EXPECT_THAT(
         pair_status_text({status}),
-        HasSubstr(standby + " has not rejoined as the standby; run: sealane pair rejoin shop")
+        HasSubstr(standby + " has not rejoined as the standby; run: sealane rejoin shop")
     );
     co_await pair.rejoin(inward);
     status = co_await pair.status();

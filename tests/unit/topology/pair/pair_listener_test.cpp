@@ -149,7 +149,9 @@ TEST(PairListener, ClientsFollowAFailoverAndTheFailback) {
         EXPECT_THAT(brokers_of(must(co_await pair.metadata("target"))), ElementsAre(kAtTarget));
         co_await pair.restart("source");
         co_await expect_one_cluster(pair, kAtTarget);
-        EXPECT_THAT((co_await pair.status()).problems, ElementsAre(HasSubstr("pair rejoin shop")));
+        EXPECT_THAT(
+            (co_await pair.status()).problems, ElementsAre(HasSubstr("sealane rejoin shop"))
+        );
         co_await pair.rejoin();
         co_await pair.switch_over("back");
         co_await application.stop();
@@ -195,7 +197,7 @@ TEST(PairListener, ARebuiltPrimaryNeverServesAndNoAdviceDeletesTheOnlyCopy) {
         EXPECT_FALSE(co_await pair.metadata("source"));
         EXPECT_THAT(
             (co_await pair.status()).problems,
-            ElementsAre(HasSubstr("sealane pair failover shop target --force"))
+            ElementsAre(HasSubstr("sealane failover shop target --force"))
         );
         for (const std::string link : {"link", "back"}) {
             const LinkStatus status =

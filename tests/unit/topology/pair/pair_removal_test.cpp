@@ -357,7 +357,7 @@ TEST(PairTopics, TheStatusNamesAPauseAndAStaleCopy) {
         const auto planned = co_await plan_switchover(*sites.pool, link, sites.soon());
         EXPECT_THAT(
             planned ? "" : planned.error().detail(),
-            HasSubstr("sealane pair switchover shop tokyo --delete-stale-copies")
+            HasSubstr("sealane switchover shop tokyo --delete-stale-copies")
         );
         kafka::AlterMirrorLinkRequest pause;
         pause.link_name = link.name.value;

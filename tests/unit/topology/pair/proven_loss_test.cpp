@@ -398,7 +398,7 @@ TEST(Standby, RefusesAPromotionEvenFromAFileThatLacksThePair) {
         Link link = outward(sites);
         EXPECT_THAT(
             refusal_of(co_await promote_link(*sites.pool, link, sites.soon())),
-            HasSubstr("pair switchover shop tokyo")
+            HasSubstr("sealane switchover shop tokyo")
         );
         link.pair.clear();
         EXPECT_THAT(

@@ -159,7 +159,7 @@ TEST(Site, OneRefusalHoldsBackASwitchoverButNotAFailover) {
         );
         done = co_await run_site(*b.pool, plan);
         EXPECT_EQ(done.moves.at(0).state, SiteState::kMoved);
-        EXPECT_THAT(site_outcome_text(done), HasSubstr("sealane link rejoin 'link'"));
+        EXPECT_THAT(site_outcome_text(done), HasSubstr("sealane rejoin 'link'"));
         EXPECT_FALSE(done.is_complete());
         co_await b.write("target", kOrders, {"c"});
         done = co_await leave_site(b, SiteKind::kFailover, "source");

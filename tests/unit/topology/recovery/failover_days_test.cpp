@@ -49,7 +49,9 @@ TEST(Failover, CountsWhatIsLostAtASourceThatAnswers) {
         co_await take_down(b, b.mirror());
         EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "late", 7));
         const auto refused = co_await plan_failover(pool, the_link(), {}, b.soon());
-        EXPECT_THAT(refused ? "" : refused.error().detail(), HasSubstr("link switchover 'link'"));
+        EXPECT_THAT(
+            refused ? "" : refused.error().detail(), HasSubstr("sealane switchover 'link'")
+        );
         const auto plan = co_await plan_failover(pool, the_link(), {.force = true}, b.soon());
         EXPECT_TRUE(plan);
         if (!plan) co_return;
