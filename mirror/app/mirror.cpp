@@ -84,16 +84,22 @@ LinkStatus to_link_status(
     status.connected = half.connected;
     status.verdict = verdict_of(facts, now, stalled_after);
     if (stands_by) status.verdict = worse(status.verdict, Verdict::kStandby);
-    status.cause = stands_by ? "the target side does not call this mirror" : half.trouble;
-    if (stands_by && half.assignments > 0)
-        status.cause = "this mirror serves " + std::to_string(half.assignments) +
-                       " partitions, and another one leads the link";
-    if (!half.source_bad_address.empty())
-        status.cause = cause_of_bad_address("source", config.cluster, *facts.source);
-    if (half.source_silence >= stalled_after)
-        status.cause = cause_of_silence("source", config.cluster, *facts.source);
-    if (status.cause.empty() && status.verdict == Verdict::kStalled)
-        status.cause = "no producer half has connected";
+    LinkFinding why{status.verdict, half.trouble, kafka::report_code::kNoSession};
+    if (half.source_silence >= stalled_after) {
+        why.text = cause_of_silence("source", config.cluster, *facts.source);
+        why.code = kafka::report_code::kSourceSilent;
+    } else if (!half.source_bad_address.empty()) {
+        why.text = cause_of_bad_address("source", config.cluster, *facts.source);
+        why.code = kafka::report_code::kBadAddress;
+    } else if (stands_by) {
+        why.text = half.assignments > 0 ? "this mirror serves " + std::to_string(half.assignments) +
+                                              " partitions, and another one leads the link"
+                                        : "the target side does not call this mirror";
+        why.code = kafka::report_code::kOther;
+    } else if (why.text.empty() && status.verdict == Verdict::kStalled) {
+        why.text = "no producer half has connected";
+    }
+    status.add(std::move(why));
     status.sent_bytes = half.sent_bytes;
     status.credit_bytes = half.credit;
     return status;

@@ -586,7 +586,6 @@ class BackupLink::Impl {
 
     void describe(const GenerationWriter& writer, LinkStatus& status) const {
         status.source_cluster_id = writer.end().source_cluster_id;
-        status.cause = writer.obstacle();
         status.queued_bytes = writer.copier().queued_bytes();
         if (const auto names = writer.topics_being_restored(); !names.empty())
             status.warnings.push_back(concat(
@@ -634,62 +633,67 @@ class BackupLink::Impl {
         );
     }
 
-    static void judge_points(const GenerationWriter& writer, LinkStatus& status) {
+    // `by_age` is the verdict that the age of the newest point gives.
+    void judge_points(const GenerationWriter& writer, Verdict by_age, LinkStatus& status) const {
+        if (!key_problem_.empty())
+            status.add(
+                {Verdict::kLagging,
+                 key_problem_ +
+                     "; no point can be restored without that key, so put it back from your copy"}
+            );
         std::string cause;
         if (const auto& damage = writer.damage().error)
             cause = concat(
                 "the newest points are incomplete until a new full copy has finished: ",
                 damage->detail()
             );
-        else if (writer.stored_point() && status.verdict == Verdict::kOk)
+        else if (writer.stored_point() && by_age == Verdict::kOk)
             cause = shortfall_of(*writer.stored_point());
-        if (cause.empty()) return;
-        status.verdict = Verdict::kLagging;
-        status.cause = std::move(cause);
+        if (!cause.empty()) status.add({Verdict::kLagging, std::move(cause)});
     }
 
-    void judge(LinkStatus& status) const {
-        const Duration stalled_after = process_.config.stalled_after;
-        const Duration usual = 2 * config_.schedule.interval + process_.config.lagging_age;
-        const bool has_point = !writers_.empty() && writers_.front()->current_as_of().ms >= 0;
-        const std::chrono::milliseconds age(status.lag.last ? status.lag.last->ms : 0);
-        // A clock that is behind makes every point look fresh.
-        const bool is_late = age > usual || (age == 0ms && !status.cause.empty());
-        status.verdict = !has_point ? Verdict::kStarting
-                         : is_late  ? Verdict::kLagging
-                                    : Verdict::kOk;
-        if (!has_point && age > usual + stalled_after) status.verdict = Verdict::kLagging;
-        if (has_point) judge_points(*writers_.front(), status);
-        if (has_point && !key_problem_.empty()) {
-            status.verdict = Verdict::kLagging;
-            status.cause =
-                key_problem_ +
-                "; no point can be restored without that key, so put it back from your copy";
-        }
-        if (status.verdict == Verdict::kOk) status.cause = standby_note();
-        if (!has_point)
-            status.cause =
-                "there is no restore point yet" + (status.cause.empty() ? "" : ": " + status.cause);
+    // An error that may still pass by itself only explains why the points are late.
+    void judge_errors(Verdict by_age, LinkStatus& status) const {
         const auto blame = [&](const LastingError& lasting, const std::string& name, Verdict lost) {
             if (!lasting.error) return;
             const ErrorCode code = lasting.error->code();
             const bool may_pass =
                 means_unreachable(code) || code == ErrorCode::kBusy || lost == Verdict::kSourceLost;
-            const bool is_new = may_pass && world_.now() - lasting.since < stalled_after;
-            if (!is_new) status.verdict = means_unreachable(code) ? lost : Verdict::kStalled;
-            if (status.verdict != Verdict::kOk)
-                status.cause = name + ": " + lasting.error->to_string();
+            const bool is_new =
+                may_pass && world_.now() - lasting.since < process_.config.stalled_after;
+            const Verdict if_lasting = means_unreachable(code) ? lost : Verdict::kStalled;
+            if (!is_new || by_age != Verdict::kOk)
+                status.add({is_new ? by_age : if_lasting, name + ": " + lasting.error->to_string()}
+                );
         };
+        const std::string store = "store " + config_.store.url;
+        blame(folder_error_, store, Verdict::kTargetLost);
+        blame(context_.store_error, store, Verdict::kTargetLost);
+        if (!writers_.empty()) blame(writers_.front()->audit_error(), store, Verdict::kTargetLost);
         blame(context_.source_error, "source " + config_.cluster, Verdict::kSourceLost);
-        if (!writers_.empty())
-            blame(
-                writers_.front()->audit_error(), "store " + config_.store.url, Verdict::kTargetLost
+    }
+
+    void judge(LinkStatus& status) const {
+        status.verdict = Verdict::kOk;
+        if (broken_) return status.add({Verdict::kBroken, *broken_});
+        const Duration usual = 2 * config_.schedule.interval + process_.config.lagging_age;
+        const bool has_point = !writers_.empty() && writers_.front()->current_as_of().ms >= 0;
+        const std::chrono::milliseconds age(status.lag.last ? status.lag.last->ms : 0);
+        const std::string obstacle = writers_.empty() ? "" : writers_.front()->obstacle();
+        // A clock that is behind makes every point look fresh.
+        const bool is_late = has_point ? age > usual || (age == 0ms && !obstacle.empty())
+                                       : age > usual + process_.config.stalled_after;
+        const Verdict in_time = has_point ? Verdict::kOk : Verdict::kStarting;
+        const Verdict by_age = is_late ? Verdict::kLagging : in_time;
+        judge_errors(by_age, status);
+        if (!has_point)
+            return status.add(
+                {by_age, "there is no restore point yet" + (obstacle.empty() ? "" : ": " + obstacle)
+                }
             );
-        blame(context_.store_error, "store " + config_.store.url, Verdict::kTargetLost);
-        blame(folder_error_, "store " + config_.store.url, Verdict::kTargetLost);
-        if (!broken_) return;
-        status.verdict = Verdict::kBroken;
-        status.cause = *broken_;
+        judge_points(*writers_.front(), by_age, status);
+        if (is_late) status.add({Verdict::kLagging, obstacle});
+        if (status.verdict == Verdict::kOk) status.add({Verdict::kOk, standby_note()});
     }
 
     HalfContext process_;

@@ -1,5 +1,6 @@
 #include "mirror/control/status_json.hpp"
 
+#include "common/link/link_report_json.hpp"
 #include "common/link/link_state.hpp"
 
 #include <boost/json.hpp>
@@ -8,9 +9,6 @@ namespace sealane::mirror {
 namespace {
 
 namespace json = boost::json;
-
-// The page /links has the warnings of all topics.
-constexpr std::size_t kMostWarnings = 10;
 
 // A lag that is not known is null; what was known last stands beside it, with its age.
 void put_lag(json::object& out, const LagStatus& lag) {
@@ -26,24 +24,7 @@ void put_lag(json::object& out, const LagStatus& lag) {
     out["last_lag_age_ms"] = lag.now ? 0 : lag.age_ms;
 }
 
-void put_warnings(json::object& out, const LinkStatus& link) {
-    json::array warnings;
-    for (const std::string& warning : link.warnings)
-        if (warnings.size() < kMostWarnings) warnings.emplace_back(warning);
-    if (const std::size_t more = link.warnings.size() - warnings.size(); more > 0)
-        warnings.emplace_back(
-            std::to_string(more) + " more warnings are on the mirror's page /links"
-        );
-    json::array codes;
-    for (const json::value& warning : warnings) {
-        const auto [code, topic] = link.code_of_warning(std::string(warning.get_string()));
-        codes.push_back(json::object{{"code", code}, {"topic", topic}});
-    }
-    out["warnings"] = std::move(warnings);
-    out["warning_codes"] = std::move(codes);
-}
-
-// One line for each cause that has stopped partitions. The link's own cause names only the first.
+// One line for each cause that has stopped partitions. Command lines up to 0.4.0 read it.
 json::array stops_of(const LinkStatus& link) {
     std::map<Cause, const PartitionStatus*> first;
     for (const PartitionStatus& one : link.partitions)
@@ -63,13 +44,9 @@ json::object head_of(const LinkStatus& link) {
         {"role", link.role},
         {"cluster", link.cluster},
         {"kind", link.kind},
-        {"socket", link.socket},
-        {"connected", link.connected},
-        {"verdict", name_of(link.verdict)},
-        {"cause", link.cause},
-        {"cause_code", link.cause_code()}
+        {"socket", link.socket}
     };
-    put_warnings(out, link);
+    for (const auto& [key, value] : kafka::report_json(report_of(link))) out[key] = value;
     if (!link.target.empty()) out["target"] = link.target;
     if (link.role == "consumer") {
         out["sent_bytes"] = link.sent_bytes;
@@ -94,13 +71,6 @@ json::object head_of(const LinkStatus& link) {
     out["queued_bytes"] = link.queued_bytes;
     out["gaps"] = link.gaps;
     out["stops"] = stops_of(link);
-    out["bandwidth_limit"] =
-        link.bandwidth_limit > 0 ? json::value(link.bandwidth_limit) : json::value(nullptr);
-    out["throttled"] = link.throttled;
-    json::array missing;
-    for (const TopicStatus& topic : link.topics)
-        if (topic.cause.cause == Cause::kTopicDeleted) missing.emplace_back(topic.source_topic);
-    out["missing_topics"] = std::move(missing);
     return out;
 }
 

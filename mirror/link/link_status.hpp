@@ -2,7 +2,7 @@
 // What a mirror process knows about its links, as plain data: filled by the halves, shown by the
 // admin pages and metrics.
 
-#include "common/kafka/records/link_report_codes.hpp"
+#include "common/kafka/records/link_note.hpp"
 #include "mirror/link/lasting_error.hpp"
 #include "mirror/link/link_types.hpp"
 
@@ -80,6 +80,15 @@ struct RightsStatus {
     LastingError failure = {};  // at the target
 };
 
+// One reason for a link's verdict.
+struct LinkFinding {
+    Verdict verdict = Verdict::kOk;  // kOk is a note, which changes no verdict
+    std::string text;
+    std::string_view code = kafka::report_code::kOther;  // unless it has `stop`
+    std::string topic = {};
+    Cause stop = Cause::kNone;
+};
+
 struct LinkStatus {
     std::string link;
     std::string role;     // "consumer" or "producer"
@@ -92,6 +101,8 @@ struct LinkStatus {
     Verdict verdict = Verdict::kStarting;
     std::string cause;                // in words, when the verdict is not OK
     Cause stopped_by = Cause::kNone;  // if `cause` is about a stopped topic or partition
+    std::vector<LinkFinding> findings;
+    Verdict verdict_of_cause = Verdict::kOk;
     // Producer half only.
     std::string source_cluster_id;
     std::string target_cluster_id;
@@ -119,6 +130,9 @@ struct LinkStatus {
     std::int64_t sent_bytes = 0;
     std::int64_t credit_bytes = 0;
 
+    // The link gets the worst verdict of its findings, and the first such finding is its cause. A
+    // finding without a text only counts for the verdict.
+    void add(LinkFinding finding);
     void warn_of_topic(const std::string& topic, std::string_view code, const std::string& text) {
         warning_codes[warnings.emplace_back(topic + ": " + text)] = {std::string(code), topic};
     }
@@ -131,5 +145,10 @@ struct LinkStatus {
         return stopped_by == Cause::kNone ? kafka::report_code::kOther : name_of(stopped_by);
     }
 };
+
+inline constexpr std::size_t kMostReportedFindings = 20;
+
+// A topic has one finding for each code. If there are too many, each code keeps at least one.
+[[nodiscard]] kafka::LinkReport report_of(const LinkStatus& status);
 
 }  // namespace sealane::mirror

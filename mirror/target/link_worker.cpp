@@ -339,9 +339,12 @@ void LinkWorker::add_to(LinkStatus& status) const {
     }
     if (!trouble_.empty())
         status.warnings.push_back("this mirror cannot replicate a share of the link: " + trouble_);
-    if (status.cause.empty() && !board_.copies.empty())
-        status.cause = "this mirror replicates " + std::to_string(board_.copies.size()) +
-                       " partitions, and another one leads the link";
+    if (status.findings.empty() && !board_.copies.empty())
+        status.add(
+            {Verdict::kStandby,
+             "this mirror replicates " + std::to_string(board_.copies.size()) +
+                 " partitions, and another one leads the link"}
+        );
 }
 
 }  // namespace sealane::mirror

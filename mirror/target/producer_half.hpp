@@ -115,7 +115,8 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> close_target();
     // For status(), in producer_status.cpp.
     [[nodiscard]] LinkFacts facts(Instant now) const;
-    [[nodiscard]] std::string cause_of_clusters(const LinkFacts& facts) const;
+    void add_contacts(LinkStatus& status, const LinkFacts& facts, Instant now) const;
+    void add_standby_role(LinkStatus& status) const;
     void add_bandwidth(LinkStatus& status) const;
     void add_omissions(LinkStatus& status, Instant now) const;
     void add_topics(LinkStatus& status) const;

@@ -8,18 +8,19 @@ namespace sealane::mirror {
 namespace {
 
 kafka::LinkReport stored_report_of(const LinkStatus& status, WallTime now) {
-    constexpr std::size_t kMostListed = 10;
-    kafka::LinkReport report{
-        now.ms, std::string(name_of(status.verdict)), status.cause, status.warnings, {}
-    };
-    report.warnings.resize(std::min(report.warnings.size(), kMostListed));
-    report.cause_code = status.cause_code();
-    for (const std::string& warning : report.warnings)
-        report.warning_codes.push_back(status.code_of_warning(warning));
-    for (const TopicStatus& topic : status.topics)
-        if (topic.cause.cause == Cause::kTopicDeleted && report.missing_topics.size() < kMostListed)
-            report.missing_topics.push_back(topic.source_topic);
+    constexpr std::size_t kMostMissingTopics = 10;
+    kafka::LinkReport report = report_of(status);
+    report.at_ms = now.ms;
+    report.missing_topics.resize(std::min(report.missing_topics.size(), kMostMissingTopics));
     return report;
+}
+
+// Texts hold durations and notes come and go, so neither is a reason to store a report early.
+std::set<std::pair<std::string, std::string>> reported_faults(const kafka::LinkReport& report) {
+    std::set<std::pair<std::string, std::string>> faults;
+    for (const kafka::LinkFinding& one : report.findings)
+        if (one.verdict != name_of(Verdict::kOk)) faults.emplace(one.code, one.topic);
+    return faults;
 }
 
 runtime::Task<Status> store_report(
@@ -52,6 +53,7 @@ runtime::Task<void> ProducerHalf::report_loop(AddWarnings add_warnings) {
         const WallTime now = board_.world().wall();
         kafka::LinkReport report = stored_report_of(current, now);
         const bool is_due = report.verdict != stored.verdict ||
+                            reported_faults(report) != reported_faults(stored) ||
                             report.warnings.size() != stored.warnings.size() ||
                             std::abs(now.ms - stored.at_ms) >= kafka::LinkReport::kRepeatMs;
         auto note = kafka::note_of(report, now);

@@ -12,6 +12,8 @@
 namespace sealane::mirror {
 namespace {
 
+namespace report_code = kafka::report_code;
+
 // What the consumer half told of the source holds on for no longer than until it tells again.
 constexpr Duration kToldAgain = 2s;
 constexpr Duration kLagHoldsFor = 5s;  // after the source's last response
@@ -113,13 +115,52 @@ void warn_of_gaps(const std::vector<GapEntry>& ledger, WallTime now, LinkStatus&
     }
 }
 
-std::string cause_of_slowness(const LinkStatus& status) {
+// Whether the link cannot reach a cluster or its other side, so that every partition must wait.
+bool lacks_contact(const LinkStatus& status) {
+    return std::ranges::any_of(status.findings, [](const LinkFinding& one) {
+        return one.code == report_code::kSourceSilent || one.code == report_code::kTargetSilent ||
+               one.code == report_code::kBadAddress || one.code == report_code::kNoSession;
+    });
+}
+
+// A paused or promoted link keeps its verdict, so the faults of its topics are only notes.
+bool is_settled(const LinkStatus& status) {
+    return status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
+}
+
+// Names a partition that has stalled for no reason that another finding gives.
+void add_slowness(LinkStatus& status) {
     if (status.throttled)
-        return "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s";
-    const auto stalled =
-        std::ranges::find(status.partitions, Verdict::kStalled, &PartitionStatus::verdict);
-    if (status.verdict != Verdict::kStalled || stalled == status.partitions.end()) return {};
-    return name_of(*stalled) + ": no progress; check the network between the mirrors";
+        return status.add(
+            {Verdict::kOk,
+             "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s",
+             report_code::kThrottled}
+        );
+    std::set<std::string> explained;
+    for (const LinkFinding& one : status.findings)
+        if (one.code != report_code::kGroupNotReplicated &&
+            one.code != report_code::kAclsNotReplicated)
+            explained.insert(one.topic);
+    if (explained.contains("") || is_settled(status)) return;
+    for (const PartitionStatus& one : status.partitions)
+        if (one.verdict == Verdict::kStalled && !explained.contains(one.source_topic))
+            return status.add(
+                {Verdict::kStalled,
+                 name_of(one) + ": no progress; check the network between the mirrors",
+                 report_code::kNoProgress,
+                 one.source_topic}
+            );
+}
+
+// An omission that is not the link's cause is also a warning, for readers that know no findings.
+void add_omission(
+    LinkStatus& status,
+    std::string_view code,
+    const std::string& text,
+    const std::string& topic = ""
+) {
+    status.add({Verdict::kStalled, text, code, topic});
+    if (text != status.cause) status.warnings.push_back(text);
 }
 
 std::string unreplicated_acls_text(const RightsStatus& acls, const std::string& target) {
@@ -148,19 +189,56 @@ LinkFacts ProducerHalf::facts(Instant now) const {
     return facts;
 }
 
-// Which cluster is silent or has an unusable address, when one is: nothing else that may be wrong
-// matters then.
-std::string ProducerHalf::cause_of_clusters(const LinkFacts& facts) const {
+void ProducerHalf::add_contacts(LinkStatus& status, const LinkFacts& facts, Instant now) const {
     const Duration limit = board_.context.config.stalled_after;
-    if (facts.target && facts.target->silence >= limit)
-        return cause_of_silence("target", board_.context.half.cluster, *facts.target);
-    if (facts.source && facts.source->silence >= limit)
-        return cause_of_silence("source", source_name_, *facts.source);
-    if (facts.target && !facts.target->bad_address.empty())
-        return cause_of_bad_address("target", board_.context.half.cluster, *facts.target);
-    if (facts.source && !facts.source->bad_address.empty())
-        return cause_of_bad_address("source", source_name_, *facts.source);
-    return {};
+    const std::string& target = board_.context.half.cluster;
+    // Each finding gets the verdict that the link would have without the other ones.
+    const auto verdict_with = [&](std::optional<Contact> LinkFacts::* side) {
+        LinkFacts only{facts.state, facts.refused, facts.apart_since, {}, {}};
+        if (side != nullptr) only.*side = facts.*side;
+        return verdict_of(only, now, limit);
+    };
+    const Verdict of_target = verdict_with(&LinkFacts::target);
+    const Verdict of_source = verdict_with(&LinkFacts::source);
+    const bool is_target_silent = facts.target && facts.target->silence >= limit;
+    const bool is_source_silent = facts.source && facts.source->silence >= limit;
+    if (is_target_silent)
+        status.add(
+            {of_target,
+             cause_of_silence("target", target, *facts.target),
+             report_code::kTargetSilent}
+        );
+    if (is_source_silent)
+        status.add(
+            {of_source,
+             cause_of_silence("source", source_name_, *facts.source),
+             report_code::kSourceSilent}
+        );
+    if (!is_target_silent && facts.target && !facts.target->bad_address.empty())
+        status.add(
+            {of_target,
+             cause_of_bad_address("target", target, *facts.target),
+             report_code::kBadAddress}
+        );
+    if (!is_source_silent && facts.source && !facts.source->bad_address.empty())
+        status.add(
+            {of_source,
+             cause_of_bad_address("source", source_name_, *facts.source),
+             report_code::kBadAddress}
+        );
+    // A session also ends when a cluster is lost, which is no second fault.
+    if (status.findings.empty() || facts.refused)
+        status.add({verdict_with(nullptr), trouble_, report_code::kNoSession});
+}
+
+void ProducerHalf::add_standby_role(LinkStatus& status) const {
+    if (worker_) worker_->add_to(status);
+    const auto& trouble = seat_->trouble();
+    std::string role;
+    if (status.findings.empty())
+        role = trouble ? "the active mirror is not known: " + trouble->to_string()
+                       : "another mirror is active";
+    status.add({trouble ? Verdict::kStalled : Verdict::kStandby, std::move(role)});
 }
 
 LinkStatus ProducerHalf::status() const {
@@ -188,35 +266,32 @@ LinkStatus ProducerHalf::status() const {
     status.groups = groups_.status();
     status.rights = rights_.status();
     status.verdict = verdict_of(known, now, board_.context.config.stalled_after);
-    status.cause = cause_of_clusters(known);
+    if (const std::string conflict = stands_by() ? source_conflict() : ""; !conflict.empty())
+        status.add({Verdict::kBroken, conflict});
+    add_contacts(status, known, now);
     if (stands_by()) {
-        const auto& trouble = seat_->trouble();
-        status.verdict = worse(status.verdict, trouble ? Verdict::kStalled : Verdict::kStandby);
-        if (std::string conflict = source_conflict(); !conflict.empty()) {
-            status.verdict = worse(status.verdict, Verdict::kBroken);
-            status.cause = std::move(conflict);
-        }
-        if (status.cause.empty()) status.cause = trouble_;
-        if (worker_) worker_->add_to(status);
-        if (status.cause.empty())
-            status.cause = trouble ? "the active mirror is not known: " + trouble->to_string()
-                                   : "another mirror is active";
+        add_standby_role(status);
         return status;
     }
     warn_of_gaps(ledger_.entries(), board_.world().wall(), status);
-    if (status.cause.empty()) status.cause = trouble_;
     if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
         const bool waits = targets_->role() == TargetRole::kUndecided;
-        status.verdict = worse(status.verdict, waits ? Verdict::kStarting : Verdict::kStandby);
-        if (status.cause.empty()) status.cause = targets_->why_idle();
+        status.add({waits ? Verdict::kStarting : Verdict::kStandby, targets_->why_idle()});
         return status;
     }
     std::string nothing = topics_.nothing_fits();
-    if (!nothing.empty() && !unreadable_.empty()) nothing = unreadable_.front();
+    std::string_view why_nothing = report_code::kNoTopics;
+    if (!nothing.empty() && !unreadable_.empty()) {
+        nothing = unreadable_.front();
+        why_nothing = report_code::kSourceWithholds;
+    }
     if (nothing.empty() && !topics_.trouble().empty())
         nothing = "topics cannot be bound: " + topics_.trouble();
-    if (!nothing.empty() && status.verdict == Verdict::kOk) status.verdict = Verdict::kStalled;
-    if (status.cause.empty()) status.cause = nothing;
+    if (!nothing.empty())
+        status.add(
+            {status.verdict == Verdict::kOk ? Verdict::kStalled : Verdict::kOk, nothing, why_nothing
+            }
+        );
     if (shares_) shares_->add_warnings(status.warnings);
     add_bandwidth(status);
     add_topics(status);
@@ -224,12 +299,17 @@ LinkStatus ProducerHalf::status() const {
     warn_of_deleted_records(status);
     if (board_.link_state == kafka::kLinkRunning) {
         add_omissions(status, now);
-        if (board_.direction.awaits_rejoin)
-            status.verdict = worse(status.verdict, Verdict::kStalled);
-        if (status.cause.empty()) status.cause = board_.direction.notice;
+        const std::string& notice = board_.direction.notice;
+        status.add(
+            board_.direction.awaits_rejoin
+                ? LinkFinding{Verdict::kStalled, notice, report_code::kAwaitsRejoin}
+                : LinkFinding{Verdict::kOk, notice}
+        );
     }
-    if (status.cause.empty()) status.cause = notice_;
-    if (status.cause.empty()) status.cause = cause_of_slowness(status);
+    status.add(
+        {Verdict::kOk, notice_, is_withheld_ ? report_code::kSourceWithholds : report_code::kOther}
+    );
+    add_slowness(status);
     status.lag = lag_of(status, known, now);
     return status;
 }
@@ -249,16 +329,23 @@ void ProducerHalf::add_bandwidth(LinkStatus& status) const {
 void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
     const Duration limit = board_.context.config.stalled_after;
     const std::string& target = board_.context.half.cluster;
-    std::vector<std::string> omissions = unreadable_;
-    if (is_withheld_) omissions.push_back(notice_);
+    for (const std::string& text : unreadable_)
+        add_omission(status, report_code::kSourceWithholds, text);
+    if (is_withheld_) add_omission(status, report_code::kSourceWithholds, notice_);
     if (fence_error_.stalls(now, limit))
-        omissions.push_back(client::unfenced_standby_text(target, *fence_error_.error));
+        add_omission(
+            status,
+            report_code::kStandbyNotFenced,
+            client::unfenced_standby_text(target, *fence_error_.error)
+        );
     for (const auto& [name, topic] : board_.topics) {
         if (topic.cause || !topic.blocker.empty() || board_.direction.held_back.contains(name))
             continue;
         const std::string which = name + (topic.ready ? ": " : " is not replicated: ");
-        if (!topic.unapplied.empty()) omissions.push_back(which + topic.unapplied);
-        if (topic.failure.stalls(now, limit)) omissions.push_back(which + topic.trouble);
+        if (!topic.unapplied.empty())
+            add_omission(status, report_code::kSettingNotApplied, which + topic.unapplied, name);
+        if (topic.failure.stalls(now, limit))
+            add_omission(status, report_code::kTopicFailing, which + topic.trouble, name);
     }
     for (const std::string& field : missing_fields_)
         status.warnings.push_back(
@@ -268,16 +355,15 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
     groups_.add_warnings(status.warnings);
     const LinkKind kind = board_.context.half.kind;
     for (const GroupStatus& group : status.groups) {
-        // A standby must be able to take over every group.
+        std::string obstacle = group.obstacle;
         if (group.loses_position)
-            (kind == LinkKind::kReplica ? omissions : status.warnings)
-                .push_back(
-                    group.obstacle +
-                    "; let it finish its backlog, and delete it or exclude it from the link's "
-                    "groups"
-                );
-        else if (!group.obstacle.empty())
-            status.warnings.push_back(group.obstacle);
+            obstacle +=
+                "; let it finish its backlog, and delete it or exclude it from the link's groups";
+        // A standby must be able to take over every group.
+        if (group.loses_position && kind == LinkKind::kReplica)
+            add_omission(status, report_code::kGroupNotReplicated, obstacle);
+        else if (!obstacle.empty())
+            status.warnings.push_back(std::move(obstacle));
         if (kind == LinkKind::kGroups && !group.is_held_back && group.reread > 0)
             status.warnings.push_back(concat(
                 "group ",
@@ -290,27 +376,18 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
         else if (group.is_held_back || group.reread > 0)
             status.warnings.push_back(held_back_text(group, target));
         if (!group.failure.stalls(now, limit)) continue;
-        omissions.push_back(
-            "the offsets of group " + group.target_group + " are not replicated: " + group.trouble
-        );
+        std::string text =
+            "the offsets of group " + group.target_group + " are not replicated: " + group.trouble;
         if (group.failure.is_denied())
-            omissions.back() += "; grant the mirror Read on the group and its topics at " + target;
+            text += "; grant the mirror Read on the group and its topics at " + target;
+        add_omission(status, report_code::kGroupNotReplicated, text);
     }
     if (const RightsStatus& acls = status.rights; acls.failure.stalls(now, limit))
-        omissions.push_back(unreplicated_acls_text(acls, target));
-    for (std::string& omission : omissions) {
-        if (worse(status.verdict, Verdict::kStalled) != status.verdict) {
-            status.verdict = Verdict::kStalled;
-            status.cause = std::move(omission);
-            status.stopped_by = Cause::kNone;
-        } else if (omission != status.cause) {
-            status.warnings.push_back(std::move(omission));
-        }
-    }
+        add_omission(status, report_code::kAclsNotReplicated, unreplicated_acls_text(acls, target));
 }
 
 void ProducerHalf::add_topics(LinkStatus& status) const {
-    const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
+    const bool settled = is_settled(status);
     // A deleted topic misses no record. If all topics are gone, the source may have lost its data.
     const bool others_flow =
         std::ranges::any_of(board_.topics, [](const auto& entry) { return !entry.second.cause; });
@@ -327,17 +404,22 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
             status.warn_of_topic(topic.source, kafka::report_code::kTopicDeleted, stop.detail);
             continue;
         }
-        if (topic.cause && !settled) status.verdict = worse(status.verdict, Verdict::kBroken);
-        if (topic.cause && status.cause.empty()) {
-            status.cause = topic.source + ": " + stop.detail;
-            status.stopped_by = stop.cause;
-        }
+        if (topic.cause)
+            status.add(
+                {.verdict = settled ? Verdict::kOk : Verdict::kBroken,
+                 .text = topic.source + ": " + stop.detail,
+                 .topic = topic.source,
+                 .stop = stop.cause}
+            );
     }
-    for (const auto& [name, topic] : board_.topics) {
-        if (topic.blocker.empty() || settled) continue;
-        status.verdict = worse(status.verdict, Verdict::kStalled);
-        if (status.cause.empty()) status.cause = topic.source + ": " + topic.blocker;
-    }
+    for (const auto& [name, topic] : board_.topics)
+        if (!topic.blocker.empty() && !settled)
+            status.add(
+                {Verdict::kStalled,
+                 topic.source + ": " + topic.blocker,
+                 report_code::kTopicBlocked,
+                 topic.source}
+            );
 }
 
 void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
@@ -345,7 +427,8 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
     const PartitionCopy::Limits limits{
         config.lagging_records, config.lagging_age, config.stalled_after
     };
-    const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
+    const bool settled = is_settled(status);
+    const bool has_contact = !lacks_contact(status);
     for (const auto& [key, carried] : board_.copies) {
         const PartitionCopy& copy = carried.copy;
         // A rehearsal takes its probe topic out of the link, and deletes it.
@@ -376,14 +459,19 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         const auto topic = board_.topics.find(key.first);
         const bool is_deleted = one.cause.cause == Cause::kTopicDeleted &&
                                 topic != board_.topics.end() && topic->second.cause;
-        if (!settled && !is_deleted) status.verdict = worse(status.verdict, one.verdict);
-        if (status.cause.empty() && one.cause.cause != Cause::kNone && !is_deleted) {
-            status.cause = name_of(one) + ": " + std::string(mirror::name_of(one.cause.cause)) +
-                           ": " + one.cause.detail;
-            status.stopped_by = one.cause.cause;
-        }
-        if (status.cause.empty() && !one.trouble.empty())
-            status.cause = name_of(one) + ": " + one.trouble;
+        LinkFinding finding{
+            settled ? Verdict::kOk : one.verdict,
+            "",
+            report_code::kTopicFailing,
+            key.first,
+            one.cause.cause
+        };
+        if (finding.stop != Cause::kNone)
+            finding.text =
+                concat(name_of(one), ": ", mirror::name_of(finding.stop), ": ", one.cause.detail);
+        else if (has_contact && !one.trouble.empty())
+            finding.text = name_of(one) + ": " + one.trouble;
+        if (!is_deleted) status.add(std::move(finding));
         status.partitions.push_back(std::move(one));
     }
 }

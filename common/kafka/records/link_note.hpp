@@ -127,7 +127,8 @@ struct LinkSettings {
     friend bool operator==(const LinkSettings&, const LinkSettings&) = default;
 };
 
-// The link's status, from a mirror whose admin address other hosts cannot reach.
+// What a mirror reports of a link. It serves this over HTTP, and also stores it at the target if
+// other hosts cannot reach its admin address.
 struct LinkReport {
     static constexpr MessageSchema kSchema{"LinkReport", MessageKind::kData, 0x5EAA, {0, 0}, 0};
     static constexpr std::int64_t kRepeatMs = 15'000;
@@ -139,6 +140,14 @@ struct LinkReport {
     // Both are empty from mirrors up to 0.3.0. Each warning has one code.
     std::string cause_code = {};
     std::vector<LinkWarningCode> warning_codes = {};
+    // Mirrors up to 0.4.0 send none of the following. The worst finding comes first, and has the
+    // link's verdict.
+    std::vector<LinkFinding> findings = {};
+    std::int32_t unlisted_findings = 0;
+    bool connected = true;              // the link's two sides to each other
+    std::int64_t bandwidth_limit = -1;  // bytes per second; 0 is no limit, and -1 is unknown
+    bool throttled = false;
+    std::string acl_trouble = {};
     static void fields(auto& io, auto& m) {
         io.field("AtMs", m.at_ms, Since{0});
         io.field("Verdict", m.verdict, Since{0});
@@ -147,6 +156,12 @@ struct LinkReport {
         io.field("MissingTopics", m.missing_topics, Since{0});
         io.field("CauseCode", m.cause_code, Since{0}, Tagged{0});
         io.field("WarningCodes", m.warning_codes, Since{0}, Tagged{1});
+        io.field("Findings", m.findings, Since{0}, Tagged{2});
+        io.field("UnlistedFindings", m.unlisted_findings, Since{0}, Tagged{3});
+        io.field("Connected", m.connected, Since{0}, Tagged{4});
+        io.field("BandwidthLimit", m.bandwidth_limit, Since{0}, Tagged{5});
+        io.field("Throttled", m.throttled, Since{0}, Tagged{6});
+        io.field("AclTrouble", m.acl_trouble, Since{0}, Tagged{7});
     }
 };
 

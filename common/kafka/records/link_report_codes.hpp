@@ -14,6 +14,22 @@ inline constexpr std::string_view kOther = "OTHER";
 inline constexpr std::string_view kSourceTruncated = "SOURCE_TRUNCATED";
 inline constexpr std::string_view kTopicDeleted = "TOPIC_DELETED";
 inline constexpr std::string_view kTlsFiles = "TLS_FILES";
+// A finding has one of these codes, kOther, or the name of the cause that has stopped a topic.
+inline constexpr std::string_view kSourceSilent = "SOURCE_SILENT";
+inline constexpr std::string_view kTargetSilent = "TARGET_SILENT";
+inline constexpr std::string_view kBadAddress = "BAD_ADDRESS";
+inline constexpr std::string_view kNoSession = "NO_SESSION";
+inline constexpr std::string_view kNoTopics = "NO_TOPICS";
+inline constexpr std::string_view kTopicBlocked = "TOPIC_BLOCKED";
+inline constexpr std::string_view kTopicFailing = "TOPIC_FAILING";
+inline constexpr std::string_view kSettingNotApplied = "SETTING_NOT_APPLIED";
+inline constexpr std::string_view kNoProgress = "NO_PROGRESS";
+inline constexpr std::string_view kGroupNotReplicated = "GROUP_NOT_REPLICATED";
+inline constexpr std::string_view kAclsNotReplicated = "ACLS_NOT_REPLICATED";
+inline constexpr std::string_view kSourceWithholds = "SOURCE_WITHHOLDS";
+inline constexpr std::string_view kStandbyNotFenced = "STANDBY_NOT_FENCED";
+inline constexpr std::string_view kAwaitsRejoin = "AWAITS_REJOIN";
+inline constexpr std::string_view kThrottled = "THROTTLED";
 }  // namespace report_code
 
 struct LinkWarningCode {
@@ -24,6 +40,21 @@ struct LinkWarningCode {
         io.field("Topic", m.topic, Since{0});
     }
     friend bool operator==(const LinkWarningCode&, const LinkWarningCode&) = default;
+};
+
+// One reason for a link's verdict.
+struct LinkFinding {
+    std::string code;
+    std::string verdict;  // that this finding alone would give the link; OK for a note
+    std::string topic;    // empty unless the finding is about one source topic
+    std::string text;
+    static void fields(auto& io, auto& m) {
+        io.field("Code", m.code, Since{0});
+        io.field("Verdict", m.verdict, Since{0});
+        io.field("Topic", m.topic, Since{0});
+        io.field("Text", m.text, Since{0});
+    }
+    friend bool operator==(const LinkFinding&, const LinkFinding&) = default;
 };
 
 }  // namespace sealane::kafka
