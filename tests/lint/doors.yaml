@@ -94,6 +94,7 @@ folders:
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
   topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}
-  topology/console: {allow: [common, topology/audit, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
+  topology/status: {allow: [common, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/recovery, topology/deploy], external: [boost]}
+  topology/console: {allow: [common, topology/audit, topology/base, topology/status, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
   # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.
   topology/cli: {allow: [common, topology], external: [boost, gflags, posix, spdlog, codecs]}

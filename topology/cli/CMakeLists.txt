@@ -8,7 +8,7 @@ sealane_client_library(sealane_topology_cli
             shell_commands.cpp topic_commands.cpp topic_records.cpp topology_commands.cpp
             topology_render.cpp topology_source.cpp tunnels.cpp upgrade_commands.cpp pair_session.cpp site_commands.cpp
             decommission_commands.cpp disk_commands.cpp disk_requests.cpp elect_command.cpp set_aside_command.cpp origins_command.cpp
-            debug_commands.cpp events_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
+            debug_commands.cpp events_command.cpp explain_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
             everyday/log_levels.cpp everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/pair_setting_forms.cpp everyday/topic_removal.cpp

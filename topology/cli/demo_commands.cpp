@@ -7,6 +7,7 @@
 #include "topology/cli/interruption.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/profiles.hpp"
+#include "topology/cli/status_command.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_console.hpp"
@@ -15,7 +16,6 @@
 #include "topology/demo/demo_feed.hpp"
 #include "topology/demo/demo_topology.hpp"
 #include "topology/demo/demo_up.hpp"
-#include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
@@ -348,8 +348,7 @@ Task<ExitCode> up(CommandContext context) {
 Task<ExitCode> demo_status(CommandContext context) {
     const DemoHome home = demo_home(context.invocation);
     const auto state = home.load();
-    const auto deadline = command_deadline(context);
-    if (!state || !deadline) co_return refused(!state ? state.error() : deadline.error());
+    if (!state) co_return refused(state.error());
     const auto topology = load_topology(home.topology_file());
     if (!topology) co_return refused(topology.error());
     Table table({"PROCESS", "NAME", "PID", "RUNS", "MEMORY", "ADMIN"});
@@ -382,26 +381,17 @@ Task<ExitCode> demo_status(CommandContext context) {
             {"admin", process.admin}
         });
     }
-    ClusterPool pool = open_pool(context, *topology);
-    std::vector<const Link*> asked;
-    for (const Link& link : topology->links) asked.push_back(&link);
-    auto links = co_await ask_links(pool, std::move(asked), *deadline);
-    co_await add_backup_links(pool, links, *deadline);
-    healthy = healthy && are_healthy(links);
-    co_await pool.stop();
     const std::string console = demo_console_address(home, *state);
-    if (context.invocation.json()) {
-        print_json(boost::json::object{
-            {"processes", std::move(processes)},
-            {"links", link_status_json(links).at("links")},
-            {"console", console}
-        });
-    } else {
-        print(table.text() + "\n" + link_status_text(links));
-        if (!console.empty()) print("\nConsole: " + console + "\n");
-    }
-    co_return healthy || !context.invocation.enabled("exit-code") ? ExitCode::kOk
-                                                                  : ExitCode::kUnhealthy;
+    const auto select = [&](const DeploymentStatus& status, StatusLayout layout) {
+        const StatusView links = view_of_links(status, layout);
+        return StatusView{
+            table.text() + "\n" + links.text +
+                (console.empty() ? "" : "\nConsole: " + console + "\n"),
+            {{"processes", processes}, {"links", links.json.at("links")}, {"console", console}},
+            healthy && links.is_ok
+        };
+    };
+    co_return co_await show_status_view(context, *topology, whole_scope(*topology), select);
 }
 
 Task<ExitCode> env(CommandContext context) {

@@ -184,7 +184,7 @@ DEFINE_string(
 DEFINE_bool(overwrite, false, "in compacted topics, write old values over newer ones");
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
 DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
-DEFINE_string(file, "", "FILE: read one record per line from this file instead of standard input");
+DEFINE_string(file, "", "FILE: read this file, with one record per line or a saved status");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
 DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
 DEFINE_string(

@@ -8,14 +8,13 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/status_command.hpp"
 #include "topology/cli/time_flag.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
-#include "topology/links/status_overview.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/verify/verification_report.hpp"
@@ -64,53 +63,6 @@ Task<ExitCode> list(CommandContext context) {
         print(table.text());
     }
     co_return ExitCode::kOk;
-}
-
-Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
-    const auto deadline = command_deadline(context);
-    if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool = open_pool(context, topology);
-    std::vector<const Link*> links;
-    for (const Link& link : topology.links) {
-        const bool asked =
-            !context.invocation.has("link") || context.invocation.text("link") == link.name.value;
-        if (asked) links.push_back(&link);
-    }
-    const bool is_for_person = on_terminal() && !context.invocation.json();
-    StatusScope scope{{}, std::move(links), context.invocation.text("link")};
-    for (const Pair& pair : topology.pairs)
-        if (is_for_person && std::ranges::count(scope.links, pair.name.value, &Link::pair) > 0)
-            scope.pairs.push_back(&pair);
-    const StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
-    const std::vector<LinkStatus>& all = overview.links;
-    co_await pool.stop();
-    if (context.invocation.json()) {
-        print_json(link_status_json(all));
-    } else {
-        print(
-            is_for_person ? answers_text(overview.answers) + link_table_text(all)
-                          : link_status_text(all)
-        );
-    }
-    co_return are_healthy(all) || !context.invocation.enabled("exit-code") ? ExitCode::kOk
-                                                                           : ExitCode::kUnhealthy;
-}
-
-Task<ExitCode> status(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const std::string name = context.invocation.text("link");
-    const auto is_named = [&name](const BackupLink& link) { return link.name.value == name; };
-    if (context.invocation.has("link") && std::ranges::none_of(topology->backups, is_named)) {
-        const auto link = named_link(*topology, name);
-        if (!link) co_return refused(link.error());
-    }
-    while (true) {
-        const ExitCode code = co_await status_once(context, *topology);
-        if (!context.invocation.enabled("watch") || context.interrupted()) co_return code;
-        co_await context.world.sleep(1s);
-        print("\n");
-    }
 }
 
 // `only` limits the links to those of one pair.
@@ -413,7 +365,7 @@ std::vector<CommandSpec> link_commands() {
                     "whose lag exceeds its\n"
                     "RPO objective is LAGGING.",
          .flags = {"topology", "link", "watch", "exit-code"},
-         .body = status},
+         .body = show_link_status},
         link_verify_command(),
         change_command(
             "link pause", "Pause replication; the link keeps its positions", kafka::kLinkPause

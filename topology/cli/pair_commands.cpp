@@ -7,14 +7,11 @@
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/status_command.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/cli/unfinished_warning.hpp"
-#include "topology/deploy/unfinished_mark.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
-#include "topology/links/status_overview.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/pair.hpp"
@@ -29,52 +26,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-Task<ExitCode> show_pairs(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto deadline = command_deadline(context);
-    if (!deadline) co_return refused(deadline.error());
-    const auto& names = context.invocation.arguments;
-    if (!names.empty())
-        if (const auto pair = named_pair(*topology, names.front()); !pair)
-            co_return refused(pair.error());
-    StatusScope scope;
-    for (const Pair& pair : topology->pairs)
-        if (names.empty() || pair.name == names.front()) scope.pairs.push_back(&pair);
-    // The first lines also cover the far standbys.
-    if (on_terminal() && !context.invocation.json())
-        for (const Link& link : topology->links)
-            if (is_far_link(link) &&
-                std::ranges::count(scope.pairs, source_pair_of(*topology, link)) > 0)
-                scope.links.push_back(&link);
-    ClusterPool pool = open_pool(context, *topology);
-    runtime::TaskGroup questions(context.world);
-    std::string unfinished;
-    questions.spawn([&]() -> Task<void> {
-        unfinished = co_await unfinished_deployment_text(context.world, *topology);
-    });
-    StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
-    const std::vector<PairStatus>& pairs = overview.pairs;
-    co_await pool.stop();
-    co_await questions.join();
-    warn_of_unfinished(unfinished, overview.answers);
-    if (context.invocation.json()) {
-        print_json(pair_status_json(pairs));
-    } else if (on_terminal()) {
-        print(answers_text(overview.answers));
-        print(
-            context.invocation.enabled("verbose") ? pair_status_text(pairs)
-                                                  : pair_summary_text(pairs)
-        );
-    } else {
-        print(pair_status_text(pairs));
-    }
-    const bool all_ready = std::ranges::all_of(pairs, &PairStatus::is_ready) &&
-                           std::ranges::all_of(pairs, &PairStatus::is_protected);
-    co_return all_ready || !context.invocation.enabled("exit-code") ? ExitCode::kOk
-                                                                    : ExitCode::kUnhealthy;
-}
 
 Task<ExitCode> print_client_config(CommandContext context) {
     const auto topology = command_topology(context);
@@ -212,7 +163,7 @@ CommandSpec pair_status_command() {
         .flags = {"topology", "exit-code"},
         .arguments_min = 0,
         .arguments_max = 1,
-        .body = show_pairs
+        .body = show_pair_status
     };
 }
 

@@ -3,14 +3,13 @@
 #include "common/base/printable.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/explain_command.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/status_command.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/deploy/principal_names.hpp"
-#include "topology/links/backup_status.hpp"
-#include "topology/links/link_report.hpp"
-#include "topology/links/mirror_word.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -64,23 +63,6 @@ Task<ExitCode> validate(CommandContext context) {
     co_return has_errors(findings) ? ExitCode::kBadConfig : ExitCode::kOk;
 }
 
-Task<ExitCode> explain(CommandContext context) {
-    const std::string& id = context.invocation.arguments.front();
-    const Rule* rule = find_rule(id);
-    if (rule == nullptr) {
-        std::string ids;
-        for (const Rule& known : all_rules())
-            ids += (ids.empty() ? "" : ", ") + std::string(known.id);
-        print_error({ErrorCode::kBadConfig, "no rule '" + id + "'; there are " + ids});
-        co_return ExitCode::kUsage;
-    }
-    print(
-        std::string(rule->id) + ": " + std::string(rule->title) + "\n\n" +
-        std::string(rule->explanation) + "\n\nTo fix it: " + std::string(rule->mend) + "\n"
-    );
-    co_return ExitCode::kOk;
-}
-
 Task<ExitCode> graph(CommandContext context) {
     const auto topology = argument_topology(context);
     if (!topology) co_return refused(topology.error());
@@ -111,29 +93,6 @@ Task<ExitCode> graph(CommandContext context) {
     co_return ExitCode::kOk;
 }
 
-Task<ExitCode> status(CommandContext context) {
-    const auto topology = argument_topology(context);
-    const auto deadline = command_deadline(context);
-    if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
-    ClusterPool pool = open_pool(context, *topology);
-    std::vector<const Link*> asked;
-    for (const Link& link : topology->links) asked.push_back(&link);
-    auto links = co_await report_links(pool, std::move(asked), *deadline);
-    co_await add_backup_links(pool, links, *deadline);
-    LinkNotes notes;
-    const bool healthy = are_healthy(links);
-    for (const LinkStatus& one : links)
-        notes[one.link] = std::string(name_of(one.verdict)) + ", " + lag_text(one) + " behind";
-    co_await pool.stop();
-    if (context.invocation.json()) {
-        print_json(link_status_json(links));
-    } else {
-        print(draw_ascii(*topology, notes) + "\n" + link_status_text(links));
-    }
-    co_return healthy || !context.invocation.enabled("exit-code") ? ExitCode::kOk
-                                                                  : ExitCode::kUnhealthy;
-}
-
 CommandSpec command(
     std::string words, std::string summary, std::vector<std::string> flags, CommandBody body
 ) {
@@ -162,7 +121,7 @@ std::vector<CommandSpec> topology_commands() {
             "topology status",
             "Show the live state of the topology's clusters and links",
             {"exit-code"},
-            status
+            show_topology_status
         ),
         {.words = "topology explain",
          .arguments = "RULE",
@@ -171,7 +130,7 @@ std::vector<CommandSpec> topology_commands() {
          .flags = {},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = explain},
+         .body = explain_command().body},
     };
 }
 

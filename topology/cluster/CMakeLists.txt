@@ -3,5 +3,5 @@ sealane_core_library(sealane_topology_cluster
     DEPS sealane_base sealane_placement sealane_topology_suggestions)
 sealane_client_library(sealane_topology_cluster_reader
     SOURCES cluster_reader.cpp cluster_report.cpp hanging_transactions.cpp record_json.cpp start_place.cpp voter_admission.cpp
-            connected_clients.cpp group_lag.cpp record_decoder.cpp
-    DEPS sealane_topology_base sealane_topology_cluster sealane_client sealane_config sealane_avro sealane_schemas Boost::json)
+            cluster_findings.cpp connected_clients.cpp group_lag.cpp record_decoder.cpp
+    DEPS sealane_topology_base sealane_topology_cluster sealane_topology_judge sealane_client sealane_config sealane_avro sealane_schemas Boost::json)

@@ -1,143 +1,89 @@
 #include "topology/console/console_facts.hpp"
 
-#include "topology/judge/far_answers.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/remote_sites.hpp"
+#include "topology/status/answer_lines.hpp"
 
 namespace sealane::topology {
 namespace {
 
-// Collects answers in the order of gather_overview(), which decides between equally urgent steps.
-class AnswerCollector {
- public:
-    explicit AnswerCollector(const ConsoleFacts& facts) : facts_(facts) {}
+constexpr std::size_t kMostShownWarnings = 50;
 
-    void add_pair(const std::string& name, const std::string& link) {
-        if (const auto* pair = current(facts_.pairs, name, find(facts_.roles, link)))
-            add(answer_for_pair(*pair));
+// Adds the link and its pair. Returns false if a fact is missing, or older than the present roles.
+bool add_current_link(
+    const ConsoleFacts& all, const Topology& topology, const Link& link, StatusFacts& facts
+) {
+    const std::string& name = link.name.value;
+    Instant changed_at;
+    if (const auto roles = all.roles.find(name); roles != all.roles.end()) {
+        changed_at = roles->second.changed_at;
+        facts.primaries[name] = roles->second.primary;
+    } else if (link.kind == LinkKind::kReplica && reversed_far_link(topology, link) == nullptr) {
+        return false;
     }
+    const auto add = [changed_at](const auto& dated, const std::string& key, auto& to) {
+        const auto found = dated.find(key);
+        if (found == dated.end() || found->second.asked_at < changed_at) return false;
+        to[key] = &found->second.fact;
+        return true;
+    };
+    return add(all.links, name, facts.links) &&
+           (link.pair.empty() || add(all.pairs, link.pair, facts.pairs));
+}
 
-    // The link that the file lists first answers for its reverse link.
-    void add_link(const Link& link) {
-        if (!link.pair.empty()) return;
-        const std::string& name = link.name.value;
-        if (link.kind != LinkKind::kReplica) {
-            if (const auto* found = find(facts_.links, name))
-                add(answer_for_link(found->fact, nullptr, found->fact.from));
-            return;
-        }
-        const ReplicaRoles* const roles = find(facts_.roles, name);
-        const LinkStatus* const status = current(facts_.links, name, roles);
-        if (roles == nullptr || status == nullptr) return;
-        const bool is_first = roles->links[0] == &link;
-        const Link* const other = roles->links.at(is_first ? 1 : 0);
-        const LinkStatus* const reverse =
-            other == nullptr ? nullptr : current(facts_.links, other->name.value, roles);
-        if (reverse != nullptr && is_between_waves(*status, *reverse)) {
-            add(answer_between_waves(*status));
-        } else if (is_first) {
-            add(answer_for_link(*status, reverse, roles->primary));
-        }
+// The causes that change no verdict, so that no row stands out for them.
+boost::json::array warning_rows(const TopologyAnswer& answer, const OfferedCommands& commands) {
+    boost::json::array rows;
+    for (const auto& [name, cause] : answer.causes) {
+        if (cause.finding.row().urgency < kNeedsNoAction - 1 || cause.finding.is_fault()) continue;
+        boost::json::object row{
+            {"name", name}, {"code", cause.finding.row().code}, {"cause", cause.finding.text}
+        };
+        put_next_step(row, step_for(cause.finding), commands);
+        if (rows.size() < kMostShownWarnings) rows.push_back(std::move(row));
     }
-
-    void add_idle_link(const Link& link) {
-        if (link.pair.empty()) return;
-        const ReplicaRoles* const roles = find(facts_.roles, link.name.value);
-        const auto* const status = current(facts_.links, link.name.value, roles);
-        const auto* const pair = current(facts_.pairs, link.pair, roles);
-        if (status != nullptr && pair != nullptr) add(answer_for_idle_link(*status, *pair));
-    }
-
-    void add_idle_failback_link(const Topology& topology, const Link& link) {
-        const std::string name = pair_served_by(topology, link);
-        if (name == link.pair) return;
-        const auto* const status = find(facts_.links, link.name.value);
-        const auto* const pair = find(facts_.pairs, name);
-        if (status != nullptr && pair != nullptr && link.to != pair->fact.primary)
-            add(answer_for_idle_link(status->fact, pair->fact));
-    }
-
-    void add_topology(const Topology& topology) {
-        for (const Pair& pair : topology.pairs) add_pair(pair.name.value, pair.links[0].value);
-        for (const Link& link : topology.links)
-            if (reversed_far_link(topology, link) == nullptr) add_link(link);
-        reconcile_far_answers(topology, answers_);
-        for (const BackupLink& link : topology.backups)
-            if (const auto* status = find(facts_.backups, link.name.value))
-                add(answer_for_link(*status, nullptr, status->from));
-        for (const Link& link : topology.links) {
-            add_idle_link(link);
-            add_idle_failback_link(topology, link);
-        }
-        for (const Cluster& cluster : topology.clusters) {
-            const std::string& name = cluster.name.value;
-            if (const auto* seen = find(facts_.clusters, name);
-                seen != nullptr && (seen->answers || !is_remote_site(topology, name)))
-                add_cluster_answer(
-                    name, seen->service(), facts_.linked_clusters.contains(name), answers_
-                );
-        }
-        for (const std::string& name : facts_.removed_pairs) add(answer_for_removed_pair(name));
-    }
-
-    [[nodiscard]] bool is_complete() const { return is_complete_; }
-    [[nodiscard]] const std::vector<StatusAnswer>& answers() const { return answers_; }
-
- private:
-    void add(std::optional<StatusAnswer> answer) {
-        if (answer) answers_.push_back(*std::move(answer));
-    }
-    template <class Fact>
-    const Fact* find(const std::map<std::string, Fact>& all, const std::string& name) {
-        const auto found = all.find(name);
-        if (found != all.end()) return &found->second;
-        is_complete_ = false;
-        return nullptr;
-    }
-    template <class Fact>
-    const Fact* current(
-        const std::map<std::string, DatedFact<Fact>>& all,
-        const std::string& name,
-        const ReplicaRoles* roles
-    ) {
-        const auto* const found = find(all, name);
-        if (found != nullptr && roles != nullptr && found->asked_at >= roles->changed_at)
-            return &found->fact;
-        is_complete_ = false;
-        return nullptr;
-    }
-
-    const ConsoleFacts& facts_;
-    std::vector<StatusAnswer> answers_;
-    bool is_complete_ = true;
-};
+    return rows;
+}
 
 }  // namespace
 
-NextStep ConsoleFacts::step_for(const Link& link) const {
-    AnswerCollector collector(*this);
-    if (!link.pair.empty()) collector.add_pair(link.pair, link.name.value);
+NextStep ConsoleFacts::step_for(const Topology& topology, const Link& link) const {
     const auto found = roles.find(link.name.value);
-    for (const Link* one :
-         found == roles.end() ? std::array<const Link*, 2>{&link} : found->second.links) {
-        if (one == nullptr) continue;
-        collector.add_link(*one);
-        collector.add_idle_link(*one);
-    }
-    return collector.is_complete() ? most_urgent_step(collector.answers()) : NextStep{};
+    std::vector<const Link*> related{&link};
+    if (found != roles.end())
+        related.assign(found->second.links.begin(), found->second.links.end());
+    // A far standby must not take over while its pair can.
+    if (const Pair* const pair =
+            is_far_link(*related.front()) ? source_pair_of(topology, *related.front()) : nullptr)
+        related.push_back(topology.find_link(pair->links[0].value));
+    StatusFacts facts;
+    for (const Link* one : related)
+        if (one != nullptr && !add_current_link(*this, topology, *one, facts)) return {};
+    return most_urgent_step(judge_flows(topology, facts));
 }
 
 boost::json::value ConsoleFacts::answer(const Topology& topology, const OfferedCommands& commands)
     const {
-    AnswerCollector collector(*this);
-    collector.add_topology(topology);
-    if (!collector.is_complete()) return nullptr;
+    if (!further || clusters.size() < topology.clusters.size() ||
+        backups.size() < topology.backups.size())
+        return nullptr;
+    StatusFacts facts;
+    for (const Link& link : topology.links)
+        if (!add_current_link(*this, topology, link, facts)) return nullptr;
+    for (const auto& [name, backup] : backups) facts.links[name] = &backup;
+    for (const auto& [name, seen] : clusters)
+        if (seen.answers || !is_remote_site(topology, name))
+            facts.clusters[name] = seen.status(name);
+    facts.further = *further;
+    facts.removed_pairs = removed_pairs;
+    facts.has_topology = commands.access.empty();
+    const TopologyAnswer judged = judge_topology(topology, facts);
     boost::json::object lines{
-        {"writes", writes_answer_text(collector.answers())},
-        {"protected", protection_answer_text(collector.answers())}
+        {"writes", writes_line(judged)},
+        {"protected", protection_line(judged)},
+        {"warnings", warning_rows(judged, commands)}
     };
-    put_next_step(lines, most_urgent_step(collector.answers()), commands);
+    put_next_step(lines, judged.next, commands);
     return lines;
 }
 

@@ -20,16 +20,16 @@ struct ReplicaRoles {
 };
 
 struct ConsoleFacts {
-    std::set<std::string> linked_clusters;
     std::map<std::string, SeenCluster> clusters;
     std::map<std::string, DatedFact<LinkStatus>> links;
     std::map<std::string, DatedFact<PairStatus>> pairs;
     std::map<std::string, ReplicaRoles> roles;  // by the name of each replica link
     std::map<std::string, LinkStatus> backups;
     std::set<std::string> removed_pairs;
+    std::optional<std::map<std::string, StatusFindings>> further;  // as in StatusFacts
 
     // The next step for a link, which it shares with its pair or its reverse link.
-    [[nodiscard]] NextStep step_for(const Link& link) const;
+    [[nodiscard]] NextStep step_for(const Topology& topology, const Link& link) const;
     // The first three lines of `sealane status`. Null while a fact is missing or outdated.
     [[nodiscard]] boost::json::value answer(
         const Topology& topology, const OfferedCommands& commands

@@ -1,5 +1,6 @@
 #include "topology/console/console_rows.hpp"
 
+#include "topology/judge/topology_answer.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/model/graph.hpp"
 
@@ -42,6 +43,14 @@ json::array broker_ids(const std::vector<BrokerId>& brokers) {
 
 }  // namespace
 
+ClusterStatus SeenCluster::status(const std::string& name) const {
+    using enum FindingKind;
+    if (!answers)
+        return unread_cluster(name, refuses ? kClusterRefuses : kClusterUnreachable, trouble);
+    if (!trouble.empty()) return unread_cluster(name, kCheckFailed, trouble);
+    return judge_cluster(name, health, {{"cluster", name}});
+}
+
 json::value number_or_null(const std::optional<std::int64_t>& number) {
     return number ? json::value(*number) : json::value();
 }
@@ -61,7 +70,7 @@ void put_next_step(json::object& row, const NextStep& step, const OfferedCommand
 }
 
 json::object cluster_row(
-    const Cluster& cluster, const SeenCluster* seen, bool has_links, const OfferedCommands& commands
+    const Cluster& cluster, const SeenCluster* seen, const OfferedCommands& commands
 ) {
     json::object row{
         {"name", cluster.name.value},
@@ -75,9 +84,7 @@ json::object cluster_row(
     };
     const std::string& name = cluster.name.value;
     put_next_step(
-        row,
-        seen == nullptr ? NextStep{} : answer_for_cluster(name, seen->service(), has_links).next,
-        commands
+        row, seen == nullptr ? NextStep{} : step_for_cluster(seen->status(name)), commands
     );
     json::array findings;
     if (seen != nullptr && !seen->answers) {

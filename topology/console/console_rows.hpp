@@ -1,8 +1,8 @@
 #pragma once
 // Clusters and links as rows of the console (ops/docs/reference/console.md).
 
+#include "topology/cluster/cluster_findings.hpp"
 #include "topology/cluster/cluster_reader.hpp"
-#include "topology/cluster/cluster_service.hpp"
 #include "topology/console/offered_commands.hpp"
 #include "topology/links/link_status.hpp"
 
@@ -18,11 +18,10 @@ struct SeenCluster {
     bool answers = false;
     std::optional<ClusterState> state;  // the last that it told
     ClusterHealth health;
-    std::string trouble;  // why it does not answer, or not everything
-    [[nodiscard]] ClusterService service() const {
-        return answers && trouble.empty() ? cluster_service_of(health)
-                                          : ClusterService::kUnreachable;
-    }
+    std::string trouble;   // why it does not answer, or not everything
+    bool refuses = false;  // it runs, and refuses the operator
+
+    [[nodiscard]] ClusterStatus status(const std::string& name) const;
 };
 
 // Sets "advice", "next" and "urgency". The step is always one that topology/judge has chosen.
@@ -31,7 +30,7 @@ void put_next_step(boost::json::object& row, const NextStep& step, const Offered
 // `seen` and `status` are null before the first query. `silent_mirror` is the domain of a mirror of
 // the link that does not respond, or empty.
 [[nodiscard]] boost::json::object cluster_row(
-    const Cluster& cluster, const SeenCluster* seen, bool has_links, const OfferedCommands& commands
+    const Cluster& cluster, const SeenCluster* seen, const OfferedCommands& commands
 );
 [[nodiscard]] boost::json::object link_row(
     const Link& link,

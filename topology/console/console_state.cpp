@@ -2,6 +2,7 @@
 
 #include "common/base/printable.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/console/data_watch.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
 #include "topology/deploy/pair_changes.hpp"
@@ -68,9 +69,8 @@ ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
     board_.set("name", boost::json::string(topology.name.value));
     if (context_.bootstrap) pool_.open(topology.clusters.front().name.value, *context_.bootstrap);
     board_.set("answer", nullptr);
-    facts_.linked_clusters = clusters_with_links(topology);
     for (const Cluster& cluster : topology.clusters)
-        put("clusters", cluster_row(cluster, nullptr, false, commands_));
+        put("clusters", cluster_row(cluster, nullptr, commands_));
     for (const Link& link : topology.links)
         put("links", link_row(link, nullptr, {}, "", std::nullopt, commands_));
     for (const BackupLink& link : topology.backups) {
@@ -96,6 +96,8 @@ void ConsoleState::start() {
     for (const Link& link : topology_.links)
         tasks_.spawn([this, &link] { return watch_link(link); });
     if (!context_.bootstrap) tasks_.spawn([this] { return watch_removed_pairs(); });
+    tasks_.spawn([this] { return watch_further_findings(*this); });
+    tasks_.spawn([this] { return watch_last_tiers(*this); });
     tasks_.spawn([this] { return watch_answer(); });
 }
 
@@ -163,7 +165,14 @@ void ConsoleState::put_link(const Link& link) {
     if (status == nullptr) return;
     const auto lag_ms = histories_[link.name.value].lag_ms();
     put("links",
-        link_row(link, status, facts_.step_for(link), silent_mirror(*status), lag_ms, commands_));
+        link_row(
+            link,
+            status,
+            facts_.step_for(topology_, link),
+            silent_mirror(*status),
+            lag_ms,
+            commands_
+        ));
 }
 
 void ConsoleState::put_backup(const BackupLink& link, LinkStatus status) {
@@ -255,9 +264,7 @@ Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
         const SeenCluster& kept = facts_.clusters[name] = std::move(seen);
         // The links of a remote site show how it stands.
         const bool is_remote = !kept.answers && is_remote_site(topology_, name);
-        auto row = cluster_row(
-            cluster, is_remote ? nullptr : &kept, facts_.linked_clusters.contains(name), commands_
-        );
+        auto row = cluster_row(cluster, is_remote ? nullptr : &kept, commands_);
         if (is_remote) row["verdict"] = "REMOTE";
         put("clusters", std::move(row));
         co_await rest(begun);
@@ -279,6 +286,7 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
     const Error* silent = pool_.silent(name);
     if (!client || silent != nullptr) {
         seen.trouble = (silent != nullptr ? *silent : client.error()).to_string();
+        seen.refuses = pool_.refusal(name) != nullptr;
         note_event();
         co_return;
     }

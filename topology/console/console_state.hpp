@@ -54,6 +54,9 @@ class ConsoleState {
     void put(const std::string& list, boost::json::object row);
     void set_pair(PairStatus status, Instant asked_at);
     void set_roles(const ReplicaRoles& roles);
+    void set_further_findings(std::map<std::string, StatusFindings> further) {
+        facts_.further = std::move(further);
+    }
     void set(const std::string& name, boost::json::value value);
     [[nodiscard]] runtime::TaskGroup& tasks() { return tasks_; }
     // Until it is time to look again; `least` where looking costs more.

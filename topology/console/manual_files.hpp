@@ -11,5 +11,7 @@ struct ManualFile {
 };
 
 [[nodiscard]] std::vector<ManualFile> manual_files();
+// ops/prometheus/sealane.rules.yml, for `sealane explain`.
+[[nodiscard]] const char* alert_rules_file();
 
 }  // namespace sealane::topology

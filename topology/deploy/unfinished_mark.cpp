@@ -64,18 +64,12 @@ Task<void> set_unfinished_mark(
     );
 }
 
-Task<std::string> unfinished_deployment_text(runtime::World& world, const Topology& topology) {
-    std::string text;
-    const auto describe = [&text](client::ClusterClient&, std::string mark) -> Task<void> {
-        if (!mark.empty())
-            text = mark +
-                   " is only partly applied; unless `sealane topology apply` is running, rerun it";
-        co_return;
-    };
-    co_await visit_unfinished_marks(
-        world, topology, sealane_clusters(topology), kMarkReadTimeout, describe
-    );
-    co_return text;
+Task<std::string> read_unfinished_deployment(client::ClusterClient& cluster) {
+    auto keys = co_await read_revision_keys(cluster, cluster.world().now() + kMarkReadTimeout);
+    const std::string mark = keys ? (*keys)[unfinished_mark_key()] : "";
+    if (mark.empty()) co_return mark;
+    co_return mark +
+        " is only partly applied; unless `sealane topology apply` is running, rerun it";
 }
 
 }  // namespace sealane::topology

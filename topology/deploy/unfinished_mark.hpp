@@ -3,7 +3,7 @@
 // status reads it, because it has no access to the hosts. A deployment never depends on it, so
 // clusters that are down or too old are left out.
 
-#include "common/runtime/world.hpp"
+#include "common/client/cluster_client.hpp"
 #include "topology/model/topology.hpp"
 
 #include <set>
@@ -17,9 +17,7 @@ namespace sealane::topology {
     std::set<std::string> clusters,
     std::string mark
 );
-// Empty unless one of the clusters has the mark.
-[[nodiscard]] runtime::Task<std::string> unfinished_deployment_text(
-    runtime::World& world, const Topology& topology
-);
+// The warning, which is empty unless the cluster has the mark.
+[[nodiscard]] runtime::Task<std::string> read_unfinished_deployment(client::ClusterClient& cluster);
 
 }  // namespace sealane::topology

@@ -1,6 +1,6 @@
 #pragma once
-// Every kind of finding about a link or a pair. Codes are stable: JSON, the alerts and the
-// manual share them.
+// Every kind of finding about a cluster, a link or a pair. Codes are stable: JSON, the alerts and
+// the manual share them.
 
 #include "common/link/link_health.hpp"
 
@@ -110,8 +110,55 @@ enum class FindingKind : std::uint8_t {
     // Findings of a pair with a far standby.
     kFarPrimary,
     kFarFenceLeft,
-    // It is no fault, so every other finding outranks it.
+    // It is no fault, so every other finding of a link outranks it.
     kSiteOffline,
+    // What needs an operator beside a link that runs.
+    kSalvageWaiting,
+    kGroupStranded,
+    kOpenTransaction,
+    kSlowClock,
+    kCompletenessStalled,
+    // Findings of a cluster. Their codes are the kinds of its HealthFinding.
+    kBrokerDown,
+    kQuorum,
+    kLeaderless,
+    kUnderMinIsr,
+    kUnderReplicated,
+    kFewReplicas,
+    kFewVoters,
+    kMissingVote,
+    kMetadataFailed,
+    kBrokerIsolated,
+    kWrongAddress,
+    kUnreachableAddress,
+    kDiskFull,
+    kDiskFilling,
+    kRepairLacksSpace,
+    kDiskOffline,
+    kDiskReadOnly,
+    kDiskStalled,
+    kDiskAbandoned,
+    kDiskMoveBlocked,
+    kLogOffline,
+    kLogDamaged,
+    kRecordsLost,
+    kRecordsSetAside,
+    kUpkeepOverdue,
+    kCleanupPaused,
+    kDiskSaturated,
+    kShardSaturated,
+    kFileDescriptors,
+    kLowMemory,
+    kTlsFiles,
+    kDefaultsDiffer,
+    kClockSkew,
+    kFutureTimestamp,
+    kLateTransaction,
+    kAuditDelayed,
+    kAuditBlocked,
+    kLinkUnreadable,
+    kExpiredForLink,
+    kUnfinishedRestore,
 };
 
 // A pair with a problem is not ready, and one with a risk is not protected.
@@ -137,6 +184,8 @@ struct CatalogueRow {
 
 [[nodiscard]] std::span<const CatalogueRow> finding_catalogue();
 [[nodiscard]] const CatalogueRow& catalogue_row(FindingKind kind);
+// Null if no kind has this code.
+[[nodiscard]] const CatalogueRow* find_catalogue_row(std::string_view code);
 [[nodiscard]] std::string_view name_of(FindingLevel level);
 [[nodiscard]] std::string_view name_of(Writes writes);
 

@@ -10,16 +10,6 @@ namespace {
 using WritesAnswer = std::pair<Writes, std::string>;
 using ProtectionAnswer = std::pair<Protected, std::string>;
 
-NextStep step_for(const StatusFinding& cause) {
-    const CatalogueRow& row = cause.row();
-    if (row.urgency == kNeedsNoAction) return {};
-    std::string advice(row.advice);
-    for (auto at = advice.find("{}"); at != std::string::npos;
-         at = advice.find("{}", at + cause.subject.size()))
-        advice.replace(at, 2, cause.subject);
-    return {row.urgency, std::move(advice), cause.remedy};
-}
-
 bool is_unreachable(const StatusFindings& findings, const std::string& cluster) {
     return first_finding(findings, FindingKind::kClusterUnreachable, cluster) != nullptr ||
            first_finding(findings, FindingKind::kSiteOffline, cluster) != nullptr;
@@ -61,13 +51,16 @@ WritesAnswer writes_by_findings(
     for (const FindingKind kind : {FindingKind::kCannotCommit, FindingKind::kPrimaryDiskFull})
         if (first_finding(findings, kind, primary) != nullptr)
             return {Writes::kPartly, "partitions at the primary " + primary + " cannot commit"};
-    if (first_finding(findings, FindingKind::kCheckFailed, primary) != nullptr)
-        return {Writes::kUnknown, "requests to " + primary + " fail"};
+    for (const std::string& cluster : {primary, standby})
+        if (!cluster.empty() &&
+            first_finding(findings, FindingKind::kCheckFailed, cluster) != nullptr)
+            return {Writes::kUnknown, "requests to " + cluster + " fail"};
+    if (worst == Writes::kUnknown) return {worst, primary + " does not report its lease"};
     if (worst == Writes::kPartly)
         return {
             worst,
-            "writes to synchronous topics at " + primary + " are blocked until " + standby +
-                " confirms them or " + primary + " continues alone"
+            "synchronous writes wait until " + standby + " confirms them or " + primary +
+                " continues alone"
         };
     return {worst, primary + " accepts writes"};
 }
@@ -96,7 +89,7 @@ WritesAnswer writes_of_pair(const PairStatus& status, StatusFindings findings) {
         return {
             Writes::kUnknown,
             primary + " refuses writes; " + status.standby +
-                " may have taken over and accept them, but does not respond to this machine"
+                " may have taken over, but does not respond"
         };
     // The primary reports a stall only after a producer has tried to write.
     const bool needs_standby =
@@ -122,8 +115,7 @@ WritesAnswer writes_of_pair(const PairStatus& status, StatusFindings findings) {
     if (lacks_only_views(status))
         return {
             Writes::kUnknown,
-            primary + " has not heard " + status.standby +
-                " lately, so synchronous writes may wait; rerun this command"
+            primary + " has not heard " + status.standby + " lately, so synchronous writes may wait"
         };
     return answer;
 }
@@ -158,7 +150,10 @@ ProtectionAnswer protection_by_link(
         return {Protected::kUnknown, "the replication to " + standby + " could not be checked"};
     if (link == nullptr || !link->runs() || link->rests)
         return {Protected::kNo, standby + " does not get all that is written to " + primary};
-    const bool has_fault = std::ranges::any_of(findings, &StatusFinding::is_fault);
+    // A pair that follows its far standby is meant to refuse writes.
+    const bool has_fault = std::ranges::any_of(findings, [](const StatusFinding& one) {
+        return one.is_fault() && one.kind != FindingKind::kFarPrimary;
+    });
     return {
         has_fault ? Protected::kAtRisk : Protected::kYes,
         standby + " has an asynchronous copy" +
@@ -206,8 +201,8 @@ ProtectionAnswer protection_of_pair(const PairStatus& status, const StatusFindin
     if (status.if_lost.loss == Loss::kUnreplicated)
         return {
             Protected::kAtRisk,
-            status.primary + " has " + status.standby +
-                " as in sync, but a failover cannot prove that, and may lose records"
+            status.standby +
+                " seems in sync, but a failover cannot prove that, and may lose records"
         };
     return {
         answer.first,
@@ -230,7 +225,39 @@ bool has_lost_primary(const StatusAnswer& answer) {
            answer.causes.front().finding.subject == answer.primary;
 }
 
+// `outward` leads from the primary, and `inward` to it. Either may be null.
+StatusFindings findings_of_both(const LinkStatus* outward, const LinkStatus* inward) {
+    StatusFindings findings =
+        outward == nullptr ? StatusFindings{} : with_warnings(outward->findings, outward->warnings);
+    if (inward != nullptr)
+        for (const StatusFinding& one : with_warnings(inward->findings, inward->warnings))
+            if (one.kind != FindingKind::kMirrorDown ||
+                first_finding(findings, one.kind) == nullptr)
+                findings.push_back(one);
+    // The reverse link meets the primary's own topics, which the operator must not remove.
+    // After a failback, it also misses the fence that a promoted copy does not need.
+    if (outward != nullptr && outward->role() == ClusterRole::kDetached)
+        std::erase_if(findings, [](const auto& one) {
+            return one.kind == FindingKind::kTopicExists ||
+                   one.kind == FindingKind::kSourceNotFenced;
+        });
+    for (StatusFinding& one : findings)
+        if (one.kind == FindingKind::kClusterUnreachable)
+            one.text.insert(0, one.subject + " does not answer: ");
+    return findings;
+}
+
 }  // namespace
+
+NextStep step_for(const StatusFinding& cause) {
+    const CatalogueRow& row = cause.row();
+    if (row.urgency == kNeedsNoAction) return {};
+    std::string advice(row.advice);
+    for (auto at = advice.find("{}"); at != std::string::npos;
+         at = advice.find("{}", at + cause.subject.size()))
+        advice.replace(at, 2, cause.subject);
+    return {row.urgency, std::move(advice), cause.remedy};
+}
 
 StatusFindings findings_of(const PairStatus& status) {
     StatusFindings all = with_warnings(status.findings, status.warnings);
@@ -245,9 +272,8 @@ StatusAnswer answer_for_findings(std::string name, const StatusFindings& finding
     StatusAnswer answer{std::move(name)};
     answer.causes = causes_among(findings);
     for (const StatusFinding& one : findings)
-        if (one.kind == FindingKind::kOtherWarning && one.remedy)
-            answer.next = {kNeedsNoAction - 1, "Look into the warning below", one.remedy};
-    // Any other warning needs no action unless it explains a fault.
+        if (one.kind == FindingKind::kOtherWarning && one.remedy) answer.next = step_for(one);
+    // Other warnings put no standby at risk, so only judge_topology() makes them a step.
     const auto first = std::ranges::find_if(answer.causes, [](const StatusCause& one) {
         return one.finding.is_fault() || !one.symptoms.empty();
     });
@@ -274,9 +300,7 @@ StatusAnswer answer_for_pair(const PairStatus& status) {
         discount_empty_standby(*status.link, answer);
     if (!status.link && answer.writes == Writes::kUnknown && is_unreachable(findings, ""))
         answer.next = {
-            1,
-            "Check this machine's network and certificate. If both sites are down, start any "
-            "witness and the last primary, and then the standby"
+            1, "Check your network and certificate, or start the witness and the last primary first"
         };
     // A standby that starts before the witness knows of a waiver could take over.
     const StatusFinding* const witness = first_finding(findings, FindingKind::kWitnessUnreachable);
@@ -285,8 +309,8 @@ StatusAnswer answer_for_pair(const PairStatus& status) {
         answer.next = step_for(*witness);
     if (!has_lost_primary(answer)) return answer;
     if (status.at_standby.hears_other) {
-        answer.next.advice = "Do not fail over yet. Check the network from this machine to " +
-                             status.primary + ", and rerun this command";
+        answer.next.advice =
+            "Do not fail over yet. Check the network from this machine to " + status.primary;
     } else if (status.if_lost.recovery == Recovery::kAutomatic) {
         answer.next = {
             1,
@@ -319,23 +343,8 @@ StatusAnswer answer_for_link(
     const LinkStatus* const outward = is_reversed ? reverse : &link;
     const LinkStatus* const inward = is_reversed ? &link : reverse;
     const std::string& standby = is_reversed ? link.from : link.to;
-    StatusFindings findings = outward == nullptr ? StatusFindings{} : outward->findings;
-    if (inward != nullptr)
-        for (const StatusFinding& one : inward->findings)
-            if (one.kind != FindingKind::kMirrorDown ||
-                first_finding(findings, one.kind) == nullptr)
-                findings.push_back(one);
+    StatusFindings findings = findings_of_both(outward, inward);
     const bool is_detached = outward != nullptr && outward->role() == ClusterRole::kDetached;
-    // The reverse link meets the primary's own topics, which the operator must not remove.
-    // After a failback, it also misses the fence that a promoted copy does not need.
-    if (is_detached)
-        std::erase_if(findings, [](const auto& one) {
-            return one.kind == FindingKind::kTopicExists ||
-                   one.kind == FindingKind::kSourceNotFenced;
-        });
-    for (StatusFinding& one : findings)
-        if (one.kind == FindingKind::kClusterUnreachable)
-            one.text.insert(0, one.subject + " does not answer: ");
     if (primary.empty() && writes_by_findings(findings, primary, standby).first != Writes::kNo)
         findings.push_back({FindingKind::kNoPrimary});
     StatusAnswer answer =
@@ -360,6 +369,10 @@ StatusAnswer answer_for_link(
     if (answer.writes == Writes::kYes && is_unfenced) {
         answer.writes = Writes::kBoth;
         answer.writes_text += ", and " + standby + " is not fenced";
+        if (!answer.causes.empty() &&
+            answer.causes.front().finding.kind == FindingKind::kSourceNotFenced)
+            answer.next.advice =
+                "Keep producers away from " + standby + ", and check that the mirrors run";
     }
     // A remote site that has lost its connection may still serve its own clients.
     if (first_finding(findings, FindingKind::kSiteOffline, primary) != nullptr ||

@@ -15,6 +15,11 @@ struct NextStep {
     std::optional<SuggestedCommand> command = std::nullopt;
 };
 
+struct NamedCause {
+    std::string name;  // of the pair, link or cluster that has it
+    StatusCause cause;
+};
+
 // A question that does not apply has an empty text.
 struct StatusAnswer {
     std::string name;          // of the pair, link or cluster
@@ -26,6 +31,9 @@ struct StatusAnswer {
     NextStep next = {};
     std::vector<StatusCause> causes = {};
 };
+
+// The catalogue's advice with the finding's remedy. It is empty if the finding needs no action.
+[[nodiscard]] NextStep step_for(const StatusFinding& cause);
 
 // The findings of the pair and of the link from its primary.
 [[nodiscard]] StatusFindings findings_of(const PairStatus& status);

@@ -8,11 +8,8 @@
 
 namespace sealane::topology {
 
-// Three lines with the worst of the answers, and then a line for each cause. Empty without answers.
-[[nodiscard]] std::string answers_text(const std::vector<StatusAnswer>& answers);
-// The first two of those lines, without their labels.
-[[nodiscard]] std::string writes_answer_text(const std::vector<StatusAnswer>& answers);
-[[nodiscard]] std::string protection_answer_text(const std::vector<StatusAnswer>& answers);
+// A line for each cause, but only for the first few of one kind.
+[[nodiscard]] std::vector<std::string> cause_lines(const std::vector<NamedCause>& causes);
 
 // The faults of the link that its column CAUSE does not show, one line each. Symptoms of the
 // `related` findings are left out.

@@ -12,7 +12,7 @@ namespace sealane::topology {
 
 // "1,234", or "unknown" with what was known last.
 [[nodiscard]] std::string lag_text(const LinkStatus& link);
-// Has only the first cause of each link, for use below answers_text().
+// Has only the first cause of each link, for use below answer_text().
 [[nodiscard]] std::string link_table_text(const std::vector<LinkStatus>& links);
 [[nodiscard]] std::string link_status_text(const std::vector<LinkStatus>& links);
 [[nodiscard]] boost::json::value link_status_json(const std::vector<LinkStatus>& links);

@@ -1,9 +1,9 @@
 #include "topology/links/site_progress.hpp"
 
-#include "common/config/relay_topics.hpp"
 #include "common/link/stored_progress.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/model/tiers.hpp"
 
 #include <algorithm>
 
@@ -119,9 +119,7 @@ const Link* outdated_link(const SiteRoute& route, const kafka::RouteProgress& re
 std::set<std::string> declared_relays(const std::vector<SiteRoute>& routes) {
     std::set<std::string> clusters;
     for (const SiteRoute& route : routes) {
-        const auto& overrides = route.links.front()->topic_policy.overrides;
-        const auto setting = overrides.find(std::string(config::kRelayOnly));
-        if (route.links.size() > 1 && setting != overrides.end() && setting->second == "true")
+        if (route.links.size() > 1 && makes_relay(*route.links.front()))
             clusters.insert(route.links[1]->from.value);
     }
     return clusters;

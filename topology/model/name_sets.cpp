@@ -313,6 +313,11 @@ NameSet renamed(const NameSet& set, const config::TopicNaming& naming, std::size
     return target;
 }
 
+bool share_names(const NameSet& one, const NameSet& other) {
+    return may_overlap(one, other) &&
+           ((one == other && one.exclude.empty()) || find_name({one, other}));
+}
+
 NameSet source_topics(const Link& link) {
     return NameSet::of(link.topics);
 }

@@ -34,6 +34,9 @@ struct NameSet {
 // A quick test before find_name(), by how the patterns begin and end. False: no name is in both.
 [[nodiscard]] bool may_overlap(const NameSet& one, const NameSet& other);
 
+// Whether any name is in both. Exact.
+[[nodiscard]] bool share_names(const NameSet& one, const NameSet& other);
+
 // The names that `set` has at the target of a link that writes `target_topic` ("{topic}" is the
 // source's name). Exact.
 [[nodiscard]] NameSet renamed(const NameSet& set, const std::string& target_topic);

@@ -1,5 +1,7 @@
 #include "topology/model/tiers.hpp"
 
+#include "common/config/relay_topics.hpp"
+
 #include <set>
 
 namespace sealane::topology {
@@ -24,6 +26,12 @@ bool relays_origins(const Topology& topology, const Link& link) {
         }
     }
     return false;
+}
+
+bool makes_relay(const Link& link) {
+    const auto& overrides = link.topic_policy.overrides;
+    const auto setting = overrides.find(std::string(config::kRelayOnly));
+    return setting != overrides.end() && setting->second == "true";
 }
 
 }  // namespace sealane::topology

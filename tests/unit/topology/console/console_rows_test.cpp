@@ -59,9 +59,8 @@ TEST(ConsoleRows, WithoutATopologyCommandsNameTheBootstrapAddress) {
          .advice = "start it, or move its replicas away",
          .command = SuggestedCommand{"cluster drain", {"2"}}}
     );
-    const auto row =
-        cluster_row(cluster, &seen, false, {.access = {{"bootstrap", "one:9092,two:9092"}}});
-    EXPECT_EQ(row.at("next"), "sealane cluster health --bootstrap=one:9092,two:9092");
+    const auto row = cluster_row(cluster, &seen, {.access = {{"bootstrap", "one:9092,two:9092"}}});
+    EXPECT_EQ(row.at("next"), "sealane cluster brokers --bootstrap=one:9092,two:9092");
     EXPECT_EQ(
         row.at("findings").at(0).at("next"), "sealane cluster drain 2 --bootstrap=one:9092,two:9092"
     );

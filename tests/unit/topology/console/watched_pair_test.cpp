@@ -1,11 +1,10 @@
 // The console on real brokers and a real mirror in a simulated world.
 #include "tests/unit/topology/pair/pair_bench.hpp"
+#include "tests/unit/topology/pair/surveyed_status.hpp"
 #include "topology/console/pair_watch.hpp"
 #include "topology/console/record_search.hpp"
 #include "topology/console/records_answer.hpp"
 #include "topology/console/topic_answer.hpp"
-#include "topology/links/answer_report.hpp"
-#include "topology/links/status_overview.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -37,19 +36,21 @@ class WatchedPair : public PairBench {
     }
 
     Task<void> expect_answer_of_status() {
-        ClusterPool fresh(state->context().world, topology);
-        StatusScope scope;
-        for (const Link& one : topology.links) scope.links.push_back(&one);
-        const auto overview = co_await gather_overview(fresh, scope, fresh.world().now() + 30s);
-        co_await fresh.stop();
-        const NextStep step = most_urgent_step(overview.answers);
+        const auto status =
+            co_await surveyed_status(state->context().world, topology, whole_scope(topology));
+        const NextStep& step = status.answer.next;
         const std::string command = step.command ? state->commands().line(*step.command) : "";
         const boost::json::value all = state->board().changes_since(0);
-        for (const char* path : {"/answer", "/pairs/0", "/links/0", "/links/1"}) {
+        // A warning has a row of its own.
+        const Texts rows = step.urgency == kNeedsNoAction - 1
+                               ? Texts{"/answer", "/answer/warnings/0"}
+                               : Texts{"/answer", "/pairs/0", "/links/0", "/links/1"};
+        for (const std::string& path : rows) {
             EXPECT_EQ(all.at_pointer(path).at("advice"), step.advice.c_str()) << path;
             EXPECT_EQ(all.at_pointer(path).at("next"), command.c_str()) << path;
         }
-        EXPECT_EQ(all.at("answer").at("writes"), writes_answer_text(overview.answers).c_str());
+        EXPECT_EQ(all.at("answer").at("writes"), writes_line(status.answer).c_str());
+        EXPECT_EQ(all.at("answer").at("protected"), protection_line(status.answer).c_str());
     }
 
     // Fields of the pair's row, once the console has caught up.

@@ -1,8 +1,10 @@
-#include "topology/links/answer_report.hpp"
+#include "topology/status/answer_lines.hpp"
+#include "topology/status/explanations.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
+#include <iomanip>
 #include <sstream>
 
 namespace sealane::topology {
@@ -22,18 +24,23 @@ bool names_code(const std::string& text, std::string_view code) {
 }
 
 TEST(Catalogue, TheStatusNamesBothOfAnyTwoFaults) {
+    Topology topology;
+    topology.links.emplace_back().kind = LinkKind::kAggregate;
+    StatusFacts facts;
     for (const CatalogueRow& first : finding_catalogue()) {
         for (const CatalogueRow& second : finding_catalogue()) {
             if (std::max(first.level, second.level) > FindingLevel::kRisk ||
                 second.kind <= first.kind)
                 continue;
             LinkStatus link;
+            link.from = "a";
             link.add({second.kind, "a", "second"});
             link.add({first.kind, "a", "first"});
             EXPECT_EQ(
                 link.verdict, first.verdict.value_or(second.verdict.value_or(LinkHealth::kOk))
             );
-            const std::string text = answers_text({answer_for_link(link, nullptr, "a")});
+            facts.links[""] = &link;
+            const std::string text = answer_text(judge_topology(topology, facts));
             EXPECT_TRUE(names_code(text, first.code) && names_code(text, second.code)) << text;
         }
     }
@@ -75,6 +82,34 @@ TEST(Catalogue, MissingViewsAloneDoNotShowThatWritesAreBlocked) {
     EXPECT_EQ(answer_for_pair(status).writes, Writes::kUnknown);
     status.link->add({FindingKind::kMirrorDown, "b"});
     EXPECT_EQ(answer_for_pair(status).writes, Writes::kPartly);
+}
+
+TEST(Catalogue, HasEachConditionOfABroker) {
+    std::istringstream header(file_in_tree("common/kafka/messages/broker_conditions.hpp"));
+    int count = 0;
+    for (std::string word; header >> word;) {
+        if (word != "=" || !(header >> std::quoted(word))) continue;
+        EXPECT_NE(find_catalogue_row(word), nullptr) << word;
+        ++count;
+    }
+    EXPECT_GT(count, 20);
+}
+
+TEST(Catalogue, EachFindingRuleAndAlertIsExplained) {
+    std::map<std::string, std::string> texts;
+    for (const Explanation& one : all_explanations(
+             file_in_tree("ops/docs/reference/exit-codes.md"),
+             file_in_tree("ops/prometheus/sealane.rules.yml")
+         )) {
+        EXPECT_TRUE(texts.emplace(one.code, explanation_text(one)).second) << one.code;
+        EXPECT_FALSE(one.title.empty() || texts[one.code].contains("{{")) << texts[one.code];
+        if (one.kind == "alert" || (one.kind == "finding" && !one.fix.empty()))
+            EXPECT_NE(file_in_tree("ops/docs/" + one.manual.substr(0, one.manual.find('#'))), "")
+                << one.code;
+    }
+    EXPECT_THAT(texts["disk-filling"], ::testing::HasSubstr("cluster/disk-full.md"));
+    EXPECT_THAT(texts["T004"], ::testing::HasSubstr("To fix it: "));
+    EXPECT_THAT(texts["SealaneLinkBroken"], ::testing::HasSubstr("link-broken or link-stalled"));
 }
 
 TEST(Catalogue, TheManualAndTheAlertsShareItsCodes) {

@@ -18,6 +18,6 @@ sealane_test(topology_pair_loss_test
             confirmed_changes_test.cpp snapshot_test.cpp complete_standby_test.cpp status_test.cpp
             proven_loss_test.cpp obedient_operator_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
-         sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan
+         sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status
     TIMEOUT 900)
 target_compile_definitions(topology_pair_loss_test PRIVATE SEALANE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

@@ -5,13 +5,11 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/kafka/messages/clients.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
-#include "topology/judge/far_answers.hpp"
-#include "topology/links/answer_report.hpp"
+#include "tests/unit/topology/pair/surveyed_status.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_release.hpp"
 #include "topology/links/mirror_word.hpp"
-#include "topology/links/status_overview.hpp"
 #include "topology/links/stranded_groups.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/salvage_catalog.hpp"
@@ -76,10 +74,9 @@ struct FarOperator {
         // Only operations orient the far link. A status reads it as the file has it.
         Link& far = sites.topology.links.front();
         if (far.from != "korea") std::swap(far.from, *far.or_from);
-        StatusScope scope{{&sites.pair()}};
-        for (const Link& link : sites.topology.links) scope.links.push_back(&link);
-        const auto overview = co_await gather_overview(*sites.pool, scope, sites.soon());
-        const std::string text = answers_text(overview.answers);
+        const auto status =
+            co_await surveyed_status(sites.world(), sites.topology, whole_scope(sites.topology));
+        const std::string text = answer_text(status.answer);
         for (const std::string& part : parts)
             EXPECT_TRUE(text.contains(part)) << part << " is not in:\n" << text;
         co_await reconnect(sites);
@@ -136,7 +133,9 @@ TEST(FarStandby, TheStatusFollowsThePrimaryOfThePair) {
         EXPECT_LT(co_await time_to_takeover(sites), 60s);
         co_await op.write("tokyo", "b");
         co_await op.expect_status(
-            {"yes, tokyo accepts writes (shop); tokyo accepts writes (dr)\n", "Start korea"}
+            {"yes, tokyo accepts writes\n",
+             "AT RISK, korea is down; all records still reach region\n",
+             "Start korea"}
         );
         co_await sites.apply("tokyo", &SiteProcess::crash);
         co_await sites.sleep(30s);
@@ -177,7 +176,7 @@ TEST(FarStandby, StaysThePrimaryThroughAFailoverWithinThePair) {
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(20s);
         co_await op.expect_refusal("korea");
-        co_await op.expect_status({"tokyo is fenced; 0 records", "follows it: sealane rejoin"});
+        co_await op.expect_status({"tokyo is fenced; 0 records", "its standby: sealane rejoin"});
         EXPECT_EQ(co_await op.rejoin("dr"), 0);
         must(co_await op.switch_over("region->tokyo"));
         co_await op.write("tokyo", "d");
@@ -214,6 +213,10 @@ TEST(FarStandby, FencesALostPairWhenItReturnsAndSalvagesItsTail) {
             co_await read_salvage_catalog(*sites.pool, *sites.topology.find_link("dr"), {}, 30s)
         );
         EXPECT_EQ(salvage.tails.size(), 1U);
+        co_await sites.becomes_protected("tokyo");
+        co_await op.expect_status({"1 record waits in the salvage", "them: sealane salvage list"});
+        must(co_await run_replay({sites.world(), [] { return false; }}, *sites.pool, salvage, {}));
+        co_await op.expect_status({"nothing to do"});
     });
 }
 
@@ -281,7 +284,7 @@ Task<void> expect_without_far_links(ThreeSites& sites, std::string advice) {
     if (objection) {
         EXPECT_TRUE(objection->is_refusal && objection->text.contains(advice)) << objection->text;
         EXPECT_FALSE(status.is_ready());
-        EXPECT_TRUE(answers_text({answer_for_pair(status)}).contains(advice));
+        EXPECT_TRUE(answer_for_pair(status).causes.at(0).finding.text.contains(advice));
         // Outside a pair, topics may move for good while their new primary stays.
         file.pairs.clear();
         for (const bool retires : {false, true}) {

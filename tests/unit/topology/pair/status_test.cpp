@@ -3,11 +3,11 @@
 
 #include "common/client/access_rights.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
+#include "tests/unit/topology/pair/surveyed_status.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/pair_hold.hpp"
-#include "topology/links/status_overview.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
@@ -95,27 +95,25 @@ void expect_no_decision_from_texts(const Pair& pair, const PairStatus& status) {
     EXPECT_EQ(is_ready_for_switchover(pair, coded), is_ready_for_switchover(pair, status));
 }
 
-Task<StatusOverview> run_status(
-    runtime::World& world, const Topology& topology, StatusScope scope
+Task<DeploymentStatus> run_status(
+    runtime::World& world, const Topology& topology, Subject subject
 ) {
     const Instant began = world.now();
-    ClusterPool pool(world, topology);
-    StatusOverview overview = co_await gather_overview(pool, std::move(scope), began + 30s);
-    co_await pool.stop();
-    EXPECT_LE(to_ms(world.now() - began), 3'000) << answers_text(overview.answers);
-    co_return overview;
+    DeploymentScope scope = scope_of(topology, {subject});
+    DeploymentStatus status = co_await surveyed_status(world, topology, std::move(scope));
+    EXPECT_LE(to_ms(world.now() - began), 3'000) << answer_text(status.answer);
+    co_return status;
 }
 
 // Also tries a write at the primary, unless the status leaves the answer open.
-Task<StatusAnswer> expect_pair_status(ThreeSites& sites, std::string name, Writes writes) {
-    StatusScope scope;
-    scope.pairs.push_back(&sites.pair());
-    const StatusOverview seen = co_await run_status(sites.world(), sites.topology, scope);
-    expect_transcript(name, answers_text(seen.answers) + pair_summary_text(seen.pairs));
+Task<TopologyAnswer> expect_pair_status(ThreeSites& sites, std::string name, Writes writes) {
+    const Subject scope{Subject::Kind::kPair, "shop"};
+    const DeploymentStatus seen = co_await run_status(sites.world(), sites.topology, scope);
+    expect_transcript(name, answer_text(seen.answer) + pair_summary_text(seen.pairs));
     const PairStatus& status = seen.pairs.front();
     expect_no_decision_from_texts(sites.pair(), status);
     if (status.link) expect_no_plan_from_texts(sites.topology, *status.link, {});
-    EXPECT_EQ(seen.answers.front().writes, writes) << name;
+    EXPECT_EQ(seen.answer.writes, writes) << name;
     EXPECT_TRUE(writes == Writes::kYes || !status.is_ready()) << name;
     EXPECT_THAT(pair_status_text(seen.pairs), Not(::testing::ContainsRegex("(link|pair) waive")))
         << name;
@@ -126,7 +124,7 @@ Task<StatusAnswer> expect_pair_status(ThreeSites& sites, std::string name, Write
             writes == Writes::kYes
         ) << name;
     }
-    co_return seen.answers.front();
+    co_return seen.answer;
 }
 
 // A mirror with an admin address on loopback stores its status at the target.
@@ -191,27 +189,27 @@ void play_links(Clusters clusters, const std::function<Task<void>(PairBench&)>& 
     });
 }
 
-Task<StatusOverview> status_of_both_links(PairBench& b) {
-    StatusScope scope;
-    scope.links = {&b.link("link"), &b.link("back")};
-    StatusOverview seen = co_await run_status(b.world(), b.topology, scope);
+Task<DeploymentStatus> status_of_both_links(PairBench& b) {
+    const Subject scope{Subject::Kind::kLink, "link"};
+    DeploymentStatus seen = co_await run_status(b.world(), b.topology, scope);
     expect_no_plan_from_texts(b.topology, seen.links[0], seen.links[1]);
     expect_no_plan_from_texts(b.topology, seen.links[1], seen.links[0]);
     const std::vector coded{
         with_codes_for_texts(seen.links[0]), with_codes_for_texts(seen.links[1])
     };
     EXPECT_EQ(are_healthy(coded), are_healthy(seen.links));
+    const std::string& primary = seen.answer.places.at(0).primary;
     EXPECT_EQ(
-        status_answer_json(answer_for_link(coded[0], &coded[1], seen.answers.at(0).primary)),
-        status_answer_json(seen.answers.at(0))
+        status_answer_json(answer_for_link(coded[0], &coded[1], primary)),
+        status_answer_json(answer_for_link(seen.links[0], &seen.links[1], primary))
     );
     co_return seen;
 }
 
 Task<std::string> expect_link_status(PairBench& b, std::string name) {
-    const StatusOverview seen = co_await status_of_both_links(b);
+    const DeploymentStatus seen = co_await status_of_both_links(b);
     name.insert(0, b.link("link").has_kafka() ? "kafka-" : "link-");
-    expect_transcript(name, answers_text(seen.answers) + link_table_text(seen.links));
+    expect_transcript(name, answer_text(seen.answer) + link_table_text(seen.links));
     co_return link_status_text(seen.links);
 }
 
@@ -494,7 +492,7 @@ Task<void> expect_faults_named(PairBench& b, std::set<FindingKind> faults) {
     for (const FindingKind fault : faults) co_await cause_fault(b, fault);
     // The mirror stays off, because it would repair some faults. Its last report is still recent.
     co_await b.bench.sleep(faults.contains(FindingKind::kMirrorDown) ? 60s : 1s);
-    const std::string text = answers_text((co_await status_of_both_links(b)).answers);
+    const std::string text = answer_text((co_await status_of_both_links(b)).answer);
     for (const FindingKind fault : faults)
         EXPECT_THAT(text, HasSubstr("[" + std::string(catalogue_row(fault).code)));
 }

@@ -1,0 +1,31 @@
+#pragma once
+// A place is where applications write: a pair, or a cluster that does not just pass records on.
+// Each place is judged by all paths that lead away from it.
+
+#include "topology/judge/flows.hpp"
+
+namespace sealane::topology {
+
+template <class Grade>
+struct Graded {
+    Grade grade;
+    std::string text;  // the reason, which names clusters and never links
+};
+
+struct Place {
+    std::string name;
+    bool is_pair = false;
+    std::string primary = {};  // empty if there is none, or it is unknown
+    Graded<Writes> writes{Writes::kUnknown, ""};
+    Graded<Protected> protection{Protected::kUnknown, ""};
+    std::set<std::string> copies = {};  // the clusters and stores that get any of its records now
+};
+
+[[nodiscard]] std::vector<Place> judge_places(
+    const Topology& topology, const StatusFacts& facts, const std::vector<Flow>& flows
+);
+
+// "korea", "korea and tokyo", "korea and 2 more"
+[[nodiscard]] std::string few_names(const std::set<std::string>& names);
+
+}  // namespace sealane::topology

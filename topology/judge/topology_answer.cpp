@@ -1,0 +1,109 @@
+#include "topology/judge/topology_answer.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace sealane::topology {
+namespace {
+
+class CauseList {
+ public:
+    void add(const std::string& name, const std::vector<StatusCause>& causes) {
+        for (const StatusCause& cause : causes) {
+            const StatusFinding& one = cause.finding;
+            // Every link of a lost cluster or mirror reports it.
+            const bool is_shared = one.kind == FindingKind::kClusterUnreachable ||
+                                   one.kind == FindingKind::kClusterRefuses ||
+                                   one.kind == FindingKind::kMirrorDown;
+            if (one.kind == FindingKind::kWitnessUnreachable)
+                seen_.emplace(FindingKind::kClusterUnreachable, one.subject, "");
+            const bool is_new = is_shared
+                                    ? seen_.emplace(one.kind, one.subject, "").second
+                                    : seen_.emplace(one.kind, name, one.subject + one.text).second;
+            if (is_new) by_urgency_[one.row().urgency].push_back({name, cause});
+        }
+    }
+
+    [[nodiscard]] std::vector<NamedCause> sorted() const {
+        std::vector<NamedCause> all;
+        for (const auto& [urgency, causes] : by_urgency_)
+            all.insert(all.end(), causes.begin(), causes.end());
+        return all;
+    }
+
+ private:
+    std::set<std::tuple<FindingKind, std::string, std::string>> seen_;
+    std::map<int, std::vector<NamedCause>> by_urgency_;
+};
+
+// What needs an operator although it changes no verdict of the link.
+StatusFindings notices_of(const LinkStatus& link) {
+    StatusFindings notices;
+    if (link.stranded)
+        for (const StrandedGroup& group : *link.stranded)
+            notices.push_back(
+                {FindingKind::kGroupStranded,
+                 link.to,
+                 "group " + group.name + " still reads from " + link.from +
+                     ", which gets no new writes"}
+            );
+    if (!link.rights_trouble.empty())
+        notices.push_back(
+            {FindingKind::kOtherWarning, "", "ACLs are not replicated now: " + link.rights_trouble}
+        );
+    return notices;
+}
+
+Writes writes_of_all(const std::vector<Place>& places) {
+    std::set<Writes> grades;
+    for (const Place& place : places) grades.insert(place.writes.grade);
+    if (grades.empty()) return Writes::kUnknown;
+    if (grades.size() == 1 || *grades.rbegin() != Writes::kNo) return *grades.rbegin();
+    return grades.contains(Writes::kYes) || grades.contains(Writes::kPartly) ? Writes::kPartly
+                                                                             : Writes::kUnknown;
+}
+
+}  // namespace
+
+TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts) {
+    const std::vector<Flow> flows = judge_flows(topology, facts);
+    TopologyAnswer answer;
+    answer.places = judge_places(topology, facts, flows);
+    answer.writes = writes_of_all(answer.places);
+    if (!answer.places.empty()) answer.protection = Protected::kYes;
+    for (const Place& place : answer.places)
+        answer.protection = std::max(answer.protection, place.protection.grade);
+
+    CauseList causes;
+    for (const Flow& flow : flows) causes.add(flow.answer.name, flow.answer.causes);
+    answer.next = most_urgent_step(flows);
+    const auto consider = [&answer](NextStep step) {
+        if (step.urgency < answer.next.urgency) answer.next = std::move(step);
+    };
+    const auto add = [&](const std::string& name, const StatusFindings& findings) {
+        const StatusAnswer part = answer_for_findings(name, findings);
+        causes.add(name, part.causes);
+        consider(part.next);
+    };
+    for (const std::string& name : facts.removed_pairs)
+        add(name, {{FindingKind::kPairRemoved, name, "", SuggestedCommand{"topology apply"}}});
+    for (const auto& [name, findings] : facts.further) add(name, findings);
+    for (const auto& [name, link] : facts.links) add(name, notices_of(*link));
+    for (const auto& [name, cluster] : facts.clusters) {
+        causes.add(name, causes_among(cluster.findings));
+        consider(step_for_cluster(cluster));
+    }
+    answer.causes = causes.sorted();
+    // Without a fault, the first warning gives the step.
+    for (const NamedCause& one : answer.causes)
+        if (answer.next.advice.empty()) answer.next = step_for(one.cause.finding);
+    return answer;
+}
+
+NextStep step_for_cluster(const ClusterStatus& cluster) {
+    NextStep step = answer_for_findings("", cluster.findings).next;
+    if (cluster.is_down()) step.urgency = kNeedsNoAction - 1;
+    return step;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,22 @@
+#pragma once
+// The one answer for a topology. The status commands and the console share it.
+
+#include "topology/judge/places.hpp"
+
+namespace sealane::topology {
+
+struct TopologyAnswer {
+    std::vector<Place> places;
+    Writes writes = Writes::kUnknown;            // kPartly if only some of the places refuse writes
+    Protected protection = Protected::kUnknown;  // that of the worst place
+    NextStep next;                               // it has no advice only if no cause has a remedy
+    std::vector<NamedCause> causes;              // each once, with the most urgent first
+};
+
+[[nodiscard]] TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts);
+
+// The step for a cluster by itself. It yields to its pairs and links while the cluster is down,
+// because they know whether to fail over, and in which order clusters must start.
+[[nodiscard]] NextStep step_for_cluster(const ClusterStatus& cluster);
+
+}  // namespace sealane::topology

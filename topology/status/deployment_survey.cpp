@@ -1,0 +1,76 @@
+#include "topology/status/deployment_survey.hpp"
+
+#include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
+#include "topology/links/take_survey.hpp"
+#include "topology/model/quorum.hpp"
+#include "topology/status/completeness_reader.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+StatusScope replication_scope(const Topology& topology, const DeploymentScope& scope) {
+    StatusScope asked{.clusters = scope.clusters};
+    for (const Pair& pair : topology.pairs)
+        if (scope.links.contains(pair.links[0].value)) asked.pairs.push_back(&pair);
+    for (const Link& link : topology.links)
+        if (scope.links.contains(link.name.value)) asked.links.push_back(&link);
+    for (const BackupLink& link : topology.backups)
+        if (scope.links.contains(link.name.value))
+            asked.backups = asked.backups ? "" : link.name.value;
+    return asked;
+}
+
+Task<Result<ClusterState>> read_surveyed_cluster(
+    ClusterPool& pool, std::string name, Instant deadline, std::string& unfinished
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+    if (const Error* const why = pool.silent(name)) co_return fail(*why);
+    SEALANE_CO_TRY(auto state, co_await read_cluster_state(*cluster, "", deadline));
+    state.declared = declared_brokers(pool.topology(), name);
+    if (pool.topology().find_cluster(name)->kind == ClusterKind::kSealane)
+        if (std::string text = co_await read_unfinished_deployment(*cluster); !text.empty())
+            unfinished = std::move(text);
+    co_return state;
+}
+
+}  // namespace
+
+Task<DeploymentSurvey> survey_deployment(
+    ClusterPool& pool, DeploymentScope scope, Duration timeout
+) {
+    const Topology& topology = pool.topology();
+    runtime::World& world = pool.world();
+    DeploymentSurvey survey;
+    survey.replication =
+        co_await take_survey(pool, replication_scope(topology, scope), world.now() + timeout);
+    runtime::TaskGroup requests(world);
+    for (const std::string& name : scope.clusters)
+        requests.spawn([&]() -> Task<void> {
+            survey.clusters.emplace(
+                name,
+                co_await read_surveyed_cluster(pool, name, world.now() + timeout, survey.unfinished)
+            );
+        });
+    co_await requests.join();
+    const StatusOverview judged = judge_survey(topology, survey.replication);
+    survey.completeness = co_await read_completeness(pool, judged.links);
+    std::set<std::string> salvaged;
+    for (const auto& [name, state] : survey.clusters)
+        if (state) salvaged.merge(links_with_salvage(topology, *state));
+    std::erase_if(salvaged, [&scope](const std::string& link) {
+        return !scope.links.contains(link);
+    });
+    survey.salvage = co_await read_waiting_salvage(pool, std::move(salvaged));
+    if (scope.is_whole) {
+        const PairChanges changes = co_await look_at_pairs(pool, sealane_clusters(topology));
+        for (const auto& [name, pair] : changes.removed) survey.removed_pairs.insert(name);
+    }
+    survey.scope = std::move(scope);
+    co_return survey;
+}
+
+}  // namespace sealane::topology
