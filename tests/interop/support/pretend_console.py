@@ -85,6 +85,21 @@ def failed_over():
     return {"name": "failed over", "clusters": clusters, "links": links, "pairs": [pair]}
 
 
+def lost_region(stores):
+    """Each store feeds `global` through `korea` and `tokyo`, and `korea` is down."""
+    names = [f"store-{number:03}" for number in range(stores)]
+    quiet = {"datacenter": "", "cause": "", "next": "", "advice": "", "urgency": 8, "findings": [], "topics": "trips"}
+    lost = {"advice": "Start korea, or restore the network to it", "urgency": 2, "next": "", "lag": None}
+    lost["cause"] = "no broker answers: CONNECTION_REFUSED: korea-1:9092"
+    clusters = [cluster(name, "HEALTHY") | quiet for name in (*names, "korea", "tokyo", "global")]
+    clusters[stores].update(lost, verdict="UNAVAILABLE", brokers=[{"id": 1, "state": "unknown"}])
+    ends = [(name, region) for name in names for region in ("korea", "tokyo")] + [("korea", "global"), ("tokyo", "global")]
+    links = [link("->".join(both), *both) | quiet | (lost | {"verdict": "UNREACHABLE"} if "korea" in both else {}) for both in ends]
+    protected = "AT RISK, korea is down; all records still reach global through tokyo"
+    answer = lost | {"writes": f"yes, at all {stores} sites", "protected": protected}
+    return {"name": "regions", "answer": answer, "clusters": clusters, "links": links, "complete_until_ms": {"global": 1_800_000_000_000}}
+
+
 def state_of(clusters, links):
     """A topology of that size; every name holds markup."""
     names = [f"{MARKUP}{number}" for number in range(clusters)]

@@ -97,6 +97,8 @@ export function section(title, ...children) {
   return node("section", "", node("h2", "", title), ...children);
 }
 
+export const foldedSection = (title, ...children) => node("details", "folded", node("summary", "", node("h2", "", title)), ...children);
+
 // Draws anew only what has changed, so that focus, selections and scrolling stay.
 export function keep(parent, rows, keyOf, draw) {
   const before = parent.kept ?? new Map();

@@ -1,18 +1,21 @@
 // The map: domains as areas, clusters with their roles and brokers, and links as arrows. Records flow from left to
 // right, or from top to bottom where the page is too narrow for that.
 
-import { address, drawing, keep, node, verdict } from "./elements.js";
+import { address, drawing, keep, node, time, verdict } from "./elements.js";
+import { foldFleets } from "./fleets.js";
+import { state } from "./live.js";
 import { roleBadge, rolesOf } from "./pairs.js";
-import { awaitsRejoin, clusterColour, isIdle, linkColour, pairsOfLink } from "./problems.js";
+import { awaitsRejoin, clusterColour, isIdle, isTrouble, linkColour, pairsOfLink } from "./problems.js";
 import { behind, linkVerdict, verdictText, worstFirst } from "./words.js";
 
-const LABELS_UP_TO = 24;  // more lines than that would hide the map
+const LABELS_UP_TO = 24;  // more would hide the map
 const BROKERS_UP_TO = 12;
 const COLUMNS_UP_TO = 6;
 // In pixels.
 const COLUMN_WIDTH = 160;
 const COLUMN_GAP = 120;
 const TIP = 9;
+const LABEL_HEIGHT = 34;
 const LETTER_WIDTH = { upper: 9.2, lower: 7.2 };
 // How far apart the ends of lines are, and how far from a column a line passes it.
 const ROOM = { across: { ends: 38, passing: 24 }, down: { ends: 96, passing: 46 } };
@@ -65,11 +68,25 @@ function brokerMarks(brokers) {
   return node("span", "brokers", ...marks);
 }
 
-function clusterCard({ cluster, colour, roles, isWritten }) {
+function fleetCard({ cluster: { name, title, members, verdict: word }, colour, isWritten }) {
+  const card = node("div", `cluster fleet ${colour}`, node("b", "", title), node("span", "place", `${members.slice(0, 2).join(", ")}, …`),
+    isWritten ? node("span", "written", "Clients write here") : null, verdict(word, colour));
+  card.dataset.cluster = name;
+  return card;
+}
+
+// Only the last tier of an aggregate has such a time.
+function completeness(untilMs) {
+  if (untilMs === undefined) return null;
+  return node("span", "place complete", ...(untilMs === null ? ["Completeness unknown"] : ["Complete until ", time(untilMs)]));
+}
+
+function clusterCard({ cluster, colour, roles, isWritten, untilMs }) {
+  if (cluster.members) return fleetCard({ cluster, colour, isWritten });
   const place = [cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
   const card = node("a", `cluster ${colour}`, node("span", "", node("b", "", cluster.name), " ", node("span", "place", place)),
     roles.length ? node("span", "roles", ...roles.map(roleBadge)) : null,
-    isWritten ? node("span", "written", "Clients write here") : null, verdict(cluster.verdict, colour), brokerMarks(cluster.brokers));
+    isWritten ? node("span", "written", "Clients write here") : null, verdict(cluster.verdict, colour), completeness(untilMs), brokerMarks(cluster.brokers));
   card.href = address("cluster", cluster.name);
   card.dataset.cluster = cluster.name;
   return card;
@@ -118,17 +135,19 @@ export class ClusterMap {
     new ResizeObserver(() => requestAnimationFrame(() => this.drawLines())).observe(this.element);
   }
 
-  update(clusters, links) {
+  update(allClusters, allLinks) {
+    const { clusters, links } = foldFleets(allClusters, allLinks);
     this.links = linesOf(links);
-    const shape = JSON.stringify([clusters.map((one) => [one.name, one.domain]), links.map((one) => [one.from, one.to])]);
+    const shape = JSON.stringify([clusters.map((one) => [one.name, one.domain, one.area]), links.map((one) => [one.from, one.to])]);
     if (shape !== this.shape) this.layOut(clusters, links);
     this.shape = shape;
     const fed = new Set(links.flatMap((link) => [link.to, link.or_to]));
     const feeding = new Set(links.map((link) => link.from));
+    const untilMs = new Map(Object.entries(state.complete_until_ms ?? {}));
     const cardOf = (cluster) => {
       const { roles, isWritten } = rolesOf(cluster.name);
       const isOrigin = roles.every((one) => one.role === "Witness") && feeding.has(cluster.name) && !fed.has(cluster.name) && cluster.verdict !== "UNAVAILABLE";
-      return { cluster, colour: clusterColour(cluster), roles, isWritten: isWritten || isOrigin };
+      return { cluster, colour: clusterColour(cluster), roles, isWritten: isWritten || isOrigin, untilMs: untilMs.get(cluster.name) };
     };
     for (const [domain, place] of this.domains)
       keep(place, clusters.filter((cluster) => domain === cluster.domain + this.column.get(cluster.name)).map(cardOf), (one) => one.cluster.name, clusterCard);
@@ -146,7 +165,7 @@ export class ClusterMap {
       if (this.domains.has(key)) continue;
       const cards = node("div", "cards");
       this.domains.set(key, cards);
-      (columns[at] ??= node("div", "column")).append(node("div", "domain", node("h3", "", `domain ${cluster.domain}`), cards));
+      (columns[at] ??= node("div", "column")).append(node("div", "domain", node("h3", "", cluster.area ?? `domain ${cluster.domain}`), cards));
     }
     this.columns.replaceChildren(...columns.filter(Boolean));
   }
@@ -182,7 +201,7 @@ export class ClusterMap {
     const { places, columns } = this.measure(isDown);
     const looks = this.links.map(({ from, to, link, rests }) => ({
       from, to, rests, colour: rests ? "none" : linkColour(link), waits: awaitsRejoin(link),
-      words: rests || !link.verdict ? [] : awaitsRejoin(link) ? ["not", "replicating"] : [verdictText(linkVerdict(link)), behind(link)],
+      words: rests || !isTrouble(linkColour(link)) ? [] : awaitsRejoin(link) ? ["not", "replicating"] : [verdictText(linkVerdict(link)), behind(link)],
     }));
     const drawn = JSON.stringify([[...places.values()], looks]);
     if (drawn === this.drawn) return;
@@ -192,7 +211,7 @@ export class ClusterMap {
     for (const line of lines) line.lane = laneOf(line, columns, room);
     placeEnds(lines, room);
     const point = (along, across) => (isDown ? [across, along] : [along, across]);
-    const labels = lines.length <= LABELS_UP_TO ? lines.flatMap((line) => labelOf(line, point)) : [];
+    const labels = labelsOf(lines, point);
     const arrows = lines.map(({ from, to, start, finish, lane, colour, rests, waits }) => ({ from, to, start, finish, lane, colour, rests, waits }));
     keep(this.lines, arrows, ({ from, to }) => JSON.stringify([from, to, isDown]), (arrow) => arrowOf(arrow, point));
     this.lines.append(...labels);
@@ -215,10 +234,17 @@ function arrowOf({ start, finish, lane, colour, rests, waits }, point) {
     drawing("path", { class: "tip", d: `M${at(neck.along, neck.across - 6)}L${at(finish.along, finish.across)}L${at(neck.along, neck.across + 6)}Z` }));
 }
 
-function labelOf({ start, finish, lane, colour, words }, point) {
-  if (!words.length) return [];
-  const [x, y] = lane ? point((lane.along[0] + lane.along[1]) / 2, lane.across) : point((start.along + finish.along + TIP * finish.side) / 2, (start.across + finish.across) / 2);
-  const width = Math.max(...words.map((word) => word.length * LETTER_WIDTH[word === word.toUpperCase() ? "upper" : "lower"])) + 6;
-  return [drawing("rect", { x: x - width / 2, y: y - 17, width, height: 34, rx: 6 }),
-    ...words.map((word, at) => drawing("text", { x, y: y - 3 + at * 14, class: colour }, word))];
+// The worst lines come first. Lines into one cluster share a label that says the same, and no label covers another.
+function labelsOf(lines, point) {
+  const labels = [];
+  for (const { to, start, finish, lane, colour, words } of lines) {
+    if (!words.length || labels.length === LABELS_UP_TO || labels.some((one) => one.to === to && one.words[0] === words[0])) continue;
+    const [x, y] = lane ? point((lane.along[0] + lane.along[1]) / 2, lane.across) : point((start.along + finish.along + TIP * finish.side) / 2, (start.across + finish.across) / 2);
+    const width = Math.max(...words.map((word) => word.length * LETTER_WIDTH[word === word.toUpperCase() ? "upper" : "lower"])) + 6;
+    const isFree = (at) => labels.every((one) => Math.abs(one.x - x) >= (one.width + width) / 2 || Math.abs(one.y - at) >= LABEL_HEIGHT);
+    const free = [y, y + LABEL_HEIGHT, y - LABEL_HEIGHT].find(isFree);
+    if (free !== undefined) labels.push({ to, x, y: free, width, colour, words });
+  }
+  return labels.flatMap(({ x, y, width, colour, words }) => [drawing("rect", { x: x - width / 2, y: y - LABEL_HEIGHT / 2, width, height: LABEL_HEIGHT, rx: 6 }),
+    ...words.map((word, at) => drawing("text", { x, y: y - 3 + at * 14, class: colour }, word))]);
 }

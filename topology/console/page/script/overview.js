@@ -1,6 +1,6 @@
-// The first page: the problems with their commands, the map, the pairs, and the same as tables.
+// The first page: the three lines of the status, one card for each cause, and the map. The tables are folded below it.
 
-import { command, facts, keep, lasting, link as linkTo, node, prose, searchBox, section, table, verdict } from "./elements.js";
+import { command, facts, foldedSection, keep, lasting, link as linkTo, node, prose, searchBox, section, table, verdict } from "./elements.js";
 import { ask, state } from "./live.js";
 import { sparkline } from "./chart.js";
 import { eventList } from "./events.js";
@@ -11,17 +11,25 @@ import { colourOf, count, counted, linkTitle, linkVerdict, span, worstFirst } fr
 
 const ROWS_SHOWN = 200;
 const PROBLEMS_SHOWN = 8;
-const AFFECTED_SHOWN = 6;
+const AFFECTED_SHOWN = 3;
 const EVENTS_SHOWN = 8;
 const PAIRS_SHOWN = 12;
 const HISTORY_EVERY_MS = 10_000;
+
+const SOCKET_ERROR = /(?:^|: )((?:CONNECTION_[A-Z]+|DEADLINE_EXCEEDED|NETWORK_EXCEPTION): .*)/s;
+
+// A socket error is folded away behind the words that lead to it.
+function causeLine(words) {
+  const [before, error] = words.split(SOCKET_ERROR);
+  return error ? node("details", "", node("summary", "", before || "a connection fails"), node("p", "soft", error)) : node("p", "", ...prose(words));
+}
 
 function problemCard({ verdict: word, colour, title, page, since_ms: since, cause, notes, steps, affected }) {
   const named = affected.slice(0, AFFECTED_SHOWN).flatMap((one, at) => [at ? ", " : "", linkTo(one.title, ...one.page)]);
   const others = affected.length > AFFECTED_SHOWN ? ` and ${count(affected.length - AFFECTED_SHOWN)} more` : "";
   return node("li", `trouble ${colour}`,
     node("p", "", verdict(word, colour), " ", page ? linkTo(title, ...page) : title, since === null ? null : node("span", "soft", " for ", lasting(since))),
-    ...[cause, ...notes].filter(Boolean).map((words) => node("p", "", ...prose(words))),
+    ...[cause, ...notes].filter(Boolean).map(causeLine),
     affected.length ? node("p", "", `Affects ${counted(affected.length, "link")}: `, ...named, others) : null,
     ...steps.flatMap((step) => [step.text ? node("p", "step", ...prose(step.text)) : null, command(step.next)]));
 }
@@ -37,7 +45,7 @@ function answerLines(answer) {
 
 function summary(found, isAsking) {
   if (found.length) {
-    const isFailover = found.every((problem) => problem.verdict === "FAILED_OVER");
+    const isFailover = found[0].verdict === "FAILED_OVER" && found.every((problem) => ["FAILED_OVER", "WARNING"].includes(problem.verdict));
     return node("div", "summary",
       node("h1", found[0].colour, isFailover ? "Failed over; no standby yet" : counted(found.length, "problem")), answerLines(state.answer),
       node("ul", "troubles", ...found.slice(0, PROBLEMS_SHOWN).map(problemCard)),
@@ -95,11 +103,11 @@ export function overview(visit) {
   const events = eventList();
   const findLink = searchBox("Find a link", () => update());
   const findCluster = searchBox("Find a cluster", () => update());
-  const failover = section("Failover", pairs, morePairs);
-  const linked = section("Links", findLink, links);
+  const failover = foldedSection("Failover", pairs, morePairs);
+  const linked = foldedSection("Links", findLink, links);
   const backups = table("By name", "Backup", "Verdict", "#Age of the newest point", "+Details");
-  const backedUp = section("Backups", backups);
-  visit.main.append(top, section("Map", map.element), failover, linked, backedUp, section("Clusters", findCluster, clusters), section("Last events", events));
+  const backedUp = foldedSection("Backups", backups);
+  visit.main.append(top, section("Map", map.element), failover, linked, backedUp, foldedSection("Clusters", findCluster, clusters), foldedSection("Last events", events));
   let history = {};
   let drawn = "";
 

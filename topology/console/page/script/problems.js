@@ -29,7 +29,7 @@ export const pairsOfWitness = pairsBy((pair) => [pair.witness].filter(Boolean));
 export const pairsOfCluster = pairsBy((pair) => pair.clusters);
 
 const isFailedOver = (pair) => pair.verdict === "FAILED_OVER";
-const isTrouble = (colour) => colour === "bad" || colour === "care";
+export const isTrouble = (colour) => colour === "bad" || colour === "care";
 const isDown = (name) => state.clusters.get(name)?.verdict === "UNAVAILABLE";
 
 // A link from the standby to the primary has nothing to replicate.
@@ -106,6 +106,14 @@ class Problems {
     this.ofLink.set(link.name, problem ?? this.open(`link ${link.name}`, link, { verdict, colour, title, page, cause, since_ms: verdict === "LATE" ? null : link.since_ms }));
   }
 
+  // Warnings of one kind about one cluster or link share a card.
+  addWarning(warning) {
+    const { name, code, cause } = warning;
+    const page = state.clusters.has(name) ? ["cluster", name] : state.links.has(name) ? ["link", name] : null;
+    const problem = this.open(`warning ${code} ${name}`, warning, { verdict: "WARNING", colour: "care", title: name, page, since_ms: null });
+    if (problem.cause !== cause) problem.notes.push(cause);
+  }
+
   // The problem that explains why the pair is not ready, if there is one.
   behindPair(pair) {
     if (pair.verdict === "PRIMARY_LOST") return this.byCause.get(`cluster ${pair.primary}`);
@@ -135,6 +143,7 @@ export const problems = perVersion(() => {
   for (const pair of state.pairs.values()) found.addPair(pair);
   for (const backup of state.backups.values())
     if (isTrouble(colourOf(backup.verdict))) found.open(`backup ${backup.name}`, backup, { colour: colourOf(backup.verdict), title: `backup ${backup.name}`, page: null });
+  for (const warning of state.answer?.warnings ?? []) found.addWarning(warning);
   // No row shows a pair that the topology file lacks, for example.
   if (!found.byCause.size && state.answer?.advice) found.open("topology", state.answer, { verdict: "AT_RISK", colour: "care", title: state.name, page: null, since_ms: null });
   return [...found.byCause.values()].sort(worstFirst((problem) => problem.colour));
