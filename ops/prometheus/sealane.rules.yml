@@ -41,6 +41,10 @@ groups:
           time() * group by (link) (sealane:link_site_down and on (site) ALERTS{alertname="SealaneSiteDown", alertstate="firing"})
       - record: sealane:process_down
         expr: label_replace(sealane:up == 0, "down_host", "$1", "instance", "(.*?)(:[0-9]+)?")
+      # Prometheus renames the metric's label `site` if the mirror's target has that label too.
+      - record: sealane:complete_until_seconds
+        expr: |
+          max by (target, site) (label_replace(sealane_mirror_complete_until_seconds, "site", "$1", "exported_site", "(.+)"))
       - record: sealane:at_primary
         expr: group by (cluster) (sealane_pair_primary{cluster!=""} == 1)
       # The idle link of a pair, while its link to the standby has stalled.
@@ -126,7 +130,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: under-min-isr
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all"
           description: Fewer replicas are in sync than min.insync.replicas. `sealane cluster health` names the brokers.
@@ -135,7 +139,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          finding: cluster-unhealthy
+          finding: under-replicated
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated"
           description: Losing another broker may stop writes. `sealane cluster health` names the replicas that are out of sync.
@@ -144,7 +148,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: quorum
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#the-metadata-quorum-is-lost
           summary: "cluster {{ $labels.cluster }} has {{ $value }} active controllers"
           description: No topic, broker or leader can change until the metadata quorum has a leader.
@@ -152,7 +156,7 @@ groups:
         expr: sealane_log_offline_partitions > 0
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: log-offline
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "{{ $value }} logs of {{ $labels.instance }} refuse appends after a disk error"
           description: The broker's log names file and position. Look at the disk, then restart the broker.
@@ -161,6 +165,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          finding: disk-filling
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} will be full soon"
           description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
@@ -169,6 +174,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          finding: disk-offline
           summary: "The data directory {{ $labels.log_dir }} of {{ $labels.instance }} is offline"
           description: Its replicas stay out of sync. Repair the disk and restart the broker, or run sealane cluster disk replace or abandon.
           runbook_url: http://127.0.0.1:9600/ops/docs/routine.md#several-disks
@@ -178,6 +184,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          finding: disk-saturated
           summary: "{{ $labels.instance }} keeps waiting for its disk for over 100 ms"
           description: Give the volume more IOPS or throughput, raise the producers' linger.ms, or add brokers and reassign partitions to them.
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard
@@ -186,6 +193,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          finding: shard-saturated
           summary: "shard {{ $labels.shard }} of {{ $labels.instance }} uses over 90 % of a core"
           description: Raise the producers' linger.ms and batch.size. Add cores or brokers, or partitions if only one shard is busy.
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard
@@ -202,6 +210,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          finding: future-timestamp
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "a future timestamp holds back retention in {{ $value }} partitions of {{ $labels.instance }}"
           description: "`sealane cluster health` names the partition and the offset."
@@ -210,7 +219,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: '{{ if eq $labels.cause "isolated" }}isolated{{ else }}disk-stalled{{ end }}'
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-disk-hangs-or-a-broker-is-isolated
           summary: "{{ $labels.instance }} cannot commit: {{ $labels.cause }}"
           description: "`sealane cluster health` shows whether other brokers have taken over. Check the broker's volume or network."
@@ -218,7 +227,7 @@ groups:
         expr: sealane_disk_writable == 0 or sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: disk-full
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} is full"
           description: Its partitions are led elsewhere meanwhile. Free room or shorten retention; the broker goes on by itself.
@@ -234,7 +243,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          finding: cluster-unhealthy
+          finding: upkeep-overdue
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-background-task-is-overdue
           summary: "the {{ $labels.task }} of {{ $labels.log_dir }} on {{ $labels.instance }} does not finish"
           description: Look for errors in the broker's log, and check the task's rate limit.
@@ -242,7 +251,7 @@ groups:
         expr: sealane_log_lost_record_sets > 0
         labels: {severity: critical}
         annotations:
-          finding: cluster-unhealthy
+          finding: records-lost
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#records-were-set-aside
           summary: "{{ $labels.instance }} has set aside records that their partition has lost"
           description: Run sealane cluster health, which names the records, when they expire, and the command that reads them.
@@ -251,6 +260,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          finding: cleanup-paused
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#retention-and-compaction-are-paused
           summary: "Retention and compaction are paused on {{ $labels.instance }}"
           description: Check the settings of the topics, then run the command that sealane cluster health prints.
@@ -327,6 +337,18 @@ groups:
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/backup.md
           summary: "the newest restore point of {{ $labels.link }} is {{ $value | humanizeDuration }} old"
           description: "`sealane link status` says why. Set this threshold to the backup's RPO."
+      - alert: SealaneCompletenessBehind
+        # One path from a site is enough. A site that is down or intermittent raises no second alert.
+        expr: |
+          time() - sealane:complete_until_seconds > 600
+          unless on (site) (sealane:site_down or sealane:site_intermittent)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          finding: completeness-stalled
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/regions.md#completeness
+          summary: "{{ $labels.target }} is not complete for the last 10 minutes of {{ $labels.site }}"
+          description: "`sealane status` names the cause, such as an open transaction or a slow clock."
       - alert: SealaneLinkApart
         # A standby mirror need not be connected, and SealaneLinkBroken reports a link that has stalled.
         expr: |

@@ -168,6 +168,21 @@ tests:
         exp_samples:
           - {labels: '{alertname="SealaneBackupBehind"}', value: 1}
 
+  - name: completeness needs one path from each site that should be connected
+    interval: 1m
+    input_series:
+      - {series: 'sealane_mirror_complete_until_seconds{link="k->g", target="g", site="seoul"}', values: "0x30"}
+      - {series: 'sealane_mirror_complete_until_seconds{link="t->g", target="g", site="seoul"}', values: "0+60x30"}
+      - {series: 'sealane_mirror_complete_until_seconds{link="t->g", target="g", site="hq", exported_site="busan"}', values: "60x30"}
+      - {series: 'sealane_mirror_complete_until_seconds{link="t->g", target="g", site="ship"}', values: "60x30"}
+      - {series: 'sealane_mirror_peer_intermittent{link="ship->t", source="ship"}', values: "1x30"}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 14m, exp_samples: []}
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SealaneCompletenessBehind", site="busan"}', value: 1}
+
   - name: something runs differently from the topology file
     interval: 30s
     input_series:
