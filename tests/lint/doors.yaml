@@ -85,7 +85,7 @@ folders:
   topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix, codecs]}
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
   topology/cluster: {allow: [common, topology/base, topology/judge], external: [boost]}
-  topology/judge: {core: true, allow: [common/base, common/config, common/failover, common/identity, common/kafka, common/link, topology/base, topology/model]}
+  topology/judge: {core: true, allow: [common/audit, common/base, common/config, common/failover, common/identity, common/kafka, common/link, topology/base, topology/model]}
   topology/links: {allow: [common, topology/base, topology/judge, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/judge, topology/model, topology/links, topology/verify], external: [boost]}
   topology/verify: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}

@@ -7,7 +7,7 @@
 #include "topology/demo/demo_home.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/links/backup_status.hpp"
-#include "topology/links/shrunk_copies.hpp"
+#include "topology/links/link_watch.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
 
@@ -342,14 +342,11 @@ Task<void> ConsoleState::watch_link(const Link& link) {
     const Duration share = kLinkShare * static_cast<std::int64_t>(topology_.links.size());
     while (!can_judge(link) && !tasks_.stopping())
         (void)co_await changed_.wait_until(Instant::never());
-    CompactionWatch compaction;
+    LinkWatch watch;
     while (!tasks_.stopping()) {
         const Instant begun = context_.world.now();
-        LinkStatus status = co_await link_status(pool_, link, begun + kLinkPatience);
-        co_await compaction.judge(pool_, link, status, begun + kLinkPatience);
-        co_await add_stored_report(pool_, mirrors_, status, begun + kLinkPatience);
+        LinkStatus status = co_await watch.status(pool_, link, pages_, begun + kLinkPatience);
         if (tasks_.stopping()) break;
-        add_mirror_word(topology_, mirrors_, pages_, status);
         std::optional<std::int64_t> records;
         if (status.lag_is_known) records = status.lag();
         histories_[name].add(context_.world.wall(), records, status.lag_ms);

@@ -1,6 +1,7 @@
 #include "topology/console/link_answer.hpp"
 
 #include "topology/deploy/certificate_ends.hpp"
+#include "topology/judge/mirror_findings.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
 

@@ -247,12 +247,6 @@ void judge_skipped_records(LinkStatus& status) {
     );
 }
 
-void judge_link_lease(LinkStatus& status) {
-    const LeaseStatus& lease = *status.lease;
-    if (!lease.fault || (lease.fault == FindingKind::kLeaseUnknown && !status.lag_is_known)) return;
-    status.add({*lease.fault, status.to, lease.words, lease.remedy});
-}
-
 void judge_rpo(const Link& link, LinkStatus& status) {
     const auto& rpo = link.objectives.rpo;
     if (!status.runs() || !rpo || !status.lag_ms || status.last_lag.value_or(status.lag()) == 0)

@@ -8,6 +8,8 @@
 
 namespace sealane::topology {
 
+inline constexpr const char* kMissedRecordsRemedy = "let it read them before it moves";
+
 // The topics that the link selects at its source.
 struct LinkTopicFacts {
     std::string source_cluster_id;
@@ -19,7 +21,6 @@ void judge_link_topics(const Link& link, const LinkTopicFacts& facts, LinkStatus
 void judge_link_offsets(const Link& link, LinkStatus& status);
 void judge_link_state(LinkStatus& status);
 void judge_skipped_records(LinkStatus& status);
-void judge_link_lease(LinkStatus& status);
 // A running link becomes LAGGING if `lag_ms` exceeds the objective.
 void judge_rpo(const Link& link, LinkStatus& status);
 

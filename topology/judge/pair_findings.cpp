@@ -151,8 +151,10 @@ StatusFindings judge_pair_broker(
 }
 
 void judge_pair_copies(PairStatus& status, const PairDirection& direction) {
-    const auto is_new = [&status](const LinkPartitionStatus& partition) {
-        return !status.link->binds(partition.source.topic);
+    std::set<std::string_view> bound;
+    for (const kafka::MirrorLinkTopic& topic : status.link->bound) bound.insert(topic.source_topic);
+    const auto is_new = [&bound](const LinkPartitionStatus& partition) {
+        return !bound.contains(partition.source.topic);
     };
     const auto& partitions = status.link->partitions;
     const auto missing = std::ranges::find_if(partitions, is_new);

@@ -1,6 +1,6 @@
 #pragma once
 // What happens to a pair if its primary is lost now, judged from what its clusters and its witness
-// report. Pure: pair_status() collects the facts.
+// report. judge_pair() takes the facts from a survey.
 
 #include "common/failover/loss.hpp"
 #include "common/kafka/messages/pair_sync.hpp"

@@ -3,6 +3,7 @@
 #include "common/client/handshake.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/cluster_access.hpp"
 
 #include <algorithm>
@@ -15,7 +16,6 @@ using runtime::Task;
 // A dead broker is left for the next one within seconds, and a dead cluster for the others.
 constexpr Duration kConnectPatience = 2s;
 constexpr Duration kCallPatience = 5s;
-constexpr Duration kHealthyClusterRespondsWithin = 250ms;
 constexpr Duration kHandshakesOfOneCluster = 50ms;
 
 // A command connects to all clusters at once. In a fleet, its own TLS work delays every response.
@@ -33,7 +33,8 @@ Task<Status> survey_cluster(client::ClusterClient& cluster, Duration patience, I
     runtime::TaskGroup probes(world);
     for (const runtime::Endpoint& address : cluster.options().bootstrap)
         probes.spawn([&]() -> Task<void> {
-            if (!co_await probes.sleep(kHealthyClusterRespondsWithin)) co_return;
+            // A healthy cluster responds earlier, and gets no second connection.
+            if (!co_await probes.sleep(patience / 4)) co_return;
             const Status greeted =
                 co_await client::try_handshake(world, cluster.options(), address, limit);
             if (greeted || greeted.error().code() == ErrorCode::kTlsFailed) is_alive = true;
@@ -42,6 +43,98 @@ Task<Status> survey_cluster(client::ClusterClient& cluster, Duration patience, I
     co_await probes.stop_and_join();
     if (responded || !is_alive || world.now() >= deadline) co_return responded;
     co_return co_await cluster.refresh({}, std::min(deadline, world.now() + kCallPatience));
+}
+
+// Tells slow from down by comparison. If the others took long to respond, or this process wakes up
+// late, the hosts or the network are busy, and a timeout proves nothing.
+class ResponsePace {
+ public:
+    ResponsePace(runtime::World& world, Instant limit)
+        : world_(world), began_(world.now()), limit_(limit) {}
+
+    // Returns whether the request has timed out.
+    bool note(bool has_responded) {
+        if (has_responded) times_.push_back(world_.now() - began_);
+        return !has_responded && world_.now() >= limit_;
+    }
+
+    Task<void> watch_own_delay(runtime::TaskGroup& tasks) {
+        constexpr Duration kTick = 100ms;
+        for (Instant before = world_.now(); co_await tasks.sleep(kTick); before = world_.now())
+            own_delay_ = std::max(own_delay_, world_.now() - before - kTick);
+    }
+
+    // How long a process that runs may need at this pace.
+    [[nodiscard]] Duration fair_timeout() {
+        constexpr int kSpread = 5;
+        std::ranges::sort(times_);
+        return kSpread *
+               std::max(own_delay_, times_.empty() ? Duration(0) : times_[times_.size() / 2]);
+    }
+
+ private:
+    runtime::World& world_;
+    Instant began_;
+    Instant limit_;
+    std::vector<Duration> times_;
+    Duration own_delay_{0};
+};
+
+// What one attempt to reach clusters and mirrors has shown.
+struct ContactRound {
+    std::map<std::string, Status> clusters;
+    std::map<std::string, bool> mirrors;  // by address
+    std::set<std::string> late_clusters;
+    std::set<std::string> late_mirrors;
+    Duration fair_timeout{0};
+};
+
+Task<ContactRound> contact_all(
+    ClusterPool& pool,
+    std::set<std::string> clusters,
+    std::set<std::string> mirrors,
+    Duration patience,
+    Instant deadline
+) {
+    runtime::World& world = pool.world();
+    const Instant limit = std::min(deadline, world.now() + patience);
+    ContactRound round;
+    ResponsePace pace(world, limit);
+    runtime::TaskGroup watch(world);
+    watch.spawn([&] { return pace.watch_own_delay(watch); });
+    runtime::TaskGroup calls(world);
+    for (const std::string& name : clusters)
+        calls.spawn([&]() -> Task<void> {
+            const auto cluster = pool.get(name);
+            Status& contact = round.clusters[name];
+            if (cluster) contact = co_await survey_cluster(**cluster, patience, deadline);
+            if (!cluster) contact = fail(cluster.error());
+            if (pace.note(contact.has_value())) round.late_clusters.insert(name);
+        });
+    for (const std::string& mirror : mirrors)
+        calls.spawn([&]() -> Task<void> {
+            const auto address = runtime::Endpoint::parse(mirror);
+            const bool responds =
+                address && co_await telemetry::http_get(world, *address, "/healthz", limit);
+            round.mirrors[mirror] = responds;
+            if (pace.note(responds)) round.late_mirrors.insert(mirror);
+        });
+    co_await calls.join();
+    co_await watch.stop_and_join();
+    round.fair_timeout = pace.fair_timeout();
+    co_return round;
+}
+
+// Returns nothing if the topology does not say how to connect, which ClusterPool::get() reports.
+std::optional<client::ClientOptions> survey_options(
+    const Topology& topology, const std::string& name, Duration patience
+) {
+    const Cluster* const cluster = topology.find_cluster(name);
+    if (cluster == nullptr) return std::nullopt;
+    auto options = client_options(topology, *cluster);
+    if (!options) return std::nullopt;
+    options->connect_timeout = patience;
+    return *std::move(options);
 }
 
 }  // namespace
@@ -77,24 +170,39 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
 
 Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline) {
     const Duration patience = patience_for(topology_, kConnectPatience);
-    runtime::TaskGroup calls(world_);
-    for (const std::string& name : clusters)
-        calls.spawn([&]() -> Task<void> {
-            const auto cluster = get(name);
-            if (!cluster) co_return;
-            const Status responded = co_await survey_cluster(**cluster, patience, deadline);
-            if (responded) co_return;
-            set_silent(name, responded.error());
-            lost_clusters_.insert(name);
-        });
-    const Instant limit = std::min(deadline, world_.now() + patience);
-    for (const auto& mirror : mirrors_)
-        calls.spawn([&]() -> Task<void> {
-            const auto address = runtime::Endpoint::parse(mirror.second);
-            if (address && !co_await telemetry::http_get(world_, *address, "/healthz", limit))
-                lost_mirrors_.insert(mirror.second);
-        });
-    co_await calls.join();
+    std::erase_if(clusters, [this](const auto& name) { return lost_clusters_.contains(name); });
+    std::set<std::string> opened;
+    for (const std::string& name : clusters) {
+        auto options = survey_options(topology_, name, patience);
+        if (!options || clients_.contains(name)) continue;
+        open(name, *std::move(options));
+        opened.insert(name);
+    }
+    std::set<std::string> mirrors;
+    for (const auto& [key, address] : mirrors_)
+        if (!lost_mirrors_.contains(address)) mirrors.insert(address);
+    ContactRound round = co_await contact_all(*this, clusters, mirrors, patience, deadline);
+    const Duration longer = std::min({round.fair_timeout, 5 * patience, deadline - world_.now()});
+    if (longer > patience) {
+        for (const std::string& name : round.late_clusters) {
+            // A client ends each handshake after its connect timeout.
+            if (!opened.contains(name)) continue;
+            co_await clients_.at(name)->stop();
+            open(name, *survey_options(topology_, name, longer));
+        }
+        const ContactRound second =
+            co_await contact_all(*this, round.late_clusters, round.late_mirrors, longer, deadline);
+        for (const auto& [name, contact] : second.clusters) round.clusters[name] = contact;
+        for (const auto& [address, responds] : second.mirrors) round.mirrors[address] = responds;
+    }
+    for (const auto& [name, contact] : round.clusters) {
+        silent_.erase(name);
+        if (contact) continue;
+        set_silent(name, contact.error());
+        lost_clusters_.insert(name);
+    }
+    for (const auto& [address, responds] : round.mirrors)
+        if (!responds) lost_mirrors_.insert(address);
 }
 
 const Error* ClusterPool::silent(const std::string& cluster) const {
@@ -108,16 +216,7 @@ Task<void> ClusterPool::stop() {
 
 const Error* ClusterPool::refusal(const std::string& cluster) const {
     const Error* error = silent(cluster);
-    if (error == nullptr) return nullptr;
-    switch (error->code()) {
-        case ErrorCode::kTlsFailed:
-        case ErrorCode::kPermissionDenied:
-        case ErrorCode::kSaslAuthenticationFailed:
-        case ErrorCode::kClusterAuthorizationFailed:
-            return error;
-        default:
-            return nullptr;
-    }
+    return error != nullptr && refuses_operator(*error) ? error : nullptr;
 }
 
 }  // namespace sealane::topology

@@ -36,7 +36,8 @@ class ClusterPool {
     [[nodiscard]] runtime::Task<void> call(std::set<std::string> clusters, Instant deadline);
     // For a status command. Gives up on the clusters and mirrors that send no response within 2 s.
     // They are not called again, so a lost site costs that time once. A cluster with a broker that
-    // completes a handshake gets as long as in call(). Both wait longer in a large fleet.
+    // completes a handshake gets as long as in call(). Both wait longer in a large fleet. If the
+    // others or this process are slow too, those that timed out get a second, longer attempt.
     [[nodiscard]] runtime::Task<void> survey(std::set<std::string> clusters, Instant deadline);
     // Returns null unless survey() has given up on the cluster.
     [[nodiscard]] const Error* given_up(const std::string& cluster) const {

@@ -1,5 +1,5 @@
 #pragma once
-// What a far standby adds to the status of its links and of its pair.
+// What operations ask about a far standby.
 
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/base/operation.hpp"
@@ -11,15 +11,6 @@ namespace sealane::topology {
 // Returns the fence of the far link at one cluster of the pair. It has no topics unless it holds.
 [[nodiscard]] runtime::Task<Result<kafka::MirrorLinksResponse::Fence>> read_far_fence(
     ClusterPool& pool, const Link& far, std::string cluster, Instant deadline
-);
-
-// Does nothing unless `link` is a failback link, or a far link from the pair's current primary.
-[[nodiscard]] runtime::Task<void> add_far_link_findings(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
-);
-
-[[nodiscard]] runtime::Task<void> add_far_pair_findings(
-    ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
 );
 
 // Returns nothing unless a far standby has fenced the pair's primary.

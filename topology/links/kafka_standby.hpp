@@ -1,5 +1,5 @@
 #pragma once
-// What the status of a replica link says about Apache Kafka as its primary or standby.
+// Requests to Apache Kafka as the primary or standby of a replica link.
 
 #include "common/link/kafka_roles.hpp"
 #include "common/link/salvage_keeper.hpp"
@@ -16,9 +16,15 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Result<std::vector<client::SalvagePart>>> find_stray_records(
     client::ClusterClient& standby, const LinkStatus& state, Instant deadline
 );
-// Such records make the link BROKEN, and a fence with a hole makes it STALLED.
-[[nodiscard]] runtime::Task<void> judge_kafka_standby(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+// "3 records to orders-0"
+[[nodiscard]] runtime::Task<Result<std::string>> describe_stray_records(
+    client::ClusterClient& standby, const LinkStatus& state, Instant deadline
+);
+
+// Topics that a wave has moved from the link's target to its source, and that no link replicates
+// until the target has rejoined. Each has the name of its wave.
+[[nodiscard]] runtime::Task<Result<std::map<std::string, std::string>>> find_topics_awaiting_rejoin(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 );
 
 // Adds to `status.drilled` the topics that the reverse link replicates while this link runs too.

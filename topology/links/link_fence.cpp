@@ -2,15 +2,14 @@
 
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/mirror.hpp"
-#include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/new_primary.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/stored_state.hpp"
+#include "topology/judge/takeover_advice.hpp"
 #include "topology/links/lost_records.hpp"
 #include "topology/model/far_standby.hpp"
-#include "topology/model/kafka_fencing.hpp"
-#include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
 
@@ -18,31 +17,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-enum class SourceRole : std::uint8_t {
-    kNotFenced,
-    kFenced,
-    kPrimaryAgain,  // it has abandoned the target, which has not heard of that yet
-};
-
-Task<Result<SourceRole>> source_role(
-    ClusterPool& pool, const Link& link, std::int32_t authority_epoch, Instant deadline
-) {
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    kafka::MirrorLinksRequest request;
-    request.link_name = link.name.value;
-    SEALANE_CO_TRY(
-        const auto answer, co_await client::send_link_request(*source, request, deadline)
-    );
-    for (const auto& fence : answer.fences) {
-        if (fence.authority_epoch < authority_epoch) continue;
-        if (!fence.topics.empty() && link.from_kafka)
-            SEALANE_CO_CHECK(co_await client::check_fenced(*source, fence.topics, deadline));
-        if (!fence.topics.empty()) co_return SourceRole::kFenced;
-        if (fence.writer_cluster_id == answer.cluster_id) co_return SourceRole::kPrimaryAgain;
-    }
-    co_return SourceRole::kNotFenced;
-}
 
 // A pair's standby gets the far standby's records through its primary, and may have taken over
 // since. Returns the status without the partitions whose tail is such a copy.
@@ -87,20 +61,7 @@ void use_current_topic_ids(const client::MetadataCache& source, LinkStatus& stat
 }  // namespace
 
 std::string unfenced_text(const ClusterPool& pool, const std::string& from) {
-    if (const Error* refusal = pool.refusal(from))
-        return from +
-               " runs and cannot be fenced; its clients may still be writing until this is " +
-               "fixed: " + refusal->to_string();
-    if (is_fenced_by_hand(pool.topology(), from))
-        return from +
-               " does not answer. It has fence: manual, so it accepts writes when it is back: keep "
-               "its producers away";
-    if (const Cluster* cluster = pool.topology().find_cluster(from);
-        cluster != nullptr && cluster->kind == ClusterKind::kKafka)
-        return from +
-               " does not answer. When it is back, it accepts writes until the mirrors have set "
-               "the fence's ACLs";
-    return from + " does not answer; it will be fenced when it is back";
+    return unfenced_text(pool.topology(), from, pool.refusal(from));
 }
 
 Task<Result<bool>> follows_target(
@@ -111,65 +72,31 @@ Task<Result<bool>> follows_target(
         const auto answer,
         co_await client::send_link_request(*source, kafka::MirrorLinksRequest{}, deadline)
     );
-    const Link* back = reverse_link(pool.topology(), link);
-    if (back == nullptr) co_return false;
-    co_return std::ranges::any_of(answer.links, [&](const auto& one) {
-        return one.name == back->name.value && !kafka::has_opened(one.state) &&
-               follows_again(one.topics, one.rejoined, status);
-    });
+    co_return source_follows(pool.topology(), link, status, answer);
 }
 
 std::string wreck_name(const LinkStatus& status) {
     return status.link + "@" + std::to_string(status.authority_epoch);
 }
 
-Task<void> look_at_fence(
-    ClusterPool& pool, const Link& link, bool answers, LinkStatus& status, Instant deadline
+Task<LossCount> count_unreplicated(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 ) {
-    const std::string& from = link.from.value;
-    if (!answers) {
-        status.add({FindingKind::kSourceNotFenced, "", unfenced_text(pool, from)});
-        co_return;
-    }
-    // The handover offsets are not known yet, so nothing can be counted.
-    if (link.into_kafka && status.is_taking_over()) {
-        status.add({FindingKind::kFailingOver, "", link.to.value + " is taking over"});
-        co_return;
-    }
-    const auto follows = co_await follows_target(pool, link, status, deadline);
-    if (follows && *follows)
-        co_return note_source_follows(*reverse_link(pool.topology(), link), status);
-    const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
-    if (role && *role == SourceRole::kPrimaryAgain) co_return note_unheard_abandonment(status);
-    const bool fenced = role && *role == SourceRole::kFenced;
     LinkStatus own = co_await without_far_copies(pool, link, status, deadline);
-    if (is_far_link(link)) use_current_topic_ids((*pool.get(from))->metadata(), own);
+    if (is_far_link(link)) use_current_topic_ids((*pool.get(link.from.value))->metadata(), own);
     LossCount lost;
     for (const auto& [partition, count] : co_await count_lost_records(pool, link, own, deadline))
         lost += count;
-    status.fence = SourceFenceStatus{fenced, lost};
-    StatusFinding finding{FindingKind::kSourceNotFenced, "", from};
-    if (is_fenced_by_hand(pool.topology(), from)) {
-        finding.text += " has fence: manual, so its clients may still be writing";
-    } else if (!role) {
-        finding.text += " cannot be fenced: " + role.error().to_string();
-    } else if (!fenced) {
-        finding.text += " is not fenced yet: its clients may still be writing";
-    } else {
-        finding = {FindingKind::kSourceFenced, "", from + " is fenced"};
-        if (link.wave_of.empty()) finding.remedy = suggested_rejoin(link);
-    }
-    finding.text += "; " + lost.text() + " that " + link.to.value + " never got";
-    status.add(std::move(finding));
+    co_return lost;
 }
 
-Task<std::string> failover_obstacle(
+Task<Result<std::string>> failover_obstacle(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 ) {
-    const auto target = pool.get(link.to.value);
-    if (!target || !co_await (*target)->refresh_all(deadline)) co_return "";
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SEALANE_CO_CHECK(co_await target->refresh_all(deadline));
     for (const kafka::MirrorLinkTopic& bound : status.bound) {
-        const client::TopicInfo* topic = (*target)->metadata().topic(bound.target_topic);
+        const client::TopicInfo* topic = target->metadata().topic(bound.target_topic);
         if (topic == nullptr) continue;
         const auto partition =
             std::ranges::find(topic->partitions, kNoBroker, &client::PartitionInfo::leader);

@@ -6,9 +6,9 @@
 
 namespace sealane::topology {
 
-// Fills `status.fence` and says it as the cause. `answers`: the source has told its log ends.
-[[nodiscard]] runtime::Task<void> look_at_fence(
-    ClusterPool& pool, const Link& link, bool answers, LinkStatus& status, Instant deadline
+// `status` has the log ends of both clusters.
+[[nodiscard]] runtime::Task<LossCount> count_unreplicated(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 );
 
 // Whether the source has become the target's standby since, and gets what it lacks.
@@ -19,8 +19,8 @@ namespace sealane::topology {
 [[nodiscard]] std::string wreck_name(const LinkStatus& status);
 
 // Names a partition at the target that keeps a failover from finishing, and the way out. Empty if
-// there is none, or if the target does not tell.
-[[nodiscard]] runtime::Task<std::string> failover_obstacle(
+// there is none.
+[[nodiscard]] runtime::Task<Result<std::string>> failover_obstacle(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 );
 

@@ -1,10 +1,8 @@
 #include "topology/links/link_lease.hpp"
 
 #include "common/runtime/at_once.hpp"
-#include "topology/base/text_format.hpp"
-#include "topology/links/link_fence.hpp"
-#include "topology/links/pair_hold.hpp"
-#include "topology/model/reverse_link.hpp"
+#include "topology/judge/link_judge.hpp"
+#include "topology/links/surveyor.hpp"
 
 #include <algorithm>
 
@@ -48,19 +46,9 @@ Task<Result<kafka::MirrorLeaseResponse>> least_lease(
 }
 
 Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant deadline) {
-    const std::string& from = link.from.value;
-
-    const std::string unknown = "the lease of " + from + " is unknown";
-    if (pool.silent(from) != nullptr) co_return LeaseStatus{"unknown", unknown};
-    const auto held = co_await least_lease(pool, link, deadline);
-    if (!held) co_return LeaseStatus{"unknown", unknown + ": " + held.error().to_string()};
-    LeaseStatus lease = judge_held_lease(pool.topology(), link, *held);
-    if (lease.has_expired() && co_await has_unheard_takeover(pool, link, deadline))
-        co_return LeaseStatus{
-            .state = "expired",
-            .words = unheard_takeover_text(link),
-            .fault = FindingKind::kPrimaryIsolated
-        };
+    LeaseStatus lease;
+    const auto judge = [&](Inquiry& inquiry) { lease = judge_source_lease(inquiry, link); };
+    co_await inquire(pool, link, judge, deadline);
     co_return lease;
 }
 

@@ -9,13 +9,14 @@
 
 namespace sealane::topology {
 
-runtime::Task<std::vector<LinkMirror>> link_mirrors(
+runtime::Task<Result<std::vector<LinkMirror>>> link_mirrors(
     client::ClusterClient& target, std::string link, Instant deadline
 ) {
     std::vector<LinkMirror> mirrors;
     client::Admin admin(target);
     const auto group = co_await admin.describe_group(kafka::positions_topic_of(link), deadline);
-    if (!group) co_return mirrors;
+    if (!group && group.error().code() == ErrorCode::kGroupIdNotFound) co_return mirrors;
+    if (!group) co_return fail(group.error());
     for (const auto& member : group->members) {
         // Kafka writes a slash before the address.
         const std::string& host = member.client_host;
@@ -31,17 +32,6 @@ runtime::Task<std::vector<LinkMirror>> link_mirrors(
         return std::pair(!one.carries, one.is_worker);
     });
     co_return mirrors;
-}
-
-std::string mirrors_text(const std::vector<LinkMirror>& mirrors) {
-    if (mirrors.empty()) return "no mirror runs";
-    std::string text;
-    for (const LinkMirror& mirror : mirrors)
-        text += (text.empty() ? "" : ", ") + mirror.host +
-                (mirror.is_worker ? " has a share"
-                 : mirror.carries ? " is active"
-                                  : " is on standby");
-    return text + (mirrors.size() == 1 ? ", and there is no standby mirror" : "");
 }
 
 }  // namespace sealane::topology

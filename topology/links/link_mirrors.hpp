@@ -10,12 +10,9 @@
 
 namespace sealane::topology {
 
-// The leading one is first. None: no mirror runs, or nobody can be asked.
-[[nodiscard]] runtime::Task<std::vector<LinkMirror>> link_mirrors(
+// The leading one is first. The list is empty if no mirror runs.
+[[nodiscard]] runtime::Task<Result<std::vector<LinkMirror>>> link_mirrors(
     client::ClusterClient& target, std::string link, Instant deadline
 );
-
-// "10.0.0.1 is active, 10.0.0.2 is on standby"
-[[nodiscard]] std::string mirrors_text(const std::vector<LinkMirror>& mirrors);
 
 }  // namespace sealane::topology

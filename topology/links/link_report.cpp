@@ -2,6 +2,7 @@
 
 #include "common/config/scalar.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/mirror_findings.hpp"
 #include "topology/links/answer_report.hpp"
 
 #include <boost/json/array.hpp>

@@ -4,8 +4,8 @@
 #include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
-#include "common/link/pair_of_clusters.hpp"
-#include "topology/base/wave_name.hpp"
+#include "topology/judge/stored_state.hpp"
+#include "topology/links/link_logs.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/who_asks.hpp"
@@ -18,67 +18,6 @@ namespace {
 
 using runtime::Task;
 using Answer = kafka::AlterMirrorLinkResponse;
-
-// Whether the link is for some of these topics, and fills none of them.
-bool is_left_out(
-    const Link& link, const LinkStatus& status, const std::vector<kafka::MirrorLinkTopic>& topics
-) {
-    bool selected = false;
-    for (const kafka::MirrorLinkTopic& topic : topics) {
-        if (status.binds(topic.source_topic)) return false;
-        selected = selected || link.topics.selects(topic.source_topic);
-    }
-    return selected && link.kind == LinkKind::kReplica;
-}
-
-// Whether the target keeps links, for us.
-Task<Result<bool>> read_kept_state(
-    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
-) {
-    const auto answer =
-        co_await client::send_link_request(target, kafka::MirrorLinksRequest{}, deadline);
-    if (!answer && answer.error().code() == ErrorCode::kUnsupportedVersion) co_return false;
-    if (!answer) co_return fail(answer.error());
-    if (answer->error_code != ErrorCode::kNone)
-        co_return fail(answer->error_code, "asking for link " + link.name.value);
-    for (const auto& found : answer->links) {
-        if (found.name == probe_link_of(link.name.value) || found.split_from == link.name.value)
-            for (const auto& topic : found.topics) status.drilled.insert(topic.source_topic);
-        if (found.name != link.name.value) continue;
-        status.state = link_state_of(found.state);
-        status.epoch = found.epoch;
-        status.bound = found.topics;
-        status.source_cluster_id = found.source_cluster_id;
-        status.scope = found.scope;
-        status.authority_epoch = found.authority_epoch;
-        status.ends = found.ends;
-        status.switching_over = found.switching_over;
-        status.awaits_witness = found.awaits_witness;
-        status.rejoined = found.rejoined;
-        const bool follows = found.rejoined && !kafka::has_opened(found.state);
-        status.changed_by = found.changed_by;
-        status.changed_at = WallTime{found.changed_at_ms};
-        const auto* const abandoned_by = client::abandoning_fence(found, *answer);
-        if (abandoned_by != nullptr) status.closed = abandoned_by->topics;
-        for (const auto& fence : answer->fences) {
-            // A drill moves only its probes, and that says nothing about who is the primary.
-            if (fence.link.ends_with(probe_link_of(""))) continue;
-            if (fence.link.contains(kWaveInfix) && link.wave_of.empty()) continue;
-            const bool is_closed =
-                kafka::has_opened(found.state) && client::is_taken_back(found, fence);
-            if (is_closed && (fence.link != found.name || abandoned_by != nullptr))
-                status.taken_back_by = fence.link;
-            if (!follows && fence.writer_cluster_id == found.source_cluster_id &&
-                is_left_out(link, status, fence.topics))
-                status.awaits_rejoin = true;
-        }
-    }
-    // A source that was down when the drill ended keeps the topic, and the link replicates it
-    // again.
-    for (const kafka::MirrorLinkTopic& topic : status.bound)
-        status.drilled.erase(topic.source_topic);
-    co_return true;
-}
 
 // A copy that is gone, or was made anew, has nothing of what was carried.
 Task<Status> forget_gone(
@@ -94,35 +33,17 @@ Task<Status> forget_gone(
     co_return Status{};
 }
 
-std::vector<kafka::MirrorLinkTopic> bound_by(const kafka::LinkPositions& kept) {
-    std::vector<kafka::MirrorLinkTopic> topics;
-    for (const auto& [origin, position] : kept.positions) {
-        const kafka::MirrorLinkTopic one{origin.topic_name, origin.topic_id, position.target_topic};
-        const bool known = std::ranges::any_of(topics, [&one](const auto& topic) {
-            return topic.source_topic == one.source_topic;
-        });
-        if (!known && !kafka::is_retired(origin)) topics.push_back(one);
-    }
-    return topics;
-}
-
 Task<Status> read_noted_state(
-    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
+    client::ClusterClient& target, const Link& link, LinkAtTarget& stored, Instant deadline
 ) {
-    SEALANE_CO_TRY(status.kept, co_await positions_kept_by(target, link, deadline));
-    if (!status.kept) co_return Status{};
-    status.source_cluster_id.clear();
-    for (const auto& [origin, position] : status.kept->positions)
-        if (!kafka::is_retired(origin)) status.source_cluster_id = origin.cluster_id;
-    SEALANE_CO_CHECK(co_await forget_gone(target, *status.kept, deadline));
+    SEALANE_CO_TRY(stored.positions, co_await positions_kept_by(target, link, deadline));
+    if (!stored.positions) co_return Status{};
+    for (const auto& [origin, position] : stored.positions->positions)
+        if (!kafka::is_retired(origin)) stored.source_cluster_id = origin.cluster_id;
+    SEALANE_CO_CHECK(co_await forget_gone(target, *stored.positions, deadline));
     client::LinkNotebook notebook(target, link.name.value);
     SEALANE_CO_CHECK(co_await notebook.read(deadline));
-    const kafka::LinkOrder& order = notebook.notes().order;
-    status.state = link_state_of(order.state);
-    status.epoch = order.epoch;
-    status.bound = bound_by(*status.kept);
-    status.changed_by = order.by;
-    status.changed_at = WallTime{order.at_ms};
+    stored.order = notebook.notes().order;
     co_return Status{};
 }
 
@@ -165,38 +86,47 @@ Task<Result<Answer>> note_order(
 
 }  // namespace
 
+Task<Result<LinkAtTarget>> read_link_at_target(
+    client::ClusterClient& target, const Link& link, Instant deadline
+) {
+    const bool is_aggregate = link.kind == LinkKind::kAggregate;
+    // Only a replica link depends on the other links and fences, of which a hub has hundreds.
+    kafka::MirrorLinksRequest request;
+    if (is_aggregate && !link.has_kafka()) request.link_name = link.name.value;
+    auto roles = co_await client::send_link_request(target, std::move(request), deadline);
+    if (!roles && roles.error().code() != ErrorCode::kUnsupportedVersion)
+        co_return fail(roles.error());
+    if (roles && roles->error_code != ErrorCode::kNone)
+        co_return fail(roles->error_code, "asking for link " + link.name.value);
+    if (!roles && !is_aggregate && !link.into_kafka)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "it does not serve the mirror API to this principal; if it is Apache Kafka, declare it "
+            "as kind: kafka"
+        );
+    LinkAtTarget stored;
+    if (roles) stored.roles = *std::move(roles);
+    stored.roles.holds.clear();
+    const auto has_begun = [&link](const auto& one) {
+        return link.name == one.name && !one.topics.empty();
+    };
+    // A link goes on as it began, also when the mirror gets more rights.
+    if (is_aggregate && std::ranges::none_of(stored.roles.links, has_begun)) {
+        SEALANE_CO_CHECK(co_await read_noted_state(target, link, stored, deadline));
+    } else if (link.into_kafka) {
+        SEALANE_CO_TRY(stored.positions, co_await positions_kept_by(target, link, deadline));
+        if (!stored.positions) stored.positions.emplace();
+        SEALANE_CO_CHECK(co_await forget_gone(target, *stored.positions, deadline));
+    }
+    co_return stored;
+}
+
 Task<Status> read_link_state(
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 ) {
-    status.state = LinkState::kAbsent;
-    status.has_kafka = link.has_kafka();
-    SEALANE_CO_TRY(
-        const bool keeps_links, co_await read_kept_state(target, link, status, deadline)
-    );
-    // A link goes on as it began, also when the mirror gets more rights.
-    if (link.kind == LinkKind::kAggregate && status.bound.empty())
-        co_return co_await read_noted_state(target, link, status, deadline);
-    if (link.into_kafka) {
-        SEALANE_CO_TRY(auto kept, co_await positions_kept_by(target, link, deadline));
-        status.kept = std::move(kept).value_or(kafka::LinkPositions{});
-        co_return co_await forget_gone(target, *status.kept, deadline);
-    }
-    if (keeps_links || link.kind == LinkKind::kAggregate) co_return Status{};
-    co_return fail(
-        ErrorCode::kUnsupported,
-        "it does not serve the mirror API to this principal; if it is Apache Kafka, declare it as "
-        "kind: kafka"
-    );
-}
-
-Task<void> count_rights(
-    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
-) {
-    if (!link.acls) co_return;
-    client::LinkNotebook notebook(target, link.name.value);
-    const Status read = co_await notebook.read(deadline);
-    status.rights = notebook.notes().rights.size();
-    if (!read) status.rights_trouble = read.error().to_string();
+    SEALANE_CO_TRY(const LinkAtTarget stored, co_await read_link_at_target(target, link, deadline));
+    take_stored_state(link, stored, status);
+    co_return Status{};
 }
 
 Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant deadline) {

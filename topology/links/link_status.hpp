@@ -14,7 +14,6 @@
 #include "topology/judge/link_findings.hpp"
 #include "topology/judge/standing.hpp"
 #include "topology/links/cluster_pool.hpp"
-#include "topology/links/link_mirrors.hpp"
 #include "topology/links/stranded_groups.hpp"
 #include "topology/model/topology.hpp"
 
@@ -28,21 +27,12 @@ namespace sealane::topology {
     ClusterPool& pool, const Link& link, Instant deadline
 );
 
-// The finding for a request to that cluster that has failed.
-[[nodiscard]] StatusFinding failed_request(
-    const ClusterPool& pool, const std::string& cluster, std::string text
-);
-
 // State, epoch and bound topics only, as the target has them.
 [[nodiscard]] runtime::Task<Status> read_link_state(
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 );
 [[nodiscard]] runtime::Task<Result<LinkStatus>> link_state(
     ClusterPool& pool, const Link& link, Instant deadline
-);
-
-[[nodiscard]] runtime::Task<void> count_rights(
-    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 );
 
 using client::send_link_order;

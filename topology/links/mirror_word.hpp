@@ -12,7 +12,7 @@
 namespace sealane::topology {
 
 // The addresses that the topology file gives, as far as this machine can reach them. A domain's
-// second mirror has the key "DOMAIN+2", and ask_mirrors() merges its page into the first one's.
+// second mirror has the key "DOMAIN+2".
 [[nodiscard]] MirrorAddresses mirror_addresses(const Topology& topology);
 
 // The /status page of each domain's mirror process; nothing: it does not answer.
@@ -43,12 +43,6 @@ void add_mirror_word(
     const MirrorAddresses& addresses,
     const MirrorPages& pages,
     LinkStatus& status
-);
-
-// The same for a target's mirror that is not among `addresses`, which stores its status at the
-// target.
-[[nodiscard]] runtime::Task<void> add_stored_report(
-    ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
 );
 
 // How the links stand, in their order: all clusters and mirrors are asked at once, and one that

@@ -158,20 +158,6 @@ std::int64_t count_only_at_source(
     return root.arrived == 0 ? 0 : count;
 }
 
-Task<Result<std::vector<std::string>>> read_missed_records(
-    ClusterPool& pool, const Link& link, Instant deadline
-) {
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    client::Admin admin(*source);
-    SEALANE_CO_TRY(const auto listed, co_await admin.list_topics(deadline));
-    std::set<std::string> topics;
-    for (const client::TopicInfo& topic : listed)
-        if (!topic.name.starts_with("__") && link.topics.selects(topic.name))
-            topics.insert(topic.name);
-    SEALANE_CO_TRY(const auto groups, co_await client::groups_of_topics(*source, topics, deadline));
-    co_return co_await describe_missed_records(pool, link, groups, deadline);
-}
-
 }  // namespace
 
 Task<Result<std::vector<std::string>>> describe_missed_records(
@@ -234,21 +220,18 @@ Task<Result<std::vector<std::string>>> describe_missed_records(
     co_return sentences;
 }
 
-Task<void> warn_of_missed_records(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+Task<Result<std::vector<std::string>>> read_missed_records(
+    ClusterPool& pool, const Link& link, Instant deadline
 ) {
-    const bool works = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
-    if (link.kind != LinkKind::kGroups || !works) co_return;
-    const auto missed = co_await read_missed_records(pool, link, deadline);
-    if (!missed) {
-        status.warnings.push_back(
-            "it is not known whether a group that moves would miss records: " +
-            missed.error().to_string()
-        );
-        co_return;
-    }
-    for (const std::string& text : *missed)
-        status.warnings.push_back(concat("group ", text, "; ", kMissedRecordsRemedy));
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    client::Admin admin(*source);
+    SEALANE_CO_TRY(const auto listed, co_await admin.list_topics(deadline));
+    std::set<std::string> topics;
+    for (const client::TopicInfo& topic : listed)
+        if (!topic.name.starts_with("__") && link.topics.selects(topic.name))
+            topics.insert(topic.name);
+    SEALANE_CO_TRY(const auto groups, co_await client::groups_of_topics(*source, topics, deadline));
+    co_return co_await describe_missed_records(pool, link, groups, deadline);
 }
 
 }  // namespace sealane::topology

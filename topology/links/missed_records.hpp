@@ -7,17 +7,15 @@
 
 namespace sealane::topology {
 
-inline constexpr const char* kMissedRecordsRemedy = "let it read them before it moves";
-
 // Returns a sentence for each of the source's `groups` that the link selects and that would miss
 // records.
 [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> describe_missed_records(
     ClusterPool& pool, const Link& link, const client::GroupsOfTopics& groups, Instant deadline
 );
 
-// Does nothing unless the link is a groups link that works.
-[[nodiscard]] runtime::Task<void> warn_of_missed_records(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+// The same for all groups of the source.
+[[nodiscard]] runtime::Task<Result<std::vector<std::string>>> read_missed_records(
+    ClusterPool& pool, const Link& link, Instant deadline
 );
 
 }  // namespace sealane::topology

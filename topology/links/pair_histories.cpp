@@ -56,7 +56,7 @@ Task<Result<bool>> has_pair_records(
 
 }  // namespace
 
-Task<std::vector<std::string>> two_histories_advice(
+Task<Result<std::vector<std::string>>> two_histories_advice(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
     std::vector<std::string> advice;
@@ -68,8 +68,10 @@ Task<std::vector<std::string>> two_histories_advice(
         pool.silent(to) != nullptr)
         co_return advice;
     deadline = std::min(deadline, pool.world().now() + kCompareHistoriesTimeout);
-    if (!(co_await has_other_groups_log(**source, **target, link, deadline)).value_or(false))
-        co_return advice;
+    SEALANE_CO_TRY(
+        const bool differ, co_await has_other_groups_log(**source, **target, link, deadline)
+    );
+    if (!differ) co_return advice;
     const auto pair = co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
     const bool is_stopped = pair && (pair->is_rebuilt || pair->awaits_takeover);
     // An empty primary has nothing to keep, and its standby takes over.
@@ -87,10 +89,6 @@ Task<std::vector<std::string>> two_histories_advice(
         from + ", run: " + takeover_command("failover", link).with({{"force"}}).text()
     );
     co_return advice;
-}
-
-std::string two_histories_reason(const Link& link) {
-    return link.from.value + " and " + link.to.value + " hold different histories of the pair";
 }
 
 }  // namespace sealane::topology

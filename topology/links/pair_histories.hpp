@@ -9,12 +9,10 @@
 
 namespace sealane::topology {
 
-// How to keep each of the histories. Empty if the clusters share one, or if either does not
-// respond. `link` leads from the primary to the standby.
-[[nodiscard]] runtime::Task<std::vector<std::string>> two_histories_advice(
+// How to keep each of the histories. Empty if the clusters share one, or if either is known to be
+// silent. `link` leads from the primary to the standby.
+[[nodiscard]] runtime::Task<Result<std::vector<std::string>>> two_histories_advice(
     ClusterPool& pool, const Link& link, Instant deadline
 );
-// The reason for the loss verdict in that case.
-[[nodiscard]] std::string two_histories_reason(const Link& link);
 
 }  // namespace sealane::topology

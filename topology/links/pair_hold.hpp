@@ -1,10 +1,10 @@
 #pragma once
-// The operator's requests to a pair's witness, and the advice for a failover that is stuck.
+// The operator's requests to a pair's witness.
 
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/pair_sync_state.hpp"
 #include "topology/base/suggested_command.hpp"
-#include "topology/judge/link_findings.hpp"
+#include "topology/judge/takeover_advice.hpp"
 #include "topology/links/cluster_pool.hpp"
 
 namespace sealane::topology {
@@ -12,6 +12,10 @@ namespace sealane::topology {
 // Fills in the pair. kBadConfig: the pair has no witness.
 [[nodiscard]] runtime::Task<Result<kafka::WitnessAnswer>> ask_pair_witness(
     ClusterPool& pool, const Pair& pair, kafka::AlterMirrorLeaseRequest request, Instant deadline
+);
+// `link` belongs to a pair of the topology.
+[[nodiscard]] runtime::Task<Result<kafka::WitnessAnswer>> read_witness_record(
+    ClusterPool& pool, const Link& link, Instant deadline
 );
 
 // The witness grants no automatic failover from now on. One that it has granted still happens.
@@ -28,25 +32,9 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<bool> has_unheard_takeover(
     ClusterPool& pool, const Link& link, Instant deadline
 );
-// What an operator can do in that case.
-[[nodiscard]] std::string unheard_takeover_text(const Link& link);
-// Whether the target had taken over from the source and has lost that, with its disks.
-[[nodiscard]] bool has_lost_successor(
-    const kafka::WitnessAnswer& witness, const Link& link, const kafka::SyncState& source
-);
-[[nodiscard]] std::string lost_successor_text(const Link& link);
 // Refuses a pair's primary that is behind what another site has seen of it.
 [[nodiscard]] runtime::Task<Status> check_source_is_current(
     ClusterPool& pool, const Link& link, Instant deadline
-);
-// What the failover to the link's target waits for, and how to override that.
-[[nodiscard]] std::string awaited_consent_text(const Link& link);
-// What an operator can do when the target has taken over, and an offline log blocks the rejoin.
-[[nodiscard]] std::string offline_log_advice(const Link& link);
-
-// The index of the cluster that the witness last knew as the primary. Empty without its answer.
-[[nodiscard]] runtime::Task<std::optional<std::size_t>> primary_at_witness(
-    ClusterPool& pool, const Pair& pair, Instant deadline
 );
 
 }  // namespace sealane::topology

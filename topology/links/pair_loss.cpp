@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/judge/pair_judge.hpp"
 #include "topology/links/pair_histories.hpp"
 #include "topology/links/pair_hold.hpp"
 
@@ -27,17 +28,35 @@ Task<Result<kafka::DescribePairResponse>> describe_sync_at(
     co_return response;
 }
 
+Task<Result<kafka::StandbyReport>> read_standby_report(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(link.to.value));
+    deadline = std::min(deadline, pool.world().now() + kLossFactTimeout);
+    auto request = client::lease_order(link.name.value, kafka::kStandbyDescribe);
+    SEALANE_CO_TRY(
+        auto response, co_await client::alter_lease(*cluster, std::move(request), deadline)
+    );
+    co_return std::move(response.standby);
+}
+
 Task<std::optional<kafka::StandbyReport>> standby_report(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
-    const auto cluster = pool.get(link.to.value);
-    if (!cluster) co_return std::nullopt;
-    auto response = co_await client::alter_lease(
-        **cluster,
-        client::lease_order(link.name.value, kafka::kStandbyDescribe),
-        std::min(deadline, pool.world().now() + kLossFactTimeout)
+    auto report = co_await read_standby_report(pool, link, deadline);
+    co_return report ? std::optional(*std::move(report)) : std::nullopt;
+}
+
+Task<Result<kafka::WitnessAnswer>> read_witness_verdict(
+    ClusterPool& pool, const Link& link, const kafka::StandbyReport& standby, Instant deadline
+) {
+    auto request = client::lease_order(link.name.value, kafka::kWitnessDescribe);
+    request.claim = standby.claim;
+    request.memory = standby.memory;
+    deadline = std::min(deadline, pool.world().now() + kLossFactTimeout);
+    return ask_pair_witness(
+        pool, *pool.topology().find_pair(link.pair), std::move(request), deadline
     );
-    co_return response ? std::optional(std::move(response->standby)) : std::nullopt;
 }
 
 Task<void> add_witness_facts(
@@ -45,19 +64,8 @@ Task<void> add_witness_facts(
 ) {
     const Pair* const pair = pool.topology().find_pair(link.pair);
     if (pair == nullptr || !pair->witness) co_return;
-    auto request = client::lease_order(link.name.value, kafka::kWitnessDescribe);
-    if (facts.at_standby) {
-        request.claim = facts.at_standby->claim;
-        request.memory = facts.at_standby->memory;
-    }
-    auto answer = co_await ask_pair_witness(
-        pool, *pair, std::move(request), std::min(deadline, pool.world().now() + kLossFactTimeout)
-    );
-    if (answer) facts.at_witness = *std::move(answer);
-    // The standby repeats the witness's last answer for some seconds, in which the primary may have
-    // left sync.
-    if (!facts.at_witness && facts.reports.empty() && facts.at_standby)
-        facts.at_standby->coverage.weakness = "neither the primary nor the witness responds";
+    const kafka::StandbyReport standby = facts.at_standby.value_or(kafka::StandbyReport{});
+    take_witness_verdict(co_await read_witness_verdict(pool, link, standby, deadline), facts);
 }
 
 Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, Instant deadline) {
@@ -77,7 +85,8 @@ Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, I
     }
     co_await add_witness_facts(pool, link, facts, deadline);
     failover::LossFacts loss = facts.for_loss(link);
-    if (!is_silent && !(co_await two_histories_advice(pool, link, deadline)).empty())
+    const auto histories = co_await two_histories_advice(pool, link, deadline);
+    if (histories && !histories->empty())
         loss.primary = failover::SyncStatement{false, two_histories_reason(link)};
     co_return loss;
 }

@@ -13,11 +13,19 @@ namespace sealane::topology {
     ClusterPool& pool, const Link& link, std::string cluster, Instant deadline
 );
 
-// What the link's target reports about taking over. Empty if it does not respond.
+// What the link's target reports about taking over.
+[[nodiscard]] runtime::Task<Result<kafka::StandbyReport>> read_standby_report(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+// The same without the error.
 [[nodiscard]] runtime::Task<std::optional<kafka::StandbyReport>> standby_report(
     ClusterPool& pool, const Link& link, Instant deadline
 );
 
+// What the witness of a pair's link would respond to the standby's claim.
+[[nodiscard]] runtime::Task<Result<kafka::WitnessAnswer>> read_witness_verdict(
+    ClusterPool& pool, const Link& link, const kafka::StandbyReport& standby, Instant deadline
+);
 // Adds the witness's own answer, if the link is a pair's and has one. `facts` has the reports of
 // the standby and the primary.
 [[nodiscard]] runtime::Task<void> add_witness_facts(

@@ -552,57 +552,6 @@ Task<Result<std::string>> find_compacted_copy(
     co_return co_await copies.find_compacted();
 }
 
-Task<void> judge_copies(
-    ClusterPool& pool,
-    const Link& link,
-    decltype(&find_trimmed_copy) find,
-    LinkStatus& status,
-    Instant deadline
-) {
-    if (!link.pair.empty() || status.partitions.empty() || status.rests ||
-        !status.target_follows() || status.is_taken() ||
-        status.has(FindingKind::kTargetLostRecords))
-        co_return;
-    client::ClusterClient& source = **pool.get(status.from);
-    client::ClusterClient& target = **pool.get(status.to);
-    auto cause = co_await find(source, target, link, status, deadline);
-    // Retention or an election may have interfered.
-    if (!cause && pool.world().now() < deadline)
-        cause = co_await find(source, target, link, status, deadline);
-    if (cause && cause->empty()) co_return;
-    if (!cause) {
-        const ErrorCode code = cause.error().code();
-        std::string text = concat(
-            "it is unknown whether ",
-            status.to,
-            " has deleted replicated records: ",
-            cause.error().to_string()
-        );
-        if (status.verdict != LinkHealth::kOk || code == ErrorCode::kTopicAuthorizationFailed ||
-            code == ErrorCode::kClusterAuthorizationFailed ||
-            code == ErrorCode::kUnsupportedVersion)
-            co_return status.add({FindingKind::kOtherWarning, status.to, std::move(text)});
-        co_return status.add({FindingKind::kCheckFailed, status.to, std::move(text)});
-    }
-    status.add({FindingKind::kTargetLostRecords, status.to, *cause});
-}
-
-Task<void> CompactionWatch::judge(
-    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
-) {
-    if (!status.lag_is_known || status.rests || !status.target_follows() ||
-        status.has(FindingKind::kTargetLostRecords))
-        co_return;
-    if (pool.world().now() >= next_sample_) {
-        co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
-        if (status.verdict != LinkHealth::kUnreachable) next_sample_ = pool.world().now() + 60s;
-        const auto* const lost = first_finding(status.findings, FindingKind::kTargetLostRecords);
-        cause_ = lost == nullptr ? "" : lost->text;
-    } else if (!cause_.empty()) {
-        status.add({FindingKind::kTargetLostRecords, status.to, cause_});
-    }
-}
-
 Task<Status> note_verified_copies(
     client::ClusterClient& target, std::string link, std::set<std::string> topics, Instant deadline
 ) {

@@ -24,27 +24,6 @@ namespace sealane::topology {
     Instant deadline
 );
 
-// Makes the link BROKEN if `find`, which is one of those two, returns a cause.
-[[nodiscard]] runtime::Task<void> judge_copies(
-    ClusterPool& pool,
-    const Link& link,
-    decltype(&find_trimmed_copy) find,
-    LinkStatus& status,
-    Instant deadline
-);
-
-// Applies find_compacted_copy() for a caller that polls. It reads records only once a minute.
-class CompactionWatch {
- public:
-    [[nodiscard]] runtime::Task<void> judge(
-        ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
-    );
-
- private:
-    Instant next_sample_;
-    std::string cause_;
-};
-
 // Records that these target topics have all their records, although they were compacted by mistake.
 [[nodiscard]] runtime::Task<Status> note_verified_copies(
     client::ClusterClient& target, std::string link, std::set<std::string> topics, Instant deadline

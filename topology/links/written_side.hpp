@@ -5,17 +5,7 @@
 
 namespace sealane::topology {
 
-struct ActiveEnds {
-    // With the primaries as its `from` and `to`. If no target reports that it is the primary, `to`
-    // is one that does not answer.
-    Link link;
-    bool lacks_primary = false;  // both targets answer, and neither is the primary
-};
-[[nodiscard]] runtime::Task<ActiveEnds> active_ends(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
-// The link of active_ends().
+// The link of find_active_ends().
 [[nodiscard]] runtime::Task<Link> written_side(
     ClusterPool& pool, const Link& link, Instant deadline
 );

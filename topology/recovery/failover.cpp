@@ -2,6 +2,7 @@
 
 #include "common/link/leases.hpp"
 #include "topology/base/wave_name.hpp"
+#include "topology/judge/link_judge.hpp"
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lease.hpp"
@@ -10,7 +11,7 @@
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
-#include "topology/links/shrunk_copies.hpp"
+#include "topology/links/surveyor.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -88,7 +89,11 @@ Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus s
 // Returns the cause if the target may lack records below its position, and else an empty text.
 Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStatus status) {
     const Instant deadline = pool.world().now() + kCountPatience;
-    co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
+    const auto judge = [&, before = status](Inquiry& inquiry) {
+        status = before;
+        judge_copies(inquiry, link, &LinkSurvey::compacted_copy, status);
+    };
+    co_await inquire(pool, link, judge, deadline);
     const bool may_lack = link.has_kafka() ? status.verdict == LinkHealth::kBroken
                                            : status.has(FindingKind::kTargetLostRecords);
     co_return may_lack ? status.verdict_and_cause() : "";
@@ -206,7 +211,7 @@ Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     const Instant deadline = pool.world().now() + kLastLook;
     const auto state = co_await link_state(pool, link, deadline);
     if (!state || !state->is_changing_role()) co_return why;
-    std::string obstacle = co_await failover_obstacle(pool, link, *state, deadline);
+    std::string obstacle = (co_await failover_obstacle(pool, link, *state, deadline)).value_or("");
     if (!obstacle.empty()) co_return Error(why.code(), std::move(obstacle));
     if (!link.witness || !state->awaits_witness) co_return why;
     co_return Error(ErrorCode::kDeadlineExceeded, awaited_consent_text(link));
@@ -268,7 +273,7 @@ Task<void> add_consequences(
     Instant deadline
 ) {
     const Link& link = plan.link;
-    plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
+    plan.obstacle = (co_await failover_obstacle(pool, link, state, deadline)).value_or("");
     const auto dropped = co_await dropped_copy_advice(pool, link, state, deadline);
     plan.dropped_copy =
         dropped ? *dropped

@@ -2,8 +2,9 @@
 
 #include "common/audit/audit_event.hpp"
 #include "mirror/control/status_json.hpp"
+#include "topology/judge/side_findings.hpp"
 #include "topology/links/mirror_page.hpp"
-#include "topology/links/mirror_warnings.hpp"
+#include "topology/links/side_reports.hpp"
 
 #include <boost/json/parse.hpp>
 #include <gmock/gmock.h>
@@ -53,7 +54,7 @@ TEST(ReportedTexts, WarningsOfBothSidesMeanTheSameWithCodesAndWithReleasedTexts)
             if (is_released) entry.erase("warning_codes");
             LinkStatus status;
             status.deleted = {"known"};
-            add_mirror_warnings(entry, status);
+            add_mirror_warnings(side_report_of(entry), status);
             EXPECT_EQ(status.warnings, (std::vector{tls, "new: " + gone})) << role;
             EXPECT_EQ(status.tls_warnings, std::vector{tls}) << role;
         }

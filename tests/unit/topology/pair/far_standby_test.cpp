@@ -352,8 +352,9 @@ TEST(FarStandby, CountsTheRecordsOfARecreatedTopicAsLost) {
         // The far cluster knows the topics by other IDs than the pair has now.
         for (auto& topic : status.bound) topic.source_topic_id = {};
         for (auto& partition : status.partitions) partition.topic_id = {};
-        co_await look_at_fence(*sites.pool, *far, true, status, sites.soon());
-        EXPECT_EQ(status.fence.value().lost.records, 1);
+        EXPECT_EQ(
+            (co_await count_unreplicated(*sites.pool, *far, status, sites.soon())).records, 1
+        );
     });
 }
 
