@@ -15,8 +15,11 @@ bool is_worse_verdict(Verdict one, Verdict other) {
 }
 
 std::vector<kafka::LinkFinding> distinct_findings(const LinkStatus& status) {
-    std::vector<LinkFinding> sorted = status.findings;
-    std::ranges::stable_sort(sorted, is_worse_verdict, &LinkFinding::verdict);
+    std::map<Verdict, std::vector<LinkFinding>, decltype(&is_worse_verdict)> ranked(is_worse_verdict
+    );
+    for (const LinkFinding& one : status.findings) ranked[one.verdict].push_back(one);
+    std::vector<LinkFinding> sorted;
+    for (auto& [verdict, equals] : ranked) std::ranges::move(equals, std::back_inserter(sorted));
     // A verdict such as PAUSED or LAGGING needs no fault.
     if (status.verdict != Verdict::kOk &&
         (sorted.empty() || sorted.front().verdict != status.verdict)) {
