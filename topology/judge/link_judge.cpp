@@ -114,7 +114,9 @@ class LinkJudge {
         if (!link_.acls) return;
         const auto& count = part(&LinkSurvey::acl_count);
         status_.rights = count.value_or(0U);
-        if (!count) status_.rights_trouble = count.error().to_string();
+        if (count) return;
+        status_.rights_trouble = count.error().to_string();
+        status_.add(unchecked_warning("the ACLs are replicated", count.error()));
     }
 
     void judge_source() {

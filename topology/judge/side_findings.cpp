@@ -10,6 +10,7 @@ namespace sealane::topology {
 namespace {
 
 constexpr Duration kSourceReportsWithin = 2s;
+constexpr std::string_view kRecreatedCode = "TOPIC_RECREATED";
 
 void take_lag(const SideReport& report, LinkStatus& status) {
     const auto now = report.lag_ms;
@@ -68,7 +69,7 @@ bool may_show_at_clusters(std::string_view code) {
         codes::kTopicBlocked,
         codes::kTopicDeleted,
         codes::kSourceTruncated,
-        "TOPIC_RECREATED",
+        kRecreatedCode,
         "SOURCE_REFUSED",
         "TARGET_REFUSED",
         "DIVERGED",
@@ -130,6 +131,9 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
         if (verdict == kBroken) {
             if (may_be_idle || std::ranges::any_of(known, shows_it)) continue;
             finding.subject = one.topic;
+            if (status.kind == LinkKind::kAggregate &&
+                (finding.kind == FindingKind::kSourceTruncated || one.code == kRecreatedCode))
+                finding.remedy = SuggestedCommand{"link renew", {status.link}};
         } else if (verdict == kSourceLost || verdict == kTargetLost) {
             finding.subject = verdict == kSourceLost ? status.from : status.to;
         } else if (verdict != kStalled) {

@@ -1,6 +1,7 @@
 #include "topology/judge/stored_state.hpp"
 
 #include "common/audit/audit_event.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/base/wave_name.hpp"
 #include "topology/judge/standing.hpp"

@@ -156,6 +156,7 @@ boost::json::value to_saved(const T& from) {
         if constexpr (saving::IsResult<T>)
             if (!from) return saving::error_json(from.error());
         saving::Writer writer;
+        if constexpr (std::same_as<T, Status>) writer.put("result", true);
         saving::visit_members(writer, from);
         return std::move(writer.object);
     }

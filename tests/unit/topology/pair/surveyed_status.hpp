@@ -1,6 +1,7 @@
 #pragma once
 // Runs `sealane status` in a simulated world.
 
+#include "tests/unit/topology/pair/failed_parts.hpp"
 #include "topology/status/answer_lines.hpp"
 #include "topology/status/saved_deployment.hpp"
 #include "topology/status/status_tables.hpp"
@@ -33,6 +34,7 @@ inline runtime::Task<DeploymentStatus> surveyed_status(
     const DeploymentSurvey survey = co_await survey_deployment(pool, std::move(scope), 30s);
     co_await pool.stop();
     expect_same_status_when_saved(topology, survey);
+    expect_no_gain_from_errors(saved_deployment_text(topology, survey));
     co_return judge_deployment(topology, survey);
 }
 

@@ -1,0 +1,188 @@
+// How a survey is taken and saved. status_test.cpp judges the saved survey of each outage.
+
+#include "tests/unit/topology/pair/pair_bench.hpp"
+#include "topology/links/saved_survey.hpp"
+#include "topology/links/take_survey.hpp"
+
+#include <boost/json/serialize.hpp>
+#include <gmock/gmock.h>
+
+namespace sealane::topology::testing {
+namespace {
+
+enum class ReportingPath : std::uint8_t { kStored, kHttp };
+
+Task<Survey> survey_bench(PairBench& b, ReportingPath path = ReportingPath::kStored) {
+    MirrorAddresses mirrors;
+    if (path == ReportingPath::kHttp) mirrors["test"] = "mirror:9645";
+    ClusterPool pool(b.world(), b.topology, mirrors);
+    StatusScope scope;
+    for (const Link& link : b.topology.links) scope.links.push_back(&link);
+    Survey survey = co_await take_survey(pool, scope, b.soon());
+    co_await pool.stop();
+    co_return survey;
+}
+
+// A mirror with an admin address on loopback stores its report at the target.
+Task<void> report_over(PairBench& b, ReportingPath path) {
+    b.bench.mirror_config().admin_address =
+        runtime::Endpoint{path == ReportingPath::kHttp ? "mirror" : "127.0.0.1", 9645, ""};
+    co_await b.set_running(b.bench.mirror(), false);
+    co_await b.set_running(b.bench.mirror(), true);
+}
+
+// Only the mirror knows of kLinkBroken, which is a record that the target refuses as too large.
+Task<void> plant_topic_fault(PairBench& b, std::string topic, FindingKind fault) {
+    using enum FindingKind;
+    const TopicPartition log{topic, PartitionId(0)};
+    client::Admin source(b.bench.cluster("source"));
+    if (fault == kTopicRecreated || fault == kCopyOfDeletedTopic)
+        must(co_await source.delete_topic(topic, b.soon()));
+    if (fault == kTopicRecreated) co_await b.bench.create("source", topic, 1);
+    if (fault == kLinkBroken) co_await b.write("source", log, Texts(1, std::string(5000, 'x')));
+    if (fault == kRecordsExpired) {
+        co_await b.write("source", log, {"b", "c"});
+        EXPECT_TRUE(co_await source.delete_records(log, Offset(2), b.soon()));
+    }
+}
+
+Task<void> expect_topic_faults(PairBench& b, std::map<std::string, FindingKind> faults) {
+    for (mirror::HalfConfig& half : b.bench.mirror_config().halves)
+        half.topic_policy.overrides["max.message.bytes"] = "2000";
+    co_await report_over(b, ReportingPath::kStored);
+    for (const char* topic : {"orders", "orders-eu", "orders-us"}) {
+        co_await b.bench.create("source", topic, 1);
+        co_await b.write("source", {topic, PartitionId(0)}, {"a"});
+    }
+    co_await b.stop_mirror();
+    for (const auto& [topic, fault] : faults) co_await plant_topic_fault(b, topic, fault);
+    for (const ReportingPath path : {ReportingPath::kStored, ReportingPath::kHttp}) {
+        co_await report_over(b, path);
+        co_await b.bench.sleep(20s);
+        const LinkStatus link =
+            judge_survey(b.topology, co_await survey_bench(b, path)).links.at(0);
+        std::multimap<std::string, FindingKind> named;
+        for (const StatusFinding& one : link.findings)
+            if (one.subject.starts_with("orders")) named.emplace(one.subject, one.kind);
+        EXPECT_THAT(named, ::testing::ElementsAreArray(faults)) << link.verdict_and_cause();
+    }
+}
+
+TEST(TakeSurvey, NamesEachOfTwoFaultsOnceOverEitherReportingPath) {
+    using enum FindingKind;
+    const std::array faults{kLinkBroken, kTopicRecreated, kRecordsExpired, kCopyOfDeletedTopic};
+    for (const FindingKind first : faults)
+        for (const FindingKind second : faults)
+            if (first <= second)
+                PairBench().run([=](PairBench& b) {
+                    return expect_topic_faults(b, {{"orders-eu", first}, {"orders-us", second}});
+                });
+}
+
+// Adds a link like "link" for a topic of its own.
+Task<void> add_bench_link(PairBench& b, std::string name) {
+    Link link = b.link("link");
+    link.name.value = name;
+    link.topics.include = {{name, {}}};
+    b.topology.links.push_back(link);
+    for (const std::size_t side : {0U, 1U}) {
+        mirror::HalfConfig half = b.bench.mirror_config().halves.at(side);
+        half.link = name;
+        half.topics_include = {name};
+        half.socket.unix_path = "/run/" + name + ".sock";
+        b.bench.mirror_config().halves.push_back(half);
+    }
+    co_await b.bench.create("source", name, 1);
+    co_await b.write("source", {name, PartitionId(0)}, {"a"});
+}
+
+TEST(TakeSurvey, OpensOneConnectionToEachBroker) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", "orders", 1);
+        for (int i = 0; i < 8; ++i) co_await add_bench_link(b, "more-" + std::to_string(i));
+        co_await report_over(b, ReportingPath::kStored);
+        co_await b.bench.sleep(20s);
+        std::multiset<std::string> connections;
+        b.bench.network().extra_delay = [&](const simulation::Pipe& pipe, std::size_t) {
+            if (pipe.from_host == "client" && pipe.last_delivery == Instant{})
+                connections.insert(pipe.to_host);
+            return Duration(0);
+        };
+        const Survey survey = co_await survey_bench(b);
+        b.bench.network().extra_delay = {};
+        EXPECT_THAT(connections, ::testing::ElementsAre("source", "target"));
+        for (const LinkStatus& link : judge_survey(b.topology, survey).links) {
+            EXPECT_EQ(link.verdict, LinkHealth::kOk) << link.cause;
+            EXPECT_THAT(link.warnings, ::testing::IsEmpty());
+        }
+    });
+}
+
+// Returns whether a survey gives up on the target, whose handshake takes longer than 2 s.
+Task<bool> gives_up_on_slow_target(PairBench& b, Duration delay_of_source) {
+    b.bench.network().extra_delay = [=](const simulation::Pipe& pipe, std::size_t) -> Duration {
+        if (pipe.to_host != "client") return 0s;
+        return pipe.from_host == "target" ? 1200ms : delay_of_source;
+    };
+    ClusterPool pool(b.world(), b.topology);
+    const std::set<std::string> clusters{"source", "target"};
+    co_await pool.survey(clusters, b.soon());
+    co_await pool.stop();
+    co_return pool.given_up("target") != nullptr;
+}
+
+TEST(TakeSurvey, WaitsLongerWhileEverythingIsSlow) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.replicate();
+        EXPECT_FALSE(co_await gives_up_on_slow_target(b, 400ms));
+        co_await b.set_running(b.bench.broker("target"), false);
+        EXPECT_TRUE(co_await gives_up_on_slow_target(b, 400ms));
+    });
+}
+
+Topology topology_with_secrets() {
+    return must(parse_topology(
+        R"(version: 1
+name: shop
+reach: [sshpass, -p, secret-1, ssh, '{host}']
+domains: [{name: test, secrets: secret-2}]
+clusters:
+  - {name: a, domain: test, options: {ssl.key.password: secret-3}, brokers: [{id: 1}]}
+  - {name: b, domain: test, brokers: [{id: 1}]}
+links: [{name: link, from: a, to: b, kind: replica, topics: ['*']}]
+)",
+        "secret-4.yaml"
+    ));
+}
+
+TEST(SavedSurveys, LeaveOutLoginsOptionsAndPaths) {
+    const std::string text = boost::json::serialize(survey_json(topology_with_secrets(), {}));
+    EXPECT_THAT(text, ::testing::HasSubstr("\"link\""));
+    EXPECT_THAT(text, ::testing::Not(::testing::HasSubstr("secret")));
+}
+
+TEST(SavedSurveys, AreRefusedIfTheyAreDamaged) {
+    Survey survey;
+    survey.shown_links = {"link"};
+    const boost::json::value intact = survey_json(topology_with_secrets(), survey);
+    const SavedSurvey read = must(read_survey(intact));
+    EXPECT_EQ(
+        judge_survey(read.topology, read.survey).links.at(0).verdict, LinkHealth::kUnreachable
+    );
+    const auto error_with = [&intact](std::string_view path, const boost::json::value& value) {
+        boost::json::value document = intact;
+        document.at_pointer(path) = value;
+        const auto result = read_survey(document);
+        return result ? "" : result.error().detail();
+    };
+    using ::testing::HasSubstr;
+    EXPECT_THAT(error_with("", 1), HasSubstr("not a survey"));
+    EXPECT_THAT(error_with("/survey_format", 2), HasSubstr("has format 2"));
+    EXPECT_EQ(error_with("/survey/links", 1), "survey: links: expected an object");
+    EXPECT_THAT(error_with("/survey/shown_links/0", "x"), HasSubstr("link x does not fit"));
+    for (const std::string key : {"to", "pair"})
+        EXPECT_THAT(error_with("/topology/links/0/" + key, "x"), HasSubstr("does not fit"));
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing
