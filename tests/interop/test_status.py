@@ -1,0 +1,45 @@
+"""`sealane status` for a site that feeds a global cluster through two regions."""
+import json
+
+import pytest
+
+
+def start_regions(reader):
+    reader.do("sealane topology init regions seoul=s korea=k tokyo=t global=g --topics=trips")
+    reader.do('sealane demo up --topology=topology.yaml --quiet && eval "$(sealane demo env)"')
+    reader.do("sealane topic create trips --cluster=seoul && seq 10 | sealane topic produce trips --cluster=seoul")
+    reader.until("sealane status", "^Protected: yes, all records reach global through korea and tokyo")
+
+
+def test_a_lost_region_reads_the_same_in_every_form(reader):
+    start_regions(reader)
+    reader.do("sealane demo kill korea && sealane demo kill mirror-korea")
+    lines = [
+        "Writes:    yes, seoul accepts writes",
+        "Protected: AT RISK, korea is down; all records still reach global through tokyo",
+        "Next:      Start korea, or restore the network to it",
+    ]
+    for command in ("status", "status global", "status korea:global", "link status", "topology status"):
+        assert reader.do(f"sealane {command}").splitlines()[:3] == lines
+    assert reader.do("sealane status --to=survey.json > tables").splitlines()[:3] == lines
+    assert (reader.work / "tables").read_text().startswith("CLUSTER ")
+
+    reader.do("sealane demo down --purge && sealane status --file=survey.json | cmp - tables")
+    code, output = reader.terminal.type("sealane status --file=survey.json --exit-code --output=json 2> /dev/null")
+    answer = json.loads(output)["answer"]
+    assert (code, answer["writes"], answer["protected"]) == (10, "yes", "at risk")
+    assert [(place["name"], place["copies"]) for place in answer["places"]] == [("seoul", ["global", "tokyo"])]
+    assert "does not respond" in reader.do(f"sealane explain {answer['causes'][0]['code']}")
+    assert "this is no survey" in reader.terminal.type("sealane status --file=topology.yaml")[1]
+    assert "did you mean 'korea'" in reader.terminal.type("sealane status koera --topology=topology.yaml")[1]
+
+
+@pytest.mark.long
+def test_an_open_transaction_is_named_when_completeness_stands_still(reader):
+    start_regions(reader)
+    reader.do("sealane topic origins trips --cluster=global --wait-until=now --timeout=60s")
+    # kcat commits at the end of its input.
+    reader.do("exec 7> >(kcat $SEOUL_KCAT -P -t trips -X transactional.id=till -X transaction.timeout.ms=600000); seq 2000 >&7")
+    reader.until("sealane status", r"the transaction of till has been open since .*\[open-transaction]")
+    reader.do("exec 7>&-")
+    reader.until("sealane status", r"(?s)\AWrites: +yes(?!.*complete until)")
