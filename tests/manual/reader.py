@@ -14,7 +14,7 @@ from .page import Command, Page
 from .terminal import Terminal
 
 # A person repeats these until the state that the page shows has been reached. They change nothing.
-QUERIES = re.compile(r"(sealane (events|link (status|verify)|pair status|cluster health|group describe|topic consume)|curl)\b")
+QUERIES = re.compile(r"(sealane (events|status|link (status|verify)|pair status|cluster health|group describe|topic consume)|curl)\b")
 SETTLE_SECONDS = 60
 # A drill that kills the primary may lose the records of its last milliseconds, and reports that with this exit code.
 LOSSY_DRILL, OBJECTIVE_MISSED = re.compile(r"sealane drill run(?! --rehearse| --switchover)"), 3
