@@ -40,7 +40,7 @@ std::set<std::string> related_links(const std::vector<Link>& links, std::set<std
     return names;
 }
 
-std::set<std::string> clusters_of_link(const Link& link) {
+std::set<std::string> ends_and_witness_of(const Link& link) {
     std::set<std::string> names{link.from.value};
     if (link.kind != LinkKind::kBackup) names.insert(link.to.value);
     for (const auto& other : {link.or_from, link.or_to, link.witness})

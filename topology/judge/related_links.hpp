@@ -12,6 +12,6 @@ namespace sealane::topology {
 );
 
 // Its sources and targets, and its witness.
-[[nodiscard]] std::set<std::string> clusters_of_link(const Link& link);
+[[nodiscard]] std::set<std::string> ends_and_witness_of(const Link& link);
 
 }  // namespace sealane::topology

@@ -22,7 +22,7 @@ DeploymentScope scope_of(const Topology& topology, const std::vector<Subject>& s
             for (const Text& link : topology.find_pair(name)->links) scope.links.insert(link.value);
         // A groups link concerns the records that other links bring to its clusters.
         if (kind == kLink && topology.find_link(name)->kind == LinkKind::kGroups)
-            scope.clusters.merge(clusters_of_link(*topology.find_link(name)));
+            scope.clusters.merge(ends_and_witness_of(*topology.find_link(name)));
         if (kind == kCluster) scope.clusters.insert(name);
         if (kind != kDatacenter) continue;
         for (const Cluster& cluster : topology.clusters)
@@ -31,11 +31,11 @@ DeploymentScope scope_of(const Topology& topology, const std::vector<Subject>& s
     std::vector<Link> links = topology.links;
     for (const BackupLink& backup : topology.backups) links.push_back(shown_as_link(backup));
     for (const Link& link : links)
-        for (const std::string& cluster : clusters_of_link(link))
+        for (const std::string& cluster : ends_and_witness_of(link))
             if (scope.clusters.contains(cluster)) scope.links.insert(link.name.value);
     scope.links = related_links(links, std::move(scope.links));
     for (const Link& link : links)
-        if (scope.links.contains(link.name.value)) scope.clusters.merge(clusters_of_link(link));
+        if (scope.links.contains(link.name.value)) scope.clusters.merge(ends_and_witness_of(link));
     return scope;
 }
 
