@@ -151,7 +151,8 @@ class FlowFinder {
         const Link& link, const LinkStatus& status, const LinkStatus* reverse
     ) const {
         const bool is_known = facts_.primaries.contains(status.link);
-        const std::string& primary = is_known ? facts_.primaries.at(status.link) : status.from;
+        const std::string& assumed = status.writes_at_target() ? status.to : status.from;
+        const std::string& primary = is_known ? facts_.primaries.at(status.link) : assumed;
         const NameSet topics = source_topics(link);
         Flow flow{
             Flow::Kind::kReplica,

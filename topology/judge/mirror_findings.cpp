@@ -132,7 +132,6 @@ bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) 
 
 // `error` is null if the target has no report.
 void judge_missing_report(Inquiry& inquiry, const Error* error, LinkStatus& status) {
-    if (!status.runs()) return;
     std::string text =
         "only the records were checked, because no status of the mirror of domain " +
         std::string(inquiry.topology().domain_of(status.to)) + " can be read at " + status.to +
@@ -141,6 +140,7 @@ void judge_missing_report(Inquiry& inquiry, const Error* error, LinkStatus& stat
     // Mirrors of earlier versions store no status, and their operators need no ACL to read one.
     const bool may_be_earlier =
         error == nullptr || error->code() == ErrorCode::kTopicAuthorizationFailed;
+    if (may_be_earlier && !status.runs()) return;
     // Operations check the records themselves.
     if (may_be_earlier || inquiry.survey().depth < SurveyDepth::kStatus ||
         status.verdict != LinkHealth::kOk) {

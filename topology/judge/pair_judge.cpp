@@ -258,8 +258,7 @@ class PairJudge {
             facts_.at_standby = standby_report(outward_);
             facts_.at_primary = standby_report(inward_);
         });
-        if (pair_.witness)
-            take_witness_verdict(inquiry_.part(&LinkSurvey::witness_verdict, outward_), facts_);
+        if (pair_.witness) take_witness();
         if (facts_.witness() != nullptr && facts_.primary_state() != nullptr &&
             has_lost_successor(*facts_.witness(), outward_, *facts_.primary_state())) {
             status_ = without_primary(
@@ -286,7 +285,9 @@ class PairJudge {
         judge_pair_copies(status_, direction_);
         judge_pair_service(status_);
         // A known fault may be the reason why a cluster has not reported.
-        if (unreported_ && status_.is_ready() && status_.is_protected()) status_.add(*unreported_);
+        if (unreported_ && status_.is_ready() && status_.is_protected() &&
+            (unreported_->is_fault() || !status_.has(FindingKind::kWitnessUnreachable)))
+            status_.add(*unreported_);
     }
 
     std::optional<kafka::StandbyReport> standby_report(const Link& link) {
@@ -298,6 +299,14 @@ class PairJudge {
         unreported_ =
             failed_check("a failover to " + link.to.value + " has lost records", report.error());
         return std::nullopt;
+    }
+
+    // A standby that still hears the witness repeats its verdict.
+    void take_witness() {
+        const auto& verdict = inquiry_.part(&LinkSurvey::witness_verdict, outward_);
+        take_witness_verdict(verdict, facts_);
+        if (!verdict && !unreported_)
+            unreported_ = unchecked_warning("the witness's verdict is current", verdict.error());
     }
 
     void count_broker(const kafka::DescribePairResponse& broker, std::size_t side) {

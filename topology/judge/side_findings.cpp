@@ -10,6 +10,7 @@ namespace sealane::topology {
 namespace {
 
 constexpr Duration kSourceReportsWithin = 2s;
+constexpr std::string_view kShrunkCode = "PARTITION_GONE";
 constexpr std::string_view kRecreatedCode = "TOPIC_RECREATED";
 
 void take_lag(const SideReport& report, LinkStatus& status) {
@@ -73,7 +74,7 @@ bool may_show_at_clusters(std::string_view code) {
         "SOURCE_REFUSED",
         "TARGET_REFUSED",
         "DIVERGED",
-        "PARTITION_GONE"
+        kShrunkCode
     };
     return kCodes.contains(code);
 }
@@ -132,7 +133,8 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
             if (may_be_idle || std::ranges::any_of(known, shows_it)) continue;
             finding.subject = one.topic;
             if (status.kind == LinkKind::kAggregate &&
-                (finding.kind == FindingKind::kSourceTruncated || one.code == kRecreatedCode))
+                (finding.kind == FindingKind::kSourceTruncated || one.code == kRecreatedCode ||
+                 one.code == kShrunkCode))
                 finding.remedy = SuggestedCommand{"link renew", {status.link}};
         } else if (verdict == kSourceLost || verdict == kTargetLost) {
             finding.subject = verdict == kSourceLost ? status.from : status.to;

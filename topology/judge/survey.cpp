@@ -40,7 +40,8 @@ StatusOverview judge_survey(const Topology& topology, const Survey& survey) {
         overview.links.push_back(judge_link(inquiry, link));
         if (link.kind != LinkKind::kReplica || !link.pair.empty()) continue;
         const Primary primary = find_primary(inquiry, link);
-        if (primary.doubts.empty()) overview.primaries[name] = primary.cluster;
+        if (std::ranges::none_of(primary.doubts, &StatusFinding::is_fault))
+            overview.primaries[name] = primary.cluster;
     }
     for (const BackupLink& backup : topology.backups)
         if (std::ranges::count(survey.shown_backups, backup.name.value) > 0)

@@ -7,10 +7,12 @@
 namespace sealane::config {
 BOOST_DESCRIBE_STRUCT(RenameRule, (), (from, to))
 BOOST_DESCRIBE_STRUCT(TopicPolicy, (), (sync, exclude, overrides))
-// The values that a rule tests for may be confidential.
-BOOST_DESCRIBE_STRUCT(RecordCondition, (), (part, name, test))
+BOOST_DESCRIBE_STRUCT(RecordCondition, (), (part, name, test, globs))
+BOOST_DESCRIBE_STRUCT(AddedHeader, (), (name, value, where))
 BOOST_DESCRIBE_STRUCT(
-    RecordRule, (), (topics, excluded_topics, where, format, keep, hash, key, headers)
+    RecordRule,
+    (),
+    (topics, excluded_topics, where, format, keep, hash, key, headers, added_headers)
 )
 }  // namespace sealane::config
 
@@ -174,6 +176,28 @@ namespace {
 
 constexpr std::int64_t kSurveyFormat = 1;
 
+// The values in record rules may be confidential, and the status only compares rules with each
+// other. So each distinct value becomes a number.
+Topology without_rule_values(Topology topology) {
+    std::map<std::string, std::size_t> numbers;
+    const auto hide = [&numbers](std::string& value) {
+        value = std::to_string(numbers.try_emplace(value, numbers.size()).first->second);
+    };
+    const auto hide_tested = [&hide](config::RecordCondition& condition) {
+        std::ranges::for_each(condition.globs, hide);
+    };
+    for (Link& link : topology.links) {
+        for (config::RecordRule& rule : link.records) {
+            std::ranges::for_each(rule.where, hide_tested);
+            for (config::AddedHeader& header : rule.added_headers) {
+                hide(header.value);
+                std::ranges::for_each(header.where, hide_tested);
+            }
+        }
+    }
+    return topology;
+}
+
 bool is_sound_link(const Topology& topology, const Link& link) {
     return link.kind <= LinkKind::kGroups &&
            (link.pair.empty() || topology.find_pair(link.pair) != nullptr) &&
@@ -214,7 +238,7 @@ Status check_saved_names(const Topology& topology, const Survey& survey) {
 boost::json::object survey_json(const Topology& topology, const Survey& survey) {
     return {
         {"survey_format", kSurveyFormat},
-        {"topology", to_saved(topology)},
+        {"topology", to_saved(without_rule_values(topology))},
         {"survey", to_saved(survey)}
     };
 }

@@ -29,11 +29,15 @@ inline DeploymentStatus status_of_saved(const std::string& text) {
     return judge_deployment(saved.topology, saved.survey);
 }
 
-// An error may turn a "no" into "unknown", but into nothing better.
-inline bool is_improvement(const DeploymentStatus& before, const DeploymentStatus& after) {
+// An error may turn a "no" into "unknown", but into nothing better. Only the loss of a whole
+// cluster may leave another one as the primary that accepts writes.
+inline bool is_improvement(
+    const DeploymentStatus& before, const DeploymentStatus& after, std::string_view failed
+) {
     const TopologyAnswer& known = before.answer;
     return (after.is_ok() && !before.is_ok()) ||
-           after.answer.writes < std::min(known.writes, Writes::kUnknown) ||
+           (after.answer.writes < std::min(known.writes, Writes::kUnknown) &&
+            !failed.ends_with("/contact")) ||
            after.answer.protection < std::min(known.protection, Protected::kUnknown) ||
            (after.answer.next.advice.empty() && !known.next.advice.empty());
 }
@@ -52,10 +56,13 @@ inline void expect_no_gain_from_errors(const std::string& saved) {
         const boost::json::value result = std::exchange(document.at_pointer(path), error);
         const DeploymentStatus after = status_of_saved(boost::json::serialize(document));
         document.at_pointer(path) = result;
-        EXPECT_FALSE(is_improvement(before, after))
+        EXPECT_FALSE(is_improvement(before, after, path))
             << path << "\n"
             << answer_text(before.answer) << answer_text(after.answer);
-        EXPECT_FALSE(after.answer.causes.empty()) << "no finding names the failure of " << path;
+        EXPECT_FALSE(
+            after.answer.causes.empty() && status_tables_json(after) == status_tables_json(before)
+        ) << "nothing shows the failure of "
+          << path;
     }
 }
 

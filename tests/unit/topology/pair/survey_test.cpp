@@ -1,5 +1,7 @@
 // How a survey is taken and saved. status_test.cpp judges the saved survey of each outage.
 
+#include "common/telemetry/admin_server.hpp"
+#include "mirror/control/status_json.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/links/saved_survey.hpp"
 #include "topology/links/take_survey.hpp"
@@ -14,19 +16,26 @@ enum class ReportingPath : std::uint8_t { kStored, kHttp };
 
 Task<Survey> survey_bench(PairBench& b, ReportingPath path = ReportingPath::kStored) {
     MirrorAddresses mirrors;
-    if (path == ReportingPath::kHttp) mirrors["test"] = "mirror:9645";
+    telemetry::MetricRegistry metrics;
+    telemetry::AdminServer pages(b.world(), metrics, {.address = {"client", 9645, ""}});
+    pages.handle("/status", [&b](const telemetry::HttpRequest&) {
+        using RunningMirror = mirror::testing::Running<mirror::Mirror>;
+        auto& running = dynamic_cast<RunningMirror&>(*b.bench.mirror().program());
+        return telemetry::json_response(mirror::status_json(running.server.status()));
+    });
+    if (path == ReportingPath::kHttp) mirrors["test"] = must(co_await pages.start()).to_string();
     ClusterPool pool(b.world(), b.topology, mirrors);
     StatusScope scope;
     for (const Link& link : b.topology.links) scope.links.push_back(&link);
     Survey survey = co_await take_survey(pool, scope, b.soon());
     co_await pool.stop();
+    co_await pages.stop();
     co_return survey;
 }
 
 // A mirror with an admin address on loopback stores its report at the target.
-Task<void> report_over(PairBench& b, ReportingPath path) {
-    b.bench.mirror_config().admin_address =
-        runtime::Endpoint{path == ReportingPath::kHttp ? "mirror" : "127.0.0.1", 9645, ""};
+Task<void> restart_with_reports(PairBench& b) {
+    b.bench.mirror_config().admin_address = runtime::Endpoint{"127.0.0.1", 9645, ""};
     co_await b.set_running(b.bench.mirror(), false);
     co_await b.set_running(b.bench.mirror(), true);
 }
@@ -48,17 +57,18 @@ Task<void> plant_topic_fault(PairBench& b, std::string topic, FindingKind fault)
 
 Task<void> expect_topic_faults(PairBench& b, std::map<std::string, FindingKind> faults) {
     for (mirror::HalfConfig& half : b.bench.mirror_config().halves)
-        half.topic_policy.overrides["max.message.bytes"] = "2000";
-    co_await report_over(b, ReportingPath::kStored);
+        if (half.role == mirror::HalfRole::kProducer)
+            half.topic_policy.overrides["max.message.bytes"] = "2000";
+    co_await restart_with_reports(b);
     for (const char* topic : {"orders", "orders-eu", "orders-us"}) {
         co_await b.bench.create("source", topic, 1);
         co_await b.write("source", {topic, PartitionId(0)}, {"a"});
     }
     co_await b.stop_mirror();
     for (const auto& [topic, fault] : faults) co_await plant_topic_fault(b, topic, fault);
+    co_await b.set_running(b.bench.mirror(), true);
+    co_await b.bench.sleep(20s);
     for (const ReportingPath path : {ReportingPath::kStored, ReportingPath::kHttp}) {
-        co_await report_over(b, path);
-        co_await b.bench.sleep(20s);
         const LinkStatus link =
             judge_survey(b.topology, co_await survey_bench(b, path)).links.at(0);
         std::multimap<std::string, FindingKind> named;
@@ -100,7 +110,7 @@ TEST(TakeSurvey, OpensOneConnectionToEachBroker) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", "orders", 1);
         for (int i = 0; i < 8; ++i) co_await add_bench_link(b, "more-" + std::to_string(i));
-        co_await report_over(b, ReportingPath::kStored);
+        co_await restart_with_reports(b);
         co_await b.bench.sleep(20s);
         std::multiset<std::string> connections;
         b.bench.network().extra_delay = [&](const simulation::Pipe& pipe, std::size_t) {
@@ -159,6 +169,17 @@ TEST(SavedSurveys, LeaveOutLoginsOptionsAndPaths) {
     const std::string text = boost::json::serialize(survey_json(topology_with_secrets(), {}));
     EXPECT_THAT(text, ::testing::HasSubstr("\"link\""));
     EXPECT_THAT(text, ::testing::Not(::testing::HasSubstr("secret")));
+}
+
+TEST(SavedSurveys, HideTheValuesOfFiltersButKeepThemApart) {
+    Topology topology = topology_with_secrets();
+    for (const char* value : {"secret-eu", "secret-us", "secret-eu"})
+        topology.links.front().records.push_back({.where = {{.globs = {value}}}});
+    const boost::json::value document = survey_json(topology, {});
+    EXPECT_FALSE(boost::json::serialize(document).contains("secret"));
+    const config::RecordRules rules = must(read_survey(document)).topology.links.at(0).records;
+    EXPECT_NE(rules.at(0), rules.at(1));
+    EXPECT_EQ(rules.at(0), rules.at(2));
 }
 
 TEST(SavedSurveys, AreRefusedIfTheyAreDamaged) {
