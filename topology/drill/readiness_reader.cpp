@@ -241,7 +241,7 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         check.verdict = Verdict::kFailed;
         check.what +=
             ", but a failover would bring back the deleted topic " + status.deleted.front();
-        check.mend = status.warnings.front();
+        check.mend = first_finding(status.findings, FindingKind::kCopyOfDeletedTopic)->text;
     }
     checks.push_back(std::move(check));
     for (const std::string& warning : status.tls_warnings)

@@ -10,8 +10,6 @@ namespace sealane::topology {
 namespace {
 
 constexpr Duration kSourceReportsWithin = 2s;
-constexpr std::string_view kShrunkCode = "PARTITION_GONE";
-constexpr std::string_view kRecreatedCode = "TOPIC_RECREATED";
 
 void take_lag(const SideReport& report, LinkStatus& status) {
     const auto now = report.lag_ms;
@@ -56,6 +54,13 @@ void judge_hidden_topics(const SideReport& report, LinkStatus& status) {
     }
 }
 
+// The stops that an aggregate link accepts with `link renew`.
+bool is_replaced_log_code(std::string_view code) {
+    return code == kafka::report_code::kTopicDeleted ||
+           code == kafka::report_code::kSourceTruncated || code == "TOPIC_RECREATED" ||
+           code == "DIVERGED" || code == "PARTITION_GONE";
+}
+
 // Whether a finding of the clusters can stand for a mirror's finding with this code.
 bool may_show_at_clusters(std::string_view code) {
     namespace codes = kafka::report_code;
@@ -68,15 +73,10 @@ bool may_show_at_clusters(std::string_view code) {
         codes::kAwaitsRejoin,
         codes::kStandbyNotFenced,
         codes::kTopicBlocked,
-        codes::kTopicDeleted,
-        codes::kSourceTruncated,
-        kRecreatedCode,
         "SOURCE_REFUSED",
         "TARGET_REFUSED",
-        "DIVERGED",
-        kShrunkCode
     };
-    return kCodes.contains(code);
+    return kCodes.contains(code) || is_replaced_log_code(code);
 }
 
 // Whether the clusters show the same stop. Their finding has a remedy that fits the topology, while
@@ -132,9 +132,7 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
         if (verdict == kBroken) {
             if (may_be_idle || std::ranges::any_of(known, shows_it)) continue;
             finding.subject = one.topic;
-            if (status.kind == LinkKind::kAggregate &&
-                (finding.kind == FindingKind::kSourceTruncated || one.code == kRecreatedCode ||
-                 one.code == kShrunkCode))
+            if (status.kind == LinkKind::kAggregate && is_replaced_log_code(one.code))
                 finding.remedy = SuggestedCommand{"link renew", {status.link}};
         } else if (verdict == kSourceLost || verdict == kTargetLost) {
             finding.subject = verdict == kSourceLost ? status.from : status.to;
