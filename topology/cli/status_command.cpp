@@ -153,10 +153,18 @@ Task<ExitCode> show_status_view(
     }
 }
 
-StatusView view_of_links(const DeploymentStatus& status, StatusLayout layout, const std::string& only) {
+StatusView view_of_links(
+    const DeploymentStatus& status, StatusLayout layout, const std::string& only
+) {
     std::vector<LinkStatus> links = status.links;
-    std::erase_if(links, [&only](const LinkStatus& one) { return !only.empty() && one.link != only; });
-    return {links_text(links, status.answer, layout), link_status_json(links).as_object(), are_healthy(links)};
+    std::erase_if(links, [&only](const LinkStatus& one) {
+        return !only.empty() && one.link != only;
+    });
+    return {
+        links_text(links, status.answer, layout),
+        link_status_json(links).as_object(),
+        are_healthy(links)
+    };
 }
 
 Task<ExitCode> show_pair_status(CommandContext context) {

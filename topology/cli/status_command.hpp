@@ -19,7 +19,9 @@ using SelectView = std::function<StatusView(const DeploymentStatus&, StatusLayou
     CommandContext context, const Topology& topology, DeploymentScope scope, SelectView select
 );
 // `only` is the name of a link, or empty for all.
-[[nodiscard]] StatusView view_of_links(const DeploymentStatus& status, StatusLayout layout, const std::string& only = "");
+[[nodiscard]] StatusView view_of_links(
+    const DeploymentStatus& status, StatusLayout layout, const std::string& only = ""
+);
 
 [[nodiscard]] runtime::Task<ExitCode> show_pair_status(CommandContext context);
 [[nodiscard]] runtime::Task<ExitCode> show_link_status(CommandContext context);

@@ -42,10 +42,6 @@ bool is_covered(const Flow& failed, const WrittenTopics& written) {
     return !copied.empty() && !written.exceed(failed, std::move(copied));
 }
 
-std::string down_text(const PlaceNames& clusters) {
-    return few_names(clusters) + (clusters.size() == 1 ? " is down" : " are down");
-}
-
 // What the pairs and replica links say, or nothing if there are none.
 std::optional<Graded<Writes>> writes_by_roles(const WrittenTopics& written) {
     const Flow* worst = nullptr;
@@ -350,6 +346,10 @@ std::string few_names(const std::set<std::string>& names) {
     if (names.size() <= 1) return names.empty() ? "" : *names.begin();
     return *names.begin() + " and " +
            (names.size() == 2 ? *names.rbegin() : concat(names.size() - 1, " more"));
+}
+
+std::string down_text(const std::set<std::string>& clusters) {
+    return few_names(clusters) + (clusters.size() == 1 ? " is down" : " are down");
 }
 
 }  // namespace sealane::topology

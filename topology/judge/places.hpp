@@ -28,4 +28,7 @@ struct Place {
 // "korea", "korea and tokyo", "korea and 2 more"
 [[nodiscard]] std::string few_names(const std::set<std::string>& names);
 
+// "korea and tokyo are down"
+[[nodiscard]] std::string down_text(const std::set<std::string>& clusters);
+
 }  // namespace sealane::topology

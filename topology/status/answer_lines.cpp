@@ -41,6 +41,14 @@ std::string all_places_text(const std::vector<Place>& places) {
     return places.size() == 2 ? "both" + text.substr(1) : "all " + text;
 }
 
+std::set<std::string> clusters_that_are_down(const TopologyAnswer& answer) {
+    std::set<std::string> names;
+    for (const auto& [name, cause] : answer.causes)
+        if (cause.finding.kind == FindingKind::kClusterUnreachable)
+            names.insert(cause.finding.subject);
+    return names;
+}
+
 // Returns the first line that fits. If none does, the last one loses its end.
 std::string fitting_line(const std::vector<std::string>& lines) {
     for (const std::string& line : lines)
@@ -83,7 +91,10 @@ std::string writes_line(const TopologyAnswer& answer) {
     const auto open =
         std::ranges::count(places, Writes::kYes, [](const Place& one) { return one.writes.grade; });
     const std::string count = concat(label, ", yes at ", open, " of ", places_text(places), "; ");
-    const std::string named = count + "see " + few_names(names);
+    const std::string named =
+        count + (answer.writes != Writes::kUnknown && names == clusters_that_are_down(answer)
+                     ? down_text(names)
+                     : "see " + few_names(names));
     return fitting_line({reasons.size() == 1 ? count + reason : named, named});
 }
 
@@ -104,9 +115,15 @@ std::string protection_line(const TopologyAnswer& answer) {
         names.size() == places.size() ? all_places_text(places)
                                       : concat(names.size(), " of ", places_text(places))
     );
-    const std::string named = count + " (" + few_names(names) + ")";
-    if (reasons.size() > 1) return fitting_line({named, count});
-    return fitting_line({named + "; " + reason, count + "; " + reason, named, count});
+    const std::string named =
+        names.size() == places.size() ? count : count + " (" + few_names(names) + ")";
+    std::vector<std::string> lines;
+    if (reasons.size() == 1) lines = {named + "; " + reason, count + "; " + reason};
+    if (const auto down = clusters_that_are_down(answer);
+        !down.empty() && answer.protection != Protected::kUnknown)
+        lines.push_back(named + "; " + down_text(down));
+    lines.insert(lines.end(), {named, count});
+    return fitting_line(lines);
 }
 
 std::string three_lines_text(const TopologyAnswer& answer) {

@@ -178,14 +178,21 @@ boost::json::object status_tables_json(const DeploymentStatus& status) {
     };
 }
 
-std::string links_text(std::vector<LinkStatus> links, const TopologyAnswer& answer, StatusLayout layout) {
+std::string links_text(
+    std::vector<LinkStatus> links, const TopologyAnswer& answer, StatusLayout layout
+) {
     if (layout != StatusLayout::kBrief) return link_status_text(links);
     std::set<std::string> said;
     for (const NamedCause& one : answer.causes)
-        if (one.cause.finding.kind == FindingKind::kOtherWarning) said.insert(one.cause.finding.text);
+        if (one.cause.finding.kind == FindingKind::kOtherWarning)
+            said.insert(one.cause.finding.text);
     for (LinkStatus& link : links) {
-        std::erase_if(link.warnings, [&said](const std::string& text) { return said.contains(text); });
-        std::erase_if(link.findings, [&said](const StatusFinding& one) { return said.contains(one.text); });
+        std::erase_if(link.warnings, [&said](const std::string& text) {
+            return said.contains(text);
+        });
+        std::erase_if(link.findings, [&said](const StatusFinding& one) {
+            return said.contains(one.text);
+        });
     }
     return link_table_text(links);
 }

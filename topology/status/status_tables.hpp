@@ -16,6 +16,8 @@ enum class StatusLayout : std::uint8_t { kBrief, kVerbose, kScript };
 );
 [[nodiscard]] boost::json::object status_tables_json(const DeploymentStatus& status);
 
-[[nodiscard]] std::string links_text(std::vector<LinkStatus> links, const TopologyAnswer& answer, StatusLayout layout);
+[[nodiscard]] std::string links_text(
+    std::vector<LinkStatus> links, const TopologyAnswer& answer, StatusLayout layout
+);
 
 }  // namespace sealane::topology

@@ -112,6 +112,8 @@ TEST(Places, ALostSiteIsCounted) {
         protection_line(estate.judge()),
         "NO, for 1 of 3 sites (s1); only the copies at korea and tokyo are available"
     );
+    estate.down = {"s1", "s2"};
+    EXPECT_EQ(writes_line(estate.judge()), "PARTLY, yes at 1 of 3 sites; s1 and s2 are down");
     estate.down = {"s0", "s1", "s2", "korea", "tokyo", "global"};
     EXPECT_EQ(estate.judge().writes, Writes::kUnknown);
     EXPECT_EQ(estate.judge().protection, Protected::kUnknown);
