@@ -118,6 +118,9 @@ TEST_F(ConsolePairRow, OffersAFailoverOnlyIfTheStatusDoes) {
     status.standby = "b";
     status.primary_is_silent = true;
     status.add({FindingKind::kClusterUnreachable, "a"});
+    Topology topology;
+    topology.pairs.push_back(declared);
+    topology.pairs[0].name.value = "shop";
     ConsoleFacts facts;
     facts.links["a->b"] = {outward, {}};
     facts.roles["a->b"] = {{&link}, "a"};
@@ -125,7 +128,7 @@ TEST_F(ConsolePairRow, OffersAFailoverOnlyIfTheStatusDoes) {
         status.if_lost.recovery = recovery;
         status.at_standby.hears_other = is_heard;
         facts.pairs["shop"] = {status, {}};
-        seen.next = facts.step_for(link);
+        seen.next = facts.step_for(topology, link);
         return std::string(row().at("next").as_string());
     };
     EXPECT_EQ(row().at("verdict"), "PRIMARY_LOST");
