@@ -17,9 +17,8 @@ ClusterStatus judge_cluster(
     using enum FindingKind;
     ClusterStatus status;
     for (const HealthFinding& one : health.findings) {
-        StatusFinding finding{
-            kind_in_catalogue(one), name, one.what + (one.next.empty() ? "" : "; " + one.next)
-        };
+        StatusFinding finding{kind_in_catalogue(one), name, one.what};
+        if (!one.next.empty() && !finding.row().advice.empty()) finding.text += "; " + one.next;
         // The commands in the text are for a broker that is lost for good.
         if (std::set{kBrokerDown, kQuorum, kLeaderless, kUnderMinIsr, kUnderReplicated}.contains(
                 finding.kind

@@ -35,7 +35,7 @@ bool add_current_link(
 boost::json::array warning_rows(const TopologyAnswer& answer, const OfferedCommands& commands) {
     boost::json::array rows;
     for (const auto& [name, cause] : answer.causes) {
-        if (cause.finding.row().urgency < kNeedsNoAction - 1 || cause.finding.is_fault()) continue;
+        if (cause.finding.row().urgency != kNeedsNoAction - 1) continue;
         boost::json::object row{
             {"name", name}, {"code", cause.finding.row().code}, {"cause", cause.finding.text}
         };
