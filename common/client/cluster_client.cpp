@@ -161,6 +161,7 @@ ClusterClient::Link& ClusterClient::link(const runtime::Endpoint& to, Lane lane)
 Task<Result<std::shared_ptr<Connection>>> ClusterClient::connect(
     runtime::Endpoint to, Lane lane, Instant deadline
 ) {
+    if (options_.one_connection && lane != kRecheckLane) lane = Lane::kControl;
     // Only closed links are removed, and closing ends the waits, so the reference stays valid.
     Link& entry = link(to, lane);
     const std::uint64_t before = entry.failures;

@@ -39,6 +39,9 @@ struct ClientOptions {
     Duration unknown_topic_grace = 1s;
     // Let brokers create a topic that is asked for, where they are set up to.
     bool create_topics = false;
+    // All lanes share one connection to each broker, and consumers do not wait there for records.
+    // It suits a short-lived client with many small reads, but no producer or group member.
+    bool one_connection = false;
     std::size_t in_flight_bytes = 64U << 20U;  // per connection
 };
 

@@ -13,7 +13,10 @@ Consumer::Consumer(ClusterClient& cluster, ConsumerOptions options)
       tasks_(cluster.world()),
       lane_(cluster.own_lane(Lane::kFetch)),
       work_(cluster.world().waits()),
-      arrived_(cluster.world().waits()) {}
+      arrived_(cluster.world().waits()) {
+    // A long poll would hold up every other request to its broker.
+    if (cluster.options().one_connection) options_.max_wait = options_.quiet_wait = 1ms;
+}
 
 Task<void> Consumer::stop() {
     tasks_.stop();

@@ -134,6 +134,7 @@ std::optional<client::ClientOptions> survey_options(
     auto options = client_options(topology, *cluster);
     if (!options) return std::nullopt;
     options->connect_timeout = patience;
+    options->one_connection = true;
     return *std::move(options);
 }
 
