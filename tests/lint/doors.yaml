@@ -87,14 +87,15 @@ folders:
   topology/cluster: {allow: [common, topology/base, topology/judge], external: [boost]}
   topology/judge: {core: true, allow: [common/audit, common/base, common/config, common/failover, common/identity, common/kafka, common/link, topology/base, topology/model]}
   topology/links: {allow: [common, topology/base, topology/judge, topology/model], external: [boost, posix]}
+  topology/report: {allow: [common, topology/base, topology/judge, topology/links, topology/model], external: [boost]}
   topology/recovery: {allow: [common, topology/base, topology/judge, topology/model, topology/links, topology/verify], external: [boost]}
   topology/verify: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/audit: {allow: [common, topology/base, topology/judge, topology/recovery, topology/verify], external: [boost]}
   topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
-  topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
+  topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/report, topology/recovery], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}
-  topology/status: {allow: [common, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/recovery, topology/deploy], external: [boost]}
-  topology/console: {allow: [common, topology/audit, topology/base, topology/status, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
+  topology/status: {allow: [common, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/report, topology/recovery, topology/deploy], external: [boost]}
+  topology/console: {allow: [common, topology/audit, topology/base, topology/status, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/report, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
   # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.
   topology/cli: {allow: [common, topology], external: [boost, gflags, posix, spdlog, codecs]}

@@ -16,10 +16,10 @@
 #include "topology/demo/demo_feed.hpp"
 #include "topology/demo/demo_topology.hpp"
 #include "topology/demo/demo_up.hpp"
-#include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/report/link_report.hpp"
 #include "topology/verify/verification_report.hpp"
 
 #include <boost/json/array.hpp>

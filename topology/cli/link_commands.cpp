@@ -12,11 +12,11 @@
 #include "topology/cli/time_flag.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/backup_status.hpp"
-#include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/report/link_report.hpp"
 #include "topology/verify/verification_report.hpp"
 
 #include <boost/json/array.hpp>

@@ -10,7 +10,6 @@
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/group_kinds_check.hpp"
-#include "topology/links/link_report.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -27,6 +26,7 @@
 #include "topology/recovery/switchover.hpp"
 #include "topology/recovery/wave.hpp"
 #include "topology/recovery/working_primary.hpp"
+#include "topology/report/link_report.hpp"
 
 #include <boost/json/array.hpp>
 

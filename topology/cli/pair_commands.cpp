@@ -11,12 +11,12 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
-#include "topology/links/pair_report.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
 #include "topology/recovery/working_primary.hpp"
+#include "topology/report/pair_report.hpp"
 
 #include <boost/json/array.hpp>
 

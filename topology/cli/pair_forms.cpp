@@ -12,9 +12,9 @@
 #include "topology/links/current_primary.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/pair_hold.hpp"
-#include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/model/internal_topics.hpp"
+#include "topology/report/pair_report.hpp"
 
 namespace sealane::topology {
 namespace {

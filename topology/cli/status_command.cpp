@@ -11,9 +11,9 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/judge/standing.hpp"
-#include "topology/links/link_report.hpp"
-#include "topology/links/pair_report.hpp"
 #include "topology/model/graph.hpp"
+#include "topology/report/link_report.hpp"
+#include "topology/report/pair_report.hpp"
 #include "topology/status/answer_lines.hpp"
 #include "topology/status/saved_deployment.hpp"
 

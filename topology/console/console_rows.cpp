@@ -1,8 +1,8 @@
 #include "topology/console/console_rows.hpp"
 
 #include "topology/judge/topology_answer.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/model/graph.hpp"
+#include "topology/report/answer_report.hpp"
 
 #include <boost/json/array.hpp>
 

@@ -19,7 +19,6 @@
 #include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/pair_readiness.hpp"
 #include "topology/drill/readiness.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
@@ -31,6 +30,7 @@
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
+#include "topology/report/answer_report.hpp"
 
 #include <algorithm>
 #include <filesystem>

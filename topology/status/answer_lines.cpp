@@ -1,7 +1,7 @@
 #include "topology/status/answer_lines.hpp"
 
 #include "common/base/text.hpp"
-#include "topology/links/answer_report.hpp"
+#include "topology/report/answer_report.hpp"
 
 #include <algorithm>
 #include <array>

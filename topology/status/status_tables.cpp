@@ -3,9 +3,9 @@
 #include "common/base/text.hpp"
 #include "topology/cluster/cluster_report.hpp"
 #include "topology/deploy/pair_changes.hpp"
-#include "topology/links/answer_report.hpp"
-#include "topology/links/link_report.hpp"
-#include "topology/links/pair_report.hpp"
+#include "topology/report/answer_report.hpp"
+#include "topology/report/link_report.hpp"
+#include "topology/report/pair_report.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "topology/links/link_report.hpp"
+#include "topology/report/link_report.hpp"
 
 #include "topology/links/mirror_word.hpp"
 

@@ -2,8 +2,8 @@
 #include "common/link/leases.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/links/pair_hold.hpp"
-#include "topology/links/pair_report.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/report/pair_report.hpp"
 
 #include <gmock/gmock.h>
 

@@ -8,7 +8,7 @@
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/messages/producers.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
-#include "topology/links/pair_report.hpp"
+#include "topology/report/pair_report.hpp"
 
 #include <gmock/gmock.h>
 

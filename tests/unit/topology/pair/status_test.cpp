@@ -4,15 +4,15 @@
 #include "common/client/access_rights.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "tests/unit/topology/pair/surveyed_status.hpp"
-#include "topology/links/answer_report.hpp"
 #include "topology/links/cluster_access.hpp"
-#include "topology/links/link_report.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/promotion.hpp"
+#include "topology/report/answer_report.hpp"
+#include "topology/report/link_report.hpp"
 
 #include <gmock/gmock.h>
 

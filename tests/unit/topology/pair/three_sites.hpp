@@ -5,8 +5,8 @@
 #include "broker/app/config_file.hpp"
 #include "mirror/app/config_file.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
-#include "topology/links/pair_report.hpp"
 #include "topology/plan/render.hpp"
+#include "topology/report/pair_report.hpp"
 
 namespace sealane::topology::testing {
 

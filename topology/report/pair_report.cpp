@@ -1,10 +1,10 @@
-#include "topology/links/pair_report.hpp"
+#include "topology/report/pair_report.hpp"
 
 #include "common/identity/certificate_facts.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
-#include "topology/links/answer_report.hpp"
-#include "topology/links/link_report.hpp"
+#include "topology/report/answer_report.hpp"
+#include "topology/report/link_report.hpp"
 
 #include <boost/json/array.hpp>
 

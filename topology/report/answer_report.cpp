@@ -1,4 +1,4 @@
-#include "topology/links/answer_report.hpp"
+#include "topology/report/answer_report.hpp"
 
 #include "common/base/text.hpp"
 

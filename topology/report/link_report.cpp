@@ -1,9 +1,9 @@
-#include "topology/links/link_report.hpp"
+#include "topology/report/link_report.hpp"
 
 #include "common/config/scalar.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/judge/mirror_findings.hpp"
-#include "topology/links/answer_report.hpp"
+#include "topology/report/answer_report.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
