@@ -25,14 +25,15 @@ HttpCall sts_call(const Issuer& issuer, const std::string& endpoint, QueryParame
     );
 }
 
-Result<HttpCall> aws_web_identity_call(const Issuer& issuer, const config::StoreAuth& auth) {
+Result<HttpCall> aws_web_identity_call(const Issuer& issuer, const AwsWebIdentity& web) {
+    const config::StoreAuth& auth = web.auth;
     SEALANE_TRY(const auto role, needed_setting(auth.role, "AWS_ROLE_ARN"));
     SEALANE_TRY(const auto token, read_token_file(auth.token_file, "AWS_WEB_IDENTITY_TOKEN_FILE"));
-    return sts_call(
-        issuer,
-        auth.endpoint,
-        {{"Action", "AssumeRoleWithWebIdentity"}, {"RoleArn", role}, {"WebIdentityToken", token}}
-    );
+    QueryParameters form{
+        {"Action", "AssumeRoleWithWebIdentity"}, {"RoleArn", role}, {"WebIdentityToken", token}
+    };
+    if (!web.session_name.empty()) form["RoleSessionName"] = web.session_name;
+    return sts_call(issuer, auth.endpoint, std::move(form));
 }
 
 // EKS sets a full URL and a token file, and ECS sets only a path.
@@ -94,7 +95,7 @@ Issuing aws_platform_credentials(Issuer& issuer, config::StoreAuth auth) {
     if (auth.method != "instance-role") {
         SEALANE_CO_TRY(
             HttpCall call,
-            auth.method == "web-identity" ? aws_web_identity_call(issuer, auth)
+            auth.method == "web-identity" ? aws_web_identity_call(issuer, {auth})
                                           : aws_container_call(auth)
         );
         co_return co_await issuer.issue(std::move(call));
@@ -118,6 +119,9 @@ Issuing aws_role_credentials(Issuer& issuer, const AwsRoleChain& chain) {
         current.credentials = *keys;
     } else if (const auto* const auth = std::get_if<config::StoreAuth>(&chain.source)) {
         SEALANE_CO_TRY(current, co_await aws_platform_credentials(issuer, *auth));
+    } else if (const auto* const web = std::get_if<AwsWebIdentity>(&chain.source)) {
+        SEALANE_CO_TRY(HttpCall call, aws_web_identity_call(issuer, *web));
+        SEALANE_CO_TRY(current, co_await issuer.issue(std::move(call)));
     } else {
         SEALANE_CO_TRY(current.credentials, aws_environment_credentials());
     }

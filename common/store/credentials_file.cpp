@@ -63,9 +63,25 @@ AwsProfiles aws_profiles_in(std::string_view text) {
     return profiles;
 }
 
-Result<std::string> choose_aws_profile(const AwsProfiles& profiles) {
+// Empty if AWS_PROFILE is unset, or the file has no [profile] lines that it could refer to.
+std::string wanted_aws_profile(std::string_view text) {
     const char* const named = std::getenv("AWS_PROFILE");
-    if (named != nullptr && profiles.contains(named)) return named;
+    const bool has_profiles = std::ranges::any_of(
+        words_of(text, '\n'), [](const std::string& line) { return line.starts_with('['); }
+    );
+    return named != nullptr && has_profiles ? named : "";
+}
+
+Result<std::string> choose_aws_profile(const AwsProfiles& profiles, const std::string& wanted) {
+    if (!wanted.empty()) {
+        if (profiles.contains(wanted)) return wanted;
+        return fail(
+            ErrorCode::kBadConfig,
+            "AWS_PROFILE names the profile '" + wanted +
+                "', which has no keys or role_arn in this file; add them, or unset AWS_PROFILE "
+                "(SSO and credential_process are not supported)"
+        );
+    }
     std::set<std::string> outermost;
     for (const auto& [name, profile] : profiles) outermost.insert(name);
     for (const auto& [name, profile] : profiles)
@@ -73,7 +89,7 @@ Result<std::string> choose_aws_profile(const AwsProfiles& profiles) {
             source != profile.end() && source->second != name)
             outermost.erase(source->second);
     if (outermost.size() == 1) return *outermost.begin();
-    if (profiles.empty() || (named == nullptr && profiles.contains("default"))) return "default";
+    if (profiles.empty() || profiles.contains("default")) return "default";
     return fail(
         ErrorCode::kBadConfig,
         "it has several profiles; keep one, or name one of them in AWS_PROFILE"
@@ -121,8 +137,10 @@ Result<std::string> add_aws_role(AwsRoleChain& chain, const Assignments& profile
     ));
     std::erase_if(role, [](const auto& entry) { return entry.second.empty(); });
     if (!token_file.empty()) {
-        chain.source =
-            config::StoreAuth{"web-identity", chain.sts_endpoint, token_file, role.at("RoleArn")};
+        chain.source = AwsWebIdentity{
+            {"web-identity", chain.sts_endpoint, token_file, role.at("RoleArn")},
+            role["RoleSessionName"]
+        };
         return "";
     }
     chain.roles.insert(chain.roles.begin(), std::move(role));
@@ -147,7 +165,7 @@ Result<std::string> add_aws_role(AwsRoleChain& chain, const Assignments& profile
 
 Result<CredentialsFile> parse_aws_file(std::string_view text) {
     AwsProfiles profiles = aws_profiles_in(text);
-    SEALANE_TRY(std::string name, choose_aws_profile(profiles));
+    SEALANE_TRY(std::string name, choose_aws_profile(profiles, wanted_aws_profile(text)));
     if (!profiles[name].contains("role_arn")) return aws_keys_of(profiles.at(name));
     AwsRoleChain chain;
     SEALANE_CHECK(read_assignments(profiles.at(name), {{"endpoint_url", &chain.sts_endpoint}}));

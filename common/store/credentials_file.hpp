@@ -12,8 +12,13 @@ namespace sealane::store {
 // The keys in AWS_ACCESS_KEY_ID and its companions.
 struct AwsEnvironment {};
 
+struct AwsWebIdentity {
+    config::StoreAuth auth;
+    std::string session_name = {};  // empty: the default
+};
+
 struct AwsRoleChain {
-    std::variant<Credentials, config::StoreAuth, AwsEnvironment> source;
+    std::variant<Credentials, config::StoreAuth, AwsWebIdentity, AwsEnvironment> source;
     std::vector<QueryParameters> roles;  // the parameters of each AssumeRole, in order
     std::string sts_endpoint;            // empty: the default
 };

@@ -78,6 +78,28 @@ def test_the_role_of_an_aws_profile_is_assumed(workspace, cloud, source):
     assert {one.headers["x-amz-security-token"] for one in cloud.requests if one.path.startswith("/vault")} == {"granted"}
 
 
+@pytest.mark.parametrize(("line", "name"), [("role_session_name = nightly", "nightly"), ("", "sealane")])
+def test_a_web_identity_has_the_session_name_of_its_profile(workspace, cloud, line, name):
+    token = workspace.write("token", IDENTITY_TOKEN)
+    with_file(workspace, cloud, "s3", f"[default]\nrole_arn = {ROLE}\nweb_identity_token_file = {token}\n{line}")("init")
+    assert {form_of(one)["RoleSessionName"] for one in cloud.requests if one.path == "/auth"} == {name}
+
+
+@pytest.mark.parametrize(("profile", "text", "is_used"), [
+    ("backup", "[default]\n{keys}", False),
+    ("backup", "[default]\n{keys}[profile backup]\nsso_session = acme\n", False),
+    ("backup", "[default]\n" + KEYS + "[backup]\n{keys}", True),
+    ("backup", "{keys}", True),
+    ("", "[default]\n{keys}[backup]\n" + KEYS, True),
+], ids=["absent", "sso", "present", "no-profiles", "empty"])
+def test_aws_profile_never_selects_the_keys_of_another_profile(workspace, cloud, monkeypatch, profile, text, is_used):
+    monkeypatch.setenv("AWS_PROFILE", profile)
+    backup = with_file(workspace, cloud, "s3", text.format(keys=KEYS + "aws_session_token = granted\n"))
+    output = backup("init", exits=0 if is_used else None)
+    assert bool(cloud.requests) == is_used
+    assert is_used or "AWS_PROFILE names the profile 'backup'" in " ".join(output.split())
+
+
 @pytest.mark.parametrize("token", [None, "from-the-environment"])
 def test_container_credentials_need_no_token_file(workspace, cloud, monkeypatch, token):
     if token:
