@@ -1,5 +1,5 @@
 sealane_library(sealane_runtime
-    SOURCES damaged_file.cpp event.cpp files.cpp network.cpp on_shard.cpp shards.cpp task_group.cpp wait_queue.cpp world.cpp
+    SOURCES damaged_file.cpp event.cpp files.cpp network.cpp on_shard.cpp resolver.cpp shards.cpp task_group.cpp wait_queue.cpp world.cpp
     DEPS sealane_base sealane_asio)
 # Asio's code, compiled once (BOOST_ASIO_SEPARATE_COMPILATION).
 add_library(sealane_asio_impl STATIC asio_impl.cpp)

@@ -28,7 +28,7 @@ struct HttpCall {
     std::string ca_file = {};  // empty: the system's certificate authorities
     // A URL or kNoProxy. Empty: https_proxy, http_proxy and no_proxy decide, except for loopback.
     std::string proxy = {};
-    bool follows_redirects = false;  // never from https to http
+    bool follows_redirects = false;  // for a GET; never from https to http
     std::string unix_path = {};      // if set, the server is at this socket
 };
 

@@ -30,7 +30,7 @@ Result<Kerberos*> kerberos_of(World& world) {
 }
 
 Resolver& resolver_of(World& world) {
-    return dynamic_cast<Resolver&>(world.network());
+    return dynamic_cast<ResolverAccess&>(world.network()).resolver();
 }
 
 }  // namespace sealane::runtime

@@ -5,6 +5,7 @@
 #include "common/runtime_asio/steady_clock.hpp"
 
 #include <algorithm>
+#include <arpa/inet.h>
 #include <cerrno>
 #include <unistd.h>
 
@@ -13,7 +14,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr auto kListenResolveLimit = 10s;
+// A process cannot start without its own address, so it waits as long as the C library tries.
+constexpr auto kListenResolveLimit = 30s;
 // Of the time for a name that one of its addresses may take at least.
 constexpr Duration kShortestShare = 2s;
 
@@ -64,11 +66,11 @@ class TlsListener final : public runtime::Listener {
 AsioNetwork::AsioNetwork(
     runtime::WaitQueue& waits,
     BlockingPool& pool,
-    BlockingPool& resolver,
+    runtime::NameService& names,
     runtime::LogSink& sink,
     TlsVersions tls
 )
-    : waits_(waits), pool_(pool), resolver_(resolver), contexts_(sink, tls) {}
+    : waits_(waits), pool_(pool), resolver_(names, waits, steady_now, sink), contexts_(sink, tls) {}
 
 Task<Result<std::vector<SocketAddress>>> AsioNetwork::addresses_of(
     runtime::Endpoint endpoint, Resolve purpose, Instant deadline
@@ -77,12 +79,17 @@ Task<Result<std::vector<SocketAddress>>> AsioNetwork::addresses_of(
         SEALANE_CO_TRY(SocketAddress address, SocketAddress::unix_path(endpoint.unix_path));
         co_return std::vector{address};
     }
-    if (is_numeric_host(endpoint.host)) co_return resolve(endpoint.host, endpoint.port, purpose);
-    auto found = co_await resolver_.run_until(
-        [endpoint, purpose] { return resolve(endpoint.host, endpoint.port, purpose); }, deadline
-    );
-    if (!found) co_return fail(deadline_error("resolve '" + endpoint.host + "'"));
-    co_return *std::move(found);
+    // The C library also reads short forms, such as 127.1 and 0.
+    in_addr ignored{};
+    if (is_numeric_host(endpoint.host) || ::inet_aton(endpoint.host.c_str(), &ignored) != 0)
+        co_return resolve(endpoint.host, endpoint.port, purpose);
+    SEALANE_CO_TRY(const auto hosts, co_await resolver_.addresses(endpoint.host, deadline));
+    std::vector<SocketAddress> addresses;
+    for (const std::string& numeric : hosts) {
+        SEALANE_CO_TRY(const auto parsed, resolve(numeric, endpoint.port, purpose));
+        addresses.push_back(parsed.front());
+    }
+    co_return addresses;
 }
 
 Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_one(
@@ -201,24 +208,6 @@ Task<Status> AsioNetwork::handshake_under(
     SEALANE_CO_TRY(TlsContext context, contexts_.get(stream->identity(), TlsRole::kServer));
     TlsStream::Handshake how{std::move(context), TlsRole::kServer, {}, std::move(rules)};
     co_return co_await stream->handshake(std::move(how), deadline);
-}
-
-Task<Result<std::vector<std::string>>> AsioNetwork::addresses(std::string host, Instant deadline) {
-    // Digits and dots are an address or nothing: nobody is asked about them.
-    const bool digits = host.find_first_not_of("0123456789.") == std::string::npos;
-    if (host.empty() || host.contains('\0') || (digits && !is_numeric_host(host)))
-        co_return fail(ErrorCode::kConnectionRefused, "'" + host + "' is no name of a host");
-    SEALANE_CO_TRY(
-        const std::vector<SocketAddress> found,
-        co_await addresses_of({.host = host, .unix_path = {}}, Resolve::kToConnect, deadline)
-    );
-    std::vector<std::string> addresses;
-    for (const SocketAddress& one : found) {
-        std::string address = one.endpoint().host;
-        if (std::ranges::find(addresses, address) == addresses.end())
-            addresses.push_back(std::move(address));
-    }
-    co_return addresses;
 }
 
 std::uint64_t AsioNetwork::trust_version(const runtime::TlsIdentity& tls) {

@@ -17,15 +17,14 @@
 namespace sealane::asio_runtime {
 
 class AsioNetwork final : public runtime::Network,
-                          public runtime::Resolver,
+                          public runtime::ResolverAccess,
                           public runtime::PeerChecks {
  public:
-    // `resolver`: threads for name look-ups only, which may hang for long. `pool`: for the
-    // arithmetic of TLS handshakes, a millisecond each.
+    // `pool`: for the arithmetic of TLS handshakes, a millisecond each.
     AsioNetwork(
         runtime::WaitQueue& waits,
         BlockingPool& pool,
-        BlockingPool& resolver,
+        runtime::NameService& names,
         runtime::LogSink& sink,
         TlsVersions tls
     );
@@ -38,9 +37,7 @@ class AsioNetwork final : public runtime::Network,
     ) override;
     [[nodiscard]] runtime::Task<Status> handshake(runtime::Stream& accepted, Instant deadline)
         override;
-    [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> addresses(
-        std::string host, Instant deadline
-    ) override;
+    [[nodiscard]] runtime::Resolver& resolver() override { return resolver_; }
     [[nodiscard]] std::uint64_t trust_version(const runtime::TlsIdentity& tls) override;
     [[nodiscard]] Status still_trusts(const runtime::Stream& accepted) override;
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_expecting(
@@ -75,7 +72,7 @@ class AsioNetwork final : public runtime::Network,
 
     runtime::WaitQueue& waits_;
     BlockingPool& pool_;
-    BlockingPool& resolver_;
+    runtime::Resolver resolver_;
     TlsContexts contexts_;
 };
 

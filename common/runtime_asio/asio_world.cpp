@@ -5,6 +5,7 @@
 #include "common/runtime_asio/linux_files.hpp"
 #include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/steady_clock.hpp"
+#include "common/runtime_asio/system_names.hpp"
 #include "common/runtime_asio/thread_shards.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -21,7 +22,6 @@
 namespace sealane::asio_runtime {
 namespace {
 
-constexpr std::size_t kResolverThreads = 3;  // one name that hangs does not hold up the others
 // TLS handshakes have their own threads, so that a stalled disk does not block new connections.
 constexpr std::size_t kHandshakeThreads = 4;
 // For the journal, the journal's next file and the metadata log.
@@ -71,17 +71,13 @@ struct AsioWorld::Parts {
         : sink(log_sink),
           shards(options.shards, shard_threads_for(options)),
           pool(waits, pool_threads_for(options, shards.count())),
-          resolver(waits, kResolverThreads),
+          names(waits),
           handshakes(waits, has_separate_pools(options) ? kHandshakeThreads : 0),
           reads(waits, has_separate_pools(options) ? pool_threads_for(options, shards.count()) : 0),
           syncs(waits, has_separate_pools(options) ? pool_threads_for(options, shards.count()) : 0),
           urgent_syncs(waits, has_separate_pools(options) ? kUrgentSyncThreads : 0),
           network(
-              waits,
-              has_separate_pools(options) ? handshakes : pool,
-              resolver,
-              log_sink,
-              options.tls
+              waits, has_separate_pools(options) ? handshakes : pool, names, log_sink, options.tls
           ),
 
           files(
@@ -99,7 +95,7 @@ struct AsioWorld::Parts {
     };
     std::vector<ShardRng> rngs;
     BlockingPool pool;
-    BlockingPool resolver;
+    SystemNames names;
     BlockingPool handshakes;
     BlockingPool reads;
     BlockingPool syncs;
@@ -118,7 +114,7 @@ AsioWorld::~AsioWorld() {
     // Threads first, and then the tasks, while network and files still exist.
     parts_->shards.stop_threads();
     parts_->pool.stop();
-    parts_->resolver.stop();
+    parts_->names.stop();
     if (parts_->kerberos) parts_->kerberos->stop();
     parts_->handshakes.stop();
     parts_->reads.stop();

@@ -27,19 +27,15 @@ void BlockingPool::stop() {
     threads_.clear();
 }
 
-runtime::Task<bool> BlockingPool::run_erased(std::function<void()> work, Instant deadline) {
+runtime::Task<void> BlockingPool::run_erased(std::function<void()> work) {
     auto ticket = std::make_shared<Ticket>();
     {
         const std::lock_guard guard(mutex_);
         queue_.push_back({std::move(work), ticket, runtime::this_shard()});
     }
     changed_.notify_one();
-    while (!ticket->done) {
-        const auto outcome =
-            co_await waits_.wait(deadline, [&ticket](auto id) { ticket->waiter = id; });
-        if (outcome == runtime::WaitQueue::Outcome::kExpired) break;
-    }
-    co_return ticket->done;
+    while (!ticket->done)
+        (void)co_await waits_.wait(Instant::never(), [&ticket](auto id) { ticket->waiter = id; });
 }
 
 void BlockingPool::serve() {

@@ -1,5 +1,5 @@
 #pragma once
-// Threads for calls that block (fdatasync, cold reads, directory work, name look-ups). Work is
+// Threads for calls that block (fdatasync, cold reads, directory work). Work is
 // handed over whole and its result comes back to the shard as a message. The work must
 // touch nothing that the shard touches meanwhile.
 
@@ -34,19 +34,6 @@ class BlockingPool {
         co_return std::move(**value);
     }
 
-    // The same with a deadline: empty when it passed first.
-    template <class Work>
-    [[nodiscard]] runtime::Task<std::optional<std::invoke_result_t<Work&>>> run_until(
-        Work work, Instant deadline
-    ) {
-        using Value = std::invoke_result_t<Work&>;
-        auto value = std::make_shared<std::optional<Value>>();
-        const bool done = co_await run_erased(
-            [value, work = std::move(work)]() mutable { value->emplace(work()); }, deadline
-        );
-        co_return done ? std::move(*value) : std::nullopt;
-    }
-
     // Finishes the work already begun, forgets the rest, ends the threads.
     void stop();
     [[nodiscard]] runtime::WaitQueue& waits() { return waits_; }
@@ -61,9 +48,7 @@ class BlockingPool {
         std::shared_ptr<Ticket> ticket;
         runtime::ShardId shard = runtime::kEveryShard;
     };
-    [[nodiscard]] runtime::Task<bool> run_erased(
-        std::function<void()> work, Instant deadline = Instant::never()
-    );
+    [[nodiscard]] runtime::Task<void> run_erased(std::function<void()> work);
     void serve();
 
     runtime::WaitQueue& waits_;

@@ -4,14 +4,18 @@
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
 #include "common/identity/system_ca.hpp"
-#include "common/runtime/event.hpp"
+#include "common/runtime/locked.hpp"
+#include "common/runtime/resolver.hpp"
 #include "common/runtime_asio/asio_world.hpp"
+#include "common/runtime_asio/http_route.hpp"
+#include "common/runtime_asio/remote_calls.hpp"
 
 #include <array>
 #include <cstdlib>
 #include <cstring>
 #include <curl/curl.h>
 #include <mutex>
+#include <set>
 #include <system_error>
 #include <thread>
 #include <unistd.h>
@@ -29,13 +33,19 @@ constexpr long kHttpIdleSeconds = 15;
 constexpr long kHttpBlockBytes = 512L << 10U;
 constexpr long kHttpConnectionsKept = 64;
 constexpr std::size_t kHttpHeaderBytesMax = 128U << 10U;
+constexpr int kHttpRedirectsMax = 5;
+// A call that waits for a name notices a stop after this time.
+constexpr Duration kHttpLookupSlice = 500ms;
 
-bool is_loopback_url(std::string_view url) {
-    const std::string_view rest = url.substr(std::min(url.size(), url.find("//") + 2));
-    const std::string_view host = rest.substr(0, rest.find_first_of(":/"));
-    return host == "localhost" || rest.starts_with("[::1]") ||
-           (host.starts_with("127.") &&
-            host.find_first_not_of("0123456789.") == std::string_view::npos);
+// An entry of CURLOPT_RESOLVE. The plus sign lets it expire in libcurl's cache.
+std::string curl_resolve_entry(const HttpHost& host, const runtime::Addresses& addresses) {
+    std::string list;
+    for (const std::string& address : addresses)
+        list += concat(
+            list.empty() ? "" : ",",
+            address.contains(':') ? "[" + address.substr(0, address.find('%')) + "]" : address
+        );
+    return concat("+", host.name, ":", host.port, ":", list);
 }
 
 ErrorCode code_of_curl_error(CURLcode code) {
@@ -53,7 +63,6 @@ ErrorCode code_of_curl_error(CURLcode code) {
             return ErrorCode::kBadConfig;
         case CURLE_UNSUPPORTED_PROTOCOL:
         case CURLE_WEIRD_SERVER_REPLY:
-        case CURLE_TOO_MANY_REDIRECTS:
             return ErrorCode::kMalformed;
         default:
             return ErrorCode::kConnectionReset;
@@ -63,10 +72,14 @@ ErrorCode code_of_curl_error(CURLcode code) {
 // One call. Only the client's thread touches it between its start and its end.
 class CurlTransfer {
  public:
-    CurlTransfer(HttpCall call, Instant now) : call_(std::move(call)), handle_(curl_easy_init()) {
+    CurlTransfer(HttpCall call, const std::vector<std::string>& resolved, Instant now)
+        : call_(std::move(call)), handle_(curl_easy_init()) {
         SEALANE_ASSERT(handle_ != nullptr);
         set_request();
         set_connection();
+        for (const std::string& entry : resolved)
+            resolved_ = curl_slist_append(resolved_, entry.c_str());
+        set(CURLOPT_RESOLVE, resolved_);
         if (call_.deadline != Instant::never())
             set(CURLOPT_TIMEOUT_MS, std::max<long>(1, to_ms(call_.deadline - now)));
         set(CURLOPT_ERRORBUFFER, error_.data());
@@ -78,6 +91,7 @@ class CurlTransfer {
     ~CurlTransfer() {
         curl_easy_cleanup(handle_);
         curl_slist_free_all(headers_);
+        curl_slist_free_all(resolved_);
     }
     CurlTransfer(const CurlTransfer&) = delete;
     CurlTransfer& operator=(const CurlTransfer&) = delete;
@@ -94,6 +108,9 @@ class CurlTransfer {
             );
         long status = 0;
         curl_easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
+        char* absolute = nullptr;
+        curl_easy_getinfo(handle_, CURLINFO_REDIRECT_URL, &absolute);
+        if (absolute != nullptr) received_["location"] = absolute;
         return HttpReply{
             static_cast<int>(status), std::move(received_), std::move(body_).freeze(filled_)
         };
@@ -134,8 +151,6 @@ class CurlTransfer {
         set(CURLOPT_NOSIGNAL, 1L);
         set(CURLOPT_PROTOCOLS_STR, call_.url.starts_with("http://") ? "http,https" : "https");
         set(CURLOPT_QUICK_EXIT, 1L);  // do not wait for a name lookup that hangs
-        set(CURLOPT_FOLLOWLOCATION, call_.follows_redirects ? 1L : 0L);
-        set(CURLOPT_MAXREDIRS, 5L);
         // HTTP/2 would put all transfers on one TCP connection.
         set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
         set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
@@ -152,8 +167,7 @@ class CurlTransfer {
         set(CURLOPT_BUFFERSIZE, kHttpBlockBytes);
         set(CURLOPT_UPLOAD_BUFFERSIZE, kHttpBlockBytes);
         if (!call_.unix_path.empty()) set(CURLOPT_UNIX_SOCKET_PATH, call_.unix_path.c_str());
-        if (call_.proxy == runtime::kNoProxy ||
-            (call_.proxy.empty() && is_loopback_url(call_.url))) {
+        if (ignores_proxies(call_)) {
             set(CURLOPT_PROXY, "");
         } else if (!call_.proxy.empty()) {
             set(CURLOPT_PROXY, call_.proxy.c_str());
@@ -196,6 +210,7 @@ class CurlTransfer {
     HttpCall call_;
     CURL* handle_;
     curl_slist* headers_ = nullptr;
+    curl_slist* resolved_ = nullptr;
     std::array<char, CURL_ERROR_SIZE> error_{};
     runtime::HttpHeaders received_;
     std::size_t header_bytes_ = 0;
@@ -218,6 +233,7 @@ class CurlClient final : public runtime::HttpClient {
     CurlClient(const CurlClient&) = delete;
     CurlClient& operator=(const CurlClient&) = delete;
 
+    // libcurl would look up the host of a redirect by itself, so this function follows them.
     runtime::Task<Result<HttpReply>> send(HttpCall call) override {
         if (is_stopped_) co_return fail(Error::stopped());
         for (const auto& [name, value] : call.headers)
@@ -226,10 +242,16 @@ class CurlClient final : public runtime::HttpClient {
                     ErrorCode::kBadConfig, "the value of the header " + name + " has a line break"
                 );
         SEALANE_CO_CHECK(start());
-        const auto outcome = std::make_shared<Outcome>(world_.waits());
-        enqueue({std::make_unique<CurlTransfer>(std::move(call), world_.now()), outcome});
-        while (!outcome->reply) (void)co_await outcome->arrived.wait_until(Instant::never());
-        co_return *std::move(outcome->reply);
+        for (int redirects = 0; redirects <= kHttpRedirectsMax; ++redirects) {
+            SEALANE_CO_TRY(HttpReply reply, co_await exchange(call));
+            std::string next = reply.header("location");
+            if (!call.follows_redirects || reply.status / 100 != 3 || next.empty()) co_return reply;
+            if (!call.url.starts_with("http://") && !next.starts_with("https://"))
+                co_return fail(ErrorCode::kMalformed, "the server redirects from https to " + next);
+            call.url = std::move(next);
+            call.headers.erase("authorization");
+        }
+        co_return fail(ErrorCode::kMalformed, "the server redirects too often");
     }
 
     void stop() override {
@@ -239,17 +261,43 @@ class CurlClient final : public runtime::HttpClient {
     }
 
  private:
-    // Only the caller's shard touches it.
-    struct Outcome {
-        explicit Outcome(runtime::WaitQueue& waits) : arrived(waits) {}
-        runtime::Event arrived;
-        std::optional<Result<HttpReply>> reply;
-    };
+    using Outcome = RemoteOutcome<Result<HttpReply>>;
     struct Job {
         std::unique_ptr<CurlTransfer> transfer;
         std::weak_ptr<Outcome> outcome;
         runtime::ShardId shard = runtime::this_shard();
     };
+
+    runtime::Task<Result<HttpReply>> exchange(HttpCall call) {
+        SEALANE_CO_TRY(const auto resolved, co_await look_up(route_of(call), call.deadline));
+        if (is_stopped_) co_return fail(Error::stopped());
+        const auto outcome = std::make_shared<Outcome>(world_.waits());
+        enqueue({std::make_unique<CurlTransfer>(std::move(call), resolved, world_.now()), outcome});
+        while (!outcome->value) (void)co_await outcome->arrived.wait_until(Instant::never());
+        co_return *std::move(outcome->value);
+    }
+
+    // Returns the entries of CURLOPT_RESOLVE.
+    runtime::Task<Result<std::vector<std::string>>> look_up(HttpRoute route, Instant deadline) {
+        runtime::Resolver& resolver = runtime::resolver_of(world_);
+        deadline = std::min(deadline, world_.now() + std::chrono::seconds(kHttpConnectSeconds));
+        const auto soon = [&] { return std::min(deadline, world_.now() + kHttpLookupSlice); };
+        std::vector<std::string> entries;
+        // A server behind a proxy may never resolve from here, so only the first call waits for it.
+        for (const HttpHost& host : route.possible) {
+            const bool is_new = awaited_.lock()->insert(host.name).second;
+            const auto found =
+                co_await resolver.addresses(host.name, is_new ? soon() : world_.now());
+            if (found) entries.push_back(curl_resolve_entry(host, *found));
+        }
+        while (route.certain && !is_stopped_) {
+            const auto found = co_await resolver.addresses(route.certain->name, soon());
+            if (found) co_return std::vector{curl_resolve_entry(*route.certain, *found)};
+            if (found.error().code() != ErrorCode::kDeadlineExceeded || world_.now() >= deadline)
+                co_return fail(found.error());
+        }
+        co_return entries;
+    }
 
     [[nodiscard]] Status start() {
         if (thread_.joinable()) return {};
@@ -298,19 +346,12 @@ class CurlClient final : public runtime::HttpClient {
         curl_multi_remove_handle(multi_, handle);
         Job job = std::move(running_.extract(handle).mapped());
         job.transfer.reset();
-        waits_.post(
-            job.shard,
-            [waiting = std::move(job.outcome), reply = std::move(reply)]() mutable {
-                const auto outcome = waiting.lock();
-                if (outcome == nullptr) return;
-                outcome->reply = std::move(reply);
-                outcome->arrived.notify_all();
-            }
-        );
+        waits_.post(job.shard, delivery(std::move(job.outcome), std::move(reply)));
     }
 
     runtime::World& world_;
     runtime::WaitQueue& waits_;
+    runtime::Locked<std::set<std::string>> awaited_;
     CURLM* multi_ = nullptr;
     std::mutex mutex_;  // for the next two
     std::vector<Job> queued_;

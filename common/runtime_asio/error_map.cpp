@@ -115,11 +115,10 @@ Error path_error(int error_number, std::string_view action, const std::string& p
     return Error(error.code(), error.detail() + whose(path));
 }
 
-Error resolve_error(int gai_code, std::string_view host) {
-    // Names come and go with the network: callers retry as for a refused connection.
+Error resolve_error(int gai_code) {
+    const bool is_denied = gai_code == EAI_NONAME || gai_code == EAI_NODATA;
     return Error(
-        ErrorCode::kConnectionRefused,
-        "cannot resolve '" + std::string(host) + "': " + ::gai_strerror(gai_code)
+        is_denied ? ErrorCode::kNotFound : ErrorCode::kConnectionRefused, ::gai_strerror(gai_code)
     );
 }
 

@@ -18,8 +18,8 @@ namespace sealane::asio_runtime {
 [[nodiscard]] Error file_error(int error_number, std::string_view what);
 // "open", "/data/x/.lock". Where permission is missing it adds whose the path is, and who we are.
 [[nodiscard]] Error path_error(int error_number, std::string_view action, const std::string& path);
-// `gai_code`: from getaddrinfo.
-[[nodiscard]] Error resolve_error(int gai_code, std::string_view host);
+// `gai_code`: from getaddrinfo. kNotFound: the name has no address.
+[[nodiscard]] Error resolve_error(int gai_code);
 [[nodiscard]] Error deadline_error(std::string_view what);
 
 }  // namespace sealane::asio_runtime

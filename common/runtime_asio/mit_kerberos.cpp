@@ -179,17 +179,24 @@ class GssAcceptor final : public GssSide {
 
 class PooledLogin final : public runtime::KerberosLogin {
  public:
-    PooledLogin(runtime::World& world, BlockingPool& pool, std::shared_ptr<GssSide> side)
+    PooledLogin(runtime::World& world, RemoteCalls& pool, std::shared_ptr<GssSide> side)
         : world_(world), pool_(pool), side_(std::move(side)) {}
 
     runtime::Task<Result<KerberosStep>> step(std::string token, Instant deadline) override {
         SEALANE_ASSERT(side_ != nullptr);
+        const auto outcome = std::make_shared<RemoteOutcome<Result<KerberosStep>>>(world_.waits());
         // A login that was given up does not occupy a thread any more.
-        auto work = [weak = std::weak_ptr(side_), token = std::move(token), now = world_.now()] {
-            const auto side = weak.lock();
-            return side ? side->step(token, now) : Result<KerberosStep>(fail(Error::stopped()));
-        };
-        auto next = co_await pool_.run_until(std::move(work), deadline);
+        pool_.start(
+            [weak = std::weak_ptr(side_), token = std::move(token), now = world_.now(), outcome] {
+                const auto side = weak.lock();
+                return delivery(
+                    std::weak_ptr(outcome),
+                    side ? side->step(token, now) : Result<KerberosStep>(fail(Error::stopped()))
+                );
+            }
+        );
+        (void)co_await outcome->arrived.wait_until(deadline);
+        auto next = std::move(outcome->value);
         if (!next || !*next) side_.reset();
         if (next) co_return *std::move(next);
         co_return fail(
@@ -204,7 +211,7 @@ class PooledLogin final : public runtime::KerberosLogin {
 
  private:
     runtime::World& world_;
-    BlockingPool& pool_;
+    RemoteCalls& pool_;
     std::shared_ptr<GssSide> side_;  // null after a failure
 };
 

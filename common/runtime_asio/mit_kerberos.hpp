@@ -3,9 +3,10 @@
 // nothing else.
 
 #include "common/runtime/kerberos.hpp"
-#include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime_asio/remote_calls.hpp"
 
 #include <map>
+#include <mutex>
 
 namespace sealane::asio_runtime {
 
@@ -19,14 +20,14 @@ class MitKerberos final : public runtime::Kerberos {
     [[nodiscard]] std::unique_ptr<runtime::KerberosLogin> initiate(runtime::KerberosClient client
     ) override;
     [[nodiscard]] std::unique_ptr<runtime::KerberosLogin> accept(std::string keytab) override;
-    // Waits for the steps that have begun.
+    // Abandons the steps that have begun.
     void stop() { pool_.stop(); }
 
  private:
     explicit MitKerberos(runtime::World& world);
 
     runtime::World& world_;
-    BlockingPool pool_;
+    RemoteCalls pool_;
     std::mutex mutex_;  // for tickets_
     // By principal and keytab.
     std::map<std::pair<std::string, std::string>, std::shared_ptr<KerberosTickets>> tickets_;

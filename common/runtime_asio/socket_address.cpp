@@ -96,6 +96,11 @@ runtime::Endpoint SocketAddress::endpoint() const {
     return endpoint;
 }
 
+std::string SocketAddress::host_with_zone() const {
+    const auto zone = family() == AF_INET6 ? address_in<sockaddr_in6>(storage_).sin6_scope_id : 0;
+    return endpoint().host + (zone == 0 ? "" : "%" + std::to_string(zone));
+}
+
 std::string SocketAddress::to_string() const {
     return family() == AF_UNIX || family() == AF_UNSPEC ? "unix" : endpoint().to_string();
 }
@@ -118,7 +123,7 @@ Result<std::vector<SocketAddress>> resolve(
     const int code = ::getaddrinfo(
         host.empty() ? nullptr : host.c_str(), std::to_string(port).c_str(), &hints, &found
     );
-    if (code != 0) return fail(resolve_error(code, host));
+    if (code != 0) return fail(resolve_error(code));
     const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, &::freeaddrinfo);
     std::vector<SocketAddress> addresses;
     for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {

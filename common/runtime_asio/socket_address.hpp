@@ -26,6 +26,8 @@ class SocketAddress {
     [[nodiscard]] bool is_loopback() const;
     // Host and port; empty host for Unix sockets.
     [[nodiscard]] runtime::Endpoint endpoint() const;
+    // The host, and after a % the interface of a link-local address.
+    [[nodiscard]] std::string host_with_zone() const;
     // "127.0.0.1:9092", "[::1]:9092" or "unix".
     [[nodiscard]] std::string to_string() const;
 

@@ -1,6 +1,6 @@
 #pragma once
-// Creates the real World under a limit on threads (pids.max, TasksMax, ulimit -u). All threads
-// start here, so the limit cannot affect a program that runs.
+// Creates the real World under a limit on threads (pids.max, TasksMax, ulimit -u). The threads
+// that it cannot do without start here, so the limit cannot affect a program that runs.
 
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/runtime_asio/cgroup_limits.hpp"

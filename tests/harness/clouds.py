@@ -25,7 +25,7 @@ ROLE = "arn:aws:iam::1:role/backup"
 class WebServer:
     """Answers with `hook(request)`, or with `respond` if that returns None. A response is (status, body[, headers])."""
 
-    def __init__(self, certificate=None):
+    def __init__(self, certificate=None, host="127.0.0.1", port=0):
         self.requests, self.hook = [], lambda request: None
         server, lock = self, threading.Lock()
 
@@ -53,13 +53,13 @@ class WebServer:
 
             do_GET = do_PUT = do_POST = do_DELETE = serve
 
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = http.server.ThreadingHTTPServer((host, port), Handler)
         self.server.socket.listen(128)
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate, certificate.with_name("private.key"))
             self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
-        self.endpoint = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server.server_port}"
+        self.endpoint = f"{'https' if certificate else 'http'}://{host}:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
 
     def respond(self, request):
@@ -81,9 +81,9 @@ def xml_error(status, code, headers=None):
 class MockCloud(WebServer):
     """The bucket `vault` of all three providers, without versions. It accepts the `tokens` that it has issued below /auth."""
 
-    def __init__(self, certificate=None):
+    def __init__(self, certificate=None, host="127.0.0.1"):
         self.objects, self.tokens = {}, set()
-        super().__init__(certificate)
+        super().__init__(certificate, host)
 
     def respond(self, request):
         if request.path.startswith("/auth"):

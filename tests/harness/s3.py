@@ -27,11 +27,11 @@ def set_up_server(kind):
     return shutil.which(program) or from_conda_forge(kind, package) / program
 
 
-def self_signed(folder):
-    """Writes a certificate for 127.0.0.1 and its key where MinIO looks for them, and returns the certificate."""
+def self_signed(folder, name="IP:127.0.0.1"):
+    """Writes a certificate for this name and its key where MinIO looks for them, and returns the certificate."""
     folder.mkdir()
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=s3",
-                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", folder / "private.key", "-out", folder / "public.crt"],
+                    "-addext", f"subjectAltName={name}", "-keyout", folder / "private.key", "-out", folder / "public.crt"],
                    check=True, capture_output=True)  # fmt: skip
     return folder / "public.crt"
 

@@ -53,15 +53,22 @@ def enter():
 
 def resolve_names(records):
     """Lets the sandbox resolve its own name and these pairs of address and name. No name server is asked."""
-    if not is_inside():
-        raise RuntimeError("names can be replaced only inside the sandbox")
     lines = [f"127.0.0.1 localhost {socket.gethostname()}", *map(" ".join, records)]
     for name, text in ("hosts", "\n".join(lines)), ("host.conf", "multi on"), ("nsswitch.conf", "hosts: files"):
-        own = pathlib.Path("/run") / name
-        is_mounted = own.exists()
-        own.write_text(text + "\n")
-        if not is_mounted:
-            subprocess.run(["mount", "--bind", own, f"/etc/{name}"], check=True)
+        replace_in_etc(name, text)
+
+
+def replace_in_etc(name, text):
+    if not is_inside():
+        raise RuntimeError("files of /etc can be replaced only inside the sandbox")
+    own, usual = pathlib.Path("/run") / name, pathlib.Path("/etc", name).resolve()
+    is_mounted = own.exists()
+    own.write_text(text + "\n")
+    if usual.is_relative_to("/run"):  # as systemd's resolv.conf is, which the sandbox's own /run hides
+        usual.parent.mkdir(parents=True, exist_ok=True)
+        usual.touch()
+    if not is_mounted:
+        subprocess.run(["mount", "--bind", own, usual], check=True)
 
 
 def end_with_parent():

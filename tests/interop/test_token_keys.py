@@ -80,6 +80,15 @@ def test_every_algorithm_is_accepted_until_its_key_is_withdrawn(workspace, issue
     login.broker.stop()
 
 
+def test_a_redirect_to_http_or_in_a_circle_is_refused(workspace, issued):
+    login, plain = Login(workspace, [issued["RS256"]["key"]], 1000), workspace.add(WebServer())
+    login.issuer.hook = lambda request: (302, "", {"Location": plain.endpoint})
+    wait_for("the refusal of http", lambda: "redirects from https to http:" in login.broker.logged())
+    assert not plain.requests
+    login.issuer.hook = lambda request: (302, "", {"Location": "/moved"})
+    wait_for("the end of the circle", lambda: "redirects too often" in login.broker.logged())
+
+
 def test_tokens_with_a_new_key_cause_one_early_fetch(workspace, issued):
     login = Login(workspace, [issued["RS256"]["key"]], 3_600_000)
     login.keys = [issued["RS512"]["key"]]

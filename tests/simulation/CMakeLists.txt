@@ -1,8 +1,8 @@
 sealane_library(sealane_simulation_world
     SOURCES world/disk.cpp world/network.cpp world/sim_files.cpp world/sim_shards.cpp world/sim_world.cpp
-            world/simulator.cpp world/trace.cpp world/sim_http.cpp
+            world/simulator.cpp world/trace.cpp world/sim_http.cpp world/sim_names.cpp
     DEPS sealane_runtime)
-sealane_test(simulation_world_test SOURCES faults_test.cpp world_test.cpp DEPS sealane_simulation_world)
+sealane_test(simulation_world_test SOURCES faults_test.cpp resolver_test.cpp world_test.cpp DEPS sealane_simulation_world)
 sealane_library(sealane_simulation_scenario
     SOURCES scenario/clients.cpp scenario/cluster_admin.cpp scenario/cluster_plan.cpp
             scenario/cluster_run.cpp scenario/cluster_view.cpp scenario/fault_injector.cpp scenario/fault_sequences.cpp

@@ -30,7 +30,7 @@ DEFINE_string(
     "moves and operations (failover between two clusters), active-active, regions, continuity, "
     "synchronous "
     "and automatic (a pair and its clients), far (with a far standby), accidents (to disks and "
-    "data directories), deployments (drawn topology files), or all in "
+    "data directories), deployments (drawn topology files), services (lost DNS), or all in "
     "turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
@@ -228,7 +228,8 @@ int usage() {
         stderr,
         "usage: tests/simulation/run "
         "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
-        "active-active|regions|continuity|synchronous|automatic|far|accidents|deployments|all] "
+        "active-active|regions|continuity|synchronous|automatic|far|services|accidents|deployments|"
+        "all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -255,6 +256,7 @@ int main(int argc, char** argv) {
         "outages",
         "pair",
         "replicated",
+        "services",
         "synchronous",
         "transactional"
     };

@@ -1,10 +1,12 @@
 #include "topology/links/cluster_pool.hpp"
 
 #include "common/client/handshake.hpp"
+#include "common/runtime/resolver.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/links/cluster_access.hpp"
+#include "topology/model/quorum.hpp"
 
 #include <algorithm>
 
@@ -21,6 +23,23 @@ constexpr Duration kHandshakesOfOneCluster = 50ms;
 // A command connects to all clusters at once. In a fleet, its own TLS work delays every response.
 Duration patience_for(const Topology& topology, Duration usual) {
     return std::max<Duration>(usual, kHandshakesOfOneCluster * std::ssize(topology.clusters));
+}
+
+// Slow name servers must not use up the few seconds in which a cluster has to respond.
+Task<void> await_name_servers(ClusterPool& pool, Instant deadline) {
+    std::vector<std::string> hosts;
+    for (const Cluster& cluster : pool.topology().clusters) {
+        for (const auto& address : cluster.bootstrap) hosts.push_back(address.host);
+        for (const Broker& broker : cluster.brokers)
+            for (const Listener& listener : broker.listeners)
+                if (const auto address = reachable_address(listener))
+                    hosts.push_back(address->host);
+    }
+    for (const auto& [domain, admin] : pool.mirrors())
+        if (const auto address = runtime::Endpoint::parse(admin); address && !address->is_unix())
+            hosts.push_back(address->host);
+    const Instant now = pool.world().now();
+    return runtime::resolver_of(pool.world()).warm_up(std::move(hosts), now + (deadline - now) / 2);
 }
 
 // A client tries its bootstrap addresses in turn, so its silence may be that of one host. The
@@ -153,6 +172,7 @@ Result<client::ClusterClient*> ClusterPool::get(const std::string& cluster) {
 }
 
 Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
+    co_await await_name_servers(*this, deadline);
     runtime::TaskGroup calls(world_);
     const Instant limit = std::min(deadline, world_.now() + patience_for(topology_, kCallPatience));
     for (const std::string& name : clusters) {
@@ -170,6 +190,7 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
 }
 
 Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline) {
+    co_await await_name_servers(*this, deadline);
     const Duration patience = patience_for(topology_, kConnectPatience);
     std::erase_if(clusters, [this](const auto& name) { return lost_clusters_.contains(name); });
     std::set<std::string> opened;

@@ -201,6 +201,16 @@ class ContinuityRun {
         if (round.loss != PairRound::Loss::kFlapping) return sites_.cut(hosts, others, round.lasts);
         sites_.start_faults(flapping_faults(hosts, others, round.lasts));
     }
+    void lose_services(const NameServers& left) {
+        constexpr std::int64_t kLargestDriftPpm = 500;  // the most that NTP corrects
+        Simulator& simulator = sites_.simulator();
+        sites_.network().name_servers = left;
+        for (const std::string& site : plan_.sites())
+            for (const std::string& host : plan_.hosts_of(site))
+                sites_.server(host).clock().drift(
+                    simulator.now(), simulator.rng().between(-kLargestDriftPpm, kLargestDriftPpm)
+                );
+    }
     void lose_primary(const PairRound& round) {
         lose_site(primary_, round);
         sites_.simulator().run_for(1s);
@@ -320,8 +330,10 @@ class ContinuityRun {
         applications_.take_longest_pause();
         sites_.start_faults(round.faults);
         sites_.simulator().run_for(2s);
+        if (round.name_servers) lose_services(*round.name_servers);
         strike(round);
         sites_.wait_until_faults_end();
+        sites_.network().name_servers = {};
         sites_.say("QUIET");
         if (is_commanded(round)) operate("rejoin", rejoin_old_primaries);
         await_readiness();
@@ -402,6 +414,7 @@ std::optional<PairMode> pair_mode_of(std::string_view scenario) {
     if (scenario == "synchronous") return PairMode::kSynchronous;
     if (scenario == "automatic") return PairMode::kAutomatic;
     if (scenario == "far") return PairMode::kWithFar;
+    if (scenario == "services") return PairMode::kLostServices;
     return std::nullopt;
 }
 

@@ -100,6 +100,29 @@ ContinuityPlan draw_with_far(Rng& rng, std::uint64_t seed, const ScenarioOptions
     return plan;
 }
 
+ContinuityPlan draw_with_lost_services(std::uint64_t seed, const ScenarioOptions& options) {
+    using enum NameServers::State;
+    const std::vector<NameServers> outages{
+        {{kSilent, kUp}}, {{kFailing, kUp}, 100ms}, {{kUp}, 5s}, {{kSilent, kSilent}}, {{kFailing}}
+    };
+    ContinuityPlan plan = draw_continuity(seed, PairMode::kAutomatic, options);
+    Rng rng(seed);
+    for (PairRound& round : plan.rounds) {
+        // Each command is a new process, which needs one name server.
+        const bool has_command = round.kind < PairRound::Kind::kLosePrimary;
+        round.name_servers = outages[rng.next() % (has_command ? 2 : outages.size())];
+    }
+    return plan;
+}
+
+std::string name_servers_text(const NameServers& servers) {
+    constexpr std::string_view kStates[] = {"up", "silent", "failing", "denying"};
+    std::string text = fmt::format("name servers with a delay of {} ms:", to_ms(servers.delay));
+    for (const auto state : servers.states)
+        text += fmt::format(" {}", kStates[static_cast<std::size_t>(state)]);
+    return text;
+}
+
 std::string pair_round_text(const PairRound& round) {
     constexpr std::string_view kKinds[] = {
         "nothing",
@@ -228,6 +251,7 @@ std::vector<std::string> ContinuityPlan::describe() const {
     for (const std::string& client : clients)
         lines.push_back((client.starts_with("member") ? "reader:" : "writer:") + client);
     for (const PairRound& round : rounds) {
+        if (round.name_servers) lines.push_back(name_servers_text(*round.name_servers));
         for (const auto& [number, fault] : round.faults)
             lines.push_back(
                 fmt::format("fault:{} +{} ms {}", number, fault.at.ns / 1'000'000, to_string(fault))
@@ -242,6 +266,7 @@ std::vector<std::string> ContinuityPlan::describe() const {
 ContinuityPlan draw_continuity(std::uint64_t seed, PairMode mode, const ScenarioOptions& options) {
     Rng rng(seed ^ 0x5c1e77a0d3b2f649ULL);
     if (mode == PairMode::kWithFar) return draw_with_far(rng, seed, options);
+    if (mode == PairMode::kLostServices) return draw_with_lost_services(seed, options);
     ContinuityPlan plan;
     plan.mode = mode;
     plan.brokers = rng.chance(1, 4) ? 3 : 1;

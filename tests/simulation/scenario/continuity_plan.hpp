@@ -10,9 +10,10 @@ namespace sealane::simulation {
 
 enum class PairMode : std::uint8_t {
     kAsynchronous,
-    kSynchronous,  // it never degrades, and the operator fails over
-    kAutomatic,    // synchronous, with the cluster `region` as its witness
-    kWithFar,      // one of these three, drawn from the seed, with the far standby `far`
+    kSynchronous,   // it never degrades, and the operator fails over
+    kAutomatic,     // synchronous, with the cluster `region` as its witness
+    kWithFar,       // one of these three, drawn from the seed, with the far standby `far`
+    kLostServices,  // automatic, and a lost site takes name servers and the time server with it
 };
 
 // The pair `shop` consists of the clusters alpha and beta.
@@ -54,6 +55,7 @@ struct PairRound {
     Duration lasts{};              // of the loss
     Duration interrupted_after{};  // the operator's command is killed then, and rerun; 0: never
     NumberedFaults faults;         // with any, no limit on pauses is promised
+    std::optional<NameServers> name_servers = {};  // during the round; clocks drift then too
 };
 
 struct ContinuityPlan {

@@ -5,6 +5,7 @@
 
 #include "common/runtime/event.hpp"
 #include "common/runtime/network.hpp"
+#include "tests/simulation/world/sim_names.hpp"
 #include "tests/simulation/world/simulator.hpp"
 
 #include <functional>
@@ -52,6 +53,7 @@ class SimNetwork {
     std::map<std::string, std::int64_t> interface_bytes_per_second;
     // If set, it is called for everything that is sent, and returns the extra time that takes.
     std::function<Duration(const Pipe&, std::size_t bytes)> extra_delay;
+    NameServers name_servers;
 
     // Stops bytes from `from` to `to` until as many mend() calls came, or all is healed.
     void cut(const std::string& from, const std::string& to) { cuts_.emplace(from, to); }

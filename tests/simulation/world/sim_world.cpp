@@ -21,7 +21,20 @@ SimWorld::SimWorld(
       name_(std::move(name)),
       clock_(clock),
       rng_(simulator.rng().fork()),
-      shards_(simulator, [this](Instant at) { arm(at); }) {}
+      shards_(simulator, [this](Instant at) { arm(at); }),
+      names_(network.name_servers, std::bind_front(&SimWorld::after, this)),
+      resolver_(names_, waits_, [this] { return now(); }, *this) {}
+
+void SimWorld::after(Duration delay, std::function<void()> event) {
+    simulator_.schedule(
+        now() + delay,
+        [this, event = std::move(event), alive = std::weak_ptr(alive_)] {
+            if (alive.expired()) return;
+            if (paused_) return after(100ms, event);
+            event();
+        }
+    );
+}
 
 // One event is under way at a time for the earliest wait. A later one may be all that is left when
 // it comes, so expire() always looks and arms again.
@@ -68,18 +81,13 @@ std::string principal_of(const runtime::TlsIdentity& tls) {
 }
 }  // namespace
 
-// Hosts have no other address than their name; those that nobody listens on are not known.
-Task<Result<std::vector<std::string>>> SimWorld::addresses(std::string host, Instant /*deadline*/) {
-    co_await sleep(network_.draw_latency());
-    for (const auto& [address, listener] : network_.listeners()) {
-        if (listener->host() == host) co_return std::vector{host};
-    }
-    co_return fail(ErrorCode::kConnectionRefused, "there is no host " + host);
-}
-
 Task<Result<std::unique_ptr<runtime::Stream>>> SimWorld::connect(
     runtime::Endpoint to, std::optional<runtime::TlsIdentity> tls, Instant deadline
 ) {
+    if (!to.is_unix()) {
+        SEALANE_CO_TRY(const auto addresses, co_await resolver_.addresses(to.host, deadline));
+        to.host = addresses.front();
+    }
     const std::string address = to.to_string();
     co_await sleep(network_.draw_latency());
     if (network_.is_cut(host_, to.host) || network_.is_cut(to.host, host_) ||

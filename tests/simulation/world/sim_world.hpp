@@ -36,7 +36,7 @@ struct HostClock {
 class SimWorld final : public runtime::World,
                        public runtime::HttpAccess,
                        public runtime::Network,
-                       public runtime::Resolver,
+                       public runtime::ResolverAccess,
                        public runtime::PeerChecks,
                        public runtime::FileSystem,
                        public runtime::Resources,
@@ -89,6 +89,8 @@ class SimWorld final : public runtime::World,
 
  private:
     void arm(Instant at);
+    // Runs `event` after the delay, or after a pause, unless the process has ended by then.
+    void after(Duration delay, std::function<void()> event);
     // Network
     runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect(
         runtime::Endpoint to, std::optional<runtime::TlsIdentity> tls, Instant deadline
@@ -97,9 +99,8 @@ class SimWorld final : public runtime::World,
         runtime::Endpoint at, std::optional<runtime::TlsIdentity> tls
     ) override;
     runtime::Task<Status> handshake(runtime::Stream& accepted, Instant deadline) override;
-    // Resolver
-    runtime::Task<Result<std::vector<std::string>>> addresses(std::string host, Instant deadline)
-        override;
+    // ResolverAccess
+    runtime::Resolver& resolver() override { return resolver_; }
     // PeerChecks
     [[nodiscard]] std::optional<runtime::CertificateValidity>
     validity_of(const runtime::Stream& /*stream*/) override {
@@ -157,6 +158,8 @@ class SimWorld final : public runtime::World,
     std::shared_ptr<bool> open_files_ = std::make_shared<bool>();
     SimShards shards_;
     runtime::WaitQueue& waits_ = shards_.waits(runtime::kEveryShard);
+    SimNames names_;
+    runtime::Resolver resolver_;
 };
 
 }  // namespace sealane::simulation
