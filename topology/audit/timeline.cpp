@@ -7,6 +7,7 @@
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/ascii_case.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/judge/reported_texts.hpp"
 #include "topology/recovery/record_stream.hpp"
@@ -21,7 +22,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kAuditCheckTimeout = 3s;
+constexpr ResponseTimeout kAuditCheckTimeout{3s};
 constexpr Duration kAuditClockSkew = 10s;
 
 // Returns why the log lacks events of this broker, or an empty text.

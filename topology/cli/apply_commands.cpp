@@ -1,6 +1,7 @@
 // sealane topology plan and apply: the hosts become what the file says, one process after the
 // other.
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/confirmed_plan.hpp"
@@ -108,7 +109,7 @@ Task<void> note_needed_renewals(CommandContext context, const DeploymentPlan& pl
         if (!one.is_retired && (one.there.active || one.trouble))
             started.erase(one.process.cluster);
     ClusterPool pool = open_pool(context, planned.topology);
-    const Instant deadline = context.world.now() + 10s;
+    const Instant deadline = context.world.now() + ResponseTimeout(10s);
     for (const Link& link : planned.topology.links) {
         // A target that has just started too is usually new.
         if (link.kind != LinkKind::kAggregate || !started.contains(link.from.value) ||
@@ -160,6 +161,7 @@ Task<ExitCode> apply(CommandContext context) {
     if (!deadline) co_return refused(deadline.error());
     const Duration patience =
         context.invocation.has("timeout") ? *deadline - context.world.now() : kUsualPatience;
+    ResponseTimeout::follow(patience, kUsualPatience);
     auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
     print_deployment(context.invocation, *planned);

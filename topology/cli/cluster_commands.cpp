@@ -3,6 +3,7 @@
 
 #include "common/backup/restore.hpp"
 #include "common/client/admin_cluster.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_hold.hpp"
@@ -71,7 +72,7 @@ Task<void> add_unfinished_restores(
     for (const ClusterBroker& broker : state.brokers)
         if (!broker.unreachable.empty()) co_return;
     const auto restores = co_await backup::unfinished_restores(
-        cluster, std::min(deadline, cluster.world().now() + 2s)
+        cluster, std::min(deadline, cluster.world().now() + ResponseTimeout(2s))
     );
     if (!restores) co_return;
     std::set<std::string> all(state.being_restored.begin(), state.being_restored.end());
@@ -118,10 +119,12 @@ Task<Result<ExitCode>> health(ClusterSession& session) {
     Progress progress(context.invocation.enabled("quiet"));
     while (true) {
         // A watcher asks again rather than wait long for one answer.
-        const Instant limit = watch || wait ? context.world.now() + 10s : session.deadline;
+        const Instant limit =
+            watch || wait ? context.world.now() + ResponseTimeout(10s) : session.deadline;
         // The last question gets time too, or a wait would always end in "no broker answers".
         const Instant end =
-            wait ? std::max(session.deadline, context.world.now() + 2s) : session.deadline;
+            wait ? std::max(session.deadline, context.world.now() + ResponseTimeout(2s))
+                 : session.deadline;
         const HealthAnswer answer =
             co_await ask_health(session, bounded ? std::min(limit, end) : limit);
         const bool last = !watch && !wait;

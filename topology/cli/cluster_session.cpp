@@ -2,6 +2,7 @@
 
 #include "common/config/problems.hpp"
 #include "common/config/scalar.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/environment.hpp"
 #include "topology/cli/output.hpp"
@@ -282,6 +283,7 @@ Task<ExitCode> with_cluster(CommandContext context, ClusterBody body, Patience p
         print_error(!chosen ? chosen.error() : deadline.error());
         co_return ExitCode::kUsage;
     }
+    chosen->options.connect_timeout = ResponseTimeout(chosen->options.connect_timeout);
     if (patience == Patience::kLittle) have_little_patience(chosen->options);
     client::ClusterClient cluster(context.world, std::move(chosen->options));
     ClusterSession session{

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
+#include "topology/base/response_timeout.hpp"
 
 #include <filesystem>
 
@@ -84,7 +85,8 @@ Task<Status> alter_log_dirs(
 
 Task<std::string> obstacle_of_moves(ClusterSession& session, BrokerId broker) {
     client::ClusterAdmin admin(session.cluster);
-    const auto conditions = co_await admin.conditions(broker, session.context.world.now() + 3s);
+    const auto conditions =
+        co_await admin.conditions(broker, session.context.world.now() + ResponseTimeout(3s));
     if (!conditions) co_return "";
     for (const client::BrokerCondition& one : *conditions)
         if (one.kind == kafka::condition::kDiskMoveBlocked) co_return " (" + one.message + ")";

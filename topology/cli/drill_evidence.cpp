@@ -3,6 +3,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/base/child_process.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/drill_plan.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -28,7 +29,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kAbortAdviceTimeout = 3s;
+constexpr ResponseTimeout kAbortAdviceTimeout{3s};
 
 // Force helps only a primary that a switchover has fenced, while its standby does not respond.
 Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {

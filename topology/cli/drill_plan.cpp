@@ -2,6 +2,7 @@
 
 #include "common/base/version.hpp"
 #include "common/config/scalar.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/deploy/certificate_names.hpp"
@@ -14,7 +15,7 @@
 namespace sealane::topology {
 namespace {
 
-constexpr Duration kFindDrilledLink = 20s;
+constexpr ResponseTimeout kFindDrilledLink{20s};
 
 // Null: a link is drilled through the ordinary listeners.
 Result<const Pair*> drilled_pair(const Topology& topology, const Invocation& invocation) {

@@ -1,11 +1,14 @@
 // sealane: parse the command line, make the real World, run one command.
 
+#include "common/config/scalar.hpp"
 #include "common/runtime/on_shard.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/log_sink.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/build_commit.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/environment.hpp"
+#include "topology/cli/flags.hpp"
 #include "topology/cli/help.hpp"
 #include "topology/cli/interruption.hpp"
 #include "topology/cli/output.hpp"
@@ -47,6 +50,11 @@ ExitCode run_command(const ParsedLine& line) {
         print_error(started.error());
         return ExitCode::kFailed;
     }
+    // A command that uses --timeout reports a malformed value itself.
+    if (const auto timeout = config::parse_duration(line.invocation.text("timeout")))
+        ResponseTimeout::follow(
+            *timeout, *config::parse_duration(find_flag("timeout")->default_value)
+        );
     set_command_place(command_place(*line.command, line.invocation));
     // The commands that ask first are those that change something in several steps.
     set_interruption_note(

@@ -1,6 +1,7 @@
 #include "topology/cli/origins_command.hpp"
 
 #include "common/identity/certificate_facts.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
@@ -14,7 +15,7 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kOriginsPollEvery = 1s;
-constexpr Duration kOriginsReadTimeout = 15s;
+constexpr ResponseTimeout kOriginsReadTimeout{15s};
 
 Result<WallTime> awaited_time(const std::string& text, WallTime now) {
     if (text == "now") return now;

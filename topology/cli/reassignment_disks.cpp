@@ -1,6 +1,7 @@
 #include "topology/cli/reassignment_disks.hpp"
 
 #include "common/base/text.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/disk_requests.hpp"
 
 namespace sealane::topology {
@@ -70,8 +71,9 @@ Task<Result<ReplicaDirectories>> read_moving_replicas(ClusterSession& session) {
     ReplicaDirectories moving;
     for (const auto& broker : cluster.brokers) {
         if (broker.is_fenced) continue;
-        const auto directories =
-            co_await admin.log_dirs(broker.broker_id, session.context.world.now() + 3s);
+        const auto directories = co_await admin.log_dirs(
+            broker.broker_id, session.context.world.now() + ResponseTimeout(3s)
+        );
         if (!directories) {
             note(concat(
                 "warning: moves between the disks of broker ",

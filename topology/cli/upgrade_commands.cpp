@@ -3,6 +3,7 @@
 #include "common/base/version.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -19,7 +20,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kBrokerPatience = 5s;  // with one broker
+constexpr ResponseTimeout kBrokerPatience{5s};  // with one broker
 
 struct Upgrade {
     std::vector<FeatureLevel> levels;

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -18,9 +19,9 @@ namespace {
 using runtime::Task;
 
 // Elections take less.
-constexpr Duration kQuorumPatience = std::chrono::seconds(6);
-constexpr Duration kConditionsTimeout = std::chrono::seconds(3);
-constexpr Duration kFencedBrokerTimeout = std::chrono::seconds(1);
+constexpr ResponseTimeout kQuorumPatience{std::chrono::seconds(6)};
+constexpr ResponseTimeout kConditionsTimeout{std::chrono::seconds(3)};
+constexpr ResponseTimeout kFencedBrokerTimeout{std::chrono::seconds(1)};
 
 QuorumNode quorum_node(const kafka::DescribeQuorumResponse::ReplicaState& replica) {
     return {
@@ -262,7 +263,7 @@ Task<Result<ClusterState>> read_cluster_state(
     const Duration patience = std::min<Duration>(left / 2, kQuorumPatience);
     co_await read_quorum(admin, state, cluster.world().now() + patience);
     if (state.quorum_error.empty()) co_await read_reassignments(admin, state, deadline);
-    const Duration timeout = std::min(patience / 2, kConditionsTimeout);
+    const Duration timeout = std::min<Duration>(patience / 2, kConditionsTimeout);
     co_await read_conditions(cluster, state, cluster.world().now() + timeout);
     const Instant limit = std::min(deadline, cluster.world().now() + patience);
     state.standby_of = co_await pair_of_standby(cluster, limit);
@@ -286,7 +287,7 @@ Task<std::map<BrokerId, BrokerDisk>> read_disks(
     std::map<BrokerId, BrokerDisk> disks;
     for (const ClusterBroker& broker : state.brokers) {
         if (broker.fenced) continue;
-        const Instant limit = std::min(deadline, cluster.world().now() + 3s);
+        const Instant limit = std::min(deadline, cluster.world().now() + ResponseTimeout(3s));
         const auto directories = co_await admin.log_dirs(broker.id, limit);
         if (!directories) continue;
         BrokerDisk& disk = disks[broker.id];

@@ -1,11 +1,12 @@
 #include "topology/console/clients_answer.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/client_readiness.hpp"
 
 namespace sealane::topology {
 namespace {
 
-constexpr Duration kClientsAnswerTimeout = 5s;
+constexpr ResponseTimeout kClientsAnswerTimeout{5s};
 constexpr std::size_t kClientsShown = 500;
 
 bool client_contains(const SeenClient& client, const std::string& text) {

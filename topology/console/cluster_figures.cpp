@@ -2,6 +2,7 @@
 
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/demo/admin_addresses.hpp"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kFiguresPatience = 3s;
+constexpr ResponseTimeout kFiguresPatience{3s};
 constexpr Duration kFresh = 900ms;  // what was measured since serves a second page too
 // Rates are of about this time.
 constexpr Duration kWindow = 20s;

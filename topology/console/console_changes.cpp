@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/base/child_process.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/report_files.hpp"
 #include "topology/model/load.hpp"
 
@@ -13,7 +14,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kChangePatience = 15s;
+constexpr ResponseTimeout kChangePatience{15s};
 constexpr Duration kLookAtChange = 200ms;
 
 std::string words_file() {

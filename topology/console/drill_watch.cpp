@@ -1,6 +1,7 @@
 #include "topology/console/drill_watch.hpp"
 
 #include "topology/base/child_process.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_journal.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/timeline_svg.hpp"
@@ -17,7 +18,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kWatchPatience = 5s;
+constexpr ResponseTimeout kWatchPatience{5s};
 constexpr std::string_view kReport = "/report";
 
 // How long a phase takes, as far as the plan says.

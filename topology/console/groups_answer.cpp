@@ -5,6 +5,7 @@
 #include "common/client/group_membership.hpp"
 #include "common/client/groups_committed.hpp"
 #include "common/config/pair_logs.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/group_lag.hpp"
 #include "topology/links/link_topics.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kGroupsPatience = 8s;
+constexpr ResponseTimeout kGroupsPatience{8s};
 constexpr std::size_t kGroupsShown = 500;
 constexpr std::size_t kPartitionsShown = 500;
 

@@ -5,6 +5,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/record_decoder.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
@@ -23,7 +24,7 @@ using client::ConsumerRecord;
 using client::StartAt;
 using runtime::Task;
 
-constexpr Duration kRecordsPatience = 8s;
+constexpr ResponseTimeout kRecordsPatience{8s};
 constexpr std::int64_t kCountUsual = 50;
 constexpr std::int64_t kCountMax = 500;
 constexpr std::size_t kBytesRead = 4U << 20U;

@@ -1,10 +1,12 @@
 #include "topology/console/timeline_watch.hpp"
 
+#include "topology/base/response_timeout.hpp"
+
 namespace sealane::topology {
 namespace {
 
 constexpr std::size_t kEventsOnBoard = 200;
-constexpr Duration kTimelineTimeout = 5s;
+constexpr ResponseTimeout kTimelineTimeout{5s};
 
 }  // namespace
 

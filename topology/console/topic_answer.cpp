@@ -1,6 +1,7 @@
 #include "topology/console/topic_answer.hpp"
 
 #include "common/client/admin.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/links/topic_origins.hpp"
 
@@ -10,7 +11,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kTopicStepTimeout = 3s;
+constexpr ResponseTimeout kTopicStepTimeout{3s};
 constexpr std::size_t kTopicPartitionsShown = 500;
 
 using ListedOffsets = std::map<TopicPartition, Result<client::ListedOffset>>;

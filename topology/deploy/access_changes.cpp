@@ -3,6 +3,7 @@
 #include "common/client/access_rights.hpp"
 #include "common/client/admin_request.hpp"
 #include "common/client/scram_users.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/access_survey.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/former_users.hpp"
@@ -15,7 +16,7 @@ namespace {
 using runtime::Task;
 using AccessFailures = std::map<std::string, Error>;
 
-constexpr Duration kAccessChangeTimeout = 20s;
+constexpr ResponseTimeout kAccessChangeTimeout{20s};
 
 std::string policy_subject(const std::string& cluster) {
     return "the roles and revocations of " + cluster;

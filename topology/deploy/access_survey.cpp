@@ -4,6 +4,7 @@
 #include "common/client/scram_users.hpp"
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/resolver.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/former_users.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_identities.hpp"
@@ -16,8 +17,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kAccessReadTimeout = 10s;
-constexpr Duration kPolicyReadTimeout = 3s;  // for each broker
+constexpr ResponseTimeout kAccessReadTimeout{10s};
+constexpr ResponseTimeout kPolicyReadTimeout{3s};  // for each broker
 
 Task<Result<AccessPolicy>> read_newest_policy(
     runtime::World& world, const Topology& topology, std::string name

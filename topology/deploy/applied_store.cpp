@@ -4,6 +4,7 @@
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/cluster_revision.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/retired_sites.hpp"
@@ -21,7 +22,7 @@ using runtime::Task;
 using HostAnswers = std::map<std::string, Result<std::string>>;
 
 constexpr Duration kRecordTimeout = 30s;
-constexpr Duration kClusterCopyTimeout = 5s;
+constexpr ResponseTimeout kClusterCopyTimeout{5s};
 constexpr Duration kLockLease = 90s;
 constexpr Duration kRenewLockEvery = 15s;
 constexpr std::size_t kLockGrantors = 5;

@@ -1,5 +1,6 @@
 #include "topology/deploy/certificate_delivery.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/host_access.hpp"
@@ -28,7 +29,7 @@ Status check_renewable(const HostSurvey& survey) {
 runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
     OperationContext context, const Topology& topology, ProgressSink& progress
 ) {
-    constexpr Duration kCopyTimeout = 30s;
+    constexpr ResponseTimeout kCopyTimeout{30s};
     SEALANE_CO_TRY(const HostSurvey survey, co_await survey_hosts(context, topology, progress));
     SEALANE_CO_CHECK(check_renewable(survey));
     SEALANE_CO_CHECK(check_none_expired(survey.processes, context.world.wall()));

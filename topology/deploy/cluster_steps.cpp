@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/admin_cluster.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/voter_admission.hpp"
 #include "topology/deploy/broker_steps.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kStepAttemptTimeout = 10s;
+constexpr ResponseTimeout kStepAttemptTimeout{10s};
 constexpr Duration kStepAttemptPause = 200ms;
 
 Status unless_obstacle(std::string why) {

@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/dropped_disks.hpp"
@@ -25,7 +26,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kClusterLookTimeout = 10s;
+constexpr ResponseTimeout kClusterLookTimeout{10s};
 constexpr Duration kAwaitLeaderPause = 500ms;
 
 bool is_brought_up(const DeploymentPlan& planned, const std::string& cluster) {
@@ -191,7 +192,7 @@ Task<void> read_cluster_states(runtime::World& world, DeploymentPlan& planned) {
         if (!options) co_return;
         have_little_patience(*options);
         client::ClusterClient cluster(world, *std::move(options));
-        const Instant deadline = world.now() + 2 * kClusterLookTimeout;
+        const Instant deadline = world.now() + 2 * Duration(kClusterLookTimeout);
         while (world.now() < deadline) {
             auto state = co_await read_cluster_state(cluster, "", deadline);
             if (!state) break;

@@ -1,5 +1,6 @@
 // run_deployment: performs the planned steps.
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/cluster_steps.hpp"
 #include "topology/deploy/deployment.hpp"
@@ -20,7 +21,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kContentsTimeout = 10s;
+constexpr ResponseTimeout kContentsTimeout{10s};
 constexpr Duration kCheckServicesEvery = 10s;
 
 constexpr const char* kCheckBrokerService = R"sh({
@@ -293,7 +294,7 @@ class Application {
     // A mirror reads its file by itself, unless it hangs. If this machine does not reach its
     // address, the result is a doubt.
     Task<Result<std::string>> check_reload(const PlannedProcess& one) {
-        constexpr Duration kMirrorAnswerTimeout = 3s;
+        constexpr ResponseTimeout kMirrorAnswerTimeout{3s};
         constexpr int kAttempts = 3;
         runtime::World& world = context_.world;
         for (const auto& [mirror, address] : mirror_addresses(planned_.topology)) {

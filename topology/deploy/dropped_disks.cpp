@@ -4,6 +4,7 @@
 #include "common/config/yaml.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/links/cluster_access.hpp"
 
@@ -15,7 +16,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kDroppedDiskTimeout = 10s;
+constexpr ResponseTimeout kDroppedDiskTimeout{10s};
 
 Task<Result<kafka::DescribeLogDirsResponse>> describe_disks_of(
     runtime::World& world, const Topology& topology, const ProcessFacts& broker

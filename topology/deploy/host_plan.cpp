@@ -3,6 +3,7 @@
 #include "common/config/yaml.hpp"
 #include "common/identity/certificate_chain.hpp"
 #include "common/identity/sha256.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
@@ -30,7 +31,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLookPatience = 30s;
+constexpr ResponseTimeout kLookPatience{30s};
 
 std::string_view name_of(ServiceAction action) {
     switch (action) {

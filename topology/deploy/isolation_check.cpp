@@ -6,6 +6,7 @@
 #include "common/link/port_probe.hpp"
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/peer_checks.hpp"
+#include "topology/base/response_timeout.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -15,7 +16,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kIsolationAttemptTime = 5s;
+constexpr ResponseTimeout kIsolationAttemptTime{5s};
 
 struct TrialOutcome {
     IsolationResult result;

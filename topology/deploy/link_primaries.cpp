@@ -1,5 +1,6 @@
 #include "topology/deploy/link_primaries.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/current_primary.hpp"
 
 #include <algorithm>
@@ -7,7 +8,7 @@
 namespace sealane::topology {
 
 runtime::Task<LinkPrimaries> read_link_primaries(runtime::World& world, const Topology& topology) {
-    constexpr Duration kReportsTimeout = 5s;
+    constexpr ResponseTimeout kReportsTimeout{5s};
     std::set<std::string> clusters;
     for (const Link& link : topology.links)
         if (link.kind == LinkKind::kReplica) clusters.insert({link.from.value, link.to.value});

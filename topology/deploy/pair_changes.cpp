@@ -6,6 +6,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/pair.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/model/internal_topics.hpp"
@@ -21,7 +22,7 @@ namespace {
 using runtime::Task;
 using StoredLink = kafka::MirrorLinksResponse::Link;
 
-constexpr Duration kPairLookTimeout = 5s;
+constexpr ResponseTimeout kPairLookTimeout{5s};
 constexpr std::size_t kMostListedNames = 10;
 
 Instant pair_look_deadline(ClusterPool& pool) {

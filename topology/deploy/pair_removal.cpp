@@ -3,6 +3,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/who_asks.hpp"
 
@@ -14,7 +15,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kRemovalStepTimeout = 30s;
+constexpr ResponseTimeout kRemovalStepTimeout{30s};
 // A mirror takes up a new file, and restores what was released, in a fraction of this time.
 constexpr Duration kMirrorsReactWithin = 1s;
 constexpr Duration kLookAtKeptLinksEvery = 100ms;

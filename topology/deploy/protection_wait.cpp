@@ -1,5 +1,6 @@
 #include "topology/deploy/protection_wait.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/mirror_word.hpp"
 
@@ -10,7 +11,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPairStatusTimeout = 15s;
+constexpr ResponseTimeout kPairStatusTimeout{15s};
 constexpr Duration kPairStatusInterval = 500ms;
 // Second mirrors and the witness's lease appear within this time. Other risks, such as a
 // certificate that expires soon, do not end by waiting.

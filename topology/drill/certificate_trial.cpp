@@ -2,6 +2,7 @@
 
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/client_access.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/model/identity_files.hpp"
@@ -14,7 +15,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kHandshakeTime = 3s;
+constexpr ResponseTimeout kHandshakeTime{3s};
 
 bool is_here(const std::string& path) {
     std::error_code error;

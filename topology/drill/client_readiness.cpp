@@ -3,6 +3,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/name_scope.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/drill/readiness.hpp"
@@ -13,7 +14,7 @@ namespace {
 using Verdict = ReadinessCheck::Verdict;
 
 constexpr const char* kClientsCheck = "clients";
-constexpr Duration kClientsTimeout = 3s;
+constexpr ResponseTimeout kClientsTimeout{3s};
 // A rehearsal stores its checks in one record.
 constexpr std::size_t kMostClientChecks = 100;
 

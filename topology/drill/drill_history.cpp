@@ -1,5 +1,6 @@
 #include "topology/drill/drill_history.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_verdict.hpp"
 
@@ -10,7 +11,7 @@ namespace {
 
 using JournalEntries = std::map<std::string, std::string>;
 
-constexpr Duration kShareHistoryTimeout = 10s;
+constexpr ResponseTimeout kShareHistoryTimeout{10s};
 
 // A drill's state comes last, so an interrupted copy is repeated.
 std::vector<DrillJournal::Entry> missed_drills(

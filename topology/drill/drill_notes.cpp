@@ -1,5 +1,6 @@
 #include "topology/drill/drill_notes.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/loss_detector.hpp"
 
@@ -10,8 +11,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kNotesPatience = 30s;
-constexpr Duration kPrimaryPatience = 5s;
+constexpr ResponseTimeout kNotesPatience{30s};
+constexpr ResponseTimeout kPrimaryPatience{5s};
 
 std::string probes_key(const std::string& drill, int number) {
     return fmt::format("{}/probes/{:06}", drill, number);

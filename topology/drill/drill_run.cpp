@@ -1,6 +1,7 @@
 #include "topology/drill/drill_run.hpp"
 
 #include "common/client/admin.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/drill/drill_clients.hpp"
@@ -20,15 +21,15 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kSetupLimit = 30s;
+constexpr ResponseTimeout kSetupLimit{30s};
 constexpr Duration kLossLimit = 1h;  // whoever ends the primary by hand takes his time
 constexpr Duration kFirstProbeLimit = 10s;
-constexpr Duration kMoveLimit = 60s;
-constexpr Duration kResumeLimit = 60s;
-constexpr Duration kCleanUpLimit = 10s;
+constexpr ResponseTimeout kMoveLimit{60s};
+constexpr ResponseTimeout kResumeLimit{60s};
+constexpr ResponseTimeout kCleanUpLimit{10s};
 constexpr Duration kWatchStandbyEvery = 50ms;
 constexpr Duration kLookForAbortEvery = 1s;
-constexpr Duration kLastLookForAbort = 5s;
+constexpr ResponseTimeout kLastLookForAbort{5s};
 
 Error moved_meanwhile(const std::string& what) {
     return {kPrimaryHasMoved, what + ", so the drill has nothing to measure and cannot continue"};
@@ -413,7 +414,7 @@ class DrillSession {
         const DrillPlan& plan = result_.plan;
         return world_.now() - watched_since >= kLossLimit ||
                world_.now() - std::max(outage_start(), watched_since) >=
-                   plan.detection.silence + plan.lease + kMoveLimit;
+                   plan.detection.silence + plan.lease + Duration(kMoveLimit);
     }
 
     Task<Status> await_silence() {
@@ -484,7 +485,7 @@ class DrillSession {
     }
 
     Task<Result<Opened>> await_takeover() {
-        const Instant limit = world_.now() + result_.plan.lease + kMoveLimit;
+        const Instant limit = world_.now() + result_.plan.lease + Duration(kMoveLimit);
         while (world_.now() < limit) {
             if (hooks_.interrupted()) co_return fail(Error::stopped());
             const auto state = co_await link_state(pool_, link_, limit);

@@ -1,13 +1,14 @@
 #include "topology/drill/drill_verdict.hpp"
 
 #include "common/runtime/task_group.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/links/mirror_page.hpp"
 
 namespace sealane::topology {
 namespace {
 
-constexpr Duration kRecordAttemptTimeout = 5s;
+constexpr ResponseTimeout kRecordAttemptTimeout{5s};
 constexpr const char* kDrillMissed = "objectives missed";
 
 }  // namespace

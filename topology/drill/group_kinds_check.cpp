@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_settings.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -158,7 +159,7 @@ Task<std::vector<std::string>> group_obstacles_at_mirror(ClusterPool& pool, cons
         addresses_in(pool.mirrors(), pool.topology().domain_of(link.to.value)),
         link.name.value,
         "",
-        pool.world().now() + 2s
+        pool.world().now() + ResponseTimeout(2s)
     );
     std::vector<std::string> warnings;
     const auto* const groups = entry ? entry->if_contains("groups") : nullptr;
@@ -189,8 +190,9 @@ Task<std::vector<std::string>> groups_left_behind(ClusterPool& pool, const Link&
     const auto target = pool.get(link.to.value);
     if (!source || !target || pool.silent(link.from.value) != nullptr)
         co_return co_await group_obstacles_at_mirror(pool, link);
-    for (const ReadinessCheck& check :
-         co_await check_group_kinds(**source, **target, link, pool.world().now() + 5s))
+    for (const ReadinessCheck& check : co_await check_group_kinds(
+             **source, **target, link, pool.world().now() + ResponseTimeout(5s)
+         ))
         if (check.verdict != ReadinessCheck::Verdict::kOk)
             warnings.push_back("warning: " + check.what);
     co_return warnings;

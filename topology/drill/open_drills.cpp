@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
@@ -19,7 +20,7 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kLongestWaitForWrites = 10s;
-constexpr Duration kStatusTimeout = 3s;
+constexpr ResponseTimeout kStatusTimeout{3s};
 constexpr Duration kReadStatusEvery = 500ms;
 
 bool is_open_drill_of(const std::string& link, const DrillResult& state) {

@@ -1,5 +1,6 @@
 #include "topology/drill/pair_readiness.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPairClientTimeout = 5s;
+constexpr ResponseTimeout kPairClientTimeout{5s};
 
 // Returns the first TLS file that this machine lacks, or an empty text.
 std::string missing_client_file(const client::ClientOptions& options) {

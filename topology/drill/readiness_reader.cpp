@@ -8,6 +8,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
@@ -42,7 +43,7 @@ using runtime::Task;
 using Verdict = ReadinessCheck::Verdict;
 using Checks = std::vector<ReadinessCheck>;
 
-constexpr Duration kBrokerPatience = 5s;
+constexpr ResponseTimeout kBrokerPatience{5s};
 constexpr Duration kNewTopics = 6s;  // until a mirror has found them
 constexpr Duration kLookAgain = 500ms;
 

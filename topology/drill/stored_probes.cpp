@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/drill/loss_detector.hpp"
 #include "topology/recovery/record_stream.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kProbesPatience = 10s;
+constexpr ResponseTimeout kProbesPatience{10s};
 
 Task<Status> read_partition(
     RecordStream& records, PartitionId partition, std::vector<StoredProbe>& stored, Instant deadline

@@ -1,6 +1,7 @@
 #include "topology/links/cluster_access.hpp"
 
 #include "common/login/managed_login.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/model/identity_files.hpp"
 
 #include <filesystem>
@@ -67,8 +68,8 @@ Result<client::ClientOptions> client_options(
 }
 
 void have_little_patience(client::ClientOptions& options) {
-    options.connect_timeout = 2s;
-    options.request_timeout = 5s;
+    options.connect_timeout = ResponseTimeout(2s);
+    options.request_timeout = ResponseTimeout(5s);
     options.reconnect_backoff_longest = 1s;
 }
 

@@ -4,6 +4,7 @@
 #include "common/runtime/resolver.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/model/quorum.hpp"
@@ -16,8 +17,8 @@ namespace {
 using runtime::Task;
 
 // A dead broker is left for the next one within seconds, and a dead cluster for the others.
-constexpr Duration kConnectPatience = 2s;
-constexpr Duration kCallPatience = 5s;
+constexpr ResponseTimeout kConnectPatience{2s};
+constexpr ResponseTimeout kCallPatience{5s};
 constexpr Duration kHandshakesOfOneCluster = 50ms;
 
 // A command connects to all clusters at once. In a fleet, its own TLS work delays every response.

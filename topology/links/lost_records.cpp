@@ -6,6 +6,7 @@
 #include "common/link/many_partitions.hpp"
 #include "common/link/new_primary.hpp"
 #include "common/link/record_stream.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/refetched_records.hpp"
 
 namespace sealane::topology {
@@ -13,7 +14,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLongestLossCount = 5s;
+constexpr ResponseTimeout kLongestLossCount{5s};
 constexpr std::size_t kMostBytesCounted = 16U << 20U;
 constexpr std::size_t kCountedRecordOverhead = 64;
 

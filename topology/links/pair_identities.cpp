@@ -6,6 +6,7 @@
 #include "common/client/scram_users.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/model/name_sets.hpp"
 
@@ -114,7 +115,7 @@ Task<Result<bool>> standby_has_identities(
             broker,
             client::Lane::kControl,
             kafka::DescribePairRequest{pair.name.value},
-            std::min(deadline, primary.world().now() + 3s)
+            std::min(deadline, primary.world().now() + ResponseTimeout(3s))
         );
         const ErrorCode code = response ? response->error_code : response.error().code();
         if (code == ErrorCode::kUnsupportedVersion || code == ErrorCode::kResourceNotFound)

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/origin_runs.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/name_sets.hpp"
 
@@ -16,7 +17,7 @@ using runtime::Task;
 using OriginRun = kafka::MirrorRunsResponse::Run;
 using RunsByOrigin = std::map<kafka::MirrorOrigin, std::vector<OriginRun>>;
 
-constexpr Duration kRefetchSourceTimeout = 3s;
+constexpr ResponseTimeout kRefetchSourceTimeout{3s};
 
 // Until `end`, which like the request's first offset is a source offset if it names an origin.
 Task<Result<RunsByOrigin>> read_origin_runs(

@@ -5,6 +5,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -23,7 +24,7 @@ using Fence = kafka::MirrorLinksResponse::Fence;
 using kafka::MirrorHold;
 
 constexpr Duration kLookAtTargetAgain = 500ms;
-constexpr Duration kLookPatience = 2s;
+constexpr ResponseTimeout kLookPatience{2s};
 
 // The old source's fence. One without topics: the right to write has come back. None: it never
 // went.

@@ -4,6 +4,7 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/kafka/messages/clients.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
@@ -17,7 +18,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kBrokerVersionTimeout = 3s;
+constexpr ResponseTimeout kBrokerVersionTimeout{3s};
 
 // Returns the link as if it read the other cluster of its pair, or nothing if it has no pair.
 std::optional<Link> from_other_cluster(const Topology& topology, Link far) {

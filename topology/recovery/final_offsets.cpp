@@ -5,6 +5,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/groups_of_topics.hpp"
 #include "common/link/many_partitions.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/recovery/record_stream.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 using runtime::Task;
 
 // Applications wait for the command.
-constexpr Duration kLongestOffsetSearch = 10s;
+constexpr ResponseTimeout kLongestOffsetSearch{10s};
 
 class FinalOffsets {
  public:

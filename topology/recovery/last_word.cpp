@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kPatience = 5s;
+constexpr ResponseTimeout kPatience{5s};
 
 // The objects of a list; none when it is anything else.
 std::vector<const json::object*> objects_of(const json::object& object, std::string_view key) {

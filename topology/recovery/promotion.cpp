@@ -1,5 +1,6 @@
 #include "topology/recovery/promotion.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/lost_records.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -13,7 +14,7 @@ namespace {
 using runtime::Task;
 using Answer = kafka::AlterMirrorLinkResponse;
 
-constexpr Duration kSourcePatience = 10s;
+constexpr ResponseTimeout kSourcePatience{10s};
 
 Task<Result<MissingAtTarget>> ask_source(ClusterPool& pool, const Link& link, Instant deadline) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));

@@ -12,6 +12,7 @@
 #include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/role_topic.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/source_renewal.hpp"
@@ -314,7 +315,7 @@ Task<Result<LinkStatus>> await_renewed_link(
     OperationContext context, ClusterPool& pool, const Link& link, Instant deadline
 ) {
     constexpr Duration kBetweenStatuses = 1s;
-    constexpr Duration kStatusTimeout = 10s;
+    constexpr ResponseTimeout kStatusTimeout{10s};
     const std::vector<const Link*> links{&link};
     std::optional<LinkStatus> first;
     bool was_running = false;

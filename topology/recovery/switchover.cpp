@@ -10,6 +10,7 @@
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/judge/reported_texts.hpp"
 #include "topology/links/current_primary.hpp"
@@ -38,8 +39,8 @@ using runtime::Task;
 constexpr Duration kLookAtLink = 20ms;
 constexpr Duration kLookAtKafkaLink = 100ms;
 constexpr Duration kLookForCopies = 500ms;
-constexpr Duration kLastLookAtLink = 2s;
-constexpr Duration kLogRespondsWithin = 5s;
+constexpr ResponseTimeout kLastLookAtLink{2s};
+constexpr ResponseTimeout kLogRespondsWithin{5s};
 constexpr Duration kMirrorNoticesRejoin = 5s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
@@ -154,7 +155,7 @@ Task<std::string> why_clients_cannot_connect(
     const std::string& name = pair.clusters.at(side).value;
     const auto cluster = pool.get(name);
     if (!problem.empty() || !cluster) co_return problem;
-    deadline = std::min(deadline, pool.world().now() + 2s);
+    deadline = std::min(deadline, pool.world().now() + ResponseTimeout(2s));
     const auto ask = [&](BrokerId broker) -> Task<void> {
         const auto state = co_await (*cluster)->send_to(
             broker, client::Lane::kControl, kafka::DescribePairRequest{pair.name.value}, deadline
@@ -227,7 +228,7 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
 Task<Status> delete_stale_copies(ClusterPool& pool, const SwitchoverPlan& plan, Instant deadline) {
     for (const OldCopy& copy : plan.stale_copies)
         SEALANE_CO_CHECK(co_await run_renewal(pool, plan.link, copy.topic, copy, deadline));
-    const Instant last_look = deadline + -kLastLookAtLink;
+    const Instant last_look = deadline + -Duration(kLastLookAtLink);
     while (true) {
         const Status close = co_await check_close(pool, plan.link, deadline);
         if (close || pool.world().now() >= last_look) co_return close;

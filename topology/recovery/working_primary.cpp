@@ -1,6 +1,7 @@
 #include "topology/recovery/working_primary.hpp"
 
 #include "common/kafka/messages/pair.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/lease.hpp"
@@ -11,8 +12,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kServesWithin = 10s;
-constexpr Duration kStartsServingWithin = 35s;
+constexpr ResponseTimeout kServesWithin{10s};
+constexpr ResponseTimeout kStartsServingWithin{35s};
 constexpr std::string_view kAwaitsOtherCluster =
     "its clients wait until it has heard the other cluster";
 constexpr Duration kLookAtPrimaryEvery = 250ms;
@@ -53,7 +54,7 @@ Task<Status> check_working_primary(ClusterPool& pool, const Link& link) {
         const std::string why = co_await why_not_serving(pool, link, world.now() + kServesWithin);
         if (why.empty()) co_return Status{};
         if (world.now() - began >=
-            (why == kAwaitsOtherCluster ? kStartsServingWithin : kServesWithin))
+            Duration(why == kAwaitsOtherCluster ? kStartsServingWithin : kServesWithin))
             co_return fail(
                 ErrorCode::kPolicyViolation, link.to.value + " is not a working primary: " + why
             );
