@@ -6,6 +6,7 @@ import threading
 import time
 
 import pytest
+from harness import kcat
 from harness.clouds import MockCloud, WebServer
 from harness.kdc import Kdc
 from harness.name_servers import start_name_servers
@@ -67,17 +68,22 @@ def test_http_calls_do_not_wait_for_a_silent_name_server(loopback_names, workspa
 def test_a_mirror_follows_its_bucket_to_another_address(loopback_names, workspace):
     old, store = bucket_at(workspace, "127.0.0.1")
     old.hook = lambda request: (*(reply := old.respond(request))[:2], dict(*reply[2:], Connection="close"))
-    Backup(workspace, store, broker_with_orders(workspace)[0]).start()
+    live, _ = broker_with_orders(workspace)
+    Backup(workspace, store, live).start()
+
+    def write_until(what, condition):
+        wait_for(what, lambda: kcat.kcat_produce(live, "orders", ["more"])[0] == 0 and condition(), 25, pause=0.2)
+
     new = workspace.add(WebServer(host="127.0.0.3", port=old.server.server_port))
     new.hook = old.hook
     loopback_names[0].is_silent = True
     loopback_names[1].records["server"] = "127.0.0.3"
-    wait_for("a request at the new address", lambda: new.requests, 25)
+    write_until("a request at the new address", lambda: new.requests)
     loopback_names[1].is_silent = True
     loopback_names[1].asked.clear()
-    wait_for("a lookup hangs", lambda: loopback_names[1].asked, 25)
+    write_until("a lookup hangs", lambda: loopback_names[1].asked)
     new.requests.clear()
-    wait_for("requests without DNS", lambda: len(new.requests) > 2, 25)
+    write_until("requests without DNS", lambda: len(new.requests) > 2)
 
 
 def sites_with_names(stage, reader):
