@@ -205,6 +205,8 @@ class ContinuityRun {
         constexpr std::int64_t kLargestDriftPpm = 500;  // the most that NTP corrects
         Simulator& simulator = sites_.simulator();
         sites_.network().name_servers = left;
+        // Applications use their own resolver, and have never looked up the standby.
+        sites_.network().name_servers.with_hosts_file = applications_.hosts();
         for (const std::string& site : plan_.sites())
             for (const std::string& host : plan_.hosts_of(site))
                 sites_.server(host).clock().drift(

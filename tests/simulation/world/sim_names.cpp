@@ -1,8 +1,11 @@
 #include "tests/simulation/world/sim_names.hpp"
 
+#include <algorithm>
+
 namespace sealane::simulation {
 
 void SimNames::look_up(const std::string& host, std::size_t first_server, Done done) {
+    if (std::ranges::count(servers_.with_hosts_file, own_host_) > 0) return done(std::vector{host});
     using enum NameServers::State;
     constexpr std::size_t kAttempts = 2;
     const std::size_t count = servers_.states.size();

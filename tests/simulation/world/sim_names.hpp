@@ -17,20 +17,22 @@ struct NameServers {
     std::vector<State> states{State::kUp, State::kUp};
     Duration delay{};  // of every response
     std::map<std::string, runtime::Addresses> records = {};
+    std::vector<std::string> with_hosts_file = {};  // these hosts ask no server
 };
 
 class SimNames final : public runtime::NameService {
  public:
     // `after` runs a function in the process after a delay.
     using After = std::function<void(Duration, std::function<void()>)>;
-    SimNames(const NameServers& servers, After after)
-        : servers_(servers), after_(std::move(after)) {}
+    SimNames(const NameServers& servers, std::string own_host, After after)
+        : servers_(servers), own_host_(std::move(own_host)), after_(std::move(after)) {}
 
     [[nodiscard]] bool is_address(const std::string& /*host*/) const override { return false; }
     void look_up(const std::string& host, std::size_t first_server, Done done) override;
 
  private:
     const NameServers& servers_;
+    std::string own_host_;
     After after_;
 };
 

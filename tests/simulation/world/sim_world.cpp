@@ -22,7 +22,7 @@ SimWorld::SimWorld(
       clock_(clock),
       rng_(simulator.rng().fork()),
       shards_(simulator, [this](Instant at) { arm(at); }),
-      names_(network.name_servers, std::bind_front(&SimWorld::after, this)),
+      names_(network.name_servers, host_, std::bind_front(&SimWorld::after, this)),
       resolver_(names_, waits_, [this] { return now(); }, *this) {}
 
 void SimWorld::after(Duration delay, std::function<void()> event) {
