@@ -136,7 +136,11 @@ bool DiskBudget::is_filling() const {
     if (facts_.free_inodes < facts_.total_inodes / kFillingShare) return true;
     if (available_bytes() < facts_.total_bytes / kFillingShare) return true;
     const auto left = time_until_full();
-    return left && *left < kFillingHorizon && available_bytes() < facts_.total_bytes / 2;
+    if (!left || *left >= kFillingHorizon) return false;
+    // A burst in the first minute after a start says nothing about the next hours.
+    constexpr int kLongestExtrapolation = 15;
+    return *left < kLongestExtrapolation * (observed_ - samples_.front().at) &&
+           available_bytes() < facts_.total_bytes / 2;
 }
 
 }  // namespace sealane::broker

@@ -84,6 +84,20 @@ TEST(DiskBudget, AFileSystemThatReportsNoSizeIsNotFull) {
     EXPECT_FALSE(budget.is_filling());
 }
 
+TEST(DiskBudget, AShortObservationWarnsOnlyOfTheNearFuture) {
+    const auto warns = [](std::uint64_t seconds, std::uint64_t mebibytes_per_second) {
+        DiskBudget budget(0);
+        for (std::uint64_t second = 0; second <= seconds; ++second) {
+            const std::uint64_t free = (40'000 - mebibytes_per_second * second) * kMebibyte;
+            budget.observe(Instant() + std::chrono::seconds(second), disk_with(free));
+        }
+        return budget.is_filling();
+    };
+    EXPECT_FALSE(warns(60, 3));
+    EXPECT_TRUE(warns(1800, 3));
+    EXPECT_TRUE(warns(60, 100));
+}
+
 TEST(DiskBudget, ForecastsWhenTheReserveIsReached) {
     DiskBudget budget(0);
     for (std::uint64_t second = 0; second <= 4000; ++second) {
