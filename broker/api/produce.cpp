@@ -10,6 +10,7 @@
 #include "broker/api/handlers.hpp"
 #include "broker/api/own_clients.hpp"
 #include "broker/api/partition_lookup.hpp"
+#include "broker/api/produce_order.hpp"
 #include "broker/api/record_inspector.hpp"
 #include "broker/api/rights.hpp"
 #include "broker/api/transaction_gate.hpp"
@@ -51,6 +52,7 @@ struct ProducedPart {
     ProduceRequest::PartitionProduceData& data;
     PartitionAnswer& answer;
     std::optional<runtime::ShardId> owner;
+    std::optional<ProduceOrder::Batch> sequenced;
     Result<PartitionPtr> written = nullptr;
     std::optional<Pending> pending = std::nullopt;
 };
@@ -192,8 +194,9 @@ class ProduceCall {
                 answer.index = data.index;
                 answer.log_append_time_ms = -1;
                 const auto owner = owner_of(services_, name, data.index);
-                parts_.push_back({name, data, answer, owner});
-                if (!owner) parts_.back().written = fail(admit(name, data.index).error());
+                const auto sequenced = ProduceOrder::batch_of(context_, name, data);
+                parts_.push_back({name, data, answer, owner, sequenced});
+                if (!owner) settle(parts_.back(), fail(admit(name, data.index).error()));
             }
         }
         owners_ = owning_shards(parts_);
@@ -217,10 +220,25 @@ class ProduceCall {
 
     Task<void> append_on(runtime::ShardId shard) {
         FirstWrites first_writes;
-        for (ProducedPart& part : parts_on(shard, parts_)) {
-            part.written = co_await append_one(part, first_writes);
-            if (!part.written) report(part.written.error(), part.topic, part.data.index);
+        for (ProducedPart& part : parts_on(shard, parts_))
+            settle(part, co_await append_one(part, first_writes));
+    }
+
+    // Every part passes here once, whether it was appended or refused.
+    void settle(ProducedPart& part, Result<PartitionPtr> written) {
+        part.written = std::move(written);
+        part.data.records.reset();  // the wait for the replicas does not need the request's memory
+        if (part.written) {
+            if (part.sequenced) services_.produce_order.on_stored(*part.sequenced);
+            return;
         }
+        const Error& error = part.written.error();
+        const PartitionPtr led =
+            find_partition(services_, part.topic, part.data.index, kNoLeaderEpoch)
+                .value_or(nullptr);
+        if (led != nullptr) ++led->requests().refused_produces;
+        if (part.sequenced) services_.produce_order.on_refused(*part.sequenced, error, led.get());
+        report(error, part.topic, part.data.index);
     }
 
     void refuse(PartitionAnswer& answer, const TopicName& name, const Error& error) {
@@ -245,8 +263,6 @@ class ProduceCall {
 
     // A disk that is full or fails is the operator's business, other refusals the client's.
     void report(const Error& error, const TopicName& name, PartitionId partition) const {
-        if (const auto led = find_partition(services_, name, partition, kNoLeaderEpoch))
-            ++(*led)->requests().refused_produces;
         if (wire_code(error) != ErrorCode::kKafkaStorageError) return;
         services_.world.log("broker.produce")
             .error(
@@ -336,7 +352,10 @@ class ProduceCall {
         // Again, and nothing waits from here until the log has taken the call: who asks for the end
         // of a topic that was closed meanwhile hears of this append.
         SEALANE_CO_CHECK(may_produce(*partition));
-        const auto outcome = co_await partition->append(batch.bytes(), AppendOrigin::kClient);
+        const AppendOrigin origin =
+            part.sequenced ? services_.produce_order.origin_of(*part.sequenced, *partition)
+                           : AppendOrigin::kClient;
+        const auto outcome = co_await partition->append(batch.bytes(), origin);
         if (!outcome) co_return refuse_producer(answer, *partition, outcome.error());
         SEALANE_CO_CHECK(may_acknowledge(*partition));
         ++partition->requests().produced;

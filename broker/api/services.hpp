@@ -27,6 +27,7 @@ class Access;
 class ApiRegistry;
 class ControllerChannel;
 class Peers;
+class ProduceOrder;
 class RequestQuotas;
 
 struct Services {
@@ -43,6 +44,7 @@ struct Services {
     Controller& controller_duties;  // what this node does while it is the active controller
     Access& access;                 // who may do what; rules ask it (broker/api/security)
     RequestQuotas& quotas;          // what clients may use up
+    ProduceOrder& produce_order;
     // The node that is the active controller as far as this one knows; kNoBroker: it does not.
     std::function<BrokerId()> active_controller = [] { return kNoBroker; };
     // False when the controller may have given this node's leaderships to others without this node

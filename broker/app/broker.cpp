@@ -3,6 +3,7 @@
 #include "broker/api/controller_channel.hpp"
 #include "broker/api/forwarding.hpp"
 #include "broker/api/mutation_quota.hpp"
+#include "broker/api/produce_order.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/access.hpp"
 #include "broker/api/security/access_policy.hpp"
@@ -101,6 +102,7 @@ class Broker::Impl {
               .controller_duties = controller_duties_,
               .access = access_,
               .quotas = quotas_,
+              .produce_order = produce_order_,
           },
           server_(world, config_, registry_, server_ports()),
           forwarding_(world, peers_, with_mutation_throttle(ports_.forwarding(), quotas_)),
@@ -590,6 +592,7 @@ class Broker::Impl {
     Access access_;
     PolicyFollower policy_;
     RequestQuotas quotas_;
+    ProduceOrder produce_order_;
     SaslMechanisms sasl_;
     Services services_;
     Disks disks_{services_, disk_ports()};

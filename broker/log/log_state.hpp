@@ -26,7 +26,8 @@ namespace sealane::broker {
 // Who appends. Clients are held to sequence rules; a coordinator writes its own records, and
 // markers of transactions; as-is batches were admitted by another leader and carry offsets already.
 // A strict marker has to be of a later epoch than the transaction it ends (KIP-890).
-enum class AppendOrigin { kClient, kCoordinator, kStrictMarker, kAsIs };
+// kClientRetry is a client whose batch is known to be its oldest unacknowledged one.
+enum class AppendOrigin { kClient, kCoordinator, kStrictMarker, kAsIs, kClientRetry };
 
 // An append that was already there: answer with these, write nothing.
 struct DuplicateAppend {

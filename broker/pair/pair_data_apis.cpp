@@ -3,6 +3,7 @@
 // can be above the primary's, and a client that has seen one ignores the primary's metadata from
 // then on.
 
+#include "broker/api/produce_order.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "common/kafka/messages/fetch.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
@@ -82,6 +83,7 @@ Task<PairReply> pair_produce(
 ) {
     if (!pair.serves()) {
         if (request.acks == 0) return reply_now(pair.turn_away());
+        pair.services().produce_order.on_redirected(context, request);
         if (context.api_version < kProduceHintsSince) return reply_now(produce_elsewhere(request));
         return reply_now(PairReply::later(
             [&pair, received = context.received, refusal = produce_elsewhere(request)] {

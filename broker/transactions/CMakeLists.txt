@@ -1,6 +1,6 @@
 # Deciders: producer state of a partition.
 sealane_core_library(sealane_broker_transactions_core
-    SOURCES aborted_transactions.cpp producer_snapshot.cpp producer_state.cpp sequence_gaps.cpp
+    SOURCES aborted_transactions.cpp producer_snapshot.cpp producer_state.cpp refused_batches.cpp
     DEPS sealane_base sealane_broker_log_core sealane_kafka_records)
 # Deciders: the coordinator.
 sealane_core_library(sealane_broker_transactions_coordinator_core

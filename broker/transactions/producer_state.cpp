@@ -2,6 +2,7 @@
 
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "broker/transactions/producer_snapshot.hpp"
+#include "broker/transactions/refused_batches.hpp"
 #include "common/base/endian.hpp"
 #include "common/base/mutants.hpp"
 #include "common/kafka/records/control_record.hpp"
@@ -26,6 +27,20 @@ namespace {
 std::string batch_text(const kafka::RecordBatchView& batch) {
     return "producer " + std::to_string(batch.producer_id().value) + " epoch " +
            std::to_string(batch.producer_epoch().value);
+}
+
+bool is_client_append(AppendOrigin origin) {
+    return origin == AppendOrigin::kClient || origin == AppendOrigin::kClientRetry;
+}
+
+// refused_batches.hpp says why a gap is not judged before this holds.
+Status require_oldest_batch(const kafka::RecordBatchView& batch, AppendOrigin origin) {
+    if (origin == AppendOrigin::kClientRetry) return {};
+    return fail(
+        ErrorCode::kNotEnoughReplicas,
+        batch_text(batch) + ": the batch before sequence " + std::to_string(batch.base_sequence()) +
+            " is missing; retry from the oldest unacknowledged batch"
+    );
 }
 
 }  // namespace
@@ -53,10 +68,8 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
     const auto found = entries_.find(batch.producer_id());
     if (found == entries_.end()) {
         // A forgotten producer may continue anywhere, but a new one must not skip its first batch.
-        if (origin == AppendOrigin::kClient && batch.base_sequence() > 0) {
-            const bool may_lack = gaps_.may_lack_after(kNoOffset);
-            SEALANE_CHECK(may_lack ? gaps_.admit(batch) : gaps_.require_retry(batch));
-        }
+        if (is_client_append(origin) && batch.base_sequence() > 0)
+            SEALANE_CHECK(admit_after_gap(batch, origin));
     } else {
         const ProducerEntry& entry = found->second;
         if (batch.producer_epoch() < entry.epoch) {
@@ -75,8 +88,8 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
             );
         }
         // What a coordinator writes for a producer has no sequence.
-        if (origin == AppendOrigin::kClient) {
-            SEALANE_TRY(const auto duplicate, check_sequence(batch, entry));
+        if (is_client_append(origin)) {
+            SEALANE_TRY(const auto duplicate, check_sequence(batch, entry, origin));
             if (duplicate) return duplicate;
         }
     }
@@ -86,11 +99,11 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
 
 // Epochs are not below the entry's.
 Result<std::optional<DuplicateAppend>> ProducerState::check_sequence(
-    const kafka::RecordBatchView& batch, const ProducerEntry& entry
-) {
+    const kafka::RecordBatchView& batch, const ProducerEntry& entry, AppendOrigin origin
+) const {
     const std::int32_t first = batch.base_sequence();
     if (batch.producer_epoch() > entry.epoch) {
-        SEALANE_CHECK(check_gap(batch, entry.latest(), 0));
+        SEALANE_CHECK(check_gap(batch, 0, origin));
         return std::nullopt;
     }
     for (std::size_t i = 0; i < entry.count; ++i) {
@@ -107,27 +120,47 @@ Result<std::optional<DuplicateAppend>> ProducerState::check_sequence(
     // Without a batch its epoch came with a marker.
     const std::int32_t expected =
         latest == nullptr ? 0 : kafka::advance_sequence(latest->last_sequence, 1);
-    SEALANE_CHECK(check_gap(batch, latest, expected));
+    SEALANE_CHECK(check_gap(batch, expected, origin));
     return std::nullopt;
 }
 
-// `latest`: the last batch of the producer.
 Status ProducerState::check_gap(
-    const kafka::RecordBatchView& batch, const ProducedBatch* latest, std::int32_t expected
-) {
+    const kafka::RecordBatchView& batch, std::int32_t expected, AppendOrigin origin
+) const {
     const std::int32_t first = batch.base_sequence();
     if (first == expected) return {};
-    const Offset last = latest == nullptr ? kNoOffset : latest->last_offset;
     if (is_later_sequence(first, expected)) {
-        if (gaps_.may_lack_after(last)) return gaps_.admit(batch);
+        if (may_lack_batches(batch.producer_id())) return admit_after_gap(batch, origin);
         // A transactional producer aborts before it bumps its epoch, which duplicates nothing.
-        if (!batch.is_transactional()) SEALANE_CHECK(gaps_.require_retry(batch));
+        if (!batch.is_transactional()) SEALANE_CHECK(require_oldest_batch(batch, origin));
     }
     return fail(
         ErrorCode::kOutOfOrderSequenceNumber,
         batch_text(batch) + ": sequence " + std::to_string(first) + ", expected " +
             std::to_string(expected)
     );
+}
+
+// The producer cannot know that its earlier batches are forgotten, or are only in the other
+// cluster's salvage, so it may continue. But a transaction may have lost its beginning there. On
+// kUnknownProducerId, clients abort it and continue in a new epoch.
+Status ProducerState::admit_after_gap(const kafka::RecordBatchView& batch, AppendOrigin origin)
+    const {
+    if (!batch.is_transactional() || writes_since_ == kNoOffset)
+        return require_oldest_batch(batch, origin);
+    return fail(
+        ErrorCode::kUnknownProducerId,
+        batch_text(batch) + ": the records before sequence " +
+            std::to_string(batch.base_sequence()) +
+            " were written to another cluster and are not here"
+    );
+}
+
+bool ProducerState::may_lack_batches(ProducerId producer) const {
+    const auto found = entries_.find(producer);
+    if (found == entries_.end()) return true;
+    const ProducedBatch* latest = found->second.latest();
+    return writes_since_ != kNoOffset && (latest == nullptr || latest->last_offset < writes_since_);
 }
 
 Status ProducerState::check_verified(const kafka::RecordBatchView& batch) const {
@@ -142,7 +175,7 @@ Status ProducerState::check_verified(const kafka::RecordBatchView& batch) const 
 }
 
 Status ProducerState::admit_marker(const kafka::RecordBatchView& batch, AppendOrigin origin) const {
-    if (origin == AppendOrigin::kClient)
+    if (is_client_append(origin))
         return fail(ErrorCode::kInvalidRecord, "clients may not write control batches");
     SEALANE_TRY(const auto marker, kafka::transaction_marker_of(batch));
     const auto found = entries_.find(batch.producer_id());
@@ -224,7 +257,6 @@ void ProducerState::apply_data(const kafka::RecordBatchView& batch) {
         entry.epoch = batch.producer_epoch();
     }
     if (sequenced) {
-        gaps_.written(batch.producer_id());
         entry.add(ProducedBatch{
             .first_sequence = batch.base_sequence(),
             .last_sequence = batch.last_sequence(),
@@ -335,7 +367,6 @@ void ProducerState::clear() {
     unreplicated_.clear();
     aborted_.clear();
     verifications_.clear();
-    gaps_.clear();
     next_unused_id_ = 0;
 }
 

@@ -9,7 +9,6 @@
 
 #include "broker/log/log_state.hpp"
 #include "broker/transactions/aborted_transactions.hpp"
-#include "broker/transactions/sequence_gaps.hpp"
 #include "common/base/ids.hpp"
 
 #include <array>
@@ -54,8 +53,8 @@ class ProducerState final : public LogState {
 
     [[nodiscard]] std::string_view suffix() const override { return "snapshot"; }
     // kInvalidProducerEpoch, kOutOfOrderSequenceNumber, kInvalidTxnState,
-    // kTransactionCoordinatorFenced (a marker of a coordinator that is none any more), and what
-    // SequenceGaps says.
+    // kTransactionCoordinatorFenced (a marker of a coordinator that is none any more),
+    // kNotEnoughReplicas (an earlier batch may still come), kUnknownProducerId.
     [[nodiscard]] Result<std::optional<DuplicateAppend>> admit(
         std::span<const kafka::RecordBatchView> batches, AppendOrigin origin
     ) override;
@@ -98,7 +97,10 @@ class ProducerState final : public LogState {
     void expire(WallTime at, WallTime now);
     [[nodiscard]] const std::map<ProducerId, ProducerEntry>& entries() const { return entries_; }
     // Before, another cluster wrote this log; kNoOffset: none did.
-    void writes_since(Offset start) { gaps_.writes_since(start); }
+    void writes_since(Offset start) { writes_since_ = start; }
+    // Whether the producer may have acknowledged batches that this state does not show: it is
+    // unknown, or it last wrote to the other cluster.
+    [[nodiscard]] bool may_lack_batches(ProducerId producer) const;
     // One beyond the largest producer id ever seen here; 0 when none.
     [[nodiscard]] std::int64_t next_unused_id() const { return next_unused_id_; }
 
@@ -115,11 +117,13 @@ class ProducerState final : public LogState {
         const kafka::RecordBatchView& batch, AppendOrigin origin
     );
     [[nodiscard]] Result<std::optional<DuplicateAppend>> check_sequence(
-        const kafka::RecordBatchView& batch, const ProducerEntry& entry
-    );
+        const kafka::RecordBatchView& batch, const ProducerEntry& entry, AppendOrigin origin
+    ) const;
     [[nodiscard]] Status check_gap(
-        const kafka::RecordBatchView& batch, const ProducedBatch* latest, std::int32_t expected
-    );
+        const kafka::RecordBatchView& batch, std::int32_t expected, AppendOrigin origin
+    ) const;
+    [[nodiscard]] Status admit_after_gap(const kafka::RecordBatchView& batch, AppendOrigin origin)
+        const;
     [[nodiscard]] Status check_verified(const kafka::RecordBatchView& batch) const;
     [[nodiscard]] Status admit_marker(const kafka::RecordBatchView& batch, AppendOrigin origin)
         const;
@@ -132,7 +136,7 @@ class ProducerState final : public LogState {
     std::map<Offset, ProducerId> open_;      // transactions by their first offset
     std::map<Offset, Offset> unreplicated_;  // ended, marker not below the high watermark
     History aborted_{"aborts"};
-    SequenceGaps gaps_;
+    Offset writes_since_ = kNoOffset;
     std::map<ProducerId, Verification> verifications_;
     std::uint64_t next_token_ = 1;
     std::int64_t next_unused_id_ = 0;

@@ -132,6 +132,17 @@ def maven(name, *java):
     return once(name, [pom, *java], make)
 
 
+def java4_program(name, source):
+    """Returns the class path of one source file, compiled against Kafka 4's client."""
+    jars = maven("java4", *JAVA4_SOURCES) / "jars"
+
+    def make(folder):
+        (folder / "jars").symlink_to(jars)
+        compile_java(folder, [source])
+
+    return f"{once(name, [source], make) / 'classes'}:{jars}/*"
+
+
 def python(name="venv", *requirements):
     """The interpreter of an environment with the packages of these files, or else with the Python clients."""
     requirements = requirements or [CLIENT_REQUIREMENTS]

@@ -107,14 +107,7 @@ class JavaWriter(Writer):
     @staticmethod
     def set_up():
         """The class path; needs the network once."""
-        jars = setting_up.maven("java4", *setting_up.JAVA4_SOURCES) / "jars"
-
-        def make(folder):
-            (folder / "jars").unlink(missing_ok=True)
-            (folder / "jars").symlink_to(jars)
-            setting_up.compile_java(folder, [JAVA_SOURCE])
-
-        return f"{setting_up.once('moving-writer', [JAVA_SOURCE], make) / 'classes'}:{jars}/*"
+        return setting_up.java4_program("moving-writer", JAVA_SOURCE)
 
     def start(self):
         sides = [f"{name}={address}" for name, address in self.addresses.items()]

@@ -69,21 +69,25 @@ class OneTopicCluster : public BrokerCluster {
     ErrorCode produce(
         std::size_t to, std::size_t value_bytes = 1, std::int32_t timeout_ms = 10'000
     ) {
+        kafka::RecordBatchBuilder builder({});
+        EXPECT_TRUE(builder.add(kafka::text_record(
+            "k",
+            std::string(value_bytes, 'v'),
+            WallTime{client_world_.wall().ms + timestamps_ahead_ms_}
+        )));
+        return produce_batch(to, std::move(builder).build()->bytes(), timeout_ms);
+    }
+    ErrorCode produce_batch(
+        std::size_t to, const BufferSlice& batch, std::int32_t timeout_ms = 10'000
+    ) {
         ErrorCode said = ErrorCode::kUnknownServerError;
         run([&]() -> runtime::Task<void> {
-            kafka::RecordBatchBuilder builder({});
-            EXPECT_TRUE(builder.add(kafka::text_record(
-                "k",
-                std::string(value_bytes, 'v'),
-                WallTime{client_world_.wall().ms + timestamps_ahead_ms_}
-            )));
             kafka::ProduceRequest request;
             request.acks = -1;
             request.timeout_ms = timeout_ms;
             auto& topic = request.topic_data.emplace_back();
             topic.name = kTopic;
             topic.topic_id = services(to).metadata.image()->topic(kTopic)->id;
-            const BufferSlice batch = std::move(builder).build()->bytes();
             for (std::int32_t i = 0; i < partitions_; ++i) {
                 auto& data = topic.partition_data.emplace_back();
                 data.index = PartitionId(i);

@@ -17,6 +17,7 @@ struct Written {
     std::int32_t records = 1;
     std::int64_t time = 1000;
     bool transactional = false;
+    AppendOrigin origin = AppendOrigin::kClient;
 };
 
 kafka::RecordBatch batch_of(const Written& written, Offset base = Offset(0)) {
@@ -39,7 +40,7 @@ class Log {
     Result<std::optional<DuplicateAppend>> admit(const Written& written) {
         const kafka::RecordBatch batch = batch_of(written, end);
         const std::array views{batch.view()};
-        auto answer = state.admit(views, AppendOrigin::kClient);
+        auto answer = state.admit(views, written.origin);
         if (answer && !*answer) {
             state.apply(batch.view(), AppendOrigin::kClient);
             end = batch->next_offset();
@@ -54,9 +55,10 @@ class Log {
         const auto answer = admit(written);
         return answer ? ErrorCode::kNone : answer.error().code();
     }
-    // The first attempt must get a retriable error. Returns the result of the second one.
-    ErrorCode retried(const Written& written) {
+    // The first attempt must get a retriable error. Returns the result of the retry.
+    ErrorCode retried(Written written) {
         EXPECT_EQ(refusal(written), ErrorCode::kNotEnoughReplicas);
+        written.origin = AppendOrigin::kClientRetry;
         return refusal(written);
     }
     ProducerState state;
@@ -119,15 +121,9 @@ TEST(ProducerState, AGapThatRetriesDoNotCloseIsReportedAndNeverWritten) {
     EXPECT_EQ(log.refusal({.sequence = 5}), ErrorCode::kNotEnoughReplicas);
     for (int round = 0; round < 3; ++round) {
         EXPECT_EQ(log.refusal({.sequence = 6}), ErrorCode::kNotEnoughReplicas);
-        EXPECT_EQ(log.refusal({.sequence = 5}), ErrorCode::kOutOfOrderSequenceNumber);
+        EXPECT_EQ(log.retried({.sequence = 5}), ErrorCode::kOutOfOrderSequenceNumber);
     }
     EXPECT_TRUE(log.appends({.epoch = 1, .sequence = 0}));
-}
-
-TEST(SequenceGaps, SequencesWrap) {
-    EXPECT_TRUE(is_later_sequence(2, INT32_MAX - 1));
-    EXPECT_FALSE(is_later_sequence(INT32_MAX - 1, 2));
-    EXPECT_FALSE(is_later_sequence(7, 7));
 }
 
 // The old writer had acknowledged sequences 1 to 9, which never came here.
@@ -138,15 +134,14 @@ TEST(ProducerState, AfterATakeoverAProducerGoesOnBehindWhatIsMissing) {
     // The request before it was refused while this cluster did not write yet: its turn comes first.
     EXPECT_EQ(log.refusal({.sequence = 12}), ErrorCode::kNotEnoughReplicas);
     EXPECT_EQ(log.refusal({.sequence = 14}), ErrorCode::kNotEnoughReplicas);
-    EXPECT_TRUE(log.appends({.sequence = 10, .records = 2}));
+    EXPECT_EQ(log.retried({.sequence = 10, .records = 2}), ErrorCode::kNone);
     EXPECT_TRUE(log.appends({.sequence = 12}));
     EXPECT_EQ(log.retried({.sequence = 14}), ErrorCode::kOutOfOrderSequenceNumber);
     // Neither is a new epoch known whose beginning is missing, nor a producer that began there.
     for (const Written& first :
          {Written{.epoch = 1, .sequence = 5}, Written{.producer = 8, .sequence = 5}}) {
         log.state.writes_since(log.end);
-        EXPECT_EQ(log.refusal(first), ErrorCode::kNotEnoughReplicas);
-        EXPECT_TRUE(log.appends(first));
+        EXPECT_EQ(log.retried(first), ErrorCode::kNone);
     }
 }
 
@@ -243,8 +238,7 @@ TEST(ProducerState, ProducersThatAreGoneAreForgotten) {
     EXPECT_EQ(log.state.entries().size(), 1U);
     log.state.expire(WallTime{1001}, WallTime{5000});
     EXPECT_TRUE(log.state.entries().empty());
-    EXPECT_EQ(log.refusal({.producer = 1, .sequence = 77}), ErrorCode::kNotEnoughReplicas);
-    EXPECT_TRUE(log.appends({.producer = 1, .sequence = 77}));
+    EXPECT_EQ(log.retried({.producer = 1, .sequence = 77}), ErrorCode::kNone);
 }
 
 }  // namespace

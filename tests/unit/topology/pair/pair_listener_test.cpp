@@ -117,6 +117,35 @@ TEST(PairListener, BothClustersShowThePrimaryAsTheLeader) {
     });
 }
 
+// The first batch arrives while the cluster is the standby, and the second one after the failback.
+TEST(PairListener, ABatchDoesNotOvertakeOneThatWasRedirected) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        const Uuid topic_id = must(co_await pair.metadata("source")).topics.at(0).topic_id;
+        const auto send = [&](std::int32_t sequence) -> Task<ErrorCode> {
+            kafka::RecordBatchBuilder builder(
+                {.producer_id = ProducerId(7),
+                 .producer_epoch = ProducerEpoch(0),
+                 .base_sequence = sequence}
+            );
+            EXPECT_TRUE(builder.add(pair.world().wall(), std::nullopt, as_bytes("v")));
+            kafka::ProduceRequest request;
+            request.acks = 1;
+            request.topic_data.emplace_back().topic_id = topic_id;
+            request.topic_data.back().partition_data.emplace_back().records =
+                std::move(builder).build()->bytes();
+            const auto response = must(co_await pair.ask("source", request));
+            co_return response.responses.at(0).partition_responses.at(0).error_code;
+        };
+        EXPECT_EQ(co_await send(1), ErrorCode::kNotEnoughReplicas);
+        co_await pair.switch_over("link");
+        EXPECT_EQ(co_await send(0), ErrorCode::kNotLeaderOrFollower);
+        co_await pair.switch_over("back");
+        EXPECT_EQ(co_await send(1), ErrorCode::kNotEnoughReplicas);
+        EXPECT_EQ(co_await send(0), ErrorCode::kNone);
+        EXPECT_EQ(co_await send(1), ErrorCode::kNone);
+    });
+}
+
 TEST(PairListener, ClientsFollowSwitchoversWithoutLossOrDuplicates) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         Application application(pair);
