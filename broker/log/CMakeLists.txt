@@ -9,7 +9,7 @@ sealane_core_library(sealane_broker_log_core
 sealane_library(sealane_broker_log
     SOURCES batch_stream.cpp checked_stream.cpp cleaned_segment.cpp digest_reader.cpp file_cache.cpp log_append.cpp
             log_check_ahead.cpp log_checkpoint.cpp log_clean.cpp log_read.cpp log_recover.cpp log_check_files.cpp log_scrub.cpp log_stretch.cpp log_sync.cpp
-            partition_log.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp log_history.cpp journal.cpp log_journal.cpp
+            partition_log.cpp read_plan.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp log_history.cpp journal.cpp log_journal.cpp
     SELDOM disk_space.cpp log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_identity.cpp log_directory_open.cpp
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
            log_purge.cpp twin_file.cpp cleaned_history.cpp history_file.cpp log_clean_history.cpp stored_history.cpp stored_history_rebuild.cpp

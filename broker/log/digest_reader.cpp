@@ -13,6 +13,7 @@ using runtime::Task;
 
 namespace {
 constexpr std::size_t kAtOnce = 1024 * DigestEntry::kSize;
+constexpr std::size_t kFirstDigestWindow = 16 * DigestEntry::kSize;
 }  // namespace
 
 Task<Status> DigestReader::open(runtime::FileSystem& files, std::string name) {
@@ -116,7 +117,10 @@ std::nullopt_t DigestReader::stop() {
 
 Task<Result<std::optional<BatchFacts>>> DigestReader::next() {
     if (file_ && window_.size() < DigestEntry::kSize) {
-        SEALANE_CO_TRY(window_, co_await file_->read_at(position_, kAtOnce));
+        // Most fetches need a few entries, so the window starts small and doubles.
+        const std::size_t size = std::clamp(loaded_bytes_, kFirstDigestWindow, kAtOnce);
+        SEALANE_CO_TRY(window_, co_await file_->read_at(position_, size));
+        loaded_bytes_ += size;
         position_ += window_.size();
     }
     if (window_.size() < DigestEntry::kSize) {

@@ -41,6 +41,7 @@ class DigestReader {
     Offset base_;
     std::shared_ptr<runtime::File> file_;
     std::uint64_t position_ = DigestHeader::kSize;
+    std::size_t loaded_bytes_ = 0;  // by next()
     BufferSlice window_;
     BufferSlice later_;
     std::optional<DigestHash> before_later_;  // of the last entry that was left out of it

@@ -207,13 +207,11 @@ struct PartitionLog::Inner {
     runtime::Task<Result<std::uint32_t>> start_position(SegmentPtr segment, Offset from);
     // Of the batch that is next from there on, where no search is needed.
     std::optional<std::uint32_t> known_position(const Segment& segment, Offset from) const;
-    // `bytes` begin where `found` does, and are noted there as far as they are right.
-    runtime::Task<Status> verify(
-        SegmentPtr segment, BufferSlice bytes, Offset from, VerifiedRun& found
+    // Without `planned` batches, it searches the segment for the ones that answer the request.
+    runtime::Task<Result<LogReadOutcome>> read_batches(
+        SegmentPtr segment, LogRead request, std::vector<BatchFacts> planned
     );
-    runtime::Task<Status> check_stored(
-        SegmentPtr segment, BufferSlice bytes, Offset from, VerifiedRun& found
-    );
+    Error note_failed_check(Error cause);
     // `found` was read between the two stamps. False: the file changed or was closed meanwhile.
     static bool note_verified(
         Segment& segment,
@@ -222,7 +220,9 @@ struct PartitionLog::Inner {
         const runtime::FileStamp& after
     );
     std::size_t segment_index(Offset offset) const;
-    void remember_position(Offset next, const Segment& segment, std::uint64_t position);
+    void remember_position(
+        Offset next, const Segment& segment, std::uint64_t position, std::uint32_t batch_size = 0
+    );
 
     // log_stretch.cpp; nothing: the records have to be read.
     runtime::Task<Result<std::optional<LogReadOutcome>>> read_stretch(
@@ -231,8 +231,8 @@ struct PartitionLog::Inner {
 
     // log_check_ahead.cpp; `next`: what a reader of that segment will probably ask for.
     void start_checking_ahead(const SegmentPtr& segment, const LogRead& next);
-    // The batch that holds `request.from` is at `begin`.
-    runtime::Task<Status> check_ahead(SegmentPtr segment, LogRead request, std::uint32_t begin);
+    void repay_check_ahead(std::size_t bytes);
+    runtime::Task<Status> check_ahead(SegmentPtr segment, LogRead request);
 
     // log_search.cpp
     runtime::Task<Result<std::optional<TimestampOffset>>> offset_for_timestamp(
@@ -449,10 +449,12 @@ struct PartitionLog::Inner {
         Offset next = kNoOffset;
         Offset segment_base;
         std::uint32_t position = 0;
+        std::uint32_t batch_size = 0;  // 0 if it is not known
     };
     std::array<Hint, 4> hints;
     std::size_t next_hint = 0;
     Offset checking_ahead = kNoOffset;  // from where, while it goes on
+    std::size_t check_ahead_debt = 0;   // in bytes; see log_check_ahead.cpp
     std::set<Offset> suspect_segments;
 };
 

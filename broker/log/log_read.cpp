@@ -2,6 +2,7 @@
 // come from a file are checked: headers always, checksums until they were right once.
 
 #include "broker/log/log_inner.hpp"
+#include "broker/log/read_plan.hpp"
 #include "broker/log/segment_name.hpp"
 
 #include <algorithm>
@@ -13,8 +14,10 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kHeader = kafka::batch_layout::kHeaderSize;
-// Read beyond max_bytes, because the position from the index may lie a little before the batch.
+// A read without a plan exceeds max_bytes, because the index may point a little before the batch.
 constexpr std::size_t kSlack = 16U << 10U;
+// Checking ahead may waste one byte for so many that are read and sent.
+constexpr std::size_t kSentPerWastedByte = 16;
 
 // The run of batches of `bytes` that answers a read.
 struct Run {
@@ -60,10 +63,7 @@ Run select(ByteView bytes, const LogRead& request, Offset log_end) {
             continue;
         }
         if (batch->last_offset() >= request.up_to) return run;
-        const bool first = run.next == kNoOffset;
-        if (at + *size - run.begin > request.max_bytes && !(first && request.at_least_one)) {
-            return run;
-        }
+        if (!fits_read(request, at - run.begin, *size)) return run;
         at += *size;
         run.end = at;
         run.next = batch->next_offset();
@@ -173,12 +173,12 @@ std::optional<LogReadOutcome> PartitionLog::Inner::read_tail(const LogRead& requ
 }
 
 void PartitionLog::Inner::remember_position(
-    Offset next, const Segment& segment, std::uint64_t position
+    Offset next, const Segment& segment, std::uint64_t position, std::uint32_t batch_size
 ) {
     if (position >= segment.size && segment.active == nullptr) return;
     const auto known = std::ranges::find(hints, next, &Hint::next);
     Hint& hint = known != hints.end() ? *known : hints[next_hint++ % hints.size()];
-    hint = {next, segment.base, static_cast<std::uint32_t>(position)};
+    hint = {next, segment.base, static_cast<std::uint32_t>(position), batch_size};
 }
 
 std::optional<std::uint32_t> PartitionLog::Inner::known_position(
@@ -202,14 +202,40 @@ Task<Result<std::uint32_t>> PartitionLog::Inner::start_position(SegmentPtr segme
 Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
     SegmentPtr segment, LogRead request
 ) {
+    // A nearly full response asks each of its remaining partitions, which must cost no I/O.
+    const auto hint = std::ranges::find(hints, request.from, &Hint::next);
+    if (hint != hints.end() && !fits_read(request, 0, hint->batch_size))
+        co_return LogReadOutcome{{}, request.from};
+    const std::uint64_t cuts_before = cuts;
     request.to_be_sent = request.to_be_sent && shared.file_cache.may_lend();
     if (request.to_be_sent) {
         SEALANE_CO_TRY(auto stretch, co_await read_stretch(segment, request));
         if (stretch) co_return *std::move(stretch);
     }
-    SEALANE_CO_TRY(std::uint64_t position, co_await start_position(segment, request.from));
-    SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
+    auto plan = co_await plan_read(files, *segment, opening.topic_id, request);
+    // What was truncated or deleted meanwhile is not damaged, and read() begins again.
+    if (cuts != cuts_before) co_return LogReadOutcome{{}, request.from};
+    if (!plan) co_return fail(note_failed_check(std::move(plan).error()));
+    if (plan->batches.empty() && plan->excluded) {
+        remember_position(request.from, *segment, plan->excluded->position, plan->excluded->length);
+        co_return LogReadOutcome{{}, request.from};
+    }
+    co_return co_await read_batches(std::move(segment), request, std::move(plan->batches));
+}
+
+Task<Result<LogReadOutcome>> PartitionLog::Inner::read_batches(
+    SegmentPtr segment, LogRead request, std::vector<BatchFacts> planned
+) {
+    const std::uint64_t cuts_before = cuts;
+    std::uint64_t position = 0;
     std::size_t wanted = request.max_bytes + kSlack;
+    if (planned.empty()) {
+        SEALANE_CO_TRY(position, co_await start_position(segment, request.from));
+    } else {
+        position = planned.front().position;
+        wanted = stored_size(planned);
+    }
+    SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     bool from_start = position == 0;
     for (;;) {
         const std::uint64_t left = segment->size - std::min(position, segment->size);
@@ -217,11 +243,14 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
         if (count == 0) co_return LogReadOutcome{{}, kNoOffset};
         const runtime::FileStamp before = file->stamp();
         SEALANE_CO_TRY(const BufferSlice bytes, co_await file->read_at(position, count));
+        if (cuts != cuts_before) break;
         const Run run = select(bytes.view(), request, end);
         if (run.next != kNoOffset) {
             const BufferSlice answer = bytes.slice(run.begin, run.end - run.begin);
             VerifiedRun found(static_cast<std::uint32_t>(position + run.begin));
-            SEALANE_CO_CHECK(co_await verify(segment, answer, request.from, found));
+            const Status intact = check_read(files, *segment, answer.view(), planned, found);
+            if (!intact) co_return fail(note_failed_check(intact.error()));
+            repay_check_ahead(answer.size() / kSentPerWastedByte);
             const runtime::FileStamp after = file->stamp();
             remember_position(run.next, *segment, position + run.end);
             const bool noted = note_verified(*segment, std::move(found), before, after);

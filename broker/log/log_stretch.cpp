@@ -35,6 +35,7 @@ Task<Result<std::optional<LogReadOutcome>>> PartitionLog::Inner::read_stretch(
         co_return std::nullopt;
     }
     outcome.records.append(std::move(stretch));
+    repay_check_ahead(outcome.records.size());
     remember_position(outcome.next_offset, *segment, last->position);
     co_return outcome;
 }

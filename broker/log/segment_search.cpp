@@ -14,7 +14,7 @@ using runtime::Task;
 
 namespace {
 constexpr std::uint64_t kMaxIndexFile = 256U << 20U;
-constexpr std::uint64_t kBlockEntries = 256;  // read at once at the end of a search
+constexpr std::uint64_t kBlockEntries = 16;  // read at once at the end of a search
 constexpr std::size_t kBatchHeader = kafka::batch_layout::kHeaderSize;
 }  // namespace
 

@@ -3,7 +3,7 @@ target_link_libraries(sealane_broker_log_fakes PUBLIC sealane_broker_log GTest::
 
 sealane_test(broker_log_test LONG SOURCES cleaning_crash_test.cpp crash_matrix_test.cpp log_checkpoint_test.cpp log_clean_test.cpp log_cut_test.cpp log_directory_test.cpp log_scrub_test.cpp
             log_no_space_test.cpp log_purge_test.cpp log_search_test.cpp log_snapshot_test.cpp log_stretch_test.cpp log_times_test.cpp
-            partition_log_test.cpp twin_file_test.cpp
+            partition_log_test.cpp read_plan_test.cpp twin_file_test.cpp
     DEPS sealane_broker_log_fakes sealane_broker_transactions_core)
 
 sealane_test(broker_journal_test LONG SOURCES journal_crash_test.cpp journal_test.cpp DEPS sealane_broker_log_fakes)

@@ -49,7 +49,9 @@ class FakeFile : public runtime::File, public runtime::FileTime {
         inode_->in_memory = true;
         const std::string& bytes = inode_->bytes;
         if (at >= bytes.size()) co_return BufferSlice();
-        co_return BufferSlice::copy_of(std::string_view(bytes).substr(at, count));
+        const std::string_view read = std::string_view(bytes).substr(at, count);
+        files_.read_bytes_ += read.size();
+        co_return BufferSlice::copy_of(read);
     }
     Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
         co_await files_.yield();

@@ -44,6 +44,7 @@ class FakeFileSystem : public runtime::FileSystem {
     // Awaited in every sync of a file: a test makes a slow disk of it.
     std::function<runtime::Task<void>(std::string path)> during_sync;
     [[nodiscard]] std::uint64_t steps() const { return steps_; }
+    [[nodiscard]] std::uint64_t read_bytes() const { return read_bytes_; }
     [[nodiscard]] bool dead() const { return dead_; }
 
     // The machine stops: what was not synced survives in part, as `rng` says. Open files are lost.
@@ -117,6 +118,7 @@ class FakeFileSystem : public runtime::FileSystem {
     std::set<std::string> directories_;
     std::set<std::string> locks_;
     std::uint64_t steps_ = 0;
+    std::uint64_t read_bytes_ = 0;
     std::uint64_t fail_from_ = 0;
     std::uint64_t fail_until_ = 0;
     ErrorCode fail_code_ = ErrorCode::kIo;
