@@ -12,7 +12,7 @@ sealane_library(sealane_broker_producer_ids
 # What records pass.
 sealane_handler_library(sealane_broker_api
     SOURCES fetch.cpp fetch_collection.cpp fetch_read.cpp partition_lookup.cpp produce.cpp produce_order.cpp record_inspector.cpp
-            transaction_gate.cpp
+            response_memory.cpp transaction_gate.cpp
     DEPS sealane_broker_access sealane_broker_coordinator_core sealane_broker_registry sealane_broker_api_core sealane_broker_producer_ids sealane_broker_config sealane_broker_metadata
          sealane_broker_peers sealane_broker_replication sealane_kafka sealane_kafka_records sealane_runtime)
 # The other handlers of this folder and what those of other folders share with them.

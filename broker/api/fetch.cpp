@@ -106,7 +106,8 @@ struct FetchShared {
               kConsumerRound,
               replica_round_of(services.config.cluster)
           ),
-          polls(services.world) {
+          polls(services.world),
+          memory(2 * static_cast<std::size_t>(services.config.limits.connection_reply_bytes)) {
         const runtime::ShardId count = services.world.shard_count();
         for (runtime::ShardId shard = 0; shard < count; ++shard)
             sessions.at(shard).set_shard(shard, count);
@@ -115,6 +116,7 @@ struct FetchShared {
     runtime::PerShard<FetchSessions> sessions;
     runtime::PerShard<ReplicaPolls> polls;
     runtime::Locked<CatchUpThrottle> throttle;
+    ResponseMemory memory;  // twice what one connection may hold
 };
 
 // It belongs to the shard of its session.
@@ -126,7 +128,8 @@ class FetchCall {
           polls_(shared.polls.local()),
           context_(std::move(context)),
           request_(std::move(request)),
-          reader_(services, shared.throttle, asker_of(context_, request_)) {
+          reader_(services, shared.throttle, asker_of(context_, request_)),
+          collected_(services, reader_, shared.memory) {
         const std::int32_t wait = std::clamp(request_.max_wait_ms, 0, kMaxWaitMs);
         deadline_ = context_.received + std::chrono::milliseconds(wait);
     }
@@ -312,7 +315,7 @@ class FetchCall {
     FetchPlan plan_;
     ErrorCode session_error_ = ErrorCode::kNone;
     Instant deadline_;
-    FetchCollection collected_{services_, reader_};
+    FetchCollection collected_;
 };
 
 // The quorum's own replication: a long poll beside later requests like any other.

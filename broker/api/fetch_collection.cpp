@@ -60,8 +60,12 @@ Task<void> FetchCollection::read_shard(
         if (!entry.data) {
             const bool is_early = overtakes && bytes_ == 0;
             if (is_early && found && reader_.has_records(target, **found)) co_return;
-            const std::size_t left = limit - std::min(limit, bytes_);
+            // Writes wait for replicas and a pair's link, so consumers must not slow them.
+            const bool is_limited = !reader_.asker().sees_unconfirmed;
+            std::size_t left = limit - std::min(limit, bytes_);
+            if (is_limited) left = std::min(left, memory_.allowance(bytes_));
             entry.data = co_await reader_.read(target, std::move(found), left, bytes_ == 0);
+            if (is_limited) entry.data->records = memory_.charge(*std::move(entry.data->records));
         }
         note(entry, target, end);
     }

@@ -4,6 +4,7 @@
 // of them.
 
 #include "broker/api/fetch_read.hpp"
+#include "broker/api/response_memory.hpp"
 
 #include <span>
 #include <vector>
@@ -21,8 +22,8 @@ class FetchCollection {
  public:
     using PartitionData = kafka::FetchResponse::PartitionData;
 
-    FetchCollection(Services& services, FetchReader& reader)
-        : services_(services), reader_(reader) {}
+    FetchCollection(Services& services, FetchReader& reader, ResponseMemory& memory)
+        : services_(services), reader_(reader), memory_(memory) {}
 
     // Replaces what was read before. It returns on the caller's shard.
     [[nodiscard]] runtime::Task<void> read(std::span<const FetchTarget> targets, std::size_t limit);
@@ -71,6 +72,7 @@ class FetchCollection {
 
     Services& services_;
     FetchReader& reader_;
+    ResponseMemory& memory_;
     std::vector<Entry> entries_;  // one for each target, in the same order
     std::size_t bytes_ = 0;
     bool is_urgent_ = false;

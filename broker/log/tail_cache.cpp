@@ -5,26 +5,17 @@
 
 namespace sealane::broker {
 
-namespace {
-constexpr std::size_t kCopyBelow = 4096;
-}
-
 void LogTail::add(Offset base, Offset next, const BufferSlice& batches) {
     if (batches.size() > cache_->max_bytes_per_log_ || batches.size() > cache_->max_bytes_) {
         clear();  // nothing older may stay: pieces of a log are contiguous
         return;
     }
     auto& pieces = cache_->pieces_;
-    pieces.push_back(
-        {this,
-         base,
-         next,
-         batches.size() < kCopyBelow ? BufferSlice::copy_of(batches.view()) : batches}
-    );
+    pieces.push_back({this, base, next, batches.trimmed()});
     SEALANE_ASSERT(entries_.empty() || entries_.back().base < base);
     entries_.push_back({base, std::prev(pieces.end())});
     bytes_ += batches.size();
-    cache_->bytes_ += batches.size();
+    cache_->bytes_ += pieces.back().batches.retained_bytes();
     while (bytes_ > cache_->max_bytes_per_log_) drop_oldest();
     while (cache_->bytes() > cache_->max_bytes_) pieces.front().owner->drop_oldest();
 }
@@ -51,7 +42,7 @@ void LogTail::clear() {
 void LogTail::drop_oldest() {
     const auto piece = entries_[dropped_++].piece;
     bytes_ -= piece->batches.size();
-    cache_->bytes_ -= piece->batches.size();
+    cache_->bytes_ -= piece->batches.retained_bytes();
     cache_->pieces_.erase(piece);
     if (2 * dropped_ < entries_.size()) return;
     // A new vector also returns the memory of a log that has become idle.

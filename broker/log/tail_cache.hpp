@@ -27,8 +27,7 @@ class LogTail {
         Offset next;
         BufferSlice batches;
     };
-    // Batches [base, next) were appended. Small ones are copied, so that they do not keep the large
-    // block of a whole request alive.
+    // Batches [base, next) were appended. They are copied unless they nearly fill their block.
     void add(Offset base, Offset next, const BufferSlice& batches);
     // The piece that holds `offset`; null when it is not here.
     [[nodiscard]] const Piece* find(Offset offset) const;
@@ -57,7 +56,7 @@ class TailCache {
         : max_bytes_(max_bytes), max_bytes_per_log_(max_bytes_per_log) {}
     TailCache(const TailCache&) = delete;
     TailCache& operator=(const TailCache&) = delete;
-    // Includes the bookkeeping, which exceeds the size of a small batch.
+    // Includes whole blocks, and the bookkeeping, which exceeds the size of a small batch.
     [[nodiscard]] std::size_t bytes() const { return bytes_ + pieces_.size() * kPieceOverhead; }
 
  private:

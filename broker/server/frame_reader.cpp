@@ -29,7 +29,7 @@ std::optional<std::int32_t> FrameReader::announced() const {
 }
 
 void FrameReader::relocate(std::size_t capacity) {
-    auto block = std::make_shared_for_overwrite<std::byte[]>(capacity);
+    auto block = allocate_block(capacity);
     const std::size_t kept = pending();
     if (kept != 0) std::memcpy(block.get(), block_.get() + begin_, kept);
     block_ = std::move(block);

@@ -2,6 +2,9 @@
 // Bytes with owners. A MutableBuffer is one exclusively owned block; freezing it gives a
 // BufferSlice: an immutable view that keeps its block alive and is cheap to copy and cut.
 // Views (ByteView) own nothing and are never stored nor kept over an await.
+//
+// A slice keeps its whole block alive. A cache or queue that counts the sizes of its slices, and
+// does not release them in the order of their arrival, must therefore store them trimmed().
 
 #include "common/base/assert.hpp"
 
@@ -31,6 +34,11 @@ using MutableByteView = std::span<std::byte>;
     return as_text(a) == as_text(b);
 }
 
+// An uninitialized block. From 4 KiB on, it counts for buffer_bytes_in_use() until it is freed.
+[[nodiscard]] std::shared_ptr<std::byte[]> allocate_block(std::size_t size);
+// The total of the whole process.
+[[nodiscard]] std::size_t buffer_bytes_in_use();
+
 class BufferSlice {
  public:
     BufferSlice() = default;
@@ -53,6 +61,12 @@ class BufferSlice {
         return {owner_, view_.subspan(first, count)};
     }
     [[nodiscard]] BufferSlice from(std::size_t first) const { return slice(first, size() - first); }
+    // The memory that this slice keeps alive, or its own size if its block is not counted.
+    [[nodiscard]] std::size_t retained_bytes() const;
+    // The same bytes, copied unless their block is known to be at most an eighth larger.
+    [[nodiscard]] BufferSlice trimmed() const;
+    // Grows by `next` if that follows in the same block, and returns whether it did.
+    [[nodiscard]] bool extend(const BufferSlice& next);
     friend bool operator==(const BufferSlice& a, const BufferSlice& b) {
         return same_bytes(a.view_, b.view_);
     }
@@ -66,8 +80,7 @@ class BufferSlice {
 class MutableBuffer {
  public:
     MutableBuffer() = default;
-    explicit MutableBuffer(std::size_t size)
-        : block_(std::make_shared_for_overwrite<std::byte[]>(size)), size_(size) {}
+    explicit MutableBuffer(std::size_t size) : block_(allocate_block(size)), size_(size) {}
     [[nodiscard]] MutableByteView view() { return {block_.get(), size_}; }
     [[nodiscard]] ByteView view() const { return {block_.get(), size_}; }
     [[nodiscard]] std::byte* data() { return block_.get(); }
@@ -126,7 +139,7 @@ class BufferChain {
         SEALANE_ASSERT(!has_stretches());
         return slices_;
     }
-    // All bytes in one slice; free when there is only one. Not with stretches.
+    // All bytes in one slice; free when they are adjacent in one block. Not with stretches.
     [[nodiscard]] BufferSlice joined() const;
     // In the order of the bytes.
     [[nodiscard]] std::vector<StreamPart> parts() const;

@@ -32,8 +32,8 @@ struct ConsumerOptions {
     // While answers are small a leader is asked no more often than this: what arrives meanwhile
     // comes together. Zero: at once.
     Duration gather{0};
-    std::int32_t fetch_bytes = 32 << 20;           // of one answer
-    std::int32_t partition_fetch_bytes = 4 << 20;  // of one partition in it
+    std::int32_t fetch_bytes = 32 << 20;           // of the responses of all leaders together
+    std::int32_t partition_fetch_bytes = 4 << 20;  // of one partition in a response
     // Fetched and not yet taken by poll: fetching pauses above it.
     std::size_t buffer_bytes = 64U << 20U;
     // The most answers of partition_fetch_bytes to ask a leader far away for at once, each on a

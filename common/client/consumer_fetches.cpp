@@ -14,6 +14,7 @@ using runtime::Task;
 constexpr std::int16_t kLastByName = 12;
 // Bytes of an answer: more is not worth waiting for.
 constexpr std::size_t kLittle = 256U << 10U;
+constexpr std::int32_t kSmallestFetchShare = 1 << 20;
 
 // Errors that pass once the metadata is fresh.
 bool passes_with_metadata(ErrorCode code) {
@@ -82,6 +83,13 @@ kafka::FetchRequest Consumer::next_request(BrokerId leader, std::int16_t& versio
         )
     );
     kafka::FetchRequest request = request_for(question.named, version_cap);
+    // All leaders may respond at once, so they share the limit.
+    const auto leaders =
+        static_cast<std::int32_t>(std::ranges::count_if(leaders_, [](const auto& one) {
+            return !one.second.session.wanted().empty();
+        }));
+    const std::int32_t share = options_.fetch_bytes / std::max(leaders, 1);
+    request.max_bytes = std::min(options_.fetch_bytes, std::max(share, kSmallestFetchShare));
     // Of the whole session, also while nothing is named.
     if (reading.by_name) version_cap = kLastByName;
     request.session_id = question.id;

@@ -1,5 +1,6 @@
 // The process's own figures, read from /proc (proc(5)); declared in metric_registry.hpp.
 
+#include "common/base/buffer.hpp"
 #include "common/telemetry/metric_registry.hpp"
 
 #include <array>
@@ -57,6 +58,11 @@ void ProcessMetrics::collect(runtime::MetricSink& sink) const {
         "Always 1; the labels say what runs.",
         1,
         {{"program", build_.program}, {"version", build_.version}, {"revision", build_.revision}}
+    );
+    sink.gauge(
+        "sealane_buffer_bytes",
+        "Memory in buffers of 4 KiB or more: requests, responses, queues and caches.",
+        static_cast<double>(buffer_bytes_in_use())
     );
     const std::string stat = read_small("/proc/self/stat");
     const auto after_name = stat.rfind(") ");

@@ -210,6 +210,7 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
         }
         if (run.expected == kNoOffset && run.base < data.log_start) trimmed_start_ = data.log_start;
         run.purged_to = data.purged_to;
+        run.records = run.records.trimmed();
         kept += static_cast<std::int64_t>(run.records.size());
         queue_.push_back(std::move(run));
     }

@@ -27,16 +27,10 @@ constexpr Duration kLookAtLimit = 1s;
 constexpr Duration kSlowBrokerWait = 100ms;
 constexpr Duration kLookAtParked = 20ms;
 
-// All batches in one slice. Those of one fetch lie side by side in its block and are not copied:
-// the slice keeps them alive.
-BufferSlice one_slice(BufferChain batches) {
-    const auto& parts = batches.slices();
-    for (std::size_t i = 1; i < parts.size(); ++i) {
-        if (parts[i - 1].data() + parts[i - 1].size() != parts[i].data()) return batches.joined();
-    }
-    const ByteView all(parts.front().data(), batches.size());
-    auto owner = std::make_shared<BufferChain>(std::move(batches));
-    return {std::shared_ptr<const std::byte[]>(std::move(owner), all.data()), all};
+// Records that wait while others pass them must not keep the whole response in memory.
+void detach_from_response(std::vector<kafka::RecordBatch>& batches) {
+    for (kafka::RecordBatch& batch : batches)
+        batch = *kafka::RecordBatch::parse(batch.bytes().trimmed());
 }
 
 // A Kafka target stores this mark with its position, which may end before markers and aborted
@@ -115,6 +109,7 @@ Task<void> RecordFeed::serve_backlog() {
     Fetched& fetched = backlog_.front();
     const std::string topic = fetched.data.partition.topic;
     if (const auto slow = co_await slow_broker_of(fetched)) {
+        detach_from_response(fetched.data.batches);
         parked_[*slow].push_back(std::move(fetched));
         backlog_.serve(0, true);
         if (parked_[*slow].size() == 1)
@@ -184,6 +179,7 @@ Task<bool> RecordFeed::fetch_until(Instant deadline) {
     Fetched fetched{**std::move(polled), found->second.what.assignment, {}, 0};
     if (!fetched.data.error) fetched.aborted = client::aborted_batches(fetched.data);
     const auto bytes = static_cast<std::int64_t>(fetched.data.bytes);
+    if (limiter_.limit() > 0) detach_from_response(fetched.data.batches);
     backlog_.push(found->first.topic, std::move(fetched), bytes);
     found->second.had_turn = true;
     if (limiter_.limit() > 0) steer_fetches(found->first.topic);
@@ -366,7 +362,7 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     data.log_start = source.log_start_offset;
     data.high_watermark =
         context_.half.reads_committed() ? source.last_stable_offset : source.high_watermark;
-    data.records = one_slice(std::move(records));
+    data.records = records.joined();
     data.decided = context_.half.reads_committed();
     data.aborted = *fetched.aborted;
     data.purged_to = source.purged_to;

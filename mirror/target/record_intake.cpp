@@ -147,6 +147,7 @@ bool RecordIntake::defer(const Frame& frame) {
 
 void RecordIntake::enqueue(std::int64_t assignment, Frame frame) {
     const bool is_first = deferred_.empty();
+    if (auto* const data = std::get_if<Data>(&frame)) data->records = data->records.trimmed();
     deferred_[assignment].push_back(std::move(frame));
     if (is_first) session_.spawn([this] { return deferred_loop(); });
 }

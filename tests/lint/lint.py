@@ -70,6 +70,8 @@ CORE_BANNED = {
     r"\b(system_clock|steady_clock|high_resolution_clock)\b": "cores are handed `now`",
     r"\bstd::unordered_(map|set)\b": "iteration order must not depend on hashing: use std::map or a sorted vector",
 }
+# The total of all buffers is shared between threads like their reference counts. Only a metric reads it.
+CORE_EXCEPTIONS = {("common/base/buffer.cpp", "#include <atomic>")}
 BANNED = {
     r"\bboost/asio\.hpp\b": "include the one Asio header that is needed",
     r"\bstd::endl\b": "use '\\n'",
@@ -107,7 +109,7 @@ def rule_banned():
             for pattern, advice in BANNED.items():
                 if re.search(pattern, line):
                     yield path, number, f"'{line.strip()[:60]}': {advice}"
-            if is_core(path):
+            if is_core(path) and (path, line) not in CORE_EXCEPTIONS:
                 for pattern, advice in CORE_BANNED.items():
                     if re.search(pattern, line):
                         yield path, number, f"'{line.strip()[:60]}': {advice}"

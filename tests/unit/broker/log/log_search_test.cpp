@@ -255,6 +255,22 @@ TEST(LogStates, DecideAboutDuplicatesAndRefusalsBeforeOffsetsAreGiven) {
     world.drop_all();
 }
 
+TEST(TailCacheLimit, CountsAllTheMemoryThatItsBatchesKeepAlive) {
+    constexpr std::size_t kRequestBytes = 100'000;
+    TailCache cache(500'000, 500'000);
+    LogTail tail(cache);
+    const std::size_t before = buffer_bytes_in_use();
+    for (int i = 1; i <= 100; ++i) {
+        const auto size = static_cast<std::size_t>(i) * 1000;
+        ByteWriter request(kRequestBytes);
+        request.append_zeros(kRequestBytes);
+        tail.add(Offset(i), Offset(i + 1), std::move(request).freeze().slice(0, size));
+        ASSERT_LE(buffer_bytes_in_use() - before, cache.bytes()) << size;
+        ASSERT_LE(cache.bytes(), tail.bytes() + tail.bytes() / 5) << size;
+    }
+    EXPECT_LE(cache.bytes(), 500'000U);
+}
+
 TEST(TailCacheLimit, SmallBatchesCountWithTheirBookkeepingAndTheNewestStay) {
     TailCache cache(10'000, 10'000);
     LogTail idle(cache);

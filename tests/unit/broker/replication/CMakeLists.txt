@@ -6,7 +6,7 @@ sealane_test(broker_replication_core_test
 sealane_test(broker_replication_test
     SOURCES first_writes_test.cpp full_disk_test.cpp node_health_test.cpp saturation_test.cpp resource_limits_test.cpp
             replication_cluster_test.cpp empty_batches_test.cpp commit_point_test.cpp several_disks_test.cpp
-            produce_order_test.cpp
+            fetch_memory_test.cpp produce_order_test.cpp
             client_limits_test.cpp controller_pause_test.cpp several_shards_test.cpp
     DEPS sealane_broker sealane_client sealane_simulation_world
     TIMEOUT 300)

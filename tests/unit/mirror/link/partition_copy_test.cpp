@@ -56,6 +56,19 @@ TEST(PartitionCopy, MovesWhenTheTargetSaysSo) {
     EXPECT_EQ(copy.verdict(Instant{2}, {}), Verdict::kOk);
 }
 
+TEST(PartitionCopy, AQueuedRunDoesNotKeepTheWholeFetchResponseAlive) {
+    PartitionCopy copy = reading();
+    const std::size_t before = buffer_bytes_in_use();
+    Data data = data_of(1, {data_batch(10, 1000)}, Offset(1010));
+    ByteWriter response;
+    response.append(data.records.view());
+    response.append_zeros(1U << 20U);
+    data.records = std::move(response).freeze().slice(0, data.records.size());
+    copy.on_data(Instant{1}, std::exchange(data, {}));
+    EXPECT_LE(buffer_bytes_in_use() - before, copy.queued_bytes());
+    EXPECT_EQ(copy.take(1U << 20U).back().end, Offset(1010));
+}
+
 TEST(PartitionCopy, GoesBackToWhereTheOtherClusterOfAPairTookOver) {
     PartitionCopy copy(kRules, OnGap::kStop);
     copy.position_asked();

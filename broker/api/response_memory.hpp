@@ -1,0 +1,33 @@
+#pragma once
+// ResponseMemory: limits the records that consumers' Fetch responses hold in memory, from their
+// read until the socket has taken them. At the limit responses get small, but no consumer waits for
+// another one. Records that are sent from their file take no memory. All shards share one instance.
+
+#include "common/base/buffer.hpp"
+
+#include <atomic>
+#include <memory>
+
+namespace sealane::broker {
+
+class ResponseMemory {
+ public:
+    static constexpr std::size_t kGuaranteedBytes = 256U << 10U;  // for each response
+
+    explicit ResponseMemory(std::size_t limit) : limit_(limit) {}
+
+    // How much more a response may read that has `collected` bytes.
+    [[nodiscard]] std::size_t allowance(std::size_t collected) const;
+    // Returns the same records, which count until the last slice of them is released.
+    [[nodiscard]] BufferChain charge(BufferChain records);
+
+ private:
+    using Counter = std::atomic<std::size_t>;
+    class Charge;
+
+    std::size_t limit_;
+    // A response may outlive its handler.
+    std::shared_ptr<Counter> used_ = std::make_shared<Counter>(0);
+};
+
+}  // namespace sealane::broker
