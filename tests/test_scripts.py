@@ -76,6 +76,7 @@ LONG_FORMS = [
     ("packaged_first_pair", "tests/package/first_pair", root, online),
     ("released_manual_dd2a0e8", "tests/released/manual dd2a0e8", online),
     ("released_manual_bc57d9b", "tests/released/manual bc57d9b", root, online),
+    ("released_manual_ea0bdd1", "tests/released/manual ea0bdd1", root, online),
 ]
 
 

@@ -14,26 +14,29 @@ OWN_GROUP = "contents"
 SET_FOR_THE_TOPIC = 1
 
 
-def partition_of(address, topic, partition):
-    """Everything that a reader of committed records gets."""
-    reader = Consumer({
-        "bootstrap.servers": address, "group.id": OWN_GROUP, "enable.auto.commit": False,
-        "enable.partition.eof": True, "isolation.level": "read_committed",
-    })  # fmt: skip
+def read_partition(settings, topic, partition):
+    """Returns the start offset, the end offset and every record that a consumer with these settings gets."""
+    reader = Consumer(settings | {"group.id": OWN_GROUP, "enable.auto.commit": False, "enable.partition.eof": True,
+                                  "fetch.wait.max.ms": 10})  # fmt: skip
     low, high = reader.get_watermark_offsets(TopicPartition(topic, partition), timeout=10)
     reader.assign([TopicPartition(topic, partition, low)])
-    digest, count = hashlib.sha256(), 0
+    records = []
     while True:
         record = reader.poll(20)
         if record is None:
-            sys.exit(f"{topic}-{partition} stands still after {count} records, below offset {high}")
+            sys.exit(f"{topic}-{partition} stands still after {len(records)} records, below offset {high}")
         if record.error():
             break  # the end; others come as exceptions
-        parts = record.offset(), record.timestamp(), record.key(), record.value(), record.headers()
-        digest.update(repr(parts).encode())
-        count += 1
+        records.append((record.offset(), record.timestamp(), record.key(), record.value(), record.headers()))
     reader.close()
-    return {"start": low, "end": high, "records": count, "digest": digest.hexdigest()}
+    return low, high, records
+
+
+def partition_of(address, topic, partition):
+    """Everything that a reader of committed records gets."""
+    low, high, records = read_partition({"bootstrap.servers": address, "isolation.level": "read_committed"}, topic, partition)
+    digest = hashlib.sha256("".join(map(repr, records)).encode())
+    return {"start": low, "end": high, "records": len(records), "digest": digest.hexdigest()}
 
 
 def read(address):
