@@ -1,5 +1,8 @@
 #include "broker/log/batch_stream.hpp"
 
+#include "common/base/endian.hpp"
+#include "common/base/mutants.hpp"
+
 namespace sealane::broker {
 
 namespace {
@@ -72,6 +75,8 @@ runtime::Task<Result<std::optional<std::uint64_t>>> find_batch_after(
             }
             const auto size = kafka::announced_batch_size(piece.view().subspan(i));
             if (!size || *size > end - (at + i)) continue;
+            if (SEALANE_MUTANT("torn-base-offset") && load_be<std::int64_t>(piece.data() + i) == 0)
+                continue;
             if (*size > read_budget) co_return std::nullopt;
             read_budget -= *size;
             SEALANE_CO_TRY(const BufferSlice whole, co_await file->read_at(at + i, *size));

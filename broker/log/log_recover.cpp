@@ -8,6 +8,7 @@
 #include "broker/log/digest_reader.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/base/mutants.hpp"
 
 #include <algorithm>
@@ -267,6 +268,7 @@ Task<Status> PartitionLog::Inner::handle_damage(
     const Offset recovered = std::max({opening.recovery_point, opening.promised, log_start});
     // A lost sector can take the base offset of a batch whose records are intact.
     SEALANE_CO_TRY(const auto after, co_await find_batch_after(file, position, size));
+    if (after) SEALANE_MARK("intact-batch-behind-damage");
     const DamageFacts facts{
         .expected = end,
         .recovery_point = recovered,

@@ -2,7 +2,9 @@
 
 #include "broker/log/journal_marker.hpp"
 #include "broker/log/segment_name.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/base/crc32c.hpp"
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/batch_patch.hpp"
@@ -240,7 +242,9 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store, std::vector<LogSt
         // This replica must derive the same transactions as one that copies the repaired log.
         SEALANE_CO_CHECK(co_await remove_snapshots_above(kNoOffset));
     } else if (snapshots_trusted_from() > Offset(0)) {
-        SEALANE_CO_CHECK(co_await remove_snapshots_above(survey_.gaps.front().from));
+        SEALANE_MARK("first-segments-repaired");
+        if (!SEALANE_MUTANT("repair-forgets-aborts"))
+            SEALANE_CO_CHECK(co_await remove_snapshots_above(survey_.gaps.front().from));
     }
     for (auto first = survey_.gaps.cbegin(); first != survey_.gaps.cend();) {
         const auto last = std::find_if(first, survey_.gaps.cend(), [first](const LogGap& gap) {

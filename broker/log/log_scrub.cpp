@@ -4,6 +4,8 @@
 #include "broker/log/checked_stream.hpp"
 #include "broker/log/copy_bytes.hpp"
 #include "broker/log/log_inner.hpp"
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 #include "common/runtime/page_cache.hpp"
 
 #include <deque>
@@ -88,7 +90,8 @@ Task<Status> PartitionLog::Inner::scrub_segment(
 Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(ScrubRange& range, LogPace pace) {
     std::uint64_t total = 0;
     for (;;) {
-        co_await wait_swapped();
+        if (swapping) SEALANE_MARK("scrub-while-segments-change");
+        if (!SEALANE_MUTANT("scrub-during-truncation")) co_await wait_swapped();
         if (closed || offline) break;
         range = {std::max(range.next, log_start), std::min(range.end, end)};
         if (range.next >= range.end) break;

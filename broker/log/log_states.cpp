@@ -4,6 +4,7 @@
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_history.hpp"
+#include "common/base/mutants.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -97,7 +98,8 @@ Task<Result<Offset>> PartitionLog::Inner::restore_snapshot(
     };
     const Offset at = co_await load_newest_snapshot(state, candidates, drain);
     // A repair may bring lost segments back.
-    state.log_starts_at(lacks_first_segments ? bounds.log_start : log_start);
+    const bool awaits_repair = lacks_first_segments && !SEALANE_MUTANT("repair-forgets-aborts");
+    state.log_starts_at(awaits_repair ? bounds.log_start : log_start);
     SEALANE_CO_CHECK(co_await forget_purged_aborts(state));
     co_await drain();
     if (has_drained && std::ranges::count(candidates, at) > 0)
@@ -151,6 +153,7 @@ Status PartitionLog::Inner::note_replayed_damage(const Segment& segment, const s
 }
 
 bool PartitionLog::Inner::may_have_wrong_states() const {
+    if (SEALANE_MUTANT("repair-forgets-aborts")) return replayed_damage.has_value();
     return replayed_damage || (lacks_first_segments && bounds.log_start < segments.front()->base);
 }
 

@@ -6,6 +6,8 @@
 #include "broker/metadata/feature_decisions.hpp"
 #include "broker/metadata/leader_election.hpp"
 #include "broker/metadata/replica_growth.hpp"
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -41,8 +43,9 @@ constexpr Duration kBalanceInterval = 1s;
 SilentBrokers silent_brokers(const BrokerSessions& sessions, const Image& image, Instant now) {
     SilentBrokers silent = sessions.silent(now);
     for (const auto& [id, broker] : image.brokers()) {
-        if (!sessions.is_alive(now, id) && std::ranges::count(silent, id) == 0)
-            silent.push_back(id);
+        if (sessions.is_alive(now, id) || std::ranges::count(silent, id) > 0) continue;
+        SEALANE_MARK("registration-before-sessions");
+        if (!SEALANE_MUTANT("survivor-not-eligible")) silent.push_back(id);
     }
     return silent;
 }
@@ -220,6 +223,8 @@ Task<void> Controller::fence_expired() {
         } else {
             // The quorum refuses changes before the metadata store sees that the epoch has ended.
             // Retrying without a pause would keep the store from ever running.
+            SEALANE_MARK("fence-while-resigning");
+            if (SEALANE_MUTANT("resigning-controller-spins")) co_return;
             (void)co_await tasks_.sleep(kResignationPause);
         }
         co_return;

@@ -1,5 +1,7 @@
 #include "common/client/cluster_client.hpp"
 
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/bootstrap_recheck.hpp"
 
@@ -142,6 +144,8 @@ std::vector<runtime::Endpoint> ClusterClient::candidates() {
         const bool is_recent = world_.now() < entry->not_before + 2 * options_.request_timeout;
         if (key.second.kind != Lane::kProduce || !is_broken || !is_recent || entry->last_error)
             continue;
+        SEALANE_MARK("leaving-broker-after-broken-produce");
+        if (SEALANE_MUTANT("client-stays-isolated")) continue;
         for (const BrokerId id : metadata_.broker_ids()) add(metadata_.broker(id)->endpoint);
         if (std::erase(all, key.first) > 0) all.push_back(key.first);
     }

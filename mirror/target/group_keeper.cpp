@@ -1,5 +1,7 @@
 #include "mirror/target/group_keeper.hpp"
 
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/group_request.hpp"
@@ -453,6 +455,7 @@ void GroupKeeper::decide(Compared& one) {
         return;
     }
     one.commit = journal_.decide(journal_key(one), one.source, one.there, *one.place);
+    if (one.commit) SEALANE_MARK("group-offset-translated");
     if (!one.commit && one.place->arrived) sync_.on_settled(one.source);
 }
 
@@ -484,13 +487,15 @@ Task<void> GroupKeeper::write(std::string group) {
     // The kind of a group that was deleted during the round is no longer known.
     if (commits.empty() || !board_.running() || !at_source_.contains(target_group(group)))
         co_return;
+    const auto& coordinator = coordinators_[group];
+    if (coordinator && !coordinator->is_open()) SEALANE_MARK("translation-outlives-connection");
     const Status done = co_await client::set_group_offsets(
         board_.context.cluster,
         target_group(group),
         kind_of(group),
         std::move(commits),
         board_.world().now() + kPatience,
-        coordinators_[group]
+        SEALANE_MUTANT("commit-reaches-restored-target") ? nullptr : coordinator
     );
     GroupStatus& status = status_[group];
     if (!done) {

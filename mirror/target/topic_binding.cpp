@@ -1,6 +1,8 @@
 // TopicKeeper: which source topic (by id) fills which target topic. A Sealane target keeps that in
 // the link; elsewhere what was carried tells.
 
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 #include "common/link/cloned_site.hpp"
 #include "common/link/link_order.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
@@ -32,10 +34,13 @@ std::set<std::string> settled_pins(const LinkBoard& board) {
     for (const kafka::MirrorLinkTopic& pin : board.registered.topics)
         listed.insert(pin.source_topic);
     std::set<std::string> settled;
-    for (const auto& [name, topic] : board.topics)
-        if (topic.ready &&
-            (board.context.half.kind != LinkKind::kAggregate || listed.contains(name)))
-            settled.insert(name);
+    for (const auto& [name, topic] : board.topics) {
+        if (!topic.ready) continue;
+        const bool is_lost =
+            board.context.half.kind == LinkKind::kAggregate && !listed.contains(name);
+        if (is_lost) SEALANE_MARK("target-lost-pin");
+        if (!is_lost || SEALANE_MUTANT("pin-not-repeated")) settled.insert(name);
+    }
     return settled;
 }
 

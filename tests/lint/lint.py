@@ -13,6 +13,10 @@ import sys
 
 import yaml
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+from simulation import mutant_hunters
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DOORS = yaml.safe_load((ROOT / "tests/lint/doors.yaml").read_text())
 PRODUCT = ("common/", "broker/", "mirror/", "topology/")
@@ -220,6 +224,34 @@ def rule_compiled():
             yield path, 1, "nobody compiles it: list it in its CMakeLists.txt or remove it"
         if path.endswith(".hpp") and path not in included and pathlib.PurePosixPath(path).name not in included:
             yield path, 1, "nobody includes it: remove it"
+
+
+def named_in(call):
+    """Returns the file of each name that is the first argument of such a call, outside comments."""
+    return {name: path for path in SOURCES if call.split()[0] in TEXT[path]
+            for name in re.findall(call + r'\(\s*"([\w-]+)"', re.sub(r"//.*", "", TEXT[path]))}
+
+
+def rule_marks():
+    """Each coverage mark has a test that must pass it."""
+    expected = named_in(r"ExpectedMark \w+")
+    for name, path in named_in("SEALANE_MARK").items():
+        if name not in expected:
+            yield path, 1, f"no test has an ExpectedMark for {name}: add a plan to tests/simulation/regressions"
+
+
+def rule_mutants():
+    """Each mutant is planted, and has a hunter that exists."""
+    table, hunters, planted = mutant_hunters.TABLE.relative_to(ROOT), mutant_hunters.hunters(), named_in("SEALANE_MUTANT")
+    listings = "".join((ROOT / path).read_text() for path in tracked("CMakeLists.txt"))
+    for name in sorted(planted.keys() - hunters.keys()):
+        yield planted[name], 1, f"{name} has no row in {table}"
+    for name, hunter in hunters.items():
+        if name not in planted:
+            yield table, 1, f"{name} is planted nowhere: restore its SEALANE_MUTANT"
+        for program in mutant_hunters.programs_of(hunter):
+            if not re.search(rf"sealane_test\({program}\b", listings):
+                yield table, 1, f"there is no {program}: name the program that now has the test of {name}"
 
 
 def rule_rooms():

@@ -15,7 +15,7 @@ sealane_library(sealane_simulation_scenario
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
             scenario/record_checks.cpp scenario/recovery_commands.cpp scenario/reference_model.cpp
             scenario/active_active.cpp scenario/topology_servers.cpp
-            scenario/region_groups.cpp scenario/regions.cpp scenario/regions_completeness.cpp
+            scenario/region_groups.cpp scenario/regions.cpp scenario/regions_completeness.cpp scenario/regions_run.cpp
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
             scenario/topology_sites.cpp scenario/pair_face.cpp scenario/pair_clients.cpp
@@ -26,43 +26,30 @@ sealane_library(sealane_simulation_scenario
          sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules sealane_topology_verify)
 sealane_test(simulation_plan_test
     SOURCES pair_face_test.cpp plan_test.cpp record_checks_test.cpp reference_model_test.cpp replica_watch_test.cpp
-            transaction_ledger_test.cpp
+            transaction_ledger_test.cpp accidents_test.cpp
     DEPS sealane_simulation_scenario)
 sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
     DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
 sealane_library(sealane_simulation_accidents
     SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp
-            accidents/accident_steps.cpp accidents/accidents.cpp
+            accidents/accident_steps.cpp accidents/accidents.cpp accidents/accidents_run.cpp
     DEPS sealane_simulation_scenario)
 # A run spends its time in the servers and the world, so the scenarios need only light optimization.
 sealane_seldom(sealane_simulation_scenario)
 sealane_seldom(sealane_simulation_accidents)
-sealane_test(simulation_accidents_test SOURCES accidents_test.cpp DEPS sealane_simulation_accidents)
+sealane_test(simulation_regression_test
+    SOURCES regressions/cluster_plans_test.cpp regressions/controller_plans_test.cpp regressions/expected_mark_test.cpp
+            regressions/log_plans_test.cpp regressions/pair_plans_test.cpp regressions/quorum_plans_test.cpp
+            regressions/region_plans_test.cpp
+    DEPS sealane_simulation_accidents sealane_broker_log_fakes TIMEOUT 300)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
     DEPS sealane_simulation_accidents sealane_simulation_deployments gflags)
 # Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)
-    # A producer without transaction.version 2 commits just after a pair's failover with a loss.
-    add_test(NAME simulation_forgotten_commit COMMAND sealane-simulation --scenario continuity --shards 1 --seeds 1471-1471)
-    sealane_time_limit(simulation_forgotten_commit 120)
-    # Each of these once broke: the election of a survivor that became the controller, a reused quorum
-    # epoch, the repair of deleted first segments, a controller whose hung disk returns, and a client
-    # of an isolated broker. Then a reused epoch in a snapshot, a torn base offset, a scrub during a truncation,
-    # and an election before the third voter listened.
-    foreach(seed 1023 1092 3176 3280 4125 10092 10483 30004 30232)
-        add_test(NAME simulation_accidents_${seed}
-            COMMAND sealane-simulation --scenario accidents --shards 1 --seeds ${seed}-${seed} --twice --shrink_seconds 0)
-        sealane_time_limit(simulation_accidents_${seed} 120)
-    endforeach()
-    # Restored regions: records in a new order, a position that no longer fits, and a lost pin.
-    # 52149: a lost site runs again before its rebuild.
-    foreach(seed 50074 50081 50117 52149)
-        add_test(NAME simulation_regions_${seed}
-            COMMAND sealane-simulation --scenario regions --shards 1 --seeds ${seed}-${seed} --shrink_seconds 0)
-        sealane_time_limit(simulation_regions_${seed} 120)
-    endforeach()
+    add_test(NAME simulation_accidents COMMAND sealane-simulation --scenario accidents --seeds 1-4 --twice --shrink_seconds 0)
+    sealane_time_limit(simulation_accidents 120)
     add_test(NAME simulation_disks COMMAND sealane-simulation --scenario accidents
         --accidents failed-disk,full-disk,unmounted-disk,killed-move --seeds 1-4 --shrink_seconds 0)
     sealane_time_limit(simulation_disks 120)

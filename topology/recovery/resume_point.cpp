@@ -1,5 +1,7 @@
 #include "topology/recovery/resume_point.hpp"
 
+#include "common/base/coverage_marks.hpp"
+#include "common/base/mutants.hpp"
 #include "common/client/log_extents.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
@@ -200,7 +202,9 @@ class ResumeSearch {
 
     Task<Result<CommonRecords>> compare_own_copy(CopiedLog own) {
         ReorderSearch search(sides_, own);
-        SEALANE_CO_TRY(const auto reordered, co_await search.run());
+        SEALANE_CO_TRY(auto reordered, co_await search.run());
+        if (reordered) SEALANE_MARK("renewal-finds-new-order");
+        if (SEALANE_MUTANT("renewal-ignores-order")) reordered.reset();
         own.position.next = reordered.value_or(own.position.next);
         SEALANE_CO_TRY(
             CommonRecords common, co_await find_common_records(sides_, own, history_.has_schema_ids)
@@ -330,7 +334,10 @@ class ResumeSearch {
             client::epochs_contradict(position.next, position.last_epoch, source_log_))
             co_return true;
         SEALANE_CO_TRY(const bool is_inside, co_await is_inside_batch(position));
-        if (is_inside) co_return true;
+        if (is_inside && !SEALANE_MUTANT("renewal-ignores-batches")) {
+            SEALANE_MARK("position-inside-batch");
+            co_return true;
+        }
         SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
         if (marked && client::is_comparable(position.mark, *marked))
             co_return client::contradicts(position.mark, *marked);

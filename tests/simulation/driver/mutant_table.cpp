@@ -13,6 +13,71 @@ namespace sealane::simulation {
 namespace {
 
 constexpr Mutant kMutants[] = {
+    {"survivor-not-eligible",
+     "Sealane",
+     "a broker that registers before the sessions begin leaves the ISR to a lost machine",
+     "broker/metadata/controller.cpp: silent_brokers",
+     "simulation_regression_test --gtest_filter=ControllerPlan.ASurvivor*"},
+    {"resigning-controller-spins",
+     "Sealane",
+     "a resigning controller repeats a refused change without a pause",
+     "broker/metadata/controller.cpp: fence_expired",
+     "simulation_regression_test --gtest_filter=ControllerPlan.AResigning*"},
+    {"reused-epoch-in-own-snapshot",
+     "Sealane",
+     "a voter continues a snapshot of an epoch that another leader has used again",
+     "broker/quorum/quorum_repair.cpp: check_last_batch",
+     "simulation_regression_test --gtest_filter=QuorumPlan.ASnapshot*"},
+    {"unverified-metadata-tail",
+     "Sealane",
+     "a starting voter keeps a last batch that it cannot compare with the leader's",
+     "broker/quorum/quorum_repair.cpp: check_last_batch",
+     "simulation_regression_test --gtest_filter=QuorumPlan.ALastBatch*"},
+    {"hasty-first-election",
+     "Sealane",
+     "a restored voter and a lagging one elect a leader before the third listens",
+     "broker/quorum/quorum_repair.cpp: survey_loop",
+     "simulation_regression_test --gtest_filter=QuorumPlan.AVoterThatStartsLast*"},
+    {"repair-forgets-aborts",
+     "Sealane",
+     "a repair brings the first segments back without their aborted transactions",
+     "broker/log/log_states.cpp: restore_snapshot",
+     "simulation_regression_test --gtest_filter=ThreeBrokerPlan.RepairedFirst*"},
+    {"client-stays-isolated",
+     "Sealane",
+     "a producer keeps asking an isolated broker for metadata",
+     "common/client/cluster_client.cpp: candidates",
+     "simulation_regression_test --gtest_filter=ThreeBrokerPlan.AProducerLeaves*"},
+    {"torn-base-offset",
+     "Sealane",
+     "recovery discards an intact batch whose base offset was in a lost sector",
+     "broker/log/batch_stream.cpp: find_batch_after",
+     "simulation_regression_test --gtest_filter=LogPlan.ABatchWhose*"},
+    {"scrub-during-truncation",
+     "Sealane",
+     "a scrub reads a log while its segments are being removed",
+     "broker/log/log_scrub.cpp: scrub",
+     "simulation_regression_test --gtest_filter=LogPlan.AScrub*"},
+    {"renewal-ignores-order",
+     "Sealane",
+     "a renewal misses that a restored region has its records in a new order",
+     "topology/recovery/resume_point.cpp: compare_own_copy",
+     "simulation_regression_test --gtest_filter=RegionPlan.ARenewalFinds*"},
+    {"renewal-ignores-batches",
+     "Sealane",
+     "a renewal keeps a position that is inside a batch",
+     "topology/recovery/resume_point.cpp: source_has_diverged",
+     "simulation_regression_test --gtest_filter=RegionPlan.ARenewalMoves*"},
+    {"pin-not-repeated",
+     "Sealane",
+     "a mirror does not pin a topic again whose pin a restored target has lost",
+     "mirror/target/topic_binding.cpp: settled_pins",
+     "simulation_regression_test --gtest_filter=RegionPlan.ALinkPins*"},
+    {"commit-reaches-restored-target",
+     "Sealane",
+     "a translated offset is committed at a target that was restored meanwhile",
+     "mirror/target/group_keeper.cpp: write",
+     "simulation_regression_test --gtest_filter=RegionPlan.AnOffset*"},
     {"forgotten-high-watermark",
      "KAFKA-1647",
      "a new leader forgets the high watermark it knew as a follower, and tells clients so",
@@ -485,7 +550,7 @@ std::vector<Mutant> chosen(const HuntOptions& options) {
 
 struct Catch {
     bool found = false;
-    std::string kind;
+    std::string kind = "NOT FOUND";
     std::uint64_t seed = 0;
     std::uint64_t seeds = 0;
     double seconds = 0;  // of processor time
@@ -513,15 +578,19 @@ bool passes(const Mutant& mutant, std::string_view planted) {
     const auto programs = std::filesystem::read_symlink("/proc/self/exe").parent_path();
     const std::string command = "SEALANE_MUTANT=" + std::string(planted) + " '" +
                                 programs.string() + "'/" + std::string(mutant.hunter) +
-                                " >/dev/null 2>&1";
+                                " --gtest_fail_fast >/dev/null 2>&1";
     return std::system(command.c_str()) == 0;
 }
 
 Catch hunt_in_test(const Mutant& mutant) {
     const double start = processor_seconds();
     Catch result;
-    result.found = passes(mutant, "") && !passes(mutant, mutant.name);
-    result.kind = "unit test";
+    if (!passes(mutant, "")) {
+        result.kind = "FAILS WITHOUT MUTANT";
+    } else if (!passes(mutant, mutant.name)) {
+        result.found = true;
+        result.kind = "unit test";
+    }
     result.seconds = processor_seconds() - start;
     return result;
 }
@@ -592,7 +661,7 @@ int hunt_mutants(const HuntOptions& options) {
             std::string(mutant.name).c_str(),
             std::string(mutant.history).c_str(),
             mutant.is_for_unit_test() ? "a unit test" : std::string(mutant.hunter).c_str(),
-            result.found ? result.kind.c_str() : "NOT FOUND",
+            result.kind.c_str(),
             static_cast<unsigned long long>(result.seed),
             static_cast<unsigned long long>(result.seeds),
             result.seconds,

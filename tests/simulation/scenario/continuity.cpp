@@ -83,8 +83,14 @@ NumberedFaults flapping_faults(
 // The first violation ends a run: after it, every step does nothing.
 class ContinuityRun {
  public:
-    ContinuityRun(std::uint64_t seed, PairMode mode, const ScenarioOptions& options)
-        : plan_(draw_continuity(seed, mode, options)),
+    ContinuityRun(
+        std::uint64_t seed,
+        ContinuityPlan plan,
+        RoundPrelude prelude,
+        const ScenarioOptions& options
+    )
+        : plan_(std::move(plan)),
+          prelude_(std::move(prelude)),
           sites_(seed, plan_.topology_file(), options),
           applications_(plan_, sites_) {
         result_.seed = seed;
@@ -331,7 +337,7 @@ class ContinuityRun {
         const std::string before = primary_;
         applications_.take_longest_pause();
         sites_.start_faults(round.faults);
-        sites_.simulator().run_for(2s);
+        prelude_(sites_);
         if (round.name_servers) lose_services(*round.name_servers);
         strike(round);
         sites_.wait_until_faults_end();
@@ -400,6 +406,7 @@ class ContinuityRun {
     }
 
     ContinuityPlan plan_;
+    RoundPrelude prelude_;
     TopologySites sites_;
     PairApplications applications_;
     std::string primary_ = "alpha";
@@ -421,7 +428,14 @@ std::optional<PairMode> pair_mode_of(std::string_view scenario) {
 }
 
 ScenarioResult run_continuity(std::uint64_t seed, PairMode mode, const ScenarioOptions& options) {
-    return ContinuityRun(seed, mode, options).run();
+    const auto work = [](TopologySites& sites) { sites.simulator().run_for(2s); };
+    return run_continuity_plan(seed, draw_continuity(seed, mode, options), work, options);
+}
+
+ScenarioResult run_continuity_plan(
+    std::uint64_t seed, ContinuityPlan plan, RoundPrelude prelude, const ScenarioOptions& options
+) {
+    return ContinuityRun(seed, std::move(plan), std::move(prelude), options).run();
 }
 
 }  // namespace sealane::simulation

@@ -13,4 +13,11 @@ namespace sealane::simulation {
     std::uint64_t seed, PairMode mode, const ScenarioOptions& options
 );
 
+// Runs the simulation up to the moment at which a round's event happens.
+using RoundPrelude = std::function<void(TopologySites&)>;
+// Runs an explicit plan. The seed decides only the schedule.
+[[nodiscard]] ScenarioResult run_continuity_plan(
+    std::uint64_t seed, ContinuityPlan plan, RoundPrelude prelude, const ScenarioOptions& options
+);
+
 }  // namespace sealane::simulation

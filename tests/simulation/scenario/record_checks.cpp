@@ -1,5 +1,7 @@
 #include "tests/simulation/scenario/record_checks.hpp"
 
+#include "common/base/coverage_marks.hpp"
+
 #include <algorithm>
 
 namespace sealane::simulation {
@@ -57,8 +59,11 @@ void check_aggregated(const Aggregated& aggregated, checker::Report& report) {
     // If a failover lost both a record and its response, the producer has written it to both
     // primaries.
     RecordCounts copies = aggregated.aggregate;
-    for (auto& [value, count] : copies)
-        if (aggregated.source.contains(value) && aggregated.salvaged.contains(value)) --count;
+    for (auto& [value, count] : copies) {
+        if (!aggregated.source.contains(value) || !aggregated.salvaged.contains(value)) continue;
+        if (count == 2) SEALANE_MARK("aggregated-from-both-primaries");
+        --count;
+    }
     check_once(copies, "in the aggregate", report);
 }
 

@@ -1,230 +1,32 @@
 #include "tests/simulation/scenario/regions.hpp"
 
-#include "common/base/text.hpp"
-#include "common/client/admin.hpp"
-#include "common/link/root_queries.hpp"
-#include "tests/simulation/accidents/data_directory.hpp"
-#include "tests/simulation/scenario/recovery_commands.hpp"
 #include "tests/simulation/scenario/region_groups.hpp"
 #include "tests/simulation/scenario/regions_completeness.hpp"
-#include "tests/simulation/scenario/topology_servers.hpp"
-#include "topology/recovery/source_renewal.hpp"
-#include "topology/verify/link_verifier.hpp"
+#include "tests/simulation/scenario/regions_run.hpp"
 
 #include <algorithm>
-#include <deque>
 
 namespace sealane::simulation {
 namespace regions {
 namespace {
 
-using checker::LogContent;
-using runtime::Task;
-
-constexpr Duration kRegionsLimit = 120s;
-
-std::vector<std::unique_ptr<Check>> further_checks() {
-    std::vector<std::unique_ptr<Check>> checks;
-    checks.push_back(no_group_skips());
-    checks.push_back(completeness_check());
-    return checks;
-}
-
-std::vector<std::string> all_clusters() {
-    return {kSites[0], kSites[1], kSites[2], kRegions[0], kRegions[1], kGlobal};
-}
-
-TopicPartition trips() {
-    return {kTrips, PartitionId(0)};
-}
-
-// With `has_shortcut`, the first site also feeds the global cluster directly.
-std::string regions_file(bool has_shortcut) {
-    std::string domains;
-    std::string clusters = "clusters:\n";
-    std::string mirrors = "mirrors:\n";
-    std::string crossings = "crossings:\n";
-    std::string links = "links:\n";
-    for (const std::string& name : all_clusters()) {
-        domains += concat("  - {name: ", name, "}\n");
-        clusters += concat("  - {name: ", name, ", domain: ", name, ", datacenter: ", name);
-        clusters += ", options: {offsets.topic.num.partitions: 1, ";
-        clusters += "transaction.state.log.num.partitions: 1}, brokers: [{id: 1, ";
-        clusters += concat("listeners: [{name: tls, address: '", name, ":9092'}]}]}\n");
-        mirrors += concat("  - {domain: ", name, ", host: m-", name, ", address: 'm-", name);
-        mirrors += concat(":9790', admin: 'm-", name, ":9744'}\n");
-    }
-    const auto add_link = [&](std::string_view from, std::string_view to) {
-        const std::string flow = concat("  - {from: ", from, ", to: ", to, ", topics: [trips]");
-        crossings += flow + ", why: aggregation}\n";
-        links += flow + ", kind: aggregate";
-        if (to == kRegions[0]) links += ", topic_config: {override: {sealane.relay.only: true}}";
-        links += "}\n";
-    };
-    for (const char* region : kRegions) {
-        for (const char* site : kSites) add_link(site, region);
-        add_link(region, kGlobal);
-    }
-    if (has_shortcut) add_link(kSites[0], kGlobal);
-    add_groups_links(crossings, links);
-    return "version: 1\nname: regions\ndomains:\n" + domains + "datacenters:\n" + domains +
-           clusters + mirrors + crossings + links;
-}
-
-Task<Status> create_trips(topology::ClusterPool& pool, std::string site) {
-    SEALANE_CO_TRY(auto* const cluster, pool.get(site));
-    client::NewTopic topic;
-    topic.name = kTrips;
-    topic.partitions = 1;
-    const auto created =
-        co_await client::Admin(*cluster).create_topic(topic, pool.world().now() + 5s);
-    if (created || created.error().code() == ErrorCode::kTopicAlreadyExists) co_return Status{};
-    co_return fail(created.error());
-}
-
-Task<Status> renew_link(topology::ClusterPool& pool, const topology::Link& link) {
-    SEALANE_CO_TRY(
-        const auto plan, co_await topology::plan_source_renewal(pool, link, std::nullopt, 5s)
-    );
-    // As in `link renew`, a plan without changes runs too: it restarts the stopped partitions.
-    co_return co_await topology::run_source_renewal(pool, plan, 5s);
-}
-
-Task<Status> verify_all_of(
-    topology::ClusterPool& pool, const topology::Link& link, std::int64_t records
-) {
-    SEALANE_CO_TRY(auto* const source, pool.get(link.from.value));
-    SEALANE_CO_TRY(auto* const target, pool.get(link.to.value));
-    const auto ignore = [](std::int64_t) {};
-    SEALANE_CO_TRY(
-        const auto verdict,
-        co_await topology::verify_link(*source, *target, link, ignore, pool.world().now() + 10s)
-    );
-    if (verdict.different() == 0 && verdict.behind() == 0 && verdict.compared() == records)
-        co_return Status{};
-    co_return fail(
-        ErrorCode::kCorrupt,
-        concat(verdict.compared(), " of ", records, " compared, ", verdict.different(), " differ")
-    );
-}
-
-Task<Status> expect_no_gap(topology::ClusterPool& pool) {
-    SEALANE_CO_TRY(auto* const cluster, pool.get(kGlobal));
-    const kafka::MirrorRootsRequest request{kTrips, PartitionId(0), true};
-    SEALANE_CO_TRY(
-        const auto map, co_await client::request_roots(*cluster, request, pool.world().now() + 5s)
-    );
-    for (const kafka::RootState& root : map.roots)
-        if (root.missing(kafka::kHoleInLedger) + root.missing(kafka::kHoleUnknown) > 0 ||
-            !root.forks.empty())
-            co_return fail(ErrorCode::kCorrupt, "a gap or a fork in " + root.origin.cluster_id);
-    co_return Status{};
-}
-
-void check_once(const std::string& cluster, const LogContent& log, Violations& found) {
-    std::set<checker::WrittenRecord> seen;
-    for (const checker::LogRecord& one : log) {
-        if (seen.insert(one.record).second) continue;
-        found.push_back({"doubled", one.record.text() + " is twice at " + cluster});
-        return;
-    }
-}
-
-// Each writer's records at the source are, in their order, the first ones of it at the target.
-void check_arrival(
-    const std::string& link, const LogContent& source, const LogContent& target, Violations& found
-) {
-    std::map<std::string, std::deque<std::int64_t>> arrived;
-    for (const checker::LogRecord& one : target)
-        arrived[one.record.writer].push_back(one.record.number);
-    for (const checker::LogRecord& one : source) {
-        std::deque<std::int64_t>& next = arrived[one.record.writer];
-        if (next.empty() || next.front() != one.record.number) {
-            found.push_back(
-                {next.empty() ? "not-carried" : "reordered", one.record.text() + " on " + link}
-            );
-            return;
-        }
-        next.pop_front();
-    }
-}
-
-class Run {
+class DrawnRounds {
  public:
-    Run(std::uint64_t seed, const ScenarioOptions& options)
-        : has_faults_(options.faults),
-          sites_(seed, regions_file(seed % 4 == 0), options),
-          rng_(sites_.simulator().rng()) {
-        result_.seed = seed;
-    }
+    explicit DrawnRounds(Run& run)
+        : run_(run), sites_(run.sites()), rng_(sites_.simulator().rng()) {}
 
-    ScenarioResult run() {
-        for (const char* site : kSites) open_site(site);
-        for (const auto& check : checks_) check->start(sites_);
-        for (auto left = rng_.between(2, 3); left > 0 && result_.violations.empty(); --left) {
+    void play(const ScenarioOptions& options) {
+        for (auto left = rng_.between(2, 3); left > 0 && !run_.has_failed(); --left) {
             wait_up_to(3'000);
-            if (has_faults_ && rng_.chance(1, 4)) restore_region(kRegions[rng_.below(2)]);
-            if (has_faults_) run_round();
+            if (!options.faults) continue;
+            if (rng_.chance(1, 4)) restore_region(kRegions[rng_.below(2)]);
+            run_round();
         }
-        for (Writer& writer : writers_) writer.state.stop = true;
-        const auto have_finished = [this] {
-            return std::ranges::all_of(writers_, [](const Writer& one) {
-                return !one.process || one.state.finished;
-            });
-        };
-        if (!sites_.simulator().run_until(have_finished, now() + kRegionsLimit))
-            result_.violations.push_back({"no-progress", "a writer has not finished"});
-        if (result_.violations.empty()) judge();
-        for (const Writer& writer : writers_)
-            result_.acknowledged += std::ssize(writer.state.acknowledged);
-        sites_.finish(result_);
-        return std::move(result_);
     }
 
  private:
-    struct Writer {
-        MovingWriter state;
-        std::unique_ptr<SimProcess> process;  // null once its site is lost
-    };
-    using Command = std::function<Task<Status>(topology::ClusterPool&)>;
-
-    Instant now() { return sites_.simulator().now(); }
     Duration up_to(std::int64_t ms) { return std::chrono::milliseconds(rng_.between(200, ms)); }
     void wait_up_to(std::int64_t ms) { sites_.simulator().run_for(up_to(ms)); }
-    static std::vector<std::string> hosts_of(const std::string& name) {
-        return {name, "m-" + name};
-    }
-    static bool is_among(const auto& names, const std::string& name) {
-        return std::ranges::any_of(names, [&name](const char* one) { return name == one; });
-    }
-
-    void command(const std::string& violation, const std::string& what, const Command& body) {
-        const auto attempt = [&](SimWorld& world) -> Task<Status> {
-            topology::ClusterPool pool(world, sites_.topology());
-            Status done = co_await body(pool);
-            co_await pool.stop();
-            co_return done;
-        };
-        if (!result_.violations.empty()) return;
-        if (const Status done = sites_.run({{what, "operator", attempt}}, kRegionsLimit); !done)
-            result_.violations.push_back({violation, done.error().detail()});
-    }
-
-    void open_site(const std::string& site) {
-        command("refused", "create the topic at " + site, [&](auto& pool) {
-            return create_trips(pool, site);
-        });
-        Writer& writer = writers_.emplace_back();
-        writer.state.name = concat(site, "/", rebuilds_[site]++);
-        writer.state.partition = trips();
-        writer.state.clusters = {site};
-        writer.state.transactional = site == kSites[1] && rng_.chance(1, 3);
-        writer.state.transaction_timeout = 3s;
-        writer.state.pause_max = 500ms;
-        writer.process = sites_.start(
-            "c-" + site, moving_writer_program(sites_.topology(), writer.state, sites_.simulator())
-        );
-    }
 
     void disturb() {
         const auto& links = sites_.topology().links;
@@ -249,141 +51,43 @@ class Run {
         const std::string lost =
             rng_.chance(1, 3) ? kRegions[rng_.below(2)] : all_clusters()[rng_.below(6)];
         const bool loses = rng_.chance(2, 3);
-        if (loses) lose(lost);
-        for (const auto& check : checks_) check->during_faults(sites_, result_.violations);
+        if (loses) run_.lose(lost);
+        run_.check_during_faults();
         sites_.wait_until_faults_end();
-        if (loses && is_among(kRegions, lost)) expect_progress_without(lost);
-        if (loses) rebuild(lost);
-    }
-
-    void lose(const std::string& cluster) {
-        sites_.say("LOSE " + cluster);
-        result_.notes += (result_.notes.empty() ? "lost " : ", lost ") + cluster;
-        for (Writer& writer : writers_)
-            if (writer.state.clusters.front() == cluster) writer.process.reset();
-        sites_.destroy(hosts_of(cluster));
-        for (const auto& check : checks_) check->on_lost(cluster);
-    }
-
-    void rebuild(const std::string& cluster) {
-        sites_.say("REBUILD " + cluster);
-        // The end of an earlier fault may have restarted the broker, whose log is now lost again.
-        if (sites_.server(cluster).running())
-            for (const auto& check : checks_) check->on_lost(cluster);
-        sites_.rebuild(hosts_of(cluster));
-        if (is_among(kSites, cluster)) open_site(cluster);
+        if (!loses) return;
+        if (std::ranges::count(kRegions, lost) > 0) run_.expect_progress_without(lost);
+        run_.rebuild(lost);
         wait_up_to(4'000);
-        renew_links_from(cluster);
+        run_.renew_links_from(lost);
     }
 
-    // The region repeats its leader epoch, and fills the lost offsets in another order before the
-    // global cluster sees it again.
+    // The region fills the lost offsets in another order before the global cluster sees it again.
     void restore_region(const std::string& region) {
-        SimProcess& broker = sites_.server(region);
-        sites_.destroy({region});
-        const DirectorySnapshot snapshot = take_snapshot(broker.disk(), "/var/lib/sealane");
-        SEALANE_ASSERT(!snapshot.files.empty());
-        broker.start();
+        const DirectorySnapshot snapshot = run_.snapshot(region);
         wait_up_to(5'000);
-        sites_.say("RESTORE " + region);
-        result_.notes += (result_.notes.empty() ? "restored " : ", restored ") + region;
         for (const char* one : kRegions) sites_.cut(hosts_of(one), hosts_of(kGlobal), up_to(8'000));
-        sites_.destroy({region});
-        for (const auto& check : checks_) check->on_lost(region);
-        restore_snapshot(broker.disk(), snapshot);
-        broker.start();
+        run_.restore(region, snapshot);
         sites_.wait_until_faults_end();
         wait_up_to(4'000);
-        renew_links_from(region);
+        run_.renew_links_from(region);
     }
 
-    void renew_links_from(const std::string& cluster) {
-        for (const topology::Link& link : sites_.topology().links)
-            if (link.from == cluster && link.kind == topology::LinkKind::kAggregate)
-                command("refused", "renew " + link.name.value, [&](auto& pool) {
-                    return renew_link(pool, link);
-                });
-    }
-
-    // What the sites have acknowledged by now reaches the global cluster without any command.
-    void expect_progress_without(const std::string& region) {
-        std::set<std::string> missing;
-        for (const Writer& writer : writers_)
-            if (writer.process)
-                missing.insert(writer.state.acknowledged.begin(), writer.state.acknowledged.end());
-        for (const Instant limit = now() + kRegionsLimit; !missing.empty() && now() < limit;) {
-            sites_.simulator().run_for(2s);
-            WholeCluster whole;
-            const auto reader =
-                sites_.start("reader", whole_reader_program(sites_.topology(), kGlobal, whole));
-            sites_.simulator().run_until([&whole] { return whole.done; }, limit);
-            for (const checker::LogRecord& one : whole.logs[trips()])
-                missing.erase(one.record.text());
-        }
-        if (!missing.empty())
-            result_.violations.push_back({"no-progress", *missing.begin() + " waits for " + region}
-            );
-    }
-
-    Violations compare(std::map<std::string, WholeCluster>& records) {
-        Violations found;
-        for (auto& [name, whole] : records) check_once(name, whole.logs[trips()], found);
-        for (const topology::Link& link : sites_.topology().links)
-            if (link.kind == topology::LinkKind::kAggregate)
-                check_arrival(
-                    link.name.value,
-                    records[link.from.value].logs[trips()],
-                    records[link.to.value].logs[trips()],
-                    found
-                );
-        if (records[kGlobal].logs[trips()].empty()) found.push_back({"unreadable", kGlobal});
-        return found;
-    }
-
-    void judge() {
-        std::map<std::string, WholeCluster> records;
-        const Instant limit = now() + kRegionsLimit;
-        do {
-            sites_.simulator().run_for(3s);
-            records = sites_.read_records().value_or(decltype(records){});
-            result_.violations = compare(records);
-        } while (!result_.violations.empty() && now() < limit);
-        for (const topology::Link& link : sites_.topology().links) {
-            if (link.to.value != kGlobal) continue;
-            const auto count = std::ssize(records[link.from.value].logs[trips()]);
-            command("diverged", "verify " + link.name.value, [&](auto& pool) {
-                return verify_all_of(pool, link, count);
-            });
-            command(
-                "unhealthy-link",
-                link.name.value,
-                [&](topology::ClusterPool& pool) -> Task<Status> {
-                    const auto status = co_await run_recovery_command(
-                        pool.world(), sites_.topology(), link, RecoveryCommand::kStatus
-                    );
-                    co_return status ? Status{} : fail(status.error());
-                }
-            );
-        }
-        command("overstated-loss", "read the origins", expect_no_gap);
-        if (!result_.violations.empty()) return;
-        for (const auto& check : checks_) check->finish(sites_, records, result_.violations);
-    }
-
-    bool has_faults_;
-    TopologySites sites_;
+    Run& run_;
+    TopologySites& sites_;
     Rng& rng_;
-    ScenarioResult result_;
-    std::deque<Writer> writers_;
-    std::map<std::string, int> rebuilds_;
-    std::vector<std::unique_ptr<Check>> checks_ = further_checks();
 };
 
 }  // namespace
 }  // namespace regions
 
 ScenarioResult run_regions(std::uint64_t seed, const ScenarioOptions& options) {
-    return regions::Run(seed, options).run();
+    using regions::Layout;
+    regions::Run run(seed, seed % 4 == 0 ? Layout::kWithShortcut : Layout::kTiers, options);
+    for (const char* site : regions::kSites) run.open_site(site);
+    run.start_check(regions::no_group_skips());
+    run.start_check(regions::completeness_check());
+    regions::DrawnRounds(run).play(options);
+    return run.finish();
 }
 
 }  // namespace sealane::simulation

@@ -1,6 +1,7 @@
 #include "tests/simulation/scenario/transactional_clients.hpp"
 
 #include "broker/transactions/drawn_producer_id.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/groups.hpp"
@@ -297,6 +298,7 @@ class TransactionalWriter final : public Program {
 
     Task<void> end(bool commit) {
         TransactionLedger& ledger = recording_.ledger;
+        if (commit) SEALANE_MARK("writer-commits");
         bool doubtful = false;  // an earlier try may have got through
         while (true) {
             kafka::EndTxnRequest request;
@@ -314,6 +316,7 @@ class TransactionalWriter final : public Program {
             // client in this way. Kafka's clients then abort and initialize again.
             const bool is_forgotten =
                 error == ErrorCode::kUnknownProducerId && broker::is_drawn(producer_);
+            if (is_forgotten) SEALANE_MARK("commit-of-forgotten-producer");
             const Next next = is_forgotten ? Next::kAbort : judge(error);
             if (next == Next::kAgain) {
                 doubtful = true;
