@@ -7,7 +7,7 @@ import confluent_kafka as ck
 import pytest
 from confluent_kafka import admin
 from harness import kcat
-from harness.kafka_jars import set_up_broker
+from harness.kafka_jars import SHARE_GROUPS, set_up_broker
 from harness.waiting import wait_for
 from support.estate import Estate
 from support.kafka_sites import OTHER, SECONDS, KafkaSites
@@ -108,7 +108,7 @@ def test_a_restore_sets_start_offsets_and_settings_or_names_the_group(workspace)
 
 class Queue:
     def __init__(self):
-        self.jobs, self.done = [], collections.Counter()
+        self.jobs, self.done, self.last_done = [], collections.Counter(), set()
 
     def add(self, site, count):
         producer = ck.Producer(site.client() | {"batch.num.messages": 10})
@@ -117,21 +117,40 @@ class Queue:
             self.jobs.append(str(number))
         assert producer.flush(SECONDS) == 0
 
-    def work(self, site, until):
-        """Accepts jobs until so many different ones are done, and releases the others that it has got."""
+    def due_again(self, workspace, site):
+        """Returns the finished jobs at or after the group's start offsets, as Kafka's own tool reports those."""
+        tool = site.broker.command(SHARE_GROUPS, "--bootstrap-server", site.plain, "--describe", "--group", WORKERS)
+        code, output = workspace.run(*tool, timeout=SECONDS)
+        rows = [line.split() for line in output.splitlines() if line.split()[:2] == [WORKERS, JOBS]]
+        assert (code, len(rows)) == (0, 2), output
+        starts = {partition: 0 if start == "-" else int(start) for _, _, partition, start, *_ in rows}
+        stored = (value.split(":") for value in site.values(JOBS, "%p:%o:%s"))
+        due = {job for partition, offset, job in stored if job in self.done and int(offset) >= starts[partition]}
+        assert self.last_done - due, f"the start offsets have passed no job that was done at {site.name}: {output}"
+        return due
+
+    def work(self, site, until, repeats=frozenset()):
+        """Accepts jobs until so many different ones are done, and releases the others. Exactly `repeats` must come again."""
+        before, self.last_done = self.done.copy(), set()
+
+        def is_finished():
+            return len(self.done) >= until and repeats <= self.last_done
+
         settings = {"group.id": WORKERS, "share.acknowledgement.mode": "explicit", "max.poll.records": 50}
         with contextlib.closing(ck.ShareConsumer(site.client() | settings)) as worker:
             def has_enough():
                 for job in worker.poll(0.5):
-                    accepts = len(self.done) < until
-                    self.done.update([job.value().decode()] if accepts else [])
+                    if accepts := not is_finished():
+                        self.done[job.value().decode()] += 1
+                        self.last_done.add(job.value().decode())
                     worker.acknowledge(job, ck.AcknowledgeType.ACCEPT if accepts else ck.AcknowledgeType.RELEASE)
                 worker.commit_sync()
-                return len(self.done) >= until
+                return is_finished()
 
             worker.subscribe([JOBS])
             wait_for(f"{until} jobs are done at {site.name}", has_enough, SECONDS, lambda: len(self.done))
         print(f"{site.name}: {len(self.done)} of {len(self.jobs)} jobs are done, {self.done.total() - len(self.done)} repeated", flush=True)
+        assert self.done - before == collections.Counter(repeats | (self.done.keys() - before.keys()))
 
 
 @pytest.mark.long
@@ -152,17 +171,16 @@ def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     wait_settings(west.plain, WORKERS, ISOLATION | {"share.heartbeat.interval.ms": "500"})
     assert f"share group {WORKERS} has its start offsets" in estate.finish("drill", "run", "--rehearse", "--link=east->west")
 
+    repeats = queue.due_again(workspace, east)
     estate.finish("link", "switchover", "east->west")
     queue.add(west, 200)
-    queue.work(west, 800)
-    repeated = queue.done.total() - 800
-    assert repeated < 400, "only the jobs from the stored start offsets on are repeated"
+    queue.work(west, 800, repeats)
+    repeats = queue.due_again(workspace, west)
     estate.wait_in_sync("west")
     # The rehearsal gives the link time to replicate the last acknowledgements.
     estate.finish("drill", "run", "--rehearse", "--link=west->east")
     west.kill()
     estate.finish("link", "failover", "west->east")
     queue.add(east, 100)
-    queue.work(east, 1300)
+    queue.work(east, 1300, repeats)
     assert set(queue.done) == set(queue.jobs)
-    assert queue.done.total() - 1300 - repeated < 400, "the jobs that were done at west are not all repeated"
