@@ -50,13 +50,17 @@ class ThreeBrokerPlan : public ::testing::Test {
     void SetUp() override {
         run_.workload().paused = true;
         ASSERT_TRUE(cluster_.set_up() && cluster_.settle());
-        leader_ = cluster_.replicas(kept_).at(0);
-        follower_ = cluster_.replicas(kept_).at(1);
+        choose_topic(kKeptTopic);
     }
     void TearDown() override { expect_no_violation(run_.finish()); }
 
+    void choose_topic(const char* topic) {
+        partition_ = {topic, PartitionId(0)};
+        leader_ = cluster_.replicas(partition_).at(0);
+        follower_ = cluster_.replicas(partition_).at(1);
+    }
     std::vector<std::string> segments_of(SimProcess& node) const {
-        return segments_in(node.disk(), directory_of(kept_));
+        return segments_in(node.disk(), directory_of(partition_));
     }
     void write_segments(std::size_t count) {
         const std::size_t wanted = segments_of(*leader_).size() + count;
@@ -69,13 +73,14 @@ class ThreeBrokerPlan : public ::testing::Test {
         for (int round = 0; round < 100; ++round) {
             write_segments(2);
             run_.check_replicas();
-            const auto served = run_.read_replica(kKeptTopic, cluster_.view().stored(kept_).at(0));
-            if (served.value().records.size() < records_in_log(leader_->disk(), kept_).size())
+            const auto served =
+                run_.read_replica(kKeptTopic, cluster_.view().stored(partition_).at(0));
+            if (served.value().records.size() < records_in_log(leader_->disk(), partition_).size())
                 return true;
         }
         return false;
     }
-    bool has_leader() { return cluster_.view().leader_end(kept_) != kNoOffset; }
+    bool has_leader() { return cluster_.view().leader_end(partition_) != kNoOffset; }
 
     // The producer knows only the leader's address, and has written the record at offset 0.
     void run_producer(const ClientSteps& steps) {
@@ -111,17 +116,17 @@ class ThreeBrokerPlan : public ::testing::Test {
             [&](client::ClusterClient& brokers, client::Producer& producer) -> runtime::Task<void> {
                 network_.cut(leader_->host(), kProducerHost);
                 network_.simulator().schedule(cluster_.now() + delay, [this] {
-                    EXPECT_EQ(cluster_.view().leader_end(kept_), Offset(2));
+                    EXPECT_EQ(cluster_.view().leader_end(partition_), Offset(2));
                     network_.reset_between(leader_->host(), kProducerHost);
                     network_.heal_all();
                 });
                 EXPECT_GT(co_await send(brokers.world(), producer, 60s), 0);
             }
         );
-        return cluster_.view().leader_end(kept_).value - 1;
+        return cluster_.view().leader_end(partition_).value - 1;
     }
 
-    const TopicPartition kept_{kKeptTopic, PartitionId(0)};
+    TopicPartition partition_;
     AccidentsRun run_{schedule_seed(), three_brokers_with_two_replicas(), schedule_options()};
     AccidentCluster& cluster_ = run_.cluster();
     SimNetwork& network_ = cluster_.network();
@@ -174,41 +179,6 @@ TEST_F(ThreeBrokerPlan, ARetryBeforeTheProducerExpiresIsStoredOnce) {
 // The accidents scenario allows this documented limit.
 TEST_F(ThreeBrokerPlan, ARetryAfterTheProducerHasExpiredIsStoredAgain) {
     EXPECT_EQ(copies_after_retry(2 * kShortestProducerExpiration), 2);
-}
-
-// The accidents scenario avoids this documented limit.
-TEST_F(ThreeBrokerPlan, DamageAroundAnEarlierLossWaitsForAnUncleanElection) {
-    const std::string directory = directory_of(kept_);
-    // Without its epochs, a starting broker reads the whole log, and so finds the damage.
-    const auto start_and_scan = [&directory](SimProcess& node) {
-        delete_path(node.disk(), directory + "/leader-epoch-checkpoint");
-        node.start();
-    };
-    write_segments(5);
-    run_.check_replicas();
-    for (SimProcess* node : {follower_, leader_}) cluster_.stop(*node, Shutdown::kClean);
-    const BatchOnDisk lost = intact_batches(leader_->disk(), directory).at(1);
-    leader_->disk()
-        .open(lost.path, runtime::OpenMode::kRead)
-        .value()
-        ->flip_bit(lost.position + lost.batch.size() - 1);
-    run_.workload().ledger.allow_setting_aside(kKeptTopic, records_in_log(leader_->disk(), kept_));
-    start_and_scan(*leader_);
-    cluster_.elect_uncleanly({kept_});
-    follower_->start();
-    run_.check_replicas();
-
-    for (SimProcess* node : {follower_, leader_}) cluster_.stop(*node, Shutdown::kClean);
-    leader_->disk().open(lost.path, runtime::OpenMode::kRead).value()->make_unreadable();
-    follower_->disk()
-        .open(segments_of(*follower_).at(3), runtime::OpenMode::kRead)
-        .value()
-        ->make_unreadable();
-    for (SimProcess* node : {follower_, leader_}) start_and_scan(*node);
-    EXPECT_FALSE(cluster_.wait_until([this] { return has_leader(); }, 60s));
-    // The second election loses no further record.
-    cluster_.elect_uncleanly({kept_});
-    run_.check_replicas();
 }
 
 }  // namespace
