@@ -340,9 +340,9 @@ def test_a_far_standby_is_removed_only_after_the_failback(deployment):
         deployment.reader.until("sealane link status --topology=topology.yaml", r"dr +replica +OK +running +\d+ +0 +3")
     deployment.sealane("link switchover dr --yes")
     del deployment.sites["far"]
-    deployment.apply("first fail back: sealane link switchover 'far->east'", code=78)
+    deployment.apply("first fail back: sealane switchover 'far->east'", code=78)
     deployment.sealane("pair status", "link dr, which is not in the topology file")
-    deployment.sealane("link switchover far->east --yes --topology=with-far.yaml")
+    deployment.sealane("failback dr --yes --topology=with-far.yaml")
     assert "never reach" not in deployment.sealane("topology apply --yes", "release dr --cluster=east; .* --cluster=west")
     with deployment.writing(PAIR):
         deployment.sealane("cluster release dr --cluster=east")

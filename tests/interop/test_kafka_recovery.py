@@ -321,7 +321,7 @@ def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_it
     assert all(west.accepts(PRICES, price, "tea") for price in "23")
     estate.wait_in_sync("west")
     assert estate.run("link", "switchover", "west->east", f"--topic={PRICES}", "--yes")[0] == 3
-    assert f"link rejoin 'west->east' --topic={PRICES}" in estate.status("east")["cause"]
+    assert f"sealane rejoin 'west->east' --topic={PRICES}" in estate.status("east")["cause"]
     assert estate.run("link", "switchover", "east->west", "--yes")[0] == 1
     if loses_kafka:
         assert east.accepts(PRICES, "lost", "tea")

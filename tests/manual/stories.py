@@ -128,7 +128,7 @@ def demo_failover(reader):
     """After an operator's failover of the demo's automatic pair, the command that `demo up` prints fails back."""
     reader.do("sealane demo up --automatic-failover")
     reader.do("sealane pair hold shop && sealane demo kill tokyo")
-    reader.do("sealane pair failover shop korea --yes")
+    reader.do("sealane failover shop korea --yes")
     output = reader.do("sealane demo up")
     reader.do(output.split("To fail back:")[1].strip().splitlines()[0])
     reader.until("sealane pair status", r"^shop +tokyo +korea +OK")
@@ -139,16 +139,16 @@ def demo_losses(reader):
     """The pair's sides lose records in turn, and the link `korea->tokyo` replicates the first salvage to where the second is due."""
     start_demo(reader)
     reader.do("sealane topic create shop.stock --pair=shop -c cleanup.policy=compact -c message.timestamp.type=LogAppendTime")
-    reader.do("sealane pair switchover shop korea --yes")
+    reader.do("sealane switchover shop korea --yes")
     consume = "sealane topic consume --exit --quiet --key-separator=:"
     for old, new, lost in ("korea", "tokyo", "a:1 b:1"), ("tokyo", "korea", "a:2 b:2 c:2"), ("korea", "tokyo", "a:3 c:3"):
         reader.until("sealane pair status", rf"^shop +{old} +{new} +OK")
         reader.do(f"sealane demo kill mirror-{new}")
         reader.do(f"echo {lost} | xargs -n1 | sealane topic produce shop.stock --pair=shop --key-separator=:")
-        reader.do(f"sealane demo kill {old} && sealane pair failover shop {new} --yes")
+        reader.do(f"sealane demo kill {old} && sealane failover shop {new} --yes")
         output = reader.do("sealane demo up")
         check(f"{old} is the primary of pair" not in output, f"the demo names the wrong primary: {output}")
-        [topic] = re.findall(r"to be saved in (\S+)", reader.do("sealane pair rejoin shop --yes"))
+        [topic] = re.findall(r"to be saved in (\S+)", reader.do("sealane rejoin shop --yes"))
         reader.until(f"{consume} {topic} --cluster=tokyo | xargs", lost)
     reader.expect("sealane salvage list 'shop-korea->tokyo'", "The reverse link has salvage of its own; ...")
     reader.do("sealane salvage produce shop --yes")
@@ -168,7 +168,7 @@ def backup(reader):
     reader.follow(BACKUP, "Restore it", "Test the backup")
     reader.do("sealane topic create shop.carts --partitions=1 --cluster=tokyo")
     reader.do("echo first | sealane topic produce shop.carts --cluster=tokyo")
-    reader.do("sealane pair switchover shop korea")
+    reader.do("sealane switchover shop korea")
     reader.do("echo second | sealane topic produce shop.carts --cluster=korea")
     plan = "sealane backup restore vault-shop --cluster=korea --topics=shop.carts --as=copy </dev/null"
     reader.until(plan, r"vault-shop.korea[\s\S]*shop.carts +copy +1 +2 ")
@@ -182,10 +182,15 @@ def backup(reader):
 def sites(reader):
     start_demo(reader)
     reader.follow(RECOVERY, "Move a whole site")
-    for command in ("sealane demo up", "sealane link rejoin 'korea->tokyo'", "sealane pair rejoin shop"):
-        reader.do(command)
-    moves = json.loads(reader.do("sealane site failover icn2 --output=json"))["moves"]
+    old = reader.do("sealane site failover icn2")
+    check("sealane pair rejoin shop" in old, f"a released command has changed its output: {old}")
+    reader.do("sealane demo up")
+    reader.expect("sealane rejoin icn2 --yes", "link korea->tokyo:", "korea follows tokyo ...", "pair shop:", "korea follows tokyo ...")
+    moves = json.loads(reader.do("sealane failover icn2 --output=json"))["moves"]
     check([move["result"] for move in moves] == ["already elsewhere"] * 2, f"a rerun has moved something: {moves}")
+    done = json.loads(reader.do("sealane failback korea --yes --output=json 2>/dev/null"))
+    check(done["results"] == [{"link": "korea->tokyo", "exit_code": 0}], f"the pair's first cluster is tokyo: {done}")
+    reader.expect("sealane failback korea:tokyo", "korea is the primary already")
 
 
 @story()
@@ -197,12 +202,12 @@ def aggregates(reader):
     reader.do("sealane link pause 'korea->tokyo' && seq 11 110 | sealane topic produce logs.app --cluster=seoul")
     reader.expect("sealane topic consume logs.app --cluster=korea --count=110", "110")
     reader.do("sealane demo kill korea")
-    reader.expect("sealane link failover 'korea->tokyo'", "Not lost: the records of link seoul->korea, ...")
+    reader.expect("sealane failover 'korea->tokyo'", "Not lost: the records of link seoul->korea, ...")
     reader.expect("sealane topic consume logs.app --cluster=tokyo --count=110 | sort -u | wc -l", "110")
     reader.do("sealane demo up")
     reader.until("sealane link status", "korea is fenced; 0 records that tokyo never got")
-    reader.expect("sealane link rejoin 'korea->tokyo'", "... offsets came from aggregate links and are not saved, ...")
-    reader.do("sealane link switchover 'tokyo->korea'")
+    reader.expect("sealane rejoin 'korea->tokyo'", "... offsets came from aggregate links and are not saved, ...")
+    reader.do("sealane switchover 'tokyo->korea'")
     reader.expect("sealane link verify | cat", "seoul->korea logs.app-0 logs.app-0 110 0 0")
     reader.do('eval "$(sealane demo env)"')
     records = reader.do("kcat -b $KOREA_PLAIN -C -t logs.app -e -q").split()
@@ -213,17 +218,17 @@ def aggregates(reader):
     for first, last, cluster in ((111, 120, "seoul"), (121, 123, "korea"), (124, 130, "seoul")):
         reader.do(f"seq {first} {last} | sealane topic produce logs.app --cluster={cluster}")
         reader.until("kcat -b $KOREA_PLAIN -C -t logs.app -e -q", f"^{last}$")
-    reader.do("sealane link failover 'korea->tokyo' --force")
+    reader.do("sealane failover 'korea->tokyo' --force")
     reader.until("sealane link status", "korea is fenced; 3 records that tokyo never got")
     salvaged = re.findall(r'"value":"(\d+)"', reader.do("sealane salvage read 'korea->tokyo'"))
     check(salvaged == ["121", "122", "123"], f"the salvage has {salvaged}")
-    reader.do("sealane link rejoin 'korea->tokyo'")
+    reader.do("sealane rejoin 'korea->tokyo'")
     reader.do("sealane salvage produce 'korea->tokyo'")
     reader.until("kcat -b $TOKYO_PLAIN -C -t logs.app -e -q", "^130$")
     records = sorted(map(int, reader.do("kcat -b $TOKYO_PLAIN -C -t logs.app -e -q").split()))
     check(records == list(range(1, 131)), f"tokyo does not have each record once: {records}")
     reader.do("sealane link pause 'seoul->korea'")
-    reader.do("sealane link switchover 'tokyo->korea'")
+    reader.do("sealane switchover 'tokyo->korea'")
     reader.until("sealane link status", r"^seoul->korea +aggregate +PAUSED")
 
 
@@ -515,11 +520,11 @@ def schema_registry(reader):
         register_schema(reader, "orders-value", "string", 1)
         reader.expect("sealane link status", "korea->tokyo replica OK running 0 0 3")
         reader.do("sealane demo kill korea")
-    reader.do("sealane link failover 'korea->tokyo'")
+    reader.do("sealane failover 'korea->tokyo'")
     with registry_at(reader, "tokyo"):
         check_schemas(reader, "string")
         register_schema(reader, "orders-key", "long", 2)
-        reader.do("sealane demo up && sealane link rejoin 'korea->tokyo'")
+        reader.do("sealane demo up && sealane rejoin 'korea->tokyo'")
     switch_over(reader, "tokyo", "korea")
     with registry_at(reader, "korea"):
         check_schemas(reader, "string", "long")
@@ -601,7 +606,7 @@ def pairs(reader):
     reader.until("sealane topic consume orders --cluster=tokyo --exit --quiet", "^first")
     with korea_is_lost(reader):
         reader.follow(RUNBOOK, "1. Find the primary", "2. Fail over", "3. Check the applications")
-        status, output = reader.terminal.type("sealane pair failback orders --timeout=3s")
+        status, output = reader.terminal.type("sealane failback orders --timeout=3s")
         check(status != 0 and "Rerun this command when korea responds" in output, f"the refusal has no next step: {output}")
         reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
@@ -636,7 +641,7 @@ def pair_security(reader):
     topology["crossings"] = [crossing | {"users": True, "acls": True} for crossing in topology["crossings"]]
     declare_pair(reader, topology)
     check("matches no client" not in reader.follow(PAIRS, "Users, ACLs and quotas"), "the quota of a SCRAM user got a warning")
-    reader.do("sealane pair switchover orders tokyo")
+    reader.do("sealane switchover orders tokyo")
     reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.expect("sealane user list --pair=orders", "billing SCRAM-SHA-256, SCRAM-SHA-512")
     reader.expect("sealane domain check", "ISOLATED: ...")
@@ -675,9 +680,9 @@ def abandon_new_primary(reader):
         reader.until("sealane pair status", r"(?s)\A(?!.*will be fenced).*tokyo has taken over")
         status, output = reader.terminal.type("sealane pair waive orders --yes")
         check(status != 0 and "tokyo cannot continue alone" in output, f"the refusal confuses the roles: {output}")
-        reader.do("sealane pair failover orders korea --force --other-side-is-off")
+        reader.do("sealane failover orders korea --force --other-side-is-off")
         check_pair_records(reader)
-    reader.do("sealane pair rejoin orders")
+    reader.do("sealane rejoin orders")
     reader.until("sealane salvage read orders", "stranded")
 
 
@@ -706,7 +711,7 @@ def check_equal(reader):
 
 def switch_over(reader, old, new):
     reader.expect("sealane link status", f"{old}->{new} replica OK running ... 0 1")
-    reader.expect(f"sealane link switchover '{old}->{new}'", f"clients may write to {new} now, ...", f"{old} follows {new} ...")
+    reader.expect(f"sealane switchover '{old}->{new}'", f"clients may write to {new} now, ...", f"{old} follows {new} ...")
 
 
 def switch_back(reader):
@@ -719,7 +724,7 @@ def lose_primary(reader, unreplicated):
     """Fails over after `korea` has acknowledged records that `tokyo` lacks."""
     reader.do("sealane link pause 'korea->tokyo'")
     reader.do(f"seq {unreplicated} | sealane topic produce orders --cluster=korea && sealane demo kill korea")
-    reader.expect("sealane link failover 'korea->tokyo'", "Lost: unknown: everything that korea acknowledged in the last ...")
+    reader.expect("sealane failover 'korea->tokyo'", "Lost: unknown: everything that korea acknowledged in the last ...")
     check(accepts_writes(reader, "tokyo"), "tokyo refuses writes after the failover")
     check("delete" not in reader.do("sealane link status"), "the status suggests deleting records that only korea has")
 
@@ -737,7 +742,7 @@ def runbooks(reader):
     reader.do("sealane demo up")
     reader.until("sealane link status", "korea is fenced; 50 records that tokyo never got")
     check_primary(reader, "tokyo", "korea")
-    reader.do("sealane link rejoin 'korea->tokyo'")
+    reader.do("sealane rejoin 'korea->tokyo'")
     check_equal(reader)
     check(len(records(reader, "korea", "salvage.orders")) == 50, "the rejoin did not salvage the lost records")
     before = records(reader, "tokyo")

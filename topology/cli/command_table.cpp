@@ -13,12 +13,13 @@ namespace {
 
 std::vector<CommandSpec> all_commands() {
     std::vector<CommandSpec> table;
-    for (auto* rows : {&demo_commands,   &cluster_commands,     &topic_commands, &topic_changes,
-                       &group_commands,  &group_changes,        &user_commands,  &acl_commands,
-                       &quota_commands,  &transaction_commands, &pair_commands,  &link_commands,
-                       &site_commands,   &salvage_commands,     &init_commands,  &topology_commands,
-                       &render_commands, &apply_commands,       &drift_commands, &domain_commands,
-                       &drill_commands,  &console_commands,     &shell_commands}) {
+    for (auto* rows :
+         {&demo_commands,     &cluster_commands,     &topic_commands, &topic_changes,
+          &group_commands,    &group_changes,        &user_commands,  &acl_commands,
+          &quota_commands,    &transaction_commands, &pair_commands,  &link_commands,
+          &recovery_commands, &salvage_commands,     &init_commands,  &topology_commands,
+          &render_commands,   &apply_commands,       &drift_commands, &domain_commands,
+          &drill_commands,    &console_commands,     &shell_commands}) {
         auto more = (*rows)();
         std::ranges::move(more, std::back_inserter(table));
     }

@@ -21,9 +21,9 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<CommandSpec> cluster_commands(
 );  // info, brokers, health, release, reassign ..., drain, remove, voter ..., elect
 [[nodiscard]] std::vector<CommandSpec> link_commands(
-);  // list, status, verify, pause, resume, renew, switchover, failover, rejoin, promote
-[[nodiscard]] std::vector<CommandSpec> pair_commands();  // status, client-config, switchover, ...
-[[nodiscard]] std::vector<CommandSpec> site_commands();  // switchover, failover
+);  // list, status, verify, pause, resume, renew, waive, promote
+[[nodiscard]] std::vector<CommandSpec> pair_commands();      // status, client-config, hold, ...
+[[nodiscard]] std::vector<CommandSpec> recovery_commands();  // switchover, failover, ...
 [[nodiscard]] std::vector<CommandSpec> salvage_commands();   // list, read, produce
 [[nodiscard]] std::vector<CommandSpec> topology_commands();  // validate, graph, status
 [[nodiscard]] std::vector<CommandSpec> render_commands();

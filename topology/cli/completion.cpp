@@ -2,6 +2,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
+#include "topology/cli/aliases.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/output.hpp"
@@ -10,6 +11,7 @@
 #include "topology/cli/profiles.hpp"
 #include "topology/cli/spellings.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/model/subject.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -92,6 +94,10 @@ std::vector<std::string> names_in_topology(const Invocation& invocation, const s
     if (kind == "DOMAIN") add(topology->domains);
     if (kind == "PAIR") add(topology->pairs);
     if (kind == "LINK") add(topology->links);
+    if (kind == "DATACENTER") add(topology->datacenters);
+    // Behind a noun, NAME is the name of something else, such as a setting.
+    if (kind == "NAME" && !invocation.words.contains(' '))
+        std::ranges::copy(subject_names(*topology), std::back_inserter(names));
     for (std::string& name : names)
         if (const auto arrow = name.find("->"); arrow != std::string::npos)
             name.replace(arrow, 2, ":");
@@ -197,6 +203,8 @@ Completion plan_completion(std::vector<std::string> words) {
         std::string typed;
         for (const std::string& word : line->help_words) typed += (typed.empty() ? "" : " ") + word;
         wanted.words = next_words(typed);
+        for (const CommandAlias& alias : command_aliases())
+            if (typed.empty() && !alias.words.contains(' ')) wanted.words.emplace_back(alias.words);
     }
     return wanted;
 }

@@ -130,9 +130,7 @@ std::string failback_steps(const Topology& topology, const std::vector<LinkStatu
             continue;
         }
         text += "\n" + status.to + " is the primary. To fail back to " + status.from + ":\n";
-        if (!status.has(FindingKind::kSourceFollows))
-            text += "  " + link_command("rejoin", status.link) + "\n";
-        text += "  " + link_command("switchover", reverse->name.value) + "\n  " +
+        text += "  " + link_command("failback", status.link) + "\n  " +
                 SuggestedCommand{"link verify"}.text() + "\n";
     }
     return text;

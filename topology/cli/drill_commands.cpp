@@ -120,7 +120,7 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
         return note(
             result.plan.primary + " is down, and " + result.plan.standby +
             " is the primary. To fail back:\n  " + SuggestedCommand{"demo up"}.text() + "\n  " +
-            link_command("rejoin", link) + "\n  " + link_command("switchover", reverse->name.value)
+            link_command("failback", link)
         );
     if (order.in_demo)
         return note(

@@ -1,9 +1,10 @@
 #include "topology/cli/help.hpp"
 
+#include "common/base/words.hpp"
+#include "topology/cli/aliases.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/command.hpp"
-#include "topology/cli/completion.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/spellings.hpp"
 
@@ -12,27 +13,36 @@
 
 #include <algorithm>
 #include <array>
-#include <ranges>
 
 namespace sealane::topology {
 namespace {
 
-constexpr std::size_t kHelpColumns = 100;
-
-// The overview: the first words of commands, under headings. A noun that is missing here is listed
-// under the last heading.
+// Each group but the last is a folder of topology/cli.
 struct HelpGroup {
     std::string_view heading;
-    std::string_view nouns;
+    std::string_view nouns;   // the first words of all its commands
+    std::string_view common;  // the commands that the overview shows
 };
-constexpr std::array kHelpGroups{
-    HelpGroup{"Get started", "demo status events console profile"},
-    HelpGroup{"Topics and consumers", "topic group transaction client"},
-    HelpGroup{"Clusters", "cluster topology"},
-    HelpGroup{"Security", "user acl quota domain"},
-    HelpGroup{"Replication and disaster recovery", "pair site link drill salvage backup"},
-    HelpGroup{"Other", "debug completion reference version"},
-};
+constexpr auto kHelpGroups = std::to_array<HelpGroup>({
+    {"Get started", "demo profile", "demo up,demo down"},
+    {"Deploy", "topology", "init,plan,apply"},
+    {"Monitor", "status explain events console debug", "status,explain,events,console"},
+    {"Recover (NAME is a pair, a link or a site)",
+     "switchover failover rejoin failback salvage drill",
+     "switchover,failover,rejoin,failback,salvage list,drill run"},
+    {"Replication", "pair link", "pair client-config,link list,link verify"},
+    {"Backups", "backup", "backup list,backup restore"},
+    {"Topics and consumers",
+     "topic group transaction client",
+     "topic list,topic create,topic describe,topic produce,topic consume,group describe,group reset"
+    },
+    {"Clusters", "cluster", "cluster info,cluster config set"},
+    {"Security", "domain user acl quota", "domain init,user create,acl add"},
+    {"Other", "completion reference version", ""},
+});
+
+// --down also checks that the cluster is silent. A message names this flag where only it helps.
+constexpr std::string_view kHiddenFlag = "other-side-is-off";
 
 std::string flag_usage(const FlagSpec& flag) {
     return flag.value_name.empty() ? "--" + flag.name : "--" + flag.name + "=" + flag.value_name;
@@ -61,47 +71,36 @@ std::string command_help(const CommandSpec& command) {
         if (name.command == &command && name.words != command.words) aliases.push_back(name.words);
     if (!aliases.empty()) text += fmt::format("\nAliases: {}\n", fmt::join(aliases, ", "));
     if (!command.flags.empty()) text += "\nFlags\n";
-    for (const std::string& name : command.flags) text += flag_line(command, *find_flag(name));
+    for (const std::string& name : command.flags)
+        if (name != kHiddenFlag) text += flag_line(command, *find_flag(name));
     text += "\nFlags of every command\n";
     for (const std::string& name : global_flags()) text += flag_line(command, *find_flag(name));
     return text;
 }
 
-// The noun with its verbs, or with its summary if it is a whole command.
-std::string noun_lines(const std::string& noun) {
-    std::string line = fmt::format("  {:<13}", noun);
-    const auto whole = std::ranges::find(command_table(), noun, &CommandSpec::words);
-    if (whole != command_table().end()) return line + whole->summary + "\n";
-    const std::vector<std::string> verbs = next_words(noun);
-    std::string text;
-    for (const std::string& verb : verbs) {
-        if (line.size() + verb.size() >= kHelpColumns) {
-            text += line.substr(0, line.size() - 1) + "\n";
-            line = fmt::format("  {:<13}", "");
-        }
-        line += verb + (verb == verbs.back() ? "" : ", ");
-    }
-    return text + line + "\n";
+std::string summary_line(std::string_view words, std::string_view summary) {
+    return fmt::format("  {:<24} {}\n", words, summary);
 }
 
 std::string overview() {
     std::string text =
         "sealane: manage clusters, replication between them, and disaster recovery\n"
         "\n"
-        "usage: sealane NOUN VERB [ARGUMENT ...] [--flag=value ...]\n";
-    std::vector<std::string> left = next_words("");
+        "usage: sealane COMMAND [ARGUMENT ...] [--flag=value ...]\n";
     for (const HelpGroup& group : kHelpGroups) {
-        text += fmt::format("\n{}\n", group.heading);
-        for (const auto word : std::views::split(group.nouns, ' ')) {
-            const std::string noun(word.begin(), word.end());
-            if (std::erase(left, noun) > 0) text += noun_lines(noun);
+        if (!group.common.empty()) text += fmt::format("\n{}\n", group.heading);
+        for (std::string words : words_of(group.common, ',')) {
+            const CommandSpec* const command = command_called(words);
+            if (command == nullptr) continue;
+            if (!command->words.contains(' '))
+                words += " " + command->arguments.substr(0, command->arguments.find(' '));
+            text += fmt::format("  {:<19} {}\n", words, command->summary);
         }
     }
-    for (const std::string& noun : left) text += noun_lines(noun);
     text +=
         "\n"
-        "First steps:   sealane demo up      then   sealane status\n"
-        "More help:     sealane help topic   and    sealane help topic create\n"
+        "More help:     sealane help --all, sealane help topic, sealane help failover\n"
+        "The topology:  --topology=FILE, SEALANE_TOPOLOGY or a profile; default: that of the demo\n"
         "The cluster:   -b HOST:PORT, --topology=FILE --cluster=NAME, or a profile; default "
         "127.0.0.1:9092\n"
         "Exit codes:    ";
@@ -160,6 +159,22 @@ std::string markdown_command(const CommandSpec& command) {
     return text;
 }
 
+std::string markdown_aliases() {
+    std::string text =
+        "\n## Aliases\n\n`ls` stands for `list`, and `security` may stand before `user` and `acl`. "
+        "Before a recovery verb, `pair`, `link` or\n`site` chooses among things that have the same "
+        "name.\n\n"
+        "| Command | Aliases |\n|---|---|\n";
+    for (const CommandSpec& command : command_table()) {
+        std::vector<std::string_view> names;
+        for (const CommandAlias& alias : command_aliases())
+            if (alias.command == command.words) names.push_back(alias.words);
+        if (!names.empty())
+            text += fmt::format("| `{}` | `{}` |\n", command.words, fmt::join(names, "`, `"));
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string_view exit_code_summary() {
@@ -171,15 +186,37 @@ std::string command_list(const std::string& words) {
     std::string list;
     for (const CommandSpec& command : command_table())
         if (command.words.starts_with(words + " "))
-            list += fmt::format("  {:<24} {}\n", command.words, command.summary);
+            list += summary_line(command.words, command.summary);
+    for (const CommandAlias& alias : command_aliases())
+        if (!alias.arguments.empty() && alias.words.starts_with(words + " "))
+            list += summary_line(alias.words, fmt::format("Alias of `sealane {}`", alias.command));
+    return list;
+}
+
+std::string all_commands_text() {
+    std::string text;
+    for (const HelpGroup& group : kHelpGroups) {
+        text += fmt::format("{}\n", group.heading);
+        for (const std::string& noun : words_of(group.nouns, ' '))
+            for (const CommandSpec& command : command_table())
+                if ((command.words + " ").starts_with(noun + " "))
+                    text += summary_line(command.words, command.summary);
+        text += "\n";
+    }
+    return text + "Aliases\n" + alias_list();
+}
+
+std::string alias_list() {
+    std::string list;
+    for (const CommandAlias& alias : command_aliases())
+        list += summary_line(alias.words, alias.command);
     return list;
 }
 
 std::string help_text(const std::vector<std::string>& words) {
     if (words.empty()) return overview();
     const std::string wanted = fmt::format("{}", fmt::join(words, " "));
-    const auto found = std::ranges::find(command_table(), wanted, &CommandSpec::words);
-    if (found != command_table().end()) return command_help(*found);
+    if (const CommandSpec* const command = command_called(wanted)) return command_help(*command);
     const std::string list = command_list(wanted);
     return list.empty() ? "" : "sealane " + wanted + "\n\n" + list;
 }
@@ -191,7 +228,7 @@ std::string reference_markdown() {
     for (const FlagGroup& group : flag_groups())
         text += fmt::format("\n## {} flags\n\n{}", group.name, markdown_flags(group.flags));
     for (const CommandSpec& command : command_table()) text += markdown_command(command);
-    return text;
+    return text + markdown_aliases();
 }
 
 }  // namespace sealane::topology

@@ -7,9 +7,13 @@
 
 namespace sealane::topology {
 
-// Help on everything (no words), on a noun ("topic") or on one command ("topic create"). Empty
-// when nothing starts with these words.
+// Help on the common commands (no words), on a noun ("topic") or on one command ("topic create").
+// Empty when nothing starts with these words.
 [[nodiscard]] std::string help_text(const std::vector<std::string>& words);
+// The output of `help --all`.
+[[nodiscard]] std::string all_commands_text();
+// One line for each alias, with its command.
+[[nodiscard]] std::string alias_list();
 // One line for each command that begins with these words ("topic").
 [[nodiscard]] std::string command_list(const std::string& words);
 // The command reference as Markdown (ops/docs/reference/commands.md; a test compares).

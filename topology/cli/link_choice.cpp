@@ -2,20 +2,34 @@
 
 #include "common/base/text.hpp"
 #include "common/config/problems.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/model/subject.hpp"
 #include "topology/rules/rules.hpp"
 
 namespace sealane::topology {
+namespace {
+
+Result<Topology> load_for_command(const std::string& file) {
+    SEALANE_TRY(Topology topology, load_topology(file));
+    for (const Link& link : topology.links)
+        for (const std::string& name : {link.name.value, link.pair})
+            if (!name.empty() && !name.contains("->") && subjects_named(topology, name).size() > 1)
+                keep_noun_before(name);
+    return topology;
+}
+
+}  // namespace
 
 Result<Topology> command_topology(const CommandContext& context) {
     SEALANE_TRY(const std::string file, topology_file(context.invocation));
-    return load_topology(file);
+    return load_for_command(file);
 }
 
 Result<Topology> argument_topology(const CommandContext& context) {
     const auto& words = context.invocation.arguments;
-    return words.empty() ? command_topology(context) : load_topology(words.front());
+    return words.empty() ? command_topology(context) : load_for_command(words.front());
 }
 
 Result<Topology> sound_topology(const CommandContext& context, std::string_view kept) {
@@ -53,13 +67,8 @@ Result<const Link*> named_link(const Topology& topology, const std::string& name
         known.push_back(link.name.value);
     }
     std::string text = "no link '" + name + "'; the topology has " + names;
-    if (name.ends_with('-')) {
-        text += concat(
-            ". The shell took the > of the link's name for a redirection, and has created or "
-            "emptied a file. Write ",
-            name.substr(0, name.size() - 1),
-            ":TARGET, or quote the name"
-        );
+    if (const std::string hint = redirection_hint(name); !hint.empty()) {
+        text += ". " + hint;
     } else if (const std::string near = config::nearest(name, known); !near.empty()) {
         text += "; did you mean '" + near + "'?";
     }

@@ -1,5 +1,4 @@
-// sealane link list, status, verify, pause, resume, renew, switchover, failover,
-// promote.
+// sealane link list, status, verify, pause, resume, renew, waive, promote.
 
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
@@ -23,7 +22,6 @@
 #include <boost/json/object.hpp>
 
 #include <algorithm>
-#include <iterator>
 
 namespace sealane::topology {
 namespace {
@@ -257,72 +255,6 @@ CommandSpec promotion_spec() {
     };
 }
 
-// Those that change which cluster clients write to.
-std::vector<CommandSpec> moves() {
-    return {
-        {.words = "link switchover",
-         .arguments = "LINK",
-         .summary = "Switch over to the standby without losing records",
-         .details = "The source refuses writes until the target has every record. Then the target\n"
-                    "is the primary. If the topology has a reverse link, the old primary becomes "
-                    "the standby. The\n"
-                    "command refuses if the link is not OK. A "
-                    "switchover continues if\n"
-                    "the command is interrupted; rerun the command to wait for it. --abort cancels "
-                    "it until the target\n"
-                    "has opened, and with --force also a failover that cannot finish.\n"
-                    "With Apache Kafka on either side, --topic=GLOB moves only those topics, as a "
-                    "wave. The exit\n"
-                    "code is then 3 if the old primary has not rejoined.",
-         .flags =
-             {"topology",
-              "yes",
-              "abort",
-              "down",
-              "force",
-              "other-side-is-off",
-              "delete-stale-copies",
-              "topic"},
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = switchover_command},
-        {.words = "link failover",
-         .arguments = "LINK",
-         .summary = "Fail over to the target after losing the source",
-         .details = "Shows what is lost, as far as that is known, and asks for confirmation. Then "
-                    "it makes the target\n"
-                    "the primary and fences the source. A source that is still alive is failed "
-                    "over only with --force.\n"
-                    "With on_isolation: stop, the command waits for the source's lease to expire, "
-                    "and for the witness.\n"
-                    "Rerun it to resume after an interruption.\n"
-                    "With the reverse link's name (TARGET->SOURCE), it abandons a target that was "
-                    "lost after it had\n"
-                    "taken over and before the source had rejoined. The source then continues with "
-                    "the records that it\n"
-                    "has.",
-         .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"},
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = failover_command},
-        {.words = "link rejoin",
-         .arguments = "LINK",
-         .summary = "Rejoin the old primary as the standby, copying only the difference",
-         .details = "Records that only the old primary has are saved there in topics named "
-                    "salvage.*. Then its logs are\n"
-                    "truncated to where the target took over, and the reverse link replicates the "
-                    "rest. To complete a\n"
-                    "failback, run `sealane link switchover` on the reverse link. Apache Kafka "
-                    "cannot truncate, and\n"
-                    "keeps those records in its logs too.",
-         .flags = {"topology", "yes", "topic"},
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = rejoin_command},
-        promotion_spec(),
-    };
-}
-
 CommandSpec link_verify_command() {
     return {
         .words = "link verify",
@@ -349,7 +281,7 @@ CommandSpec link_verify_command() {
 }  // namespace
 
 std::vector<CommandSpec> link_commands() {
-    std::vector<CommandSpec> commands{
+    return {
         {.words = "link list",
          .arguments = "",
          .summary = "List the links of the topology",
@@ -399,9 +331,8 @@ std::vector<CommandSpec> link_commands() {
          .arguments_min = 1,
          .arguments_max = 2,
          .body = renew_command},
+        promotion_spec(),
     };
-    std::ranges::move(moves(), std::back_inserter(commands));
-    return commands;
 }
 
 }  // namespace sealane::topology

@@ -14,6 +14,7 @@
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
+#include "topology/recovery/failback.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/final_offsets.hpp"
@@ -74,12 +75,12 @@ ExitCode refuse_operation(const Error& error) {
     return exit_code_for(error);
 }
 
+using LinkBody = Task<Result<ExitCode>> (*)(const LinkSession&);
+
 Task<Result<ExitCode>> fail_over(const LinkSession& session);
 
 // Runs the operation with the overrides that --down stands for.
-Task<Result<ExitCode>> run_with_assertion(
-    const LinkSession& session, Task<Result<ExitCode>> (*body)(const LinkSession&)
-) {
+Task<Result<ExitCode>> run_with_assertion(const LinkSession& session, LinkBody body) {
     const CommandContext& context = session.context;
     if (!context.invocation.has("down")) co_return co_await body(session);
     const Link& link = session.link;
@@ -100,19 +101,15 @@ Task<Result<ExitCode>> run_with_assertion(
     co_return co_await body(asserted);
 }
 
-// `or_reverse`: the argument may also name the reverse of a link of the topology.
+// A failover may also name the reverse of a link of the topology.
 Task<ExitCode> on_link(
-    CommandContext context,
-    Task<Result<ExitCode>> (*body)(const LinkSession&),
-    bool or_reverse = false
+    CommandContext context, Result<Topology> topology, std::string name, LinkBody body
 ) {
-    auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
-    const std::string& name = context.invocation.arguments.front();
     auto link = named_link(*topology, name);
     if (const Link* reversed = reversed_link(*topology, name);
-        !link && or_reverse && reversed != nullptr)
+        !link && body == fail_over && reversed != nullptr)
         link = reversed;
     if (!link) co_return refused(link.error());
     if (const Status added = add_tunnels(*topology, context.invocation.list("address-map")); !added)
@@ -410,6 +407,56 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
     co_return ExitCode::kOk;
 }
 
+// The user may have meant the direction of the failback, and so have named the reverse link.
+ExitCode report_no_failback(const LinkSession& session, const Link* reverse) {
+    const Link& link = session.link;
+    const ExitCode code = report_unmoved_primary(
+        session.context.invocation, {Subject::Kind::kLink, session.name}, link.from.value
+    );
+    if (reverse != nullptr && &forward_link(session.pool.topology(), link) == reverse)
+        note(
+            "To fail back to " + link.to.value +
+            ", run: " + link_command("failback", reverse->name.value)
+        );
+    return code;
+}
+
+Task<Result<ExitCode>> fail_back(const LinkSession& session) {
+    const CommandContext& context = session.context;
+    const Link& link = session.link;
+    const Link* const reverse = reverse_link(session.pool.topology(), link);
+    Result<FailbackStep> step = FailbackStep::kSwitchOver;
+    if (reverse == nullptr || !context.invocation.enabled("abort"))
+        step = co_await plan_failback(session.pool, link, session.deadline());
+    if (!step) co_return fail(step.error());
+    if (*step == FailbackStep::kNone) co_return report_no_failback(session, reverse);
+    SEALANE_ASSERT(reverse != nullptr);
+    if (*step == FailbackStep::kRejoin) {
+        const Invocation as_text = without_json(context.invocation);
+        const LinkSession first{
+            {context.world, as_text, context.interrupted},
+            session.pool,
+            session.name,
+            link,
+            session.timeout
+        };
+        SEALANE_CO_TRY(const ExitCode code, co_await rejoin(first));
+        if (code != ExitCode::kOk) co_return code;
+        const Status ready = co_await await_switchover_checks(
+            context.operation(), session.pool, *reverse, session.timeout
+        );
+        if (!ready) {
+            note(
+                link.to.value +
+                " is still the primary. To resume, rerun: " + context.invocation.command_line()
+            );
+            co_return fail(ready.error());
+        }
+    }
+    const LinkSession back{context, session.pool, reverse->name.value, *reverse, session.timeout};
+    co_return co_await switch_over(back);
+}
+
 std::string missing_text(const MissingAtTarget& missing) {
     std::string text;
     for (const std::string& topic : missing.topics)
@@ -606,17 +653,25 @@ Task<Result<ExitCode>> renew(const LinkSession& session) {
     co_return co_await report_renewal(session, "replicates the recreated topic " + topic + " now");
 }
 
-}  // namespace
+LinkBody link_body_of(RecoveryVerb verb) {
+    switch (verb) {
+        case RecoveryVerb::kSwitchover:
+            return switch_over;
+        case RecoveryVerb::kFailover:
+            return fail_over;
+        case RecoveryVerb::kRejoin:
+            return rejoin;
+        case RecoveryVerb::kFailback:
+            break;
+    }
+    return fail_back;
+}
 
-Task<ExitCode> run_link_operation(
-    CommandContext context, ClusterPool& pool, const Link& link, LinkOperation operation
+Task<ExitCode> on_chosen_link(
+    CommandContext context, ClusterPool& pool, const Link& link, LinkBody body
 ) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    const auto body = operation == LinkOperation::kSwitchover ? switch_over
-                      : operation == LinkOperation::kFailover ? fail_over
-                      : operation == LinkOperation::kWaive    ? waive
-                                                              : rejoin;
     const LinkSession session{
         context, pool, link.name.value, link, *deadline - context.world.now()
     };
@@ -624,28 +679,50 @@ Task<ExitCode> run_link_operation(
     co_return code ? *code : refuse_operation(code.error());
 }
 
-Task<ExitCode> switchover_command(CommandContext context) {
-    return on_link(context, switch_over);
+Task<ExitCode> on_named_link(const CommandContext& context, LinkBody body) {
+    return on_link(context, command_topology(context), context.invocation.arguments.front(), body);
 }
 
-Task<ExitCode> failover_command(CommandContext context) {
-    return on_link(context, fail_over, true);
+}  // namespace
+
+Task<ExitCode> recover_link(
+    CommandContext context, const Topology& topology, std::string name, RecoveryVerb verb
+) {
+    return on_link(std::move(context), topology, std::move(name), link_body_of(verb));
 }
 
-Task<ExitCode> rejoin_command(CommandContext context) {
-    return on_link(context, rejoin);
+Task<ExitCode> run_link_operation(
+    CommandContext context, ClusterPool& pool, const Link& link, RecoveryVerb verb
+) {
+    return on_chosen_link(std::move(context), pool, link, link_body_of(verb));
+}
+
+Task<ExitCode> run_link_waiver(CommandContext context, ClusterPool& pool, const Link& link) {
+    return on_chosen_link(std::move(context), pool, link, waive);
+}
+
+ExitCode report_unmoved_primary(
+    const Invocation& invocation, const Subject& subject, const std::string& primary
+) {
+    if (invocation.json()) {
+        print_json(boost::json::object{{name_of(subject.kind), subject.name}, {"primary", primary}}
+        );
+    } else {
+        print(primary + " is the primary already\n");
+    }
+    return ExitCode::kOk;
 }
 
 Task<ExitCode> promote_command(CommandContext context) {
-    return on_link(context, promote);
+    return on_named_link(context, promote);
 }
 
 Task<ExitCode> waive_command(CommandContext context) {
-    return on_link(context, waive);
+    return on_named_link(context, waive);
 }
 
 Task<ExitCode> renew_command(CommandContext context) {
-    return on_link(context, renew);
+    return on_named_link(context, renew);
 }
 
 }  // namespace sealane::topology

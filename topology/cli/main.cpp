@@ -22,8 +22,9 @@
 namespace sealane::topology {
 namespace {
 
-ExitCode print_help(const std::vector<std::string>& words) {
-    const std::string text = help_text(words);
+ExitCode print_help(const ParsedLine& line) {
+    const bool lists_all = line.help_words.empty() && line.invocation.enabled("all");
+    const std::string text = lists_all ? all_commands_text() : help_text(line.help_words);
     if (text.empty()) {
         print_error({ErrorCode::kBadConfig, "no such command; see: sealane help"});
         return ExitCode::kUsage;
@@ -82,7 +83,7 @@ ExitCode run_line(const std::vector<std::string>& words) {
             print_error(line.error());
             return ExitCode::kUsage;
         }
-        return line->command == nullptr ? print_help(line->help_words) : run_command(*line);
+        return line->command == nullptr ? print_help(*line) : run_command(*line);
     } catch (const std::exception& failure) {
         print_error({ErrorCode::kUnknownServerError, failure.what()});
         return ExitCode::kFailed;

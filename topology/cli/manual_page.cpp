@@ -65,9 +65,10 @@ std::string manual_page() {
         "sealane \\- manage clusters, replication between them, and disaster recovery\n"
         ".SH SYNOPSIS\n"
         ".B sealane\n"
-        "\\fINOUN VERB\\fR [\\fIARGUMENT\\fR ...] [\\-\\-\\fIflag\\fR=\\fIvalue\\fR ...]\n"
+        "\\fICOMMAND\\fR [\\fIARGUMENT\\fR ...] [\\-\\-\\fIflag\\fR=\\fIvalue\\fR ...]\n"
         ".SH COMMANDS\n";
     for (const CommandSpec& command : command_table()) text += command_section(command);
+    text += ".SH ALIASES\n" + verbatim(alias_list());
     text += ".SH FLAGS OF EVERY COMMAND\n";
     for (const std::string& name : global_flags()) text += flag_entry(name);
     text += fmt::format(".SH EXIT STATUS\n{}.\n", escaped(exit_code_summary()));

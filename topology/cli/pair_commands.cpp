@@ -1,4 +1,4 @@
-// sealane pair status, client-config, switchover, failover, rejoin, hold, resume.
+// sealane pair status, client-config, waive, hold, resume.
 
 #include "common/runtime/task_group.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -6,17 +6,15 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/pair_forms.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/status_command.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
-#include "topology/recovery/working_primary.hpp"
-#include "topology/report/pair_report.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -59,62 +57,19 @@ Task<ExitCode> print_client_config(CommandContext context) {
     co_return ExitCode::kOk;
 }
 
-// The side that the command line names as the new primary; none: the present standby.
-Result<std::optional<std::size_t>> named_side(const Invocation& invocation, const Pair& pair) {
-    const std::string both = pair.clusters[0].value + " or " + pair.clusters[1].value;
-    if (invocation.words == "pair failback") return 0;
-    if (invocation.arguments.size() < 2) {
-        // A rerun would otherwise force the pair back.
-        if (!invocation.enabled("force")) return std::nullopt;
-        return fail(ErrorCode::kBadConfig, "with --force, name the new primary: " + both);
-    }
-    for (const std::size_t side : {0U, 1U})
-        if (pair.clusters.at(side) == invocation.arguments[1]) return side;
-    return fail(
-        ErrorCode::kBadConfig,
-        "cluster '" + invocation.arguments[1] + "' is not in the pair; name " + both
-    );
-}
-
-Task<ExitCode> operate_pair(
-    CommandContext context, ClusterPool& pool, const Pair& pair, LinkOperation operation
-) {
-    const bool rejoins = operation == LinkOperation::kRejoin;
-    const auto named = rejoins ? std::nullopt : named_side(context.invocation, pair);
-    if (!named) co_return refused(named.error());
-    const auto deadline = command_deadline(context);
-    if (!deadline) co_return refused(deadline.error());
-    const PairDirection now = co_await pair_direction(pool, pair, *deadline);
-    if (now.has_renamed_links) co_return refused({ErrorCode::kBadConfig, renamed_links_text(pair)});
-    const std::size_t to = named->value_or(rejoins ? now.primary : 1 - now.primary);
-    const std::string& primary = pair.clusters.at(to).value;
-    const Link& link = *pool.topology().find_link(pair.links.at(1 - to).value);
-    // The link's operation can be rerun, but it knows nothing of a primary that never moved.
-    if (!rejoins && to == now.primary && !now.lacks_primary && !now.has_moved &&
-        pool.silent(primary) == nullptr) {
-        const Status works = co_await check_working_primary(pool, link);
-        if (!works) co_return refused(works.error());
-        if (context.invocation.json()) {
-            print_json(boost::json::object{{"pair", pair.name.value}, {"primary", primary}});
-        } else {
-            print(primary + " is the primary already\n");
-        }
-        co_return ExitCode::kOk;
-    }
-
-    co_return co_await run_link_operation(context, pool, link, operation);
-}
-
-template <LinkOperation kOperation>
-Task<ExitCode> on_pair(CommandContext context) {
+Task<ExitCode> waive_standby(CommandContext context) {
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
-    const auto pair = named_pair(*topology, context.invocation.arguments.front());
-    if (!pair) co_return refused(pair.error());
-    ClusterPool pool = open_pool(context, *topology);
-    const ExitCode code = co_await operate_pair(context, pool, **pair, kOperation);
-    co_await pool.stop();
-    co_return code;
+    co_return co_await with_pair_direction(
+        context,
+        *topology,
+        context.invocation.arguments.front(),
+        [&](ClusterPool& pool, const Pair& pair, PairDirection direction
+        ) -> Task<Result<ExitCode>> {
+            const Link& link = *topology->find_link(pair.links.at(direction.primary).value);
+            co_return co_await run_link_waiver(context, pool, link);
+        }
+    );
 }
 
 template <bool kHolds>
@@ -211,45 +166,15 @@ std::vector<CommandSpec> pair_commands() {
          .arguments_max = 2,
          .body = print_client_config},
         pair_import_command(),
-        {.words = "pair switchover",
-         .arguments = "PAIR [CLUSTER]",
-         .summary = "Make a pair's standby the primary without losing records",
-         .details = "Runs `sealane link switchover` on the link that leads to CLUSTER, which is "
-                    "the standby by default.\n"
-                    "Name CLUSTER in scripts: without it, a second run switches back.",
-         .flags =
-             {"topology",
-              "yes",
-              "abort",
-              "down",
-              "force",
-              "other-side-is-off",
-              "delete-stale-copies"},
-         .arguments_min = 1,
-         .arguments_max = 2,
-         .body = on_pair<LinkOperation::kSwitchover>},
-        {.words = "pair failover",
-         .arguments = "PAIR [CLUSTER]",
-         .summary = "Make a pair's standby the primary after losing the primary",
-         .details = "Runs `sealane link failover` on the link that leads to CLUSTER, which is the "
-                    "standby by default.\n"
-                    "It shows what is lost and asks for confirmation. With --force, CLUSTER is "
-                    "required.",
-         .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"},
-         .arguments_min = 1,
-         .arguments_max = 2,
-         .body = on_pair<LinkOperation::kFailover>},
-        {.words = "pair rejoin",
+        {.words = "pair waive",
          .arguments = "PAIR",
-         .summary = "Rejoin a pair's old primary as the standby after a failover",
-         .details =
-             "Runs `sealane link rejoin` on the link that failed over. Records that only "
-             "the old primary has are\n"
-             "kept in its salvage. It also repairs a standby whose logs differ from the primary's.",
-         .flags = {"topology", "yes"},
+         .summary = "Let a pair's primary accept writes while its standby is off",
+         .details = "Runs `sealane link waive` on the link from the primary. If the standby is "
+                    "only isolated and takes\nover, both clusters will accept writes.",
+         .flags = {"topology", "yes", "down"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = on_pair<LinkOperation::kRejoin>},
+         .body = waive_standby},
     };
     for (CommandSpec& command : pair_hold_commands()) commands.push_back(std::move(command));
     return commands;

@@ -1,12 +1,14 @@
 #include "topology/cli/parse.hpp"
 
 #include "common/config/problems.hpp"
+#include "topology/cli/aliases.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/environment.hpp"
 #include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/help.hpp"
 #include "topology/cli/spellings.hpp"
+#include "topology/model/subject.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -211,23 +213,11 @@ class FlagReader {
     std::size_t at_ = 0;
 };
 
-// A shell takes the > of korea->tokyo for a redirection, so korea:tokyo names the same link. No
-// link has a colon in its name.
 void spell_out_links(const CommandSpec& command, Invocation& invocation) {
-    const auto spell_out = [](std::string& name) {
-        if (const auto colon = name.find(':'); colon != std::string::npos)
-            name.replace(colon, 1, "->");
-    };
+    const auto spell_out = [](std::string& name) { name = spelled_out_link(name); };
     for (std::size_t i = 0; i < invocation.arguments.size(); ++i)
         if (argument_name(command, i) == "LINK") spell_out(invocation.arguments[i]);
     if (invocation.has("link")) std::ranges::for_each(invocation.flags["link"], spell_out);
-}
-
-// Whether more words may follow these.
-bool begins_commands(const std::string& words) {
-    return std::ranges::any_of(command_table(), [&](const CommandSpec& command) {
-        return command.words.starts_with(words + " ");
-    });
 }
 
 Error unknown_command(const std::vector<std::string>& plain) {
@@ -235,7 +225,7 @@ Error unknown_command(const std::vector<std::string>& plain) {
     bool short_of_a_verb = true;
     for (const std::string& word : plain) {
         typed += (typed.empty() ? "" : " ") + word;
-        short_of_a_verb = begins_commands(typed);
+        short_of_a_verb = !command_list(typed).empty();
         if (!short_of_a_verb) break;
     }
     if (short_of_a_verb)
@@ -243,10 +233,20 @@ Error unknown_command(const std::vector<std::string>& plain) {
             ErrorCode::kBadConfig,
             "'" + typed + "' needs a verb:\n" + command_list(typed) + "see: sealane help " + typed
         };
-    // With its verb a misspelt noun is recognised more surely.
-    if (typed == plain.front() && plain.size() > 1) typed += " " + plain[1];
     std::vector<std::string_view> known;
     for (const CommandName& name : command_names()) known.push_back(name.words);
+    // With its verb a misspelt noun is recognised more surely. The second word may also be a name.
+    if (typed == plain.front() && plain.size() > 1) {
+        const std::string both = typed + " " + plain[1];
+        if (!config::nearest(both, known).empty() || config::nearest(typed, known).empty())
+            typed = both;
+    }
+    // The nearest command may belong to another noun, as `user list` for `pair list`.
+    const std::string& noun = plain.front();
+    if (!command_list(noun).empty() && !config::nearest(typed, known).starts_with(noun + " "))
+        return {
+            ErrorCode::kBadConfig, "unknown command '" + typed + "'; see: sealane help " + noun
+        };
     return {
         ErrorCode::kBadConfig,
         "unknown command '" + typed + "'" + did_you_mean("sealane ", typed, known)

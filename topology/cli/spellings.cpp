@@ -1,6 +1,6 @@
 #include "topology/cli/spellings.hpp"
 
-#include "common/base/assert.hpp"
+#include "topology/cli/aliases.hpp"
 #include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/name_value.hpp"
@@ -14,27 +14,6 @@ namespace sealane::topology {
 namespace {
 
 using WordPair = std::pair<std::string_view, std::string_view>;
-
-// Besides these, `list` may be `ls`, and `security` may stand before `user` and `acl`.
-constexpr std::array kCommandAliases{
-    WordPair{"topic info", "topic describe"},
-    WordPair{"topic alter-config", "topic set"},
-    WordPair{"topic add-partitions", "topic grow"},
-    WordPair{"topic trim-prefix", "topic trim"},
-    WordPair{"group seek", "group reset"},
-    WordPair{"group offset-delete", "group delete-offsets"},
-    WordPair{"cluster logdirs describe", "cluster disk"},
-    WordPair{"user update", "user set"},
-    WordPair{"acl create", "acl add"},
-    WordPair{"acl delete", "acl remove"},
-    WordPair{"acl user create", "user create"},
-    WordPair{"acl user list", "user list"},
-    WordPair{"acl user delete", "user delete"},
-    WordPair{"cluster metadata", "cluster info"},
-    WordPair{"cluster status", "cluster info"},
-    WordPair{"cluster txn list", "transaction list"},
-    WordPair{"cluster quotas describe", "quota list"},
-};
 
 // The keys of -X, as rpk and as librdkafka name them.
 constexpr std::array kClientOptions{
@@ -65,12 +44,6 @@ constexpr std::array kClientOptions{
 constexpr auto kClientTuningOptions = std::to_array<std::string_view>(
     {"client.id", "linger.ms", "queue.buffering.max.ms", "batch.size", "batch.num.messages"}
 );
-
-const CommandSpec* command_called(std::string_view words) {
-    const auto found = std::ranges::find(command_table(), words, &CommandSpec::words);
-    SEALANE_ASSERT(found != command_table().end());
-    return &*found;
-}
 
 Result<CommandFlags> as_client_option(const std::string& text) {
     SEALANE_TRY(const auto option, parse_name_value(text));
@@ -273,26 +246,7 @@ bool fits_command(const FlagSpelling& spelling, const CommandSpec& command) {
     return (command.words + " ").starts_with(std::string(spelling.command) + " ");
 }
 
-std::vector<CommandName> all_command_names() {
-    std::vector<CommandName> names;
-    for (const CommandSpec& command : command_table()) names.push_back({command.words, &command});
-    for (const auto& [alias, words] : kCommandAliases)
-        names.push_back({std::string(alias), command_called(words)});
-    for (const CommandName& name : std::vector(names))
-        if (name.words.ends_with(" list"))
-            names.push_back({name.words.substr(0, name.words.rfind(' ')) + " ls", name.command});
-    for (const CommandName& name : std::vector(names))
-        if (name.words.starts_with("user ") || name.words.starts_with("acl "))
-            names.push_back({"security " + name.words, name.command});
-    return names;
-}
-
 }  // namespace
-
-const std::vector<CommandName>& command_names() {
-    static const std::vector<CommandName> names = all_command_names();
-    return names;
-}
 
 bool FlagSpelling::takes_value() const {
     if (translate != nullptr) return translate != as_json && translate != as_read_committed;

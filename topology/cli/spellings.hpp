@@ -1,5 +1,5 @@
 #pragma once
-// Other spellings of commands and flags: those that users of rpk and kcat type. Each is translated
+// Other spellings of flags: those that users of rpk and kcat type. Each is translated
 // into the command table's own words before anything else looks at the command line.
 
 #include "topology/base/suggested_command.hpp"
@@ -10,13 +10,6 @@
 #include <vector>
 
 namespace sealane::topology {
-
-struct CommandName {
-    std::string words;  // "topic alter-config"
-    const CommandSpec* command = nullptr;
-};
-// Every command under its own name and under each alias.
-[[nodiscard]] const std::vector<CommandName>& command_names();
 
 // Results of a translation that are not flags of the table.
 inline constexpr std::string_view kAsArgument = "<argument>";

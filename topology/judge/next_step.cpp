@@ -105,6 +105,14 @@ Result<RejoinStage> rejoin_stage_of_source(
 
 }  // namespace
 
+Error lacks_reverse_link(const Link& link) {
+    return {
+        ErrorCode::kInvalidRequest,
+        "the topology has no replica link from " + link.to.value + " back to " + link.from.value +
+            "; add one with the same topics, apply the topology, and rerun"
+    };
+}
+
 Status check_is_replica(const Link& link) {
     if (link.kind == LinkKind::kReplica) return {};
     return refuse_step("topics of an aggregate link are writable already: " + link.name.value);
@@ -211,11 +219,7 @@ PlanningStep<RejoinFact, RejoinDecision> next_step(
         !state.is_taken() && state.authority_epoch > 0 && (state.rejoined || !state.bound.empty());
     if (was_primary && (state.state == LinkState::kRunning || state.is_changing_role()))
         return rejoin_of_target(link, state, RejoinStage::kFollows);
-    if (reverse == nullptr)
-        return refuse_step(
-            "the topology has no replica link from " + link.to.value + " back to " +
-            link.from.value + "; add one with the same topics, apply the topology, and rerun"
-        );
+    if (reverse == nullptr) return fail(lacks_reverse_link(link));
     SEALANE_CHECK(check_source_was_replaced(link, state));
     const LinkStatus& back = *facts.reverse_state;
     SEALANE_TRY(const RejoinStage stage, rejoin_stage_of_source(*reverse, back, state));

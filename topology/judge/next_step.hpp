@@ -16,6 +16,8 @@ using PlanningStep = Result<std::variant<Fact, Decision>>;
 
 // Refuses a link that has no primary to change.
 [[nodiscard]] Status check_is_replica(const Link& link);
+// Why the source of such a link can neither rejoin nor fail back.
+[[nodiscard]] Error lacks_reverse_link(const Link& link);
 
 struct FailoverOptions {
     bool force = false;              // also if the current primary is alive

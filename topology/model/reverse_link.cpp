@@ -19,4 +19,9 @@ const Link* reverse_link(const Topology& topology, const Link& link) {
     return partial;
 }
 
+const Link& forward_link(const Topology& topology, const Link& link) {
+    const Link* const reverse = reverse_link(topology, link);
+    return reverse != nullptr && reverse < &link ? *reverse : link;
+}
+
 }  // namespace sealane::topology

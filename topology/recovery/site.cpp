@@ -6,6 +6,7 @@
 #include "topology/model/far_standby.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/working_primary.hpp"
 
@@ -17,20 +18,9 @@ namespace {
 using runtime::Task;
 using MoveState = SiteMove::State;
 
-bool is_in_site(const Topology& topology, const Text& cluster, const std::string& datacenter) {
-    const Cluster* const found = topology.find_cluster(cluster.value);
-    return found != nullptr && found->datacenter == datacenter;
-}
-
 bool replicate_same_topics(const Link& one, const Link& other) {
     return &one != &other && one.kind == LinkKind::kReplica && other.kind == LinkKind::kReplica &&
            find_name({source_topics(one), source_topics(other)}).has_value();
-}
-
-// Of a link and its reverse link, the one that leads away from the original primary.
-const Link& forward_link(const Topology& topology, const Link& link) {
-    const Link* const reverse = reverse_link(topology, link);
-    return reverse != nullptr && reverse < &link ? *reverse : link;
 }
 
 // Two standbys of the same topics must not both take over. One with a reverse link is preferred,
@@ -41,11 +31,10 @@ int standby_rank(const Topology& topology, const Link& link) {
 }
 
 // Returns the rival with the highest rank, or null if `link` outranks all of them.
-const Link* rival_link(const Topology& topology, const Link& link, const std::string& datacenter) {
+const Link* rival_link(const Topology& topology, const Link& link, const SiteOrder& order) {
     const Link* rival = nullptr;
     for (const Link& other : topology.links) {
-        const bool competes = other.from == link.from.value &&
-                              !is_in_site(topology, other.to, datacenter) &&
+        const bool competes = other.from == link.from.value && !order.covers(topology, other.to) &&
                               replicate_same_topics(link, other);
         const int to_beat = standby_rank(topology, rival != nullptr ? *rival : link);
         if (competes && standby_rank(topology, other) >= to_beat) rival = &other;
@@ -139,6 +128,42 @@ Task<Status> check_is_leaving(ClusterPool& pool, const Link& link, Instant deadl
     co_return fail(ErrorCode::kInvalidRequest, "neither cluster accepts writes; " + advice);
 }
 
+bool is_source_or_witness(const Link& link, const std::string& cluster) {
+    return link.from == cluster || (link.witness && *link.witness == cluster);
+}
+
+// --down overrides nothing for a link whose source it does not name.
+Task<Result<FailoverOptions>> options_of_move(
+    ClusterPool& pool, const SiteOrder& order, const Link& link, Instant deadline
+) {
+    if (std::ranges::count(order.down, link.from.value) == 0) co_return order.options;
+    std::vector<std::string> down = order.down;
+    std::erase_if(down, [&link](const auto& name) { return !is_source_or_witness(link, name); });
+    SEALANE_CO_TRY(
+        FailoverOptions options,
+        co_await check_down_assertion(pool, link, link.from.value, std::move(down), deadline)
+    );
+    options.other_side_is_off |= order.options.other_side_is_off;
+    options.was_waived = order.options.was_waived;
+    co_return options;
+}
+
+Status check_down_names(const SitePlan& plan) {
+    for (const std::string& name : plan.order.down) {
+        const auto is_meant = [&](const SiteMove& move) {
+            return is_source_or_witness(*move.link, name) &&
+                   std::ranges::count(plan.order.down, move.link->from.value) > 0;
+        };
+        if (std::ranges::none_of(plan.moves, is_meant))
+            return fail(
+                ErrorCode::kBadConfig,
+                "--down takes the lost primaries of " + plan.order.datacenter +
+                    " together with their lost witnesses, so it cannot name " + name
+            );
+    }
+    return {};
+}
+
 Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove& move) {
     const Link& link = *move.link;
     const Instant deadline = pool.world().now() + order.timeout;
@@ -153,8 +178,11 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
         }
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "a pair and its far standby change roles only with sealane link switchover or sealane "
-            "link failover"
+            "a pair and its far standby change roles only by the name of their link: " +
+                link_command(
+                    order.kind == SiteOrder::Kind::kFailover ? "failover" : "switchover",
+                    link.name.value
+                )
         );
     }
     if (const auto upstream = co_await upstream_primary(pool, link, deadline)) {
@@ -181,7 +209,8 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
             ErrorCode::kInvalidRequest, link.to.value + " does not answer: " + silent->to_string()
         );
     if (order.kind == SiteOrder::Kind::kFailover) {
-        SEALANE_CO_TRY(move.failover, co_await plan_failover(pool, link, order.options, deadline));
+        SEALANE_CO_TRY(const auto options, co_await options_of_move(pool, order, link, deadline));
+        SEALANE_CO_TRY(move.failover, co_await plan_failover(pool, link, options, deadline));
         co_return Status{};
     }
     if (!primary) SEALANE_CO_CHECK(co_await check_is_leaving(pool, link, deadline));
@@ -245,32 +274,41 @@ bool SitePlan::is_complete() const {
     });
 }
 
+bool SiteOrder::covers(const Topology& topology, const Text& cluster) const {
+    const Cluster* const found = topology.find_cluster(cluster.value);
+    return found != nullptr && (is_cluster ? found->name : found->datacenter) == datacenter;
+}
+
+Status check_site_exists(const Topology& topology, const SiteOrder& order) {
+    const std::string& site = order.datacenter;
+    if (order.is_cluster || topology.find_datacenter(site) != nullptr) return {};
+    std::string names;
+    for (const Datacenter& known : topology.datacenters)
+        names += (names.empty() ? "" : ", ") + known.name.value;
+    return fail(
+        ErrorCode::kBadConfig,
+        "no datacenter '" + site + "'; the topology has " +
+            (names.empty() ? "none: list them under `datacenters`, and name one in each cluster"
+                           : names)
+    );
+}
+
 Result<SitePlan> site_moves(const Topology& topology, SiteOrder order) {
     const std::string site = order.datacenter;
-    if (topology.find_datacenter(site) == nullptr) {
-        std::string names;
-        for (const Datacenter& known : topology.datacenters)
-            names += (names.empty() ? "" : ", ") + known.name.value;
-        return fail(
-            ErrorCode::kBadConfig,
-            "no datacenter '" + site + "'; the topology has " +
-                (names.empty() ? "none: list them under `datacenters`, and name one in each cluster"
-                               : names)
-        );
-    }
+    SEALANE_CHECK(check_site_exists(topology, order));
     SitePlan plan{std::move(order)};
     std::set<std::string> replicated;
     for (const Link& link : topology.links) {
         if (link.kind != LinkKind::kReplica) continue;
         replicated.insert({link.from.value, link.to.value});
-        if (!is_in_site(topology, link.from, site)) continue;
+        if (!plan.order.covers(topology, link.from)) continue;
         // One move stands for both failback links.
         if (const Link* far = reversed_far_link(topology, link)) {
             if (reverse_link(topology, *far) == &link) plan.moves.push_back(SiteMove{&link});
             continue;
         }
-        const Link* const rival = rival_link(topology, link, site);
-        const bool stays = is_in_site(topology, link.to, site);
+        const Link* const rival = rival_link(topology, link, plan.order);
+        const bool stays = plan.order.covers(topology, link.to);
         // The rival moves these topics, or this link's reverse link has reported them.
         if (rival != nullptr &&
             (stays || standby_rank(topology, *rival) > standby_rank(topology, link)))
@@ -288,8 +326,9 @@ Result<SitePlan> site_moves(const Topology& topology, SiteOrder order) {
             );
     }
     for (const Cluster& cluster : topology.clusters)
-        if (cluster.datacenter == site && !replicated.contains(cluster.name.value))
+        if (plan.order.covers(topology, cluster.name) && !replicated.contains(cluster.name.value))
             plan.without_standby.push_back(cluster.name.value);
+    SEALANE_CHECK(check_down_names(plan));
     return plan;
 }
 

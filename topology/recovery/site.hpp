@@ -14,7 +14,11 @@ struct SiteOrder {
     std::string datacenter;
     FailoverOptions options = {};
     StaleCopies stale = StaleCopies::kRefuse;
-    Duration timeout = 30s;  // of each step
+    Duration timeout = 30s;              // of each step
+    bool is_cluster = false;             // the site is only the cluster that `datacenter` names
+    std::vector<std::string> down = {};  // as in check_down_assertion(), for all failovers together
+
+    [[nodiscard]] bool covers(const Topology& topology, const Text& cluster) const;
 };
 
 // A pair or a replica link, by the link that leads out of the datacenter.
@@ -52,6 +56,8 @@ struct SitePlan {
     [[nodiscard]] bool is_complete() const;
 };
 
+// Fails with kBadConfig if the topology has no such datacenter.
+[[nodiscard]] Status check_site_exists(const Topology& topology, const SiteOrder& order);
 // What follows from the topology alone. kBadConfig: it has no such datacenter.
 [[nodiscard]] Result<SitePlan> site_moves(const Topology& topology, SiteOrder order);
 

@@ -145,7 +145,7 @@ boost::json::object site_json(const SitePlan& plan) {
     }
     const std::vector<std::string>& alone = plan.without_standby;
     return {
-        {"datacenter", plan.order.datacenter},
+        {plan.order.is_cluster ? "cluster" : "datacenter", plan.order.datacenter},
         {"operation", site_verb(plan)},
         {"complete", plan.is_complete()},
         {"moves", std::move(moves)},

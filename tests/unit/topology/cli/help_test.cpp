@@ -15,19 +15,32 @@ namespace sealane::topology {
 namespace {
 
 TEST(Help, ListsEveryCommandAndDescribesEachOne) {
-    const std::string overview = help_text({});
+    const std::string all = all_commands_text();
     for (const CommandSpec& command : command_table()) {
         const std::string noun = command.words.substr(0, command.words.find(' '));
-        EXPECT_TRUE(overview.contains("\n  " + noun + " ")) << command.words;
+        EXPECT_TRUE(all.contains("\n  " + command.words + " ")) << command.words;
         if (noun != command.words) EXPECT_TRUE(help_text({noun}).contains(command.words));
         EXPECT_FALSE(command.summary.empty()) << command.words;
         for (const std::string& flag : command.flags) EXPECT_NE(find_flag(flag), nullptr) << flag;
     }
     EXPECT_NE(help_text({"topic", "create"}).find("--partitions=COUNT"), std::string::npos);
     EXPECT_NE(help_text({"topic"}).find("topic delete"), std::string::npos);
-    EXPECT_TRUE(overview.contains("Topics and consumers\n  topic        create, list, describe"));
     EXPECT_TRUE(help_text({"topic", "create"}).contains("[-r, --replicas]"));
     EXPECT_EQ(help_text({"nothing"}), "");
+}
+
+TEST(Help, TheOverviewIsShortAndTeachesTheFourVerbs) {
+    const std::string overview = help_text({});
+    EXPECT_LE(std::ranges::count(overview, '\n'), 60);
+    std::istringstream lines(overview);
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100U) << line;
+    for (const std::string verb : {"switchover", "failover", "rejoin", "failback"}) {
+        EXPECT_TRUE(overview.contains("\n  " + verb + " NAME ")) << verb;
+        EXPECT_FALSE(overview.contains("pair " + verb)) << verb;
+        EXPECT_NE(help_text({"pair", verb}), "");
+    }
+    EXPECT_TRUE(help_text({"failover"}).contains("--down"));
+    EXPECT_FALSE(help_text({"failover"}).contains("--other-side-is-off"));
 }
 
 TEST(Completion, KnowsNounsVerbsAndTheFlagsOfTheCommand) {

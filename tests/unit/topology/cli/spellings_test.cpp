@@ -3,6 +3,7 @@
 #include "topology/cli/spellings.hpp"
 
 #include "common/base/rng.hpp"
+#include "topology/cli/aliases.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/everyday/offset_choice.hpp"
 #include "topology/cli/everyday/record_template.hpp"
@@ -57,6 +58,8 @@ TEST(Spellings, OfRpkAndKcatBecomeTheTablesOwn) {
          "topic produce t --acks=all --compression=lz4"},
         {"-C -t t -X group.id=g -X client.id=c",
          "topic consume t --group=g --isolation=read_committed"},
+        {"apply t.yaml -y", "topology apply t.yaml --yes"},
+        {"pair failover shop b -y", "pair failover shop b --yes"},
         {"-L -t t -J", "topic describe t --output=json"},
     };
     for (const auto& [typed, meant] : lines) EXPECT_EQ(translated(typed), "sealane " + meant);
@@ -72,6 +75,11 @@ TEST(Spellings, ThatCannotBeHonouredAreRefused) {
         {"topic consume t -qe", "a word of its own"},
         {"-b k -t t", "add -C"},
         {"topic", "topic delete"},
+        {"site", "site failover"},
+        {"site switchover a --abort", "'site switchover' takes no --abort"},
+        {"link failover a b", "usage: sealane link failover LINK"},
+        {"failovr shop", "did you mean sealane failover?"},
+        {"pair list", "see: sealane help pair"},
     };
     for (const auto& [typed, said] : lines)
         EXPECT_TRUE(translated(typed).contains(said)) << translated(typed);

@@ -1,6 +1,7 @@
 // Moving every primary out of a datacenter. The simulation moves a pair and links together.
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/recovery/failback.hpp"
 #include "topology/recovery/site_report.hpp"
 
 #include <gmock/gmock.h>
@@ -177,6 +178,62 @@ TEST(Site, TheLossOfTheStandbysSiteMovesNothing) {
         done = co_await leave_site(b, SiteKind::kSwitchover, "source");
         EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not answer"));
         co_await b.write("source", kOrders, {"b"});
+    });
+}
+
+TEST(Site, DownIsCheckedForEachFailover) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        b.topology.datacenters.clear();
+        SiteOrder order{.kind = SiteKind::kFailover, .datacenter = "source", .is_cluster = true};
+        order.down = {"target"};
+        EXPECT_THAT(
+            site_moves(b.topology, order).error().detail(), HasSubstr("cannot name target")
+        );
+        order.down = {"source"};
+        SitePlan plan = must(co_await plan_site(*b.pool, order));
+        EXPECT_THAT(plan.moves.at(0).reason, HasSubstr("responds, although --down names it"));
+        co_await b.set_running(b.bench.broker("source"), false);
+        plan = co_await run_site(*b.pool, must(co_await plan_site(*b.pool, order)));
+        EXPECT_EQ(plan.moves.at(0).state, SiteState::kMoved) << site_outcome_text(plan);
+    });
+}
+
+Task<FailbackStep> failback_step_now(PairBench& b) {
+    co_return must(co_await plan_failback(*b.pool, b.link("link"), b.soon()));
+}
+
+// In the second round, the lost source still reports its takeover from the first.
+TEST(Failback, FindsItsStepAfterEachInterruption) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        const SiteOrder home{.datacenter = "source"};
+        const std::vector<Subject> the_link{{Subject::Kind::kLink, "link"}};
+        EXPECT_EQ(must(failbacks_to_site(b.topology, home)), the_link);
+        EXPECT_FALSE(failbacks_to_site(b.topology, {.datacenter = "target"}));
+        for (int round = 0; round < 2; ++round) {
+            EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kNone);
+            EXPECT_TRUE(must(co_await rejoins_at_site(*b.pool, home)).empty());
+            co_await b.lose_primary();
+            EXPECT_FALSE(co_await plan_failback(*b.pool, b.link("link"), b.soon()));
+            co_await b.write("target", kOrders, {"b"});
+            co_await b.restart("source");
+            EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kRejoin);
+            EXPECT_EQ(must(co_await rejoins_at_site(*b.pool, home)), the_link);
+            co_await b.rejoin();
+            EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kRejoin);
+            EXPECT_TRUE(co_await await_switchover_checks(b.context(), *b.pool, b.link("back"), 30s)
+            );
+            SiteHooks interrupted;
+            interrupted.interrupted = [] { return true; };
+            (void)co_await leave_site(b, SiteKind::kSwitchover, "target", interrupted);
+            EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kSwitchOver);
+            co_await b.replicate();
+            EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kSwitchOver);
+            co_await b.switch_over("back");
+            co_await b.replicate();
+        }
+        EXPECT_EQ(co_await b.read("source", kOrders), (Texts{"a", "b", "b"}));
     });
 }
 

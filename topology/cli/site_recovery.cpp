@@ -1,15 +1,18 @@
-// sealane site switchover, failover.
+// The recovery verbs for a site. Its primaries leave together under one plan. They return one at a
+// time, because each rejoin has a plan of its own to confirm.
 
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/commands.hpp"
 #include "topology/cli/confirmed_plan.hpp"
 #include "topology/cli/everyday/client_commands.hpp"
-#include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/recovery_verbs.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/group_kinds_check.hpp"
+#include "topology/recovery/failback.hpp"
 #include "topology/recovery/same_decision.hpp"
 #include "topology/recovery/site_report.hpp"
+
+#include <boost/json/array.hpp>
 
 #include <algorithm>
 
@@ -76,60 +79,77 @@ Task<ExitCode> move_site(CommandContext context, ClusterPool& pool, SiteOrder or
     co_return code;
 }
 
-template <SiteOrder::Kind kKind>
-Task<ExitCode> on_site(CommandContext context) {
-    const Invocation& asked = context.invocation;
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto deadline = command_deadline(context);
-    if (!deadline) co_return refused(deadline.error());
-    SiteOrder order{kKind, asked.arguments.front()};
-    order.options = {
-        asked.enabled("force"), asked.enabled("other-side-is-off"), asked.enabled("was-waived")
-    };
-    if (asked.enabled("delete-stale-copies")) order.stale = StaleCopies::kDelete;
-    order.timeout = *deadline - context.world.now();
-    ClusterPool pool = open_pool(context, *topology);
-    const ExitCode code = co_await move_site(context, pool, std::move(order));
-    co_await pool.stop();
-    co_return code;
+// One that fails does not hold up the others. The exit code is that of the first failure, or 3 if
+// only some have succeeded.
+Task<ExitCode> return_to_site(
+    CommandContext context, ClusterPool& pool, SiteOrder site, RecoveryVerb verb
+) {
+    const bool rejoins = verb == RecoveryVerb::kRejoin;
+    auto subjects = failbacks_to_site(pool.topology(), site);
+    if (rejoins) subjects = co_await rejoins_at_site(pool, site);
+    if (!subjects) co_return refused(subjects.error());
+    const Invocation as_text = without_json(context.invocation);
+    const CommandContext step{context.world, as_text, context.interrupted};
+    boost::json::array results;
+    std::vector<ExitCode> failures;
+    for (const Subject& one : *subjects) {
+        if (context.interrupted()) co_return ExitCode::kInterrupted;
+        print(std::string(name_of(one.kind)) + " " + one.name + ":\n");
+        const auto recover = one.kind == Subject::Kind::kPair ? recover_pair : recover_link;
+        const ExitCode code = co_await recover(step, pool.topology(), one.name, verb);
+        results.push_back(boost::json::object{
+            {name_of(one.kind), one.name}, {"exit_code", static_cast<int>(code)}
+        });
+        if (code != ExitCode::kOk) failures.push_back(code);
+    }
+    const std::string operation = rejoins ? "rejoin" : "failback";
+    if (subjects->empty())
+        print(
+            "No primary of " + site.datacenter + " has been replaced, so nothing has to rejoin.\n"
+        );
+    if (!failures.empty())
+        note(
+            "The " + operation + " of " + site.datacenter +
+            " is incomplete: " + std::to_string(failures.size()) + " of " +
+            std::to_string(subjects->size()) + " not done."
+        );
+    if (context.invocation.json())
+        print_json(boost::json::object{
+            {site.is_cluster ? "cluster" : "datacenter", site.datacenter},
+            {"operation", operation},
+            {"complete", failures.empty()},
+            {"results", std::move(results)}
+        });
+    if (failures.empty()) co_return ExitCode::kOk;
+    const bool is_partial =
+        failures.size() < subjects->size() && failures.front() != ExitCode::kUsage;
+    co_return is_partial ? ExitCode::kObjectiveMissed : failures.front();
 }
 
 }  // namespace
 
-std::vector<CommandSpec> site_commands() {
-    return {
-        {.words = "site switchover",
-         .arguments = "DATACENTER",
-         .summary = "Move every primary out of a datacenter without losing records",
-         .details = "Checks every pair and replica link whose primary is in DATACENTER, asks once, "
-                    "and switches them over\n"
-                    "at the same time. If one check fails, no switchover is started. Rerun the "
-                    "command to resume it.\n"
-                    "The exit code is 0 if no primary is left, 1 if none was moved, 3 if only some "
-                    "were, and 4 if a\n"
-                    "switchover is unfinished.",
-         .flags = {"topology", "yes", "delete-stale-copies"},
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = on_site<SiteOrder::Kind::kSwitchover>},
-        {.words = "site failover",
-         .arguments = "DATACENTER",
-         .summary = "Fail over every primary of a lost datacenter",
-         .details =
-             "Shows what each pair and replica link whose primary is in DATACENTER would "
-             "lose, asks once, and\n"
-             "fails them over at the same time. One that cannot fail over does not hold up "
-             "the others. A primary\n"
-             "that still answers is left alone, unless --force is given. Rerun the command "
-             "to resume it. The\n"
-             "exit codes are those of `sealane site switchover`; 3 also means that a pair left "
-             "sync after its preview.",
-         .flags = {"topology", "yes", "force", "other-side-is-off", "was-waived"},
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = on_site<SiteOrder::Kind::kFailover>},
+Task<ExitCode> recover_site(
+    CommandContext context, const Topology& topology, Subject site, RecoveryVerb verb
+) {
+    const Invocation& asked = context.invocation;
+    const auto deadline = command_deadline(context);
+    if (!deadline) co_return refused(deadline.error());
+    const bool is_lost = verb == RecoveryVerb::kFailover;
+    SiteOrder order{is_lost ? SiteOrder::Kind::kFailover : SiteOrder::Kind::kSwitchover, site.name};
+    order.is_cluster = site.kind == Subject::Kind::kCluster;
+    order.options = {
+        asked.enabled("force"), asked.enabled("other-side-is-off"), asked.enabled("was-waived")
     };
+    order.down = asked.list("down");
+    if (asked.enabled("delete-stale-copies")) order.stale = StaleCopies::kDelete;
+    order.timeout = *deadline - context.world.now();
+    ClusterPool pool = open_pool(context, topology);
+    const ExitCode code = co_await (
+        is_lost || verb == RecoveryVerb::kSwitchover ? move_site(context, pool, order)
+                                                     : return_to_site(context, pool, order, verb)
+    );
+    co_await pool.stop();
+    co_return code;
 }
 
 }  // namespace sealane::topology
