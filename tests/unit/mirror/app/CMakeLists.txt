@@ -1,6 +1,6 @@
 # The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(mirror_link_days_test
-    SOURCES bad_days_test.cpp begin_test.cpp failover_days_test.cpp far_clusters_test.cpp far_halves_test.cpp
+    SOURCES bad_days_test.cpp link_findings_test.cpp begin_test.cpp failover_days_test.cpp far_clusters_test.cpp far_halves_test.cpp
             foreign_days_test.cpp good_days_test.cpp hold_days_test.cpp rights_test.cpp standby_test.cpp transactions_test.cpp
             lease_days_test.cpp one_primary_test.cpp truth_test.cpp
             group_kinds_test.cpp group_moves_test.cpp wrong_addresses_test.cpp lost_records_test.cpp

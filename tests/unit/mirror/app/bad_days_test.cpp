@@ -208,6 +208,25 @@ TEST(BadDay, ARecordTooLargeForTheTargetStopsThePartition) {
     });
 }
 
+TEST(BadDay, ARecreatedTopicDoesNotHideAnotherStop) {
+    LinkBench bench(LinkKind::kAggregate);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await b.create("target", "other", 1, {{"max.message.bytes", "2000"}});
+        co_await two_topics(b);
+        EXPECT_TRUE(co_await b.produce("source", kOther, "big", 1, 5000));
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_topic("log", b.soon()));
+        co_await b.create("source", "log", 1);
+        std::string found;
+        EXPECT_TRUE(co_await b.eventually([&] {
+            found.clear();
+            for (const kafka::LinkFinding& one : report_of(b.status()).findings)
+                found += one.topic + " " + one.code + "; ";
+            return found == "log TOPIC_RECREATED; other RECORD_TOO_LARGE; ";
+        })) << found;
+    });
+}
+
 TEST(BadDay, AnExistingTopicIsNotMadeAReplica) {
     LinkBench bench(LinkKind::kReplica);
     bench.run([](LinkBench& b) -> Task<void> {
