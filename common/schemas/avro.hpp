@@ -1,7 +1,7 @@
 #pragma once
 // Reads Avro's binary encoding with the writer's schema, and writes Avro's JSON encoding, as
-// kafka-avro-console-consumer does. Logical types appear as their underlying types. No error quotes
-// a record.
+// kafka-avro-console-consumer does. A decimal becomes a string such as "123.45", which no reader of
+// JSON rounds. Other logical types appear as their underlying types. No error quotes a record.
 
 #include "common/base/result.hpp"
 
@@ -15,6 +15,8 @@ namespace sealane::schemas {
 inline constexpr std::size_t kAvroDepthMax = 128;  // of a schema's JSON, and of a value
 inline constexpr std::size_t kAvroTypesMax = 50'000;
 inline constexpr std::size_t kAvroNameBytesMax = 1000;
+// Printing a decimal takes quadratic time. PostgreSQL declares at most as many digits.
+inline constexpr std::int64_t kAvroDecimalDigitsMax = 1000;
 // A value can take no bytes, so only the size of the output bounds the work.
 inline constexpr std::size_t kAvroJsonBytesMax = 16U << 20U;
 
@@ -41,6 +43,7 @@ struct AvroType {
     };  // fields, branches or the element, in AvroSchema::types
     std::vector<std::string> labels = {};  // the names of fields, or symbols
     std::int64_t size = 0;                 // of kFixed
+    std::int32_t scale = -1;  // of kBytes and kFixed; negative unless the type is a decimal
 };
 
 struct AvroSchema {

@@ -3,6 +3,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include <algorithm>
 #include <map>
 
 namespace sealane::schemas {
@@ -18,6 +19,19 @@ Result<std::string> avro_name(const boost::json::value& name) {
     if (name.is_string() && name.get_string().size() <= kAvroNameBytesMax)
         return std::string(name.get_string());
     return fail(ErrorCode::kMalformed, "a name is missing or too long");
+}
+
+// Returns -1 unless the type is a valid decimal. Avro's readers ignore an invalid logical type.
+std::int32_t avro_decimal_scale(const boost::json::value& type) {
+    const auto* const precision = avro_member(type, "precision").if_int64();
+    const boost::json::value& given = avro_member(type, "scale");
+    if (avro_member(type, "logicalType") != "decimal" || precision == nullptr || *precision < 1)
+        return -1;
+    if (given.is_null()) return 0;
+    const auto* const scale = given.if_int64();
+    const bool is_valid =
+        scale != nullptr && *scale >= 0 && *scale <= std::min(*precision, kAvroDecimalDigitsMax);
+    return is_valid ? static_cast<std::int32_t>(*scale) : -1;
 }
 
 class AvroSchemaParser {
@@ -49,6 +63,11 @@ class AvroSchemaParser {
         if (type == "record" || type == "error") return parse_record(json, space);
         if (type == "enum") return parse_enum(json, space);
         if (type == "fixed") return parse_fixed(json, space);
+        if (type == "bytes" && avro_decimal_scale(json) >= 0) {
+            const std::size_t index = add(Kind::kBytes, "bytes");
+            types_[index].scale = avro_decimal_scale(json);
+            return index;
+        }
         if (type != "array" && type != "map") return parse(type, space);
         const bool is_map = type == "map";
         const std::size_t index = is_map ? add(Kind::kMap, "map") : add(Kind::kArray, "array");
@@ -121,6 +140,7 @@ class AvroSchemaParser {
         if (size == nullptr || *size < 0)
             return fail(ErrorCode::kMalformed, "a fixed has no valid size");
         types_[index].size = *size;
+        types_[index].scale = avro_decimal_scale(json);
         return index;
     }
 

@@ -13,6 +13,33 @@
 namespace sealane::schemas {
 namespace {
 
+// `bytes` is the unscaled number in two's complement, with its most significant byte first.
+Result<std::string> avro_decimal_text(std::string_view bytes, std::size_t scale) {
+    const bool is_negative = !bytes.empty() && static_cast<unsigned char>(bytes.front()) >= 0x80U;
+    std::string digits;  // the least significant first
+    const auto multiply_and_add = [&digits](unsigned factor, unsigned carry) {
+        for (char& digit : digits) {
+            carry += factor * static_cast<unsigned>(digit - '0');
+            digit = static_cast<char>('0' + carry % 10);
+            carry /= 10;
+        }
+        for (; carry > 0; carry /= 10) digits += static_cast<char>('0' + carry % 10);
+    };
+    for (const char byte : bytes) {
+        multiply_and_add(256, static_cast<unsigned char>(byte) ^ (is_negative ? 0xFFU : 0U));
+        if (std::ssize(digits) > kAvroDecimalDigitsMax)
+            return fail(
+                ErrorCode::kMalformed,
+                concat("a decimal has more than ", kAvroDecimalDigitsMax, " digits")
+            );
+    }
+    if (is_negative) multiply_and_add(1, 1);
+    if (digits.size() <= scale) digits.resize(scale + 1, '0');
+    if (scale > 0) digits.insert(scale, ".");
+    if (is_negative) digits += '-';
+    return std::string(digits.rbegin(), digits.rend());
+}
+
 class AvroValueReader : AvroInput {
  public:
     AvroValueReader(const AvroSchema& schema, std::string_view bytes, std::size_t limit)
@@ -57,10 +84,10 @@ class AvroValueReader : AvroInput {
                 return read_real<double>();
             case kBytes: {
                 SEALANE_TRY(const std::int64_t size, take_number());
-                return read_bytes(size);
+                return read_bytes(size, type.scale);
             }
             case kFixed:
-                return read_bytes(type.size);
+                return read_bytes(type.size, type.scale);
             case kString:
                 return read_string();
             case kEnum: {
@@ -141,9 +168,15 @@ class AvroValueReader : AvroInput {
         return write_string(text);
     }
 
-    // Each byte becomes the code point with its number.
-    Status read_bytes(std::int64_t size) {
+    // Outside a decimal, each byte becomes the code point with its number.
+    Status read_bytes(std::int64_t size, std::int32_t scale) {
         SEALANE_TRY(const std::string_view bytes, take(size));
+        if (scale >= 0) {
+            SEALANE_TRY(
+                const std::string number, avro_decimal_text(bytes, static_cast<std::size_t>(scale))
+            );
+            return write_string(number);
+        }
         std::string text;
         for (const char letter : bytes) {
             const auto byte = static_cast<unsigned char>(letter);

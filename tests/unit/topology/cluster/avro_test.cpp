@@ -43,5 +43,21 @@ TEST(Avro, RefusesWhatIsBrokenOrUnbounded) {
     EXPECT_TRUE(avro_text({nulls}, "\xfe\xff\xff\xff\xff\x7f").contains("more than 10000 bytes"));
 }
 
+TEST(Avro, WritesDecimalsExactly) {
+    const std::string price = R"({"type":"bytes","logicalType":"decimal","precision":9,"scale":2})";
+    EXPECT_EQ(avro_text({price}, "\x04\x30\x39"), R"("123.45")");
+    EXPECT_EQ(avro_text({price}, "\x04\xcf\xc7"), R"("-123.45")");
+    EXPECT_EQ(avro_text({price}, "\x02\xff"), R"("-0.01")");
+    EXPECT_EQ(avro_text({R"(["null",)" + price + "]"}, "\2\2\0"sv), R"({"bytes":"0.00"})");
+    const std::string wide =
+        R"({"type":"fixed","name":"F","size":16,"logicalType":"decimal","precision":38})";
+    EXPECT_EQ(
+        avro_text({wide}, '\xc0' + std::string(15, '\0')),
+        R"("-85070591730234615865843651857942052864")"
+    );
+    EXPECT_EQ(avro_text({R"({"type":"bytes","logicalType":"decimal"})"}, "\2z"), R"("z")");
+    EXPECT_TRUE(avro_text({price}, "\x80\x08" + std::string(512, 'z')).contains("1000 digits"));
+}
+
 }  // namespace
 }  // namespace sealane::schemas

@@ -214,6 +214,7 @@ TEST(Failback, FindsItsStepAfterEachInterruption) {
         for (int round = 0; round < 2; ++round) {
             EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kNone);
             EXPECT_TRUE(must(co_await rejoins_at_site(*b.pool, home)).empty());
+            co_await b.stop_mirror();
             co_await b.lose_primary();
             EXPECT_FALSE(co_await plan_failback(*b.pool, b.link("link"), b.soon()));
             co_await b.write("target", kOrders, {"b"});
