@@ -91,6 +91,47 @@ def test_records_are_decoded_and_replayed(reader, bootstrap):
     assert re.findall(r"topic (\S+) deleted", reader.do("sealane topic delete 'test.*' test.a --yes")) == ["test.a", "test.b"]
 
 
+def test_tombstones_reach_the_keys_of_other_clients(reader, bootstrap):
+    keys = "seq -f 'key-%g:{}' 30"
+    for theirs, ours in ("consistent_random", "--partitioner=crc32"), ("fnv1a", "-X partitioner=fnv1a"), ("murmur2", ""):
+        reader.do(f"sealane topic create {theirs} -p 7")
+        reader.do(f"{keys.format('v')} | kcat -b {bootstrap} -P -t {theirs} -K: -X partitioner={theirs}")
+        output = reader.do(f"{keys.format('')} | sealane -P -t {theirs} -K: -Z {ours}")
+        assert ("--partitioner=crc32" in output) == (not ours)
+        records = re.findall(r"(key-\d+ \d) (\w+)", reader.do(f"sealane -C -t {theirs} -e -Z -f '%k %p %s\\n'"))
+        assert list(dict(records).values()) == ["NULL"] * 30
+
+    reader.do(f"echo k:v | kcat -b {bootstrap} -P -t test.a -K: -H a=b")
+    assert "warning" not in reader.do(f"(kcat -b {bootstrap} -C -t test.a -eqJ; echo) | sealane topic produce test.b --input=json")
+    reader.expect("sealane topic consume test.b -e -f '%k %v %h\\n'", "k v a=b")
+    replay = "sealane topic produce test.b --input=json --file=lines"
+    reader.write("lines", '{"Key": "k", "value": "' + "," * 300_000 + '"}\n')
+    assert "'Key' was ignored" in reader.do(replay)
+    reader.write("lines", "\n[" + "0," * 300_000 + "0]\n")
+    expect_refusal(reader, replay, "line 2: it has too many JSON elements")
+
+
+def test_groups_are_saved_found_and_deleted(reader, bootstrap):
+    reader.do("seq 5 | sealane topic produce orders")
+    for group, topic in ("old-2", "test.a"), ("old-1", "orders"), ("billing", "orders"):
+        reader.do(f"sealane group reset {group} --topic={topic} --offset=2 --yes")
+    names = "sealane group list {} -J | jq -r '.groups[].group' | xargs"
+    reader.expect(names.format("--topic=orders"), "billing old-1")
+    reader.expect(names.format("'old-*'"), "old-1 old-2")
+    expect_refusal(reader, """sh -c "sealane topic delete 'ord*' </dev/null; exit" """, "Group billing has 3 unread")
+
+    reader.do("sealane group describe billing -J > saved.json && sealane group delete billing")
+    reader.expect("sealane group reset billing --offset=file:saved.json --yes", "orders 0 - 2")
+    reader.do("sed s/orders/test.a/ saved.json > other.json")
+    expect_refusal(reader, "sealane group reset billing --offset=file:other.json --yes", "ends before its saved offset")
+
+    with consumer(reader, f"-b {bootstrap} -G old-3 orders"):
+        reader.until("sealane group list", "old-3 +(Stable|Preparing|Completing)")
+        expect_refusal(reader, "sealane group delete 'old-*' </dev/null", "--yes")
+        assert "old-3 is not empty" in reader.do("sealane group delete 'old-*' --yes")
+        reader.expect(names.format(""), "billing old-3")
+
+
 @pytest.fixture
 def east(reader):
     """Deploys the pair main, and returns the description of its primary's broker."""
@@ -111,6 +152,9 @@ def east(reader):
     reader.do("sealane profile create prod --topology=topology.yaml --pair=main && export SEALANE_PROFILE=prod")
     reader.do("sealane acl add --allow-principal='User:*' --operation=all --topic='*' --group='*'")
     reader.do("sealane topic create orders && sealane pair client-config main librdkafka > main.conf")
+    reader.do("sealane pair client-config main > java.conf && (umask 077; cat pki/apps/client.{key,crt} > pki/apps/client.pem)")
+    for flag in "-F main.conf", "--command-config java.conf":
+        reader.until(f"sealane topic list {flag}", "^orders ")
     return file["clusters"][0]["brokers"][0]
 
 

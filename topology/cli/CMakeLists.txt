@@ -7,7 +7,7 @@ sealane_client_library(sealane_topology_cli
             question.cpp reassign_commands.cpp reassignment_disks.cpp reassignment_file.cpp reassignment_run.cpp salvage_commands.cpp
             shell_commands.cpp topic_commands.cpp topic_records.cpp topology_commands.cpp
             topology_render.cpp topology_source.cpp tunnels.cpp upgrade_commands.cpp pair_session.cpp site_recovery.cpp
-            aliases.cpp pair_recovery.cpp recovery_commands.cpp
+            aliases.cpp client_file.cpp everyday/group_removal.cpp everyday/key_partitioner.cpp pair_recovery.cpp recovery_commands.cpp
             decommission_commands.cpp disk_commands.cpp disk_requests.cpp elect_command.cpp set_aside_command.cpp origins_command.cpp
             debug_commands.cpp events_command.cpp explain_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp

@@ -3,6 +3,7 @@
 #include "common/config/problems.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/cli/client_file.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/environment.hpp"
 #include "topology/cli/output.hpp"
@@ -34,7 +35,8 @@ Result<ChosenCluster> from_bootstrap(const Invocation& invocation) {
          "sasl-mechanism",
          "sasl-user",
          "sasl-secret-file",
-         "sasl-service-name"}
+         "sasl-service-name",
+         "command-config"}
     );
     chosen.access_flags.insert(chosen.access_flags.begin(), {"bootstrap", chosen.name});
     for (std::string address :
@@ -197,7 +199,10 @@ Result<std::optional<client::SaslOptions>> sasl_options(const Invocation& invoca
         options.kerberos_service = invocation.text("sasl-service-name");
     if (mechanism == client::SaslMechanism::kGssapi) return options;
     const bool has_user = !options.user.empty();
-    if (options.secret_file.empty() ||
+    if (options.secret_file.empty() && invocation.has("command-config")) {
+        SEALANE_TRY(options.secret, password_in_client_file(invocation.text("command-config")));
+    }
+    if ((options.secret_file.empty() && options.secret.empty()) ||
         has_user == (*mechanism == client::SaslMechanism::kOauthBearer)) {
         return fail(
             ErrorCode::kBadConfig,
@@ -220,7 +225,8 @@ std::vector<std::string> with_access(std::vector<std::string> own) {
           "sasl-mechanism",
           "sasl-user",
           "sasl-secret-file",
-          "sasl-service-name"}) {
+          "sasl-service-name",
+          "command-config"}) {
         own.emplace_back(name);
     }
     return own;

@@ -39,5 +39,6 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<CommandSpec> shell_commands();   // completion, reference, version
 
 [[nodiscard]] CommandSpec group_config_command();
+[[nodiscard]] CommandSpec group_delete_command();
 
 }  // namespace sealane::topology

@@ -475,8 +475,7 @@ std::vector<CommandSpec> drill_commands() {
     std::vector<CommandSpec> commands{
         {.words = "drill run",
          .arguments = "[PAIR]",
-         .summary =
-             "Rehearse or drill a failover or switchover, and measure data loss and recovery time",
+         .summary = "Rehearse or drill a recovery, and measure its data loss and duration",
          .details =
              "With --topology, the drill uses the running clusters. --rehearse, the "
              "default, checks whether a\n"

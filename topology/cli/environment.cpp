@@ -1,5 +1,6 @@
 #include "topology/cli/environment.hpp"
 
+#include "topology/cli/client_file.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/pair_choice.hpp"
@@ -87,6 +88,8 @@ Status add_named_profile(
 }  // namespace
 
 Status add_environment(const CommandSpec& command, Invocation& invocation) {
+    const bool names_client_file = invocation.has("command-config");
+    SEALANE_CHECK(add_client_file(command, invocation));
     // The demo has a topology of its own, and a profile holds only what was typed.
     if (command.words.starts_with("demo ") || command.words.starts_with("profile ") ||
         !command.takes("topology"))
@@ -98,6 +101,7 @@ Status add_environment(const CommandSpec& command, Invocation& invocation) {
     invocation.flags.erase("profile");
     if (!name.empty()) return add_named_profile(command, name, invocation);
     add_missing_flags(command, flags_of_variables(), invocation);
+    if (!names_client_file) SEALANE_CHECK(add_client_file(command, invocation));
     if (names_its_place(invocation) || !value_of_variable("SEALANE_DEMO_HOME").empty()) return {};
     SEALANE_TRY(const Profiles saved, load_profiles());
     if (saved.current.empty()) return {};

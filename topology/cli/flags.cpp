@@ -147,7 +147,9 @@ DEFINE_string(key_separator, "", "TEXT: the separator between key and value; def
 DEFINE_string(key, "", "TEXT: the key of every record whose line has none");
 DEFINE_string(header, "", "NAME=VALUE: add this header to every record; repeatable");
 DEFINE_bool(
-    tombstone, false, "write an empty value as null, which deletes its key in a compacted topic"
+    tombstone,
+    false,
+    "write an empty value as null, which deletes a compacted key; print null as NULL"
 );
 DEFINE_string(template, "", "TEXT: print each record in this form, as in '%p %o %k %v\\n'");
 DEFINE_string(shift_by, "", "COUNT: move each committed offset by this much, as in 1 or -10");
@@ -185,6 +187,10 @@ DEFINE_bool(overwrite, false, "in compacted topics, write old values over newer 
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
 DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
 DEFINE_string(file, "", "FILE: read this file, with one record per line or a saved status");
+DEFINE_string(
+    partitioner, "murmur2", "murmur2|crc32|fnv1a: place keys as Java, librdkafka or Sarama does"
+);
+DEFINE_string(command_config, "", "FILE: connect as this Java or librdkafka properties file says");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
 DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
 DEFINE_string(
@@ -339,6 +345,8 @@ constexpr std::array kNames = {
     "count",
     "exit",
     "file",
+    "partitioner",
+    "command_config",
     "compression",
     "acks",
     "watch",

@@ -7,11 +7,14 @@
 #include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/group_lag.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+
+#include <algorithm>
 
 namespace sealane::topology {
 namespace {
@@ -27,9 +30,15 @@ Task<Result<ExitCode>> show_groups(ClusterSession& session) {
     SEALANE_CO_TRY(auto groups, co_await admin.list_groups(session.deadline));
     const std::string prefix =
         invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
-    std::erase_if(groups, [&prefix](const auto& group) {
-        return !group.group_id.starts_with(prefix);
+    std::erase_if(groups, [&](const auto& group) {
+        return !group.group_id.starts_with(prefix) ||
+               !passes_globs(invocation.arguments, group.group_id.substr(prefix.size()));
     });
+    std::ranges::sort(groups, {}, [](const auto& group) { return group.group_id; });
+    const std::vector<std::string> topics = invocation.list("topic");
+    const auto is_asked = [&topics](const auto& offset) {
+        return passes_globs(topics, offset.first.topic);
+    };
     std::vector<std::string> names;
     for (const auto& group : groups) names.push_back(group.group_id);
     const Instant limit = invocation.has("timeout")
@@ -42,6 +51,8 @@ Task<Result<ExitCode>> show_groups(ClusterSession& session) {
     boost::json::array rows;
     for (const auto& group : groups) {
         const auto& offsets = committed.at(group.group_id);
+        // A group whose offsets are unknown may read the topic too.
+        if (!topics.empty() && offsets && std::ranges::none_of(*offsets, is_asked)) continue;
         const auto lag = offsets && !offsets->empty() ? consumer_lag(ends, *offsets) : std::nullopt;
         const std::string name = group.group_id.substr(prefix.size());
         table.row({name, group.group_state, group.protocol_type, lag ? count_text(*lag) : "unknown"}
@@ -185,11 +196,13 @@ std::vector<CommandSpec> group_commands() {
     const std::vector<std::string> access = with_access();
     return {
         {.words = "group list",
-         .arguments = "",
+         .arguments = "[PATTERN ...]",
          .summary = "List consumer groups with their lag",
          .details =
-             "LAG is the sum over the partitions in which the group has committed an offset.",
-         .flags = access,
+             "LAG is the sum over the partitions in which the group has committed an offset.\n"
+             "With --topic, it lists the groups that have an offset in that topic.",
+         .flags = with_access({"topic"}),
+         .arguments_max = 1000,
          .body = [](CommandContext context) { return with_cluster(context, show_groups); }},
         {.words = "group describe",
          .arguments = "GROUP",

@@ -34,6 +34,7 @@ Result<Invocation> at_cluster(
     };
     invocation.flags["cluster"] = {cluster};
     if (invocation.has("group")) std::ranges::for_each(invocation.flags["group"], qualify);
+    if (command.arguments == "GROUP ...") std::ranges::for_each(invocation.arguments, qualify);
     if (command.arguments.starts_with("GROUP") || command.arguments == "TRANSACTIONAL_ID")
         qualify(invocation.arguments.front());
     if (!command.arguments.starts_with("TOPIC")) return invocation;

@@ -37,7 +37,8 @@ std::optional<CommandSubject> subject_of_command(const Invocation& invocation) {
     if (noun == "user") return CommandSubject{kUser, name.empty() ? "users" : "user " + name, name};
     if (noun != "group") name = invocation.text("group");
     // A cluster's list of groups includes the pair's, under their qualified names.
-    if (name.empty() || config::PairKey::parse(name)) return std::nullopt;
+    if (invocation.words == "group list" || name.empty() || config::PairKey::parse(name))
+        return std::nullopt;
     return CommandSubject{kGroup, "group " + name, name};
 }
 

@@ -32,6 +32,8 @@ constexpr std::array kClientOptions{
     WordPair{"sasl.kerberos.principal", "sasl-user"},
     WordPair{"sasl.kerberos.keytab", "sasl-secret-file"},
     WordPair{"sasl.kerberos.service.name", "sasl-service-name"},
+    WordPair{"partitioner", "partitioner"},
+    WordPair{"topic.partitioner", "partitioner"},
     WordPair{"acks", "acks"},
     WordPair{"auto.offset.reset", "offset"},
     WordPair{"isolation.level", "isolation"},
@@ -48,8 +50,8 @@ constexpr auto kClientTuningOptions = std::to_array<std::string_view>(
 Result<CommandFlags> as_client_option(const std::string& text) {
     SEALANE_TRY(const auto option, parse_name_value(text));
     const auto& [key, value] = option;
-    const auto known = std::ranges::find(kClientOptions, key, &WordPair::first);
-    if (known != kClientOptions.end()) return CommandFlags{{std::string(known->second), value}};
+    if (const std::string flag = flag_of_client_option(key); !flag.empty())
+        return CommandFlags{{flag, value}};
     if (std::ranges::find(kClientTuningOptions, key) != kClientTuningOptions.end())
         return CommandFlags{};
     // The producer is idempotent exactly when it waits for all replicas.
@@ -139,6 +141,17 @@ Result<CommandFlags> as_input_format(const std::string& value) {
     );
 }
 
+// For rpk, -r makes the topics regular expressions.
+Result<CommandFlags> as_registry_url(const std::string& value) {
+    if (value.find_first_of("*^$|") == std::string::npos || value.contains("://"))
+        return CommandFlags{{"registry", value}};
+    return fail(
+        ErrorCode::kBadConfig,
+        "it takes the URL of a schema registry. To match topics, leave it out and write a glob "
+        "such as 'orders*'"
+    );
+}
+
 Result<CommandFlags> as_decoded_parts(const std::string& value) {
     if (value == "avro") return CommandFlags{{"decode", "key,value"}};
     if (value == "key=avro" || value == "value=avro")
@@ -168,7 +181,7 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"topic consume", "--num", "count"},
     {"topic consume", "--from-beginning", ""},
     {"topic consume", "--read-committed", "isolation", as_read_committed},
-    {"topic consume", "-r", "registry"},
+    {"topic consume", "-r", "registry", as_registry_url},
     {"topic consume", "-s", "decode", as_decoded_parts},
     {"topic consume", "-C", ""},
     {"topic consume", "-u", ""},
@@ -212,6 +225,7 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"", "--brokers", "bootstrap"},
     {"", "--bootstrap-server", "bootstrap"},
     {"", "-X", "bootstrap", as_client_option},
+    {"", "-F", "command-config"},
     {"", "-c", "config"},
     {"", "-c", "count"},
     {"", "-e", "exit"},
@@ -247,6 +261,11 @@ bool fits_command(const FlagSpelling& spelling, const CommandSpec& command) {
 }
 
 }  // namespace
+
+std::string flag_of_client_option(std::string_view key) {
+    const auto known = std::ranges::find(kClientOptions, key, &WordPair::first);
+    return known == kClientOptions.end() ? "" : std::string(known->second);
+}
 
 bool FlagSpelling::takes_value() const {
     if (translate != nullptr) return translate != as_json && translate != as_read_committed;

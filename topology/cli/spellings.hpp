@@ -35,6 +35,9 @@ struct FlagSpelling {
     const CommandSpec& command, std::string_view flag
 );
 
+// Returns the flag for a key of -X, such as "tls-ca" for ssl.ca.location, or an empty text.
+[[nodiscard]] std::string flag_of_client_option(std::string_view key);
+
 // kcat has no command words: one of the flags -C, -G, -P and -L chooses what it does. Returns null
 // if `flags` has none of them.
 [[nodiscard]] const CommandSpec* kcat_command(const std::vector<std::string>& flags);

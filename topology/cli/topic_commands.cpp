@@ -6,6 +6,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/everyday/setting_changes.hpp"
+#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/name_value.hpp"
 #include "topology/cli/origins_command.hpp"
 #include "topology/cli/output.hpp"
@@ -129,17 +130,14 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     SEALANE_CO_TRY(const auto is_chosen, topics_of_chosen_pair(session.context));
     const std::vector<std::string>& patterns = session.context.invocation.arguments;
     std::erase_if(topics, [&](const client::TopicInfo& topic) {
-        const auto matches = [&topic](const std::string& glob) {
-            return config::glob_matches(glob, topic.name);
-        };
-        return !is_chosen(topic.name) ||
-               (!patterns.empty() && std::ranges::none_of(patterns, matches));
+        return !is_chosen(topic.name) || !passes_globs(patterns, topic.name);
     });
     const auto ranges = co_await extents(session, partitions_of(topics));
     std::optional<Error> unknown;
     Table table({"TOPIC", "PARTITIONS", "OFFSETS", "INTERNAL"});
     boost::json::array rows;
     for (const auto& topic : topics) {
+        const bool is_internal = topic.internal || topic.name.starts_with("__sealane_");
         std::optional<std::int64_t> offsets = 0;
         for (const auto& partition : topic.partitions) {
             const Result<Extent>& range = ranges.at({topic.name, partition.id});
@@ -151,7 +149,7 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
             {topic.name,
              std::to_string(topic.partitions.size()),
              offsets ? count_text(*offsets) : "unknown",
-             topic.internal ? "yes" : ""}
+             is_internal ? "yes" : ""}
         );
         rows.push_back(boost::json::object{
             {"topic", topic.name},
@@ -160,7 +158,7 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
             {"offsets", offsets ? boost::json::value(*offsets) : boost::json::value()},
             // The same number under its released name.
             {"records", offsets ? boost::json::value(*offsets) : boost::json::value()},
-            {"internal", topic.internal},
+            {"internal", is_internal},
         });
     }
     if (session.context.invocation.json()) {
@@ -282,6 +280,7 @@ CommandSpec consume_command() {
              "exit",
              "key-separator",
              "template",
+             "tombstone",
              "origin",
              "decode",
              "registry",
@@ -313,9 +312,10 @@ std::vector<CommandSpec> topic_commands() {
         {.words = "topic list",
          .arguments = "[PATTERN ...]",
          .summary = "List topics with their partitions and offsets",
-         .details = "OFFSETS is the distance from the start to the end of the logs. It exceeds the "
-                    "number of records if\n"
-                    "the topic is compacted or has transactions.",
+         .details =
+             "OFFSETS is the distance from the start to the end of the logs. It exceeds the "
+             "number of records if\n"
+             "the topic is compacted, has transactions, or is the target of an aggregate link.",
          .flags = with_access(),
          .arguments_max = kTopicArgumentsMax,
          .body = on_cluster(list_topics)},
@@ -342,6 +342,7 @@ std::vector<CommandSpec> topic_commands() {
               "header",
               "tombstone",
               "partition",
+              "partitioner",
               "compression",
               "acks"}
          ),

@@ -1,10 +1,12 @@
 #include "topology/cli/topic_records.hpp"
 
+#include "common/base/words.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "topology/base/line_reader.hpp"
 #include "topology/base/progress_meter.hpp"
 #include "topology/cli/cluster_session.hpp"
+#include "topology/cli/everyday/key_partitioner.hpp"
 #include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/interruption.hpp"
 #include "topology/cli/output.hpp"
@@ -47,11 +49,14 @@ struct RecordShape {
     std::vector<kafka::RecordHeader> headers;
     bool empty_is_null = false;
     std::optional<PartitionId> partition;
+    KeyPartitioner partitioner = nullptr;
     bool is_json = false;
 
-    [[nodiscard]] Result<kafka::Record> record_of(std::string_view line, WallTime now) const {
+    [[nodiscard]] Result<kafka::Record> record_of(
+        std::string_view line, WallTime now, std::set<std::string>& ignored
+    ) const {
         if (!is_json) return record_of_text(line, now);
-        SEALANE_TRY(kafka::Record record, parse_record_json(line));
+        SEALANE_TRY(kafka::Record record, parse_record_json(line, ignored));
         record.timestamp = now;
         if (!record.key && key) record.key = BufferSlice::copy_of(*key);
         record.headers.insert(record.headers.end(), headers.begin(), headers.end());
@@ -87,6 +92,7 @@ Result<RecordShape> record_shape(const Invocation& invocation) {
             ErrorCode::kBadConfig,
             "--input=json cannot be combined with --key-separator or --tombstone"
         );
+    SEALANE_TRY(shape.partitioner, key_partitioner_named(invocation.text("partitioner")));
     shape.separator = invocation.text("key-separator");
     shape.unescaped_separator = without_escapes(shape.separator);
     if (invocation.has("key")) shape.key = invocation.text("key");
@@ -106,26 +112,30 @@ Result<RecordShape> record_shape(const Invocation& invocation) {
     return shape;
 }
 
-// Which lines the cluster has acknowledged. The Nth record is line N of the input.
+// Which lines the cluster has acknowledged.
 class LineOutcomes {
  public:
-    void add(client::PendingDelivery delivery) { pending_.push_back(std::move(delivery)); }
+    void add(client::PendingDelivery delivery) {
+        pending_.emplace_back(++lines_, std::move(delivery));
+    }
+    void skip_line() { ++lines_; }
+    [[nodiscard]] std::int64_t lines() const { return lines_; }
     [[nodiscard]] std::int64_t queued() const { return counted_ + std::ssize(pending_); }
 
     // Counts the oldest deliveries that have ended, or at the end all of them.
     Task<void> count(bool is_at_end) {
-        while (!pending_.empty() && (is_at_end || pending_.front().is_done())) {
+        while (!pending_.empty() && (is_at_end || pending_.front().second.is_done())) {
+            auto [line, delivery] = std::move(pending_.front());
             bool is_written = false;
-            if (pending_.front().is_done())
-                is_written = (co_await pending_.front().wait()).has_value();
+            if (delivery.is_done()) is_written = (co_await delivery.wait()).has_value();
             pending_.pop_front();
             ++counted_;
             if (is_written) {
                 ++written_;
-            } else if (!failed_.empty() && failed_.back().second == counted_ - 1) {
-                failed_.back().second = counted_;
+            } else if (!failed_.empty() && failed_.back().second == line - 1) {
+                failed_.back().second = line;
             } else if (failed_.size() <= kRangesShown) {
-                failed_.emplace_back(counted_, counted_);
+                failed_.emplace_back(line, line);
             }
         }
     }
@@ -147,7 +157,8 @@ class LineOutcomes {
  private:
     static constexpr std::size_t kRangesShown = 20;
 
-    std::deque<client::PendingDelivery> pending_;
+    std::deque<std::pair<std::int64_t, client::PendingDelivery>> pending_;  // with their lines
+    std::int64_t lines_ = 0;
     std::int64_t counted_ = 0;
     std::int64_t written_ = 0;
     std::vector<std::pair<std::int64_t, std::int64_t>> failed_;  // first and last line
@@ -160,14 +171,56 @@ bool is_fault_of_record(const Error& error) {
            error.code() == ErrorCode::kInvalidRecord;
 }
 
+// What has become of the input so far.
+struct ProducedInput {
+    LineOutcomes outcomes;
+    std::set<std::string> ignored_members;  // of JSON lines
+    bool has_hashed_tombstone = false;      // its key chose one of several partitions
+};
+
+// Returns nothing if the producer is to choose.
+Task<Result<std::optional<PartitionId>>> place_record(
+    ClusterSession& session,
+    const RecordShape& shape,
+    const kafka::Record& record,
+    ProducedInput& input,
+    Instant deadline
+) {
+    if (shape.partition || !record.key) co_return shape.partition;
+    const std::string& name = session.context.invocation.arguments.front();
+    const client::TopicInfo* const known = session.cluster.metadata().topic(name);
+    std::size_t count = known == nullptr ? 0 : known->partitions.size();
+    if (count == 0) {
+        SEALANE_CO_TRY(const auto topic, co_await session.cluster.topic(name, deadline));
+        count = topic.partitions.size();
+    }
+    if (count == 0) co_return fail(ErrorCode::kLeaderNotAvailable, name + " has no partitions");
+    if (count > 1 && !record.value) input.has_hashed_tombstone = true;
+    co_return shape.partitioner(record.key->view(), static_cast<std::int32_t>(count));
+}
+
+void warn_of_input(const Invocation& invocation, const ProducedInput& input) {
+    for (const std::string& member : input.ignored_members)
+        note(
+            "warning: the JSON member '" + member +
+            "' was ignored; only key, value and headers are written"
+        );
+    if (input.has_hashed_tombstone && !invocation.has("partitioner"))
+        note(
+            "note: the tombstones were placed as Java clients place their keys. For keys that "
+            "librdkafka or kcat wrote, rerun with --partitioner=crc32"
+        );
+}
+
 // Queues lines until the input has no more for now.
 Task<Status> queue_lines(
     ClusterSession& session,
     client::Producer& producer,
     LineReader& lines,
     const RecordShape& shape,
-    LineOutcomes& outcomes
+    ProducedInput& input
 ) {
+    LineOutcomes& outcomes = input.outcomes;
     const Invocation& invocation = session.context.invocation;
     runtime::World& world = session.context.world;
     // Input from a terminal or a pipe would be mixed with the progress line.
@@ -177,14 +230,21 @@ Task<Status> queue_lines(
         if (session.context.interrupted()) lines.stop_reading();
         SEALANE_CO_TRY(const auto line, lines.next());
         if (!line) co_return Status{};
-        auto record = shape.record_of(*line, world.wall());
+        if (shape.is_json && trimmed(*line).empty()) {
+            outcomes.skip_line();
+            continue;
+        }
+        auto record = shape.record_of(*line, world.wall(), input.ignored_members);
         if (!record)
-            co_return fail(record.error().in("line " + std::to_string(outcomes.queued() + 1)));
+            co_return fail(record.error().in("line " + std::to_string(outcomes.lines() + 1)));
         SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
+        SEALANE_CO_TRY(
+            const auto partition, co_await place_record(session, shape, *record, input, limit)
+        );
         SEALANE_CO_TRY(
             auto delivery,
             co_await producer.enqueue(
-                invocation.arguments.front(), shape.partition, *std::move(record), limit
+                invocation.arguments.front(), partition, *std::move(record), limit
             )
         );
         outcomes.add(std::move(delivery));
@@ -200,14 +260,15 @@ Task<Result<std::int64_t>> send_lines(
 ) {
     runtime::World& world = session.context.world;
     SEALANE_CO_TRY(const RecordShape shape, record_shape(session.context.invocation));
-    LineOutcomes outcomes;
+    ProducedInput input;
+    LineOutcomes& outcomes = input.outcomes;
     Status read{};
     Status delivered{};
     Instant last_line = world.now();
     while (true) {
         const std::int64_t before = outcomes.queued();
         const bool is_interrupted = session.context.interrupted();
-        read = co_await queue_lines(session, producer, lines, shape, outcomes);
+        read = co_await queue_lines(session, producer, lines, shape, input);
         if (outcomes.queued() > before) last_line = world.now();
         const bool is_over = !read || is_interrupted || lines.has_ended();
         const bool is_idle = world.now() - last_line >= kPollIdleInput;
@@ -221,12 +282,13 @@ Task<Result<std::int64_t>> send_lines(
         if (!flushed) note("warning: " + flushed.error().to_string());
         co_await world.sleep(is_idle ? kPollIdleInput : kPollBusyInput);
     }
+    warn_of_input(session.context.invocation, input);
     const std::int64_t queued = outcomes.queued();
     if (!delivered) {
         co_await outcomes.count(true);
         std::string detail = delivered.error().detail() + "; " + outcomes.text();
         if (!read || !lines.has_ended())
-            detail += "; nothing after line " + std::to_string(queued) + " was sent";
+            detail += "; nothing after line " + std::to_string(outcomes.lines()) + " was sent";
         if (!read) detail += " (" + read.error().to_string() + ")";
         co_return fail(delivered.error().code(), std::move(detail));
     }

@@ -123,9 +123,19 @@ Node expand_fleets(
     fleets.entries.push_back(std::move(*found));
     file.entries.erase(found);
     std::size_t bytes = 0;
+    std::size_t site_count = 0;
     ObjectReader(fleets, problems).each("fleets", [&](ObjectReader& fleet) {
         const std::size_t earlier_problems = problems.size();
-        for (const Text& site : read_fleet_keys(fleet)) {
+        const std::vector<Text> sites = read_fleet_keys(fleet);
+        site_count += sites.size();
+        if (site_count > kTopologyClustersMax)
+            return fleet.wrong(
+                "sites",
+                "there are " + std::to_string(site_count) + ", and the limit is " +
+                    std::to_string(kTopologyClustersMax),
+                "split the topology into several files"
+            );
+        for (const Text& site : sites) {
             if (problems.size() > earlier_problems) return;
             Node lists = entries_of_site(fleet, site);
             bytes += bytes_of_node(lists);

@@ -1,8 +1,9 @@
-// sealane group reset, delete.
+// sealane group reset, delete-offsets.
 
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/config/text_file.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/everyday/offset_choice.hpp"
@@ -11,6 +12,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
 
 #include <variant>
 
@@ -93,8 +95,37 @@ boost::json::array reset_offsets_json(const PartitionOffsets& now, const Partiti
 struct OffsetsOfGroup {
     std::string name;
 };
-// A place in the log, a distance from the committed offset, or another group's offsets.
-using ResetTarget = std::variant<OffsetChoice, std::int64_t, OffsetsOfGroup>;
+// A place in the log, a distance from the committed offset, another group's offsets, or saved ones.
+using ResetTarget = std::variant<OffsetChoice, std::int64_t, OffsetsOfGroup, PartitionOffsets>;
+
+Result<PartitionOffsets> read_saved_offsets(const std::string& file) {
+    constexpr std::size_t kLargestOffsetsFile = 8U << 20U;
+    SEALANE_TRY(const std::string text, config::read_text_file(file, kLargestOffsetsFile));
+    const Error wrong(
+        ErrorCode::kBadConfig,
+        file + " is not the output of `sealane group describe GROUP --output=json`"
+    );
+    boost::system::error_code broken;
+    boost::json::value saved = boost::json::parse(text, broken);
+    auto* const rows = saved.is_object() ? saved.get_object()["offsets"].if_array() : nullptr;
+    if (rows == nullptr) return fail(wrong);
+    PartitionOffsets offsets;
+    for (boost::json::value& value : *rows) {
+        if (!value.is_object()) return fail(wrong);
+        boost::json::object& row = value.get_object();
+        const auto number = [&row](const char* key) {
+            return row[key].is_int64() ? row[key].get_int64() : -1;
+        };
+        const std::int64_t index = number("partition");
+        const Offset committed(number("committed"));
+        if (!row["topic"].is_string() || index < 0 || index > INT32_MAX || committed.value < 0)
+            return fail(wrong);
+        offsets[{
+            std::string(row["topic"].get_string()), PartitionId(static_cast<std::int32_t>(index))
+        }] = committed;
+    }
+    return offsets;
+}
 
 Result<ResetTarget> reset_target(const CommandContext& context) {
     const Invocation& invocation = context.invocation;
@@ -115,6 +146,10 @@ Result<ResetTarget> reset_target(const CommandContext& context) {
             ErrorCode::kBadConfig,
             "name the new offset, as in: " + invocation.command_line("--offset=" + offset)
         );
+    if (constexpr std::string_view kFileTag = "file:"; offset.starts_with(kFileTag)) {
+        SEALANE_TRY(PartitionOffsets saved, read_saved_offsets(offset.substr(kFileTag.size())));
+        return ResetTarget(std::move(saved));
+    }
     if (constexpr std::string_view kGroupTag = "group:"; offset.starts_with(kGroupTag)) {
         const std::string name = offset.substr(kGroupTag.size());
         const std::string prefix =
@@ -130,28 +165,63 @@ Result<ResetTarget> reset_target(const CommandContext& context) {
     return ResetTarget(choice);
 }
 
-Task<Result<PartitionOffsets>> offsets_to_copy(ClusterSession& session, std::string group) {
-    const Invocation& invocation = session.context.invocation;
+// Keeps the offsets that --topic and --partition choose.
+Result<PartitionOffsets> chosen_offsets(
+    const Invocation& invocation, const PartitionOffsets& all, const std::string& owner
+) {
     const std::vector<std::string> topics = invocation.list("topic");
+    PartitionOffsets offsets;
+    std::set<std::string> missing(topics.begin(), topics.end());
+    for (const auto& [id, offset] : all) {
+        if ((!topics.empty() && std::ranges::count(topics, id.topic) == 0) ||
+            !is_chosen_partition(invocation, id.partition))
+            continue;
+        offsets.emplace(id, offset);
+        missing.erase(id.topic);
+    }
+    if (!offsets.empty() && missing.empty()) return offsets;
+    return fail(
+        ErrorCode::kInvalidRequest,
+        owner + " has no offsets to copy" + (missing.empty() ? "" : " in " + *missing.begin()) +
+            "; nothing was changed"
+    );
+}
+
+Task<Result<PartitionOffsets>> offsets_to_copy(ClusterSession& session, std::string group) {
     SEALANE_CO_TRY(
         const auto committed,
         co_await client::fetch_committed(session.cluster, group, std::nullopt, session.deadline)
     );
-    PartitionOffsets offsets;
-    std::set<std::string> missing(topics.begin(), topics.end());
-    for (const auto& [id, offset] : committed) {
-        if ((!topics.empty() && std::ranges::count(topics, id.topic) == 0) ||
-            !is_chosen_partition(invocation, id.partition))
-            continue;
-        offsets.emplace(id, offset.offset);
-        missing.erase(id.topic);
-    }
-    if (!offsets.empty() && missing.empty()) co_return offsets;
-    co_return fail(
-        ErrorCode::kInvalidRequest,
-        "group " + printable(group) + " has no offsets to copy" +
-            (missing.empty() ? "" : " in " + *missing.begin()) + "; nothing was changed"
+    PartitionOffsets all;
+    for (const auto& [id, offset] : committed) all.emplace(id, offset.offset);
+    co_return chosen_offsets(session.context.invocation, all, "group " + printable(group));
+}
+
+// A consumer whose offset is outside the log may jump to its end, and skip records.
+Task<Result<PartitionOffsets>> offsets_to_restore(ClusterSession& session, PartitionOffsets saved) {
+    SEALANE_CO_TRY(auto offsets, chosen_offsets(session.context.invocation, saved, "the file"));
+    std::vector<TopicPartition> partitions;
+    for (const auto& [id, offset] : offsets) partitions.push_back(id);
+    SEALANE_CO_TRY(const auto starts, co_await find_offsets(session, partitions, {}));
+    SEALANE_CO_TRY(
+        const auto ends, co_await find_offsets(session, partitions, {client::StartAt::latest()})
     );
+    for (auto& [id, offset] : offsets) {
+        if (offset > ends.at(id))
+            co_return fail(
+                ErrorCode::kOffsetOutOfRange,
+                id.to_string() +
+                    " ends before its saved offset, so the file belongs to another cluster or an "
+                    "earlier topic; nothing was changed"
+            );
+        if (offset >= starts.at(id)) continue;
+        note(
+            "warning: the saved offset of " + id.to_string() +
+            " has expired, so the group resumes at the log's start"
+        );
+        offset = starts.at(id);
+    }
+    co_return offsets;
 }
 
 Task<Result<PartitionOffsets>> offsets_after_reset(
@@ -162,6 +232,8 @@ Task<Result<PartitionOffsets>> offsets_after_reset(
 ) {
     if (const auto* const other = std::get_if<OffsetsOfGroup>(&target))
         co_return co_await offsets_to_copy(session, other->name);
+    if (const auto* const saved = std::get_if<PartitionOffsets>(&target))
+        co_return co_await offsets_to_restore(session, *saved);
     SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
     if (const auto* const choice = std::get_if<OffsetChoice>(&target))
         co_return co_await find_offsets(session, partitions, *choice);
@@ -215,19 +287,6 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> remove(ClusterSession& session) {
-    client::Admin admin(session.cluster);
-    const std::string& group = session.context.invocation.arguments.front();
-    const Status done = co_await admin.delete_group(group, session.deadline);
-    if (!done && done.error().code() == ErrorCode::kNonEmptyGroup)
-        co_return fail(
-            ErrorCode::kNonEmptyGroup, "group " + printable(group) + " has members: stop them first"
-        );
-    if (!done) co_return fail(done.error());
-    note("group " + printable(group) + " and its offsets deleted in " + session.name);
-    co_return ExitCode::kOk;
-}
-
 Task<Result<ExitCode>> delete_offsets(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& group = invocation.arguments.front();
@@ -275,13 +334,15 @@ std::vector<CommandSpec> group_changes() {
         {.words = "group reset",
          .arguments = "GROUP",
          .summary = "Reset a consumer group's offsets",
-         .details = "Shows the group's current and new offsets, and asks for confirmation. The "
-                    "group must have no\n"
-                    "members. --offset or --shift-by is required. --offset=group:NAME copies the "
-                    "offsets of that group.\n"
-                    "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
-                    "With --cluster, it takes --force to create a group that has the name of a "
-                    "pair's group.",
+         .details =
+             "Shows the group's current and new offsets, and asks for confirmation. The "
+             "group must have no\n"
+             "members. --offset or --shift-by is required. --offset=group:NAME copies the "
+             "offsets of that group,\n"
+             "and --offset=file:FILE restores the output of `group describe --output=json`.\n"
+             "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
+             "With --cluster, it takes --force to create a group that has the name of a "
+             "pair's group.",
          .flags = with_access({"offset", "shift-by", "topic", "partition", "yes", "force"}),
          .arguments_min = 1,
          .arguments_max = 1,
@@ -295,14 +356,7 @@ std::vector<CommandSpec> group_changes() {
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, delete_offsets); }},
-        {.words = "group delete",
-         .arguments = "GROUP",
-         .summary = "Delete an empty consumer group and its offsets",
-         .details = "",
-         .flags = with_access(),
-         .arguments_min = 1,
-         .arguments_max = 1,
-         .body = [](CommandContext context) { return with_cluster(context, remove); }},
+        group_delete_command(),
     };
 }
 

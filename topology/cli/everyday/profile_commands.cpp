@@ -20,7 +20,8 @@ namespace {
 using ProfileChange = Result<std::string> (*)(const CommandContext&, Profiles&);
 
 bool names_a_file(const std::string& flag) {
-    return flag == "topology" || flag.starts_with("tls-") || flag == "sasl-secret-file";
+    return flag == "topology" || flag.starts_with("tls-") || flag == "sasl-secret-file" ||
+           flag == "command-config";
 }
 
 std::string current_profile_text(const std::string& name) {

@@ -62,6 +62,7 @@ Result<RecordPrinter> RecordPrinter::create(const ClusterSession& session) {
     RecordPrinter printer;
     printer.json_ = invocation.json();
     printer.separator_ = invocation.text("key-separator");
+    if (invocation.enabled("tombstone")) printer.null_text_ = "NULL";
     if (invocation.number("count") < 0)
         return fail(ErrorCode::kBadConfig, "--count must not be negative");
     if (invocation.number("count") > 0)
@@ -142,11 +143,11 @@ void RecordPrinter::write(std::string_view text) const {
 
 std::string RecordPrinter::text_of(const client::ConsumerRecord& read) const {
     if (json_) return boost::json::serialize(record_json(read)) + "\n";
-    if (template_) return template_->text_of(read);
+    if (template_) return template_->text_of(read, null_text_);
     std::string line;
-    if (!separator_.empty() && read.record.key)
-        line.append(read.record.key->text()).append(separator_);
-    if (read.record.value) line.append(read.record.value->text());
+    if (!separator_.empty() && (read.record.key || !null_text_.empty()))
+        line.append(read.record.key ? read.record.key->text() : null_text_).append(separator_);
+    line.append(read.record.value ? read.record.value->text() : null_text_);
     return line + "\n";
 }
 

@@ -31,6 +31,7 @@ class RecordPrinter {
 
     bool json_ = false;
     std::string separator_;
+    std::string_view null_text_;
     std::optional<RecordTemplate> template_;
     std::unique_ptr<RecordDecoder> decoder_;  // null unless a flag asks for decoding
     std::unique_ptr<RecordOrigins> origins_;  // null without --origin

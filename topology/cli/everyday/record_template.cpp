@@ -95,10 +95,16 @@ Result<RecordTemplate> RecordTemplate::parse(std::string_view text) {
     return parsed;
 }
 
-std::string RecordTemplate::text_of(const client::ConsumerRecord& record) const {
+std::string RecordTemplate::text_of(
+    const client::ConsumerRecord& record, std::string_view null_text
+) const {
     std::string text;
-    for (const Part& part : parts_)
-        text.append(part.before).append(placeholder_text(part.placeholder, record));
+    for (const auto& [before, placeholder] : parts_) {
+        text.append(before).append(placeholder_text(placeholder, record));
+        const bool is_value = placeholder == 'v' || placeholder == 's';
+        if ((placeholder == 'k' && !record.record.key) || (is_value && !record.record.value))
+            text.append(null_text);
+    }
     return text;
 }
 

@@ -17,7 +17,10 @@ class RecordTemplate {
  public:
     // kBadConfig names the placeholder that is not known.
     [[nodiscard]] static Result<RecordTemplate> parse(std::string_view text);
-    [[nodiscard]] std::string text_of(const client::ConsumerRecord& record) const;
+    // `null_text` stands for a key or value that is null.
+    [[nodiscard]] std::string text_of(
+        const client::ConsumerRecord& record, std::string_view null_text = ""
+    ) const;
 
  private:
     struct Part {

@@ -6,6 +6,13 @@
 
 namespace sealane::topology {
 
+bool passes_globs(const std::vector<std::string>& globs, std::string_view name) {
+    const auto matches = [name](const std::string& glob) {
+        return config::glob_matches(glob, name);
+    };
+    return globs.empty() || std::ranges::any_of(globs, matches);
+}
+
 runtime::Task<Result<std::vector<std::string>>> named_topics(ClusterSession& session) {
     const std::vector<std::string>& arguments = session.context.invocation.arguments;
     std::set<std::string> existing;

@@ -9,6 +9,9 @@ namespace sealane::topology {
     return argument.find_first_of("*?") != std::string_view::npos;
 }
 
+// Whether a filter of a list lets the name pass. One without globs passes every name.
+[[nodiscard]] bool passes_globs(const std::vector<std::string>& globs, std::string_view name);
+
 // The command's arguments without repetitions, with each pattern replaced by its topics. It fails
 // if a pattern matches none. A pattern never matches an internal topic, or one outside --pair, and
 // it matches the salvage only if it spells out that prefix.

@@ -1,5 +1,6 @@
 #include "topology/cli/everyday/topic_removal.hpp"
 
+#include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -8,6 +9,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cluster/group_lag.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -81,6 +83,30 @@ Task<std::string> links_of_topic_text(ClusterSession& session, std::string topic
     co_return text.empty() ? "\n  No link replicates it." : text;
 }
 
+// Returns one line for each group that has not read these topics to their end, or may not have.
+Task<std::string> unread_records_text(ClusterSession& session, std::set<std::string> topics) {
+    const Instant deadline = session.context.world.now() + kLookAtDoomedTopic;
+    client::Admin admin(session.cluster);
+    const auto groups = co_await admin.list_groups(deadline);
+    if (!groups) co_return "It is unknown which groups have unread records.\n";
+    std::vector<std::string> names;
+    for (const auto& group : *groups) names.push_back(group.group_id);
+    OffsetsByGroup committed =
+        co_await client::fetch_all_committed(session.cluster, names, deadline);
+    const auto is_kept = [&topics](const auto& entry) {
+        return !topics.contains(entry.first.topic);
+    };
+    for (auto& [group, offsets] : committed)
+        if (offsets) std::erase_if(*offsets, is_kept);
+    const PartitionLags ends = co_await read_partition_lags(session.cluster, committed, deadline);
+    std::string text;
+    for (const auto& [group, offsets] : committed)
+        if (const auto lag = offsets ? consumer_lag(ends, *offsets) : std::nullopt; lag != 0)
+            text += "Group " + printable(group) + (lag ? " has " + count_text(*lag) : " may have") +
+                    " unread record(s).\n";
+    co_return text;
+}
+
 // What a pattern matches can be a surprise, so a script has to confirm it too.
 bool asks_before_deleting(const ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
@@ -98,6 +124,7 @@ Task<Result<std::optional<ExitCode>>> ask_before_deleting(
         SEALANE_CO_TRY(const std::string contents, co_await topic_contents_text(session, topic));
         question += contents + co_await links_of_topic_text(session, topic) + "\n";
     }
+    question += co_await unread_records_text(session, {topics.begin(), topics.end()});
     question += "Deleted records cannot be restored.";
     if (!can_ask() && is_typed_at_prompt())
         co_return co_await confirm_on_terminal(session.context, std::move(question));

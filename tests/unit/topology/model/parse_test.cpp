@@ -361,5 +361,15 @@ TEST(TopologyLookups, FollowChangesAfterParsing) {
     EXPECT_EQ(topology.find_cluster(second), &topology.clusters.front());
 }
 
+TEST(Fleets, TooManySitesAreRefusedBeforeTheyAreExpanded) {
+    std::string text =
+        "version: 1\nname: t\nfleets:\n  - cluster: {brokers: [{id: 1}]}\n    sites: [s";
+    for (std::size_t i = 0; i < kTopologyClustersMax; ++i) text += ", s" + std::to_string(i);
+    const auto topology = parse_topology(text + "]\n", "t.yaml");
+    ASSERT_FALSE(topology);
+    EXPECT_TRUE(topology.error().detail().contains("sites: there are 2001"))
+        << topology.error().detail();
+}
+
 }  // namespace
 }  // namespace sealane::topology
