@@ -2,6 +2,7 @@
 
 #include "topology/judge/link_findings.hpp"
 #include "topology/judge/next_step.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -19,14 +20,19 @@ bool has_begun_takeover(const LinkStatus& state) {
 
 // `back` is the state of `reverse`, and is empty if that is null.
 Result<FailbackStep> failback_step(
-    const Link& link, const Link* reverse, const LinkStatus& state, const LinkStatus& back
+    const Link& link,
+    const Link* reverse,
+    const LinkStatus& state,
+    const LinkStatus& back,
+    const std::optional<std::string>& primary
 ) {
     const std::string& from = link.from.value;
     const std::string& to = link.to.value;
     // A cluster that was lost reports its earlier takeover until it is fenced.
     const bool is_returning =
-        has_begun_takeover(back) &&
-        (!has_begun_takeover(state) || back.authority_epoch > state.authority_epoch);
+        back.role() == ClusterRole::kCatchingUp ||
+        (back.has_taken_over() &&
+         (!has_begun_takeover(state) || (state.writes_at_target() && primary == from)));
     if (state.role() == ClusterRole::kDetached)
         return fail(
             ErrorCode::kInvalidRequest,
@@ -86,7 +92,12 @@ Task<Result<FailbackStep>> plan_failback(ClusterPool& pool, const Link& link, In
     if (reverse != nullptr) {
         SEALANE_CO_TRY(back, co_await link_state(pool, *reverse, deadline));
     }
-    co_return failback_step(link, reverse, state, back);
+    const PairReports reports = co_await read_pair_reports(pool, link, deadline);
+    SEALANE_CO_CHECK(reports.source);
+    SEALANE_CO_CHECK(reports.target);
+    co_return failback_step(
+        link, reverse, state, back, current_primary(pool.topology(), link, reports)
+    );
 }
 
 Task<Status> await_switchover_checks(

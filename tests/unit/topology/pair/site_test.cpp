@@ -203,7 +203,6 @@ Task<FailbackStep> failback_step_now(PairBench& b) {
     co_return must(co_await plan_failback(*b.pool, b.link("link"), b.soon()));
 }
 
-// In the second round, the lost source still reports its takeover from the first.
 TEST(Failback, FindsItsStepAfterEachInterruption) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await set_up_sites(b);
@@ -235,6 +234,21 @@ TEST(Failback, FindsItsStepAfterEachInterruption) {
             co_await b.replicate();
         }
         EXPECT_EQ(co_await b.read("source", kOrders), (Texts{"a", "b", "b"}));
+    });
+}
+
+TEST(Failback, RejoinsASourceThatStillBelievesInItsEarlierTakeover) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        co_await b.switch_over("link");
+        co_await b.switch_over("back");
+        co_await b.stop_mirror();
+        co_await b.lose_primary();
+        co_await b.stop_mirror();
+        co_await b.restart("source");
+        EXPECT_TRUE(must(co_await link_state(*b.pool, b.link("back"), b.soon())).writes_at_target()
+        );
+        EXPECT_EQ(co_await failback_step_now(b), FailbackStep::kRejoin);
     });
 }
 
