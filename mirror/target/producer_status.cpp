@@ -128,6 +128,21 @@ bool is_settled(const LinkStatus& status) {
     return status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
 }
 
+void add_lack_of_topics(
+    LinkStatus& status, const TopicKeeper& topics, const std::vector<std::string>& unreadable
+) {
+    const Verdict verdict = status.verdict == Verdict::kOk ? Verdict::kStalled : Verdict::kOk;
+    const std::string nothing = topics.nothing_fits();
+    if (!nothing.empty() && !unreadable.empty()) {
+        status.add({verdict, unreadable.front(), report_code::kSourceWithholds});
+    } else if (!nothing.empty()) {
+        status.add({verdict, nothing, report_code::kNoTopics});
+    } else if (!topics.trouble().empty()) {
+        status.add({verdict, "topics cannot be bound: " + topics.trouble(), report_code::kNoTopics}
+        );
+    }
+}
+
 // Names a partition that has stalled for no reason that another finding gives.
 void add_slowness(LinkStatus& status) {
     if (status.throttled)
@@ -279,19 +294,7 @@ LinkStatus ProducerHalf::status() const {
         status.add({waits ? Verdict::kStarting : Verdict::kStandby, targets_->why_idle()});
         return status;
     }
-    std::string nothing = topics_.nothing_fits();
-    std::string_view why_nothing = report_code::kNoTopics;
-    if (!nothing.empty() && !unreadable_.empty()) {
-        nothing = unreadable_.front();
-        why_nothing = report_code::kSourceWithholds;
-    }
-    if (nothing.empty() && !topics_.trouble().empty())
-        nothing = "topics cannot be bound: " + topics_.trouble();
-    if (!nothing.empty())
-        status.add(
-            {status.verdict == Verdict::kOk ? Verdict::kStalled : Verdict::kOk, nothing, why_nothing
-            }
-        );
+    add_lack_of_topics(status, topics_, unreadable_);
     if (shares_) shares_->add_warnings(status.warnings);
     add_bandwidth(status);
     add_topics(status);

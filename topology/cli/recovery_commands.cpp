@@ -48,52 +48,92 @@ runtime::Task<ExitCode> run_recovery(CommandContext context) {
 }
 
 CommandSpec switchover_spec() {
-    return {.words = "switchover", .arguments = "NAME [CLUSTER]", .summary = "Make the standby the primary without losing records",
-    .details = "The primary refuses writes until the standby has every record, and then becomes\n"
-"the standby. Rerun the command to resume it. NAME is one of these:\n"
-"\n"
-"- A pair. In scripts, name the new primary as CLUSTER, or a rerun switches back.\n"
-"- A replica link, such as korea:tokyo. Its target becomes the primary. With Apache\n"
-"  Kafka on either side, --topic=GLOB moves only those topics, as a wave.\n"
-"- A site, which is a datacenter or a cluster. Every primary moves out of it. If\n"
-"  one check fails, no switchover is started.\n"
-"\n"
-"--abort cancels the switchover of a pair or link until the standby accepts writes.\n"
-"With --force, it also cancels a failover that cannot finish.",
-    .flags = {"topology", "yes", "abort", "down", "force", "other-side-is-off", "delete-stale-copies", "topic"}, .arguments_min = 1, .arguments_max = 2, .body = run_recovery<RecoveryVerb::kSwitchover>};
+    return {
+        .words = "switchover",
+        .arguments = "NAME [CLUSTER]",
+        .summary = "Make the standby the primary without losing records",
+        .details =
+            "The primary refuses writes until the standby has every record, and then becomes\n"
+            "the standby. Rerun the command to resume it. NAME is one of these:\n"
+            "\n"
+            "- A pair. In scripts, name the new primary as CLUSTER, or a rerun switches back.\n"
+            "- A replica link, such as korea:tokyo. Its target becomes the primary. With Apache\n"
+            "  Kafka on either side, --topic=GLOB moves only those topics, as a wave.\n"
+            "- A site, which is a datacenter or a cluster. Every primary moves out of it. If\n"
+            "  one check fails, no switchover is started.\n"
+            "\n"
+            "--abort cancels the switchover of a pair or link until the standby accepts writes.\n"
+            "With --force, it also cancels a failover that cannot finish.",
+        .flags =
+            {"topology",
+             "yes",
+             "abort",
+             "down",
+             "force",
+             "other-side-is-off",
+             "delete-stale-copies",
+             "topic"},
+        .arguments_min = 1,
+        .arguments_max = 2,
+        .body = run_recovery<RecoveryVerb::kSwitchover>,
+    };
 }
 
 CommandSpec failover_spec() {
-    return {.words = "failover", .arguments = "NAME [CLUSTER]", .summary = "Replace a lost primary with its standby; records may be lost",
-    .details = "Shows what is lost, and asks for confirmation. Then the standby takes over, and\n"
-"the old primary is fenced. A primary that still responds is replaced only with\n"
-"--force. Rerun the command to resume it. NAME is one of these:\n"
-"\n"
-"- A pair. CLUSTER names the new primary, and is required with --force.\n"
-"- A replica link, such as korea:tokyo. Its target becomes the primary. If that is\n"
-"  lost too before the rejoin, the reverse name tokyo:korea abandons it.\n"
-"- A lost site, which is a datacenter or a cluster. Every primary moves out of it.\n"
-"\n"
-"When the old primary is back, run `sealane rejoin` or `sealane failback` with the\n"
-"same NAME.",
-    .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"}, .arguments_min = 1, .arguments_max = 2, .body = run_recovery<RecoveryVerb::kFailover>};
+    return {
+        .words = "failover",
+        .arguments = "NAME [CLUSTER]",
+        .summary = "Replace a lost primary with its standby; records may be lost",
+        .details =
+            "Shows what is lost, and asks for confirmation. Then the standby takes over, and\n"
+            "the old primary is fenced. A primary that still responds is replaced only with\n"
+            "--force. Rerun the command to resume it. NAME is one of these:\n"
+            "\n"
+            "- A pair. CLUSTER names the new primary, and is required with --force.\n"
+            "- A replica link, such as korea:tokyo. Its target becomes the primary. If that is\n"
+            "  lost too before the rejoin, the reverse name tokyo:korea abandons it.\n"
+            "- A lost site, which is a datacenter or a cluster. Every primary moves out of it.\n"
+            "\n"
+            "When the old primary is back, run `sealane rejoin` or `sealane failback` with the\n"
+            "same NAME.",
+        .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"},
+        .arguments_min = 1,
+        .arguments_max = 2,
+        .body = run_recovery<RecoveryVerb::kFailover>,
+    };
 }
 
 CommandSpec rejoin_spec() {
-    return {.words = "rejoin", .arguments = "NAME", .summary = "Make the old primary the standby after a failover",
-    .details = "NAME is the pair, link or site that failed over. Records that only the old primary\n"
-"has are saved there in topics named salvage.*, and its logs are truncated to where\n"
-"the new primary took over. Apache Kafka cannot truncate, and keeps those records.\n"
-"A rejoin also repairs a pair's standby whose logs differ from the primary's.",
-    .flags = {"topology", "yes", "topic"}, .arguments_min = 1, .arguments_max = 1, .body = run_recovery<RecoveryVerb::kRejoin>};
+    return {
+        .words = "rejoin",
+        .arguments = "NAME",
+        .summary = "Make the old primary the standby after a failover",
+        .details =
+            "NAME is the pair, link or site that failed over. Records that only the old primary\n"
+            "has are saved there in topics named salvage.*, and its logs are truncated to where\n"
+            "the new primary took over. Apache Kafka cannot truncate, and keeps those records.\n"
+            "A rejoin also repairs a pair's standby whose logs differ from the primary's.",
+        .flags = {"topology", "yes", "topic"},
+        .arguments_min = 1,
+        .arguments_max = 1,
+        .body = run_recovery<RecoveryVerb::kRejoin>,
+    };
 }
 
 CommandSpec failback_spec() {
-    return {.words = "failback", .arguments = "NAME", .summary = "Rejoin the original primary, and switch over to it",
-    .details = "NAME is the pair, link or site that failed over or switched over. The original\n"
-"primary is the pair's first cluster, or the link's source. After its rejoin, it\n"
-"has until --timeout to catch up. Rerun the command to resume it.",
-    .flags = {"topology", "yes", "abort", "delete-stale-copies"}, .arguments_min = 1, .arguments_max = 1, .body = run_recovery<RecoveryVerb::kFailback>};
+    return {
+        .words = "failback",
+        .arguments = "NAME",
+        .summary = "Rejoin the original primary, and switch over to it",
+        .details =
+            "NAME is the pair, link or site that failed over or switched over. The original\n"
+            "primary is the pair's first cluster, or the link's source. After its rejoin, it\n"
+            "has until --timeout to catch up. Rerun the command to resume it.",
+        .flags = {"topology", "yes", "abort", "delete-stale-copies"},
+        .arguments_min = 1,
+        .arguments_max = 1,
+        .body = run_recovery<RecoveryVerb::kFailback>,
+    };
 }
 
 }  // namespace

@@ -85,8 +85,12 @@ Task<ExitCode> return_to_site(
     CommandContext context, ClusterPool& pool, SiteOrder site, RecoveryVerb verb
 ) {
     const bool rejoins = verb == RecoveryVerb::kRejoin;
-    auto subjects = failbacks_to_site(pool.topology(), site);
-    if (rejoins) subjects = co_await rejoins_at_site(pool, site);
+    Result<std::vector<Subject>> subjects;
+    if (rejoins) {
+        subjects = co_await rejoins_at_site(pool, site);
+    } else {
+        subjects = failbacks_to_site(pool.topology(), site);
+    }
     if (!subjects) co_return refused(subjects.error());
     const Invocation as_text = without_json(context.invocation);
     const CommandContext step{context.world, as_text, context.interrupted};
