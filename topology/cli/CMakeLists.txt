@@ -1,20 +1,27 @@
 sealane_client_library(sealane_topology_cli
-    SOURCES apply_commands.cpp cluster_commands.cpp cluster_session.cpp command_table.cpp console_commands.cpp
-            demo_commands.cpp domain_commands.cpp drift_commands.cpp drill_commands.cpp drill_evidence.cpp
-            drill_plan.cpp environment.cpp everyday/acl_commands.cpp everyday/group_changes.cpp everyday/group_config.cpp
-            everyday/quota_commands.cpp everyday/topic_changes.cpp everyday/transaction_commands.cpp
-            everyday/user_commands.cpp flags.cpp group_commands.cpp help.cpp link_choice.cpp link_commands.cpp link_hold.cpp link_recovery.cpp manual_page.cpp membership_commands.cpp output.cpp pair_commands.cpp parse.cpp
-            question.cpp reassign_commands.cpp reassignment_disks.cpp reassignment_file.cpp reassignment_run.cpp salvage_commands.cpp
-            shell_commands.cpp topic_commands.cpp topic_records.cpp topology_commands.cpp
-            topology_render.cpp topology_source.cpp tunnels.cpp upgrade_commands.cpp pair_session.cpp site_recovery.cpp
-            aliases.cpp client_file.cpp everyday/group_removal.cpp everyday/key_partitioner.cpp pair_recovery.cpp recovery_commands.cpp
-            decommission_commands.cpp disk_commands.cpp disk_requests.cpp elect_command.cpp set_aside_command.cpp origins_command.cpp
-            debug_commands.cpp events_command.cpp explain_command.cpp init_command.cpp pair_forms.cpp option_check.cpp
-            completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
-            everyday/log_levels.cpp everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
-            everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/pair_setting_forms.cpp everyday/topic_removal.cpp
-            everyday/client_commands.cpp everyday/record_printer.cpp everyday/topic_patterns.cpp pair_choice.cpp pair_namesakes.cpp
-            backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp backup_drill_command.cpp
+    SOURCES deploy/apply_commands.cpp cluster/cluster_commands.cpp cluster_session.cpp command_table.cpp
+            monitor/console_commands.cpp start/demo_commands.cpp security/domain_commands.cpp deploy/drift_commands.cpp
+            recovery/drill_commands.cpp recovery/drill_evidence.cpp recovery/drill_plan.cpp environment.cpp
+            security/acl_commands.cpp topics/group_changes.cpp topics/group_config.cpp security/quota_commands.cpp
+            topics/topic_changes.cpp topics/transaction_commands.cpp security/user_commands.cpp flags.cpp
+            topics/group_commands.cpp help.cpp link_choice.cpp replication/link_commands.cpp cluster/link_hold.cpp
+            recovery/link_recovery.cpp manual_page.cpp cluster/membership_commands.cpp output.cpp
+            replication/pair_commands.cpp parse.cpp question.cpp cluster/reassign_commands.cpp
+            cluster/reassignment_disks.cpp cluster/reassignment_file.cpp cluster/reassignment_run.cpp
+            recovery/salvage_commands.cpp shell_commands.cpp topics/topic_commands.cpp topics/topic_records.cpp
+            deploy/topology_commands.cpp deploy/topology_render.cpp topology_source.cpp recovery/tunnels.cpp
+            cluster/upgrade_commands.cpp pair_session.cpp recovery/site_recovery.cpp aliases.cpp client_file.cpp
+            topics/group_removal.cpp topics/key_partitioner.cpp recovery/pair_recovery.cpp
+            recovery/recovery_commands.cpp cluster/decommission_commands.cpp cluster/disk_commands.cpp
+            cluster/disk_requests.cpp cluster/elect_command.cpp cluster/set_aside_command.cpp topics/origins_command.cpp
+            monitor/debug_commands.cpp monitor/events_command.cpp monitor/explain_command.cpp deploy/init_command.cpp
+            pair_forms.cpp deploy/option_check.cpp completion.cpp interruption.cpp profiles.cpp spellings.cpp
+            monitor/status_command.cpp topics/topic_consume.cpp cluster/log_levels.cpp topics/offset_choice.cpp
+            start/profile_commands.cpp topics/record_template.cpp cluster/setting_changes.cpp
+            cluster/setting_commands.cpp cluster/pair_setting_forms.cpp topics/topic_removal.cpp
+            topics/client_commands.cpp topics/record_printer.cpp topics/topic_patterns.cpp pair_choice.cpp
+            pair_namesakes.cpp backup/backup_commands.cpp backup/backup_restore.cpp backup/backup_store.cpp
+            backup/backup_abort.cpp backup/backup_drill_command.cpp
     DEPS sealane_topology_backup sealane_topology_console sealane_topology_verify gflags)
 
 # A library of its own that only the program links: a new commit compiles one function, and relinks no test.

@@ -1,9 +1,9 @@
 // The command table: each noun's file contributes its rows.
 
 #include "topology/cli/commands.hpp"
-#include "topology/cli/everyday/client_commands.hpp"
 #include "topology/cli/pair_choice.hpp"
 #include "topology/cli/pair_forms.hpp"
+#include "topology/cli/topics/client_commands.hpp"
 
 #include <algorithm>
 #include <iterator>

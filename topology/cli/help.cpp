@@ -2,7 +2,7 @@
 
 #include "common/base/words.hpp"
 #include "topology/cli/aliases.hpp"
-#include "topology/cli/backup_store.hpp"
+#include "topology/cli/backup/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/flags.hpp"
@@ -91,7 +91,7 @@ std::string overview() {
         if (!group.common.empty()) text += fmt::format("\n{}\n", group.heading);
         for (std::string words : words_of(group.common, ',')) {
             const CommandSpec* const command = command_called(words);
-            if (command == nullptr) continue;
+            SEALANE_ASSERT(command != nullptr);
             if (!command->words.contains(' '))
                 words += " " + command->arguments.substr(0, command->arguments.find(' '));
             text += fmt::format("  {:<19} {}\n", words, command->summary);

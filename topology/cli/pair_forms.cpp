@@ -2,10 +2,10 @@
 
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
-#include "topology/cli/everyday/topic_patterns.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/topics/topic_patterns.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/far_status.hpp"

@@ -4,10 +4,10 @@
 #include "topology/cli/aliases.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/environment.hpp"
-#include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/help.hpp"
 #include "topology/cli/spellings.hpp"
+#include "topology/cli/topics/record_template.hpp"
 #include "topology/model/subject.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "topology/cli/spellings.hpp"
 
 #include "topology/cli/aliases.hpp"
-#include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/name_value.hpp"
+#include "topology/cli/topics/record_template.hpp"
 
 #include <algorithm>
 #include <array>

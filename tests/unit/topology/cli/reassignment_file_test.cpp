@@ -1,4 +1,4 @@
-#include "topology/cli/reassignment_file.hpp"
+#include "topology/cli/cluster/reassignment_file.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gtest/gtest.h>

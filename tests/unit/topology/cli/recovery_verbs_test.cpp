@@ -1,4 +1,4 @@
-#include "topology/cli/recovery_verbs.hpp"
+#include "topology/cli/recovery/recovery_verbs.hpp"
 
 #include "common/base/words.hpp"
 #include "topology/cli/aliases.hpp"

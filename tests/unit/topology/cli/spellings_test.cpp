@@ -5,9 +5,9 @@
 #include "common/base/rng.hpp"
 #include "topology/cli/aliases.hpp"
 #include "topology/cli/completion.hpp"
-#include "topology/cli/everyday/offset_choice.hpp"
-#include "topology/cli/everyday/record_template.hpp"
 #include "topology/cli/parse.hpp"
+#include "topology/cli/topics/offset_choice.hpp"
+#include "topology/cli/topics/record_template.hpp"
 
 #include <gtest/gtest.h>
 

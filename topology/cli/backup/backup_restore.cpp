@@ -1,0 +1,800 @@
+// sealane backup restore
+
+#include "common/backup/gap_copies.hpp"
+#include "common/backup/log_reader.hpp"
+#include "common/backup/pair_backup.hpp"
+#include "common/backup/restore.hpp"
+#include "common/backup/restore_group.hpp"
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
+#include "topology/backup/record_checks.hpp"
+#include "topology/cli/backup/backup_store.hpp"
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/question.hpp"
+#include "topology/judge/reported_texts.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using backup::point_time_text;
+using runtime::Task;
+
+// Smaller numbers are more likely a duration without its unit, or seconds.
+constexpr std::int64_t kEarliestEpochMilliseconds = 1'000'000'000'000;
+
+// "10m", or several parts such as "1h30m".
+std::optional<std::int64_t> milliseconds_in_duration(std::string_view text) {
+    constexpr std::string_view kNumber = "0123456789.";
+    std::int64_t sum = 0;
+    do {
+        const std::size_t end =
+            std::min(text.find_first_of(kNumber, text.find_first_not_of(kNumber)), text.size());
+        const auto part = config::parse_duration(text.substr(0, end));
+        if (!part || *part < 0ms) return std::nullopt;
+        sum += to_ms(*part);
+        text.remove_prefix(end);
+    } while (!text.empty());
+    return sum;
+}
+
+Result<std::optional<WallTime>> wanted_point_time(const CommandContext& context) {
+    if (!context.invocation.has("time")) return std::nullopt;
+    const std::string text = context.invocation.text("time");
+    if (const auto ago = milliseconds_in_duration(text.substr(text.starts_with('-') ? 1 : 0)))
+        return WallTime{context.world.wall().ms - *ago};
+    if (const auto time = config::parse_time(text)) return *time;
+    if (const std::int64_t ms = config::parse_int(text).value_or(0);
+        ms >= kEarliestEpochMilliseconds)
+        return WallTime{ms};
+    return fail(
+        ErrorCode::kBadConfig,
+        "--time='" + text +
+            (config::parse_time(text + "Z")
+                 ? "' has no time zone; append Z for UTC, or an offset such as +09:00"
+                 : "' is neither a time such as 2027-03-01T09:59:00Z nor a duration such as 10m")
+    );
+}
+
+std::string restored_acl_text(const identity::AclEntry& acl) {
+    return concat(
+        acl.permission == identity::AclPermission::kAllow ? "allow " : "deny ",
+        acl.principal,
+        " from ",
+        acl.host,
+        " to ",
+        name_of(acl.operation),
+        " ",
+        name_of(acl.resource_type),
+        " ",
+        acl.resource_name,
+        acl.pattern_type == identity::PatternType::kPrefixed ? "*" : ""
+    );
+}
+
+std::int64_t offsets_in(const backup::PlannedTopic& topic) {
+    std::int64_t offsets = 0;
+    for (const backup::SavedPartition& partition : topic.saved.partitions)
+        offsets += partition.end - partition.start;
+    return offsets;
+}
+
+// One sentence for each thing that the point lacks.
+std::vector<std::string> losses_of(const backup::RestorePlan& plan) {
+    std::vector<std::string> losses;
+    for (const backup::MissingRecords& missing : backup::missing_records(plan))
+        losses.push_back(missing.text());
+    if (const auto& lost = plan.lost_manifests; !lost.empty())
+        losses.push_back(concat(
+            "any topics, last records, settings, group offsets and ACLs that only a lost manifest "
+            "named (",
+            lost.front(),
+            lost.size() > 1 ? concat(", and ", lost.size() - 1, " more)") : ")"
+        ));
+    for (const backup::PlannedTopic& topic : plan.topics)
+        if (topic.saved.has_stale_settings)
+            losses.push_back(
+                "possibly settings of " + topic.saved.name +
+                " (the mirror lacked DESCRIBE_CONFIGS at this point)"
+            );
+    if (!plan.stale_groups_cause.empty())
+        losses.push_back(
+            "possibly the last offsets of some groups (at this point, " + plan.stale_groups_cause +
+            ")"
+        );
+    return losses;
+}
+
+std::string losses_text(const backup::RestorePlan& plan) {
+    std::string text;
+    for (const std::string& loss : losses_of(plan)) text += "missing: " + printable(loss) + "\n";
+    return text;
+}
+
+std::string differences_text(const backup::RestoreDifferences& differences) {
+    constexpr std::size_t kTopicsNamed = 3;
+    std::string text;
+    for (const auto& [difference, topics] : differences) {
+        text += "differs from the original: " + printable(difference) + " (";
+        for (std::size_t i = 0; i < std::min(topics.size(), kTopicsNamed); ++i)
+            text += (i == 0 ? "" : ", ") + topics[i];
+        text += topics.size() > kTopicsNamed
+                    ? concat(" and ", topics.size() - kTopicsNamed, " more)\n")
+                    : ")\n";
+    }
+    return text;
+}
+
+std::string restore_plan_text(
+    const ClusterSession& session,
+    const backup::RestorePlan& plan,
+    const backup::RestoreTarget& target
+) {
+    const std::chrono::milliseconds age(session.context.world.wall().ms - plan.time.ms);
+    std::string text = concat(
+        target.is_resumed ? "Resume the restore of " : "Restore ",
+        "the point ",
+        point_time_text(plan.time),
+        age > 0ms ? " (" + duration_text(age) + " ago)" : "",
+        " into ",
+        session.name,
+        ":\n\n"
+    );
+    Table table({"TOPIC", "AS", "PARTITIONS", "OFFSETS", "AT MOST"});
+    for (const backup::PlannedTopic& topic : plan.topics)
+        table.row(
+            {topic.saved.name,
+             topic.name,
+             std::to_string(topic.saved.partitions.size()),
+             count_text(offsets_in(topic)),
+             bytes_text(static_cast<double>(topic.bytes))}
+        );
+    text += table.text() + "\n";
+    text += future_point_warning(plan.time, session.context.world.wall());
+    for (const auto& [name, offsets] : target.replaced)
+        text += offsets == 0 && !plan.choice.replaces_topics
+                    ? "replace the existing topic " + name + ", which has never had a record\n"
+                    : concat(
+                          "replace the existing topic ",
+                          name,
+                          ", and set aside its records (at most ",
+                          count_text(offsets),
+                          " so far)\n"
+                      );
+    for (const backup::SavedGroup& group : target.groups)
+        text += backup::group_restore_step(group) + printable(group.name) + "\n";
+    for (const std::string& group : target.groups_losing_offsets)
+        text += "warning: group " + printable(group) +
+                " loses its offsets in a replaced topic, and will start at its auto.offset.reset\n";
+    for (const identity::AclEntry& acl : target.missing_acls)
+        text += "add the ACL: " + printable(restored_acl_text(acl)) + "\n";
+    if (!target.missing_acls.empty())
+        text +=
+            "The cluster lacks these ACLs now. If they were revoked on purpose, add --skip-acls.\n";
+    for (const auto& link : target.aggregates)
+        text +=
+            "the paused link " + printable(link.name) +
+            " will replicate again what came after the point, as far as its source still has it\n";
+    for (const std::string& group : target.active_groups)
+        text += "warning: group " + printable(group) +
+                " has members, so its offsets will not be set and it starts at its "
+                "auto.offset.reset; stop its consumers first\n";
+    if (std::ranges::any_of(plan.topics, [&session](const backup::PlannedTopic& topic) {
+            return backup::replicas_at(session.cluster, topic) < topic.saved.replication_factor;
+        }))
+        text +=
+            "warning: too few brokers are running for the original replication factor; start the "
+            "others first, or add replicas with a reassignment afterwards\n";
+    if (const std::string losses = losses_text(plan); !losses.empty())
+        text += losses +
+                "Transactions with missing records are restored in part, and compacted topics may "
+                "have outdated values.\n";
+    return text;
+}
+
+boost::json::object restore_plan_json(
+    const backup::RestorePlan& plan, const backup::RestoreTarget& target
+) {
+    boost::json::array topics;
+    for (const backup::PlannedTopic& topic : plan.topics) {
+        boost::json::array partitions;
+        for (const backup::SavedPartition& one : topic.saved.partitions)
+            partitions.push_back(
+                boost::json::object{{"start", one.start.value}, {"end", one.end.value}}
+            );
+        topics.push_back(boost::json::object{
+            {"topic", topic.saved.name},
+            {"as", topic.name},
+            {"bytes", topic.bytes},
+            {"stale_settings", topic.saved.has_stale_settings},
+            {"partitions", std::move(partitions)}
+        });
+    }
+    boost::json::array groups;
+    for (const backup::SavedGroup& group : target.groups) groups.emplace_back(group.name);
+    boost::json::array acls;
+    for (const identity::AclEntry& acl : target.missing_acls)
+        acls.emplace_back(restored_acl_text(acl));
+    boost::json::array gaps;
+    for (const backup::MissingRecords& missing : backup::missing_records(plan)) {
+        boost::json::object gap{
+            {"topic", missing.partition.topic},
+            {"partition", missing.partition.partition.value},
+            {"start", missing.from.value},
+            {"end", nullptr},
+            {"cause", missing.cause}
+        };
+        if (missing.to) gap["end"] = missing.to->value;
+        if (missing.producer != kNoProducerId) gap["producer_id"] = missing.producer.value;
+        gaps.push_back(std::move(gap));
+    }
+    boost::json::array replaced;
+    for (const auto& [name, offsets] : target.replaced) replaced.emplace_back(name);
+    return {
+        {"point", point_time_text(plan.time)},
+        {"point_ms", plan.time.ms},
+        {"topics", std::move(topics)},
+        {"groups", std::move(groups)},
+        {"groups_with_members",
+         boost::json::array(target.active_groups.begin(), target.active_groups.end())},
+        {"acls", std::move(acls)},
+        {"gaps", std::move(gaps)},
+        {"lost_manifests",
+         boost::json::array(plan.lost_manifests.begin(), plan.lost_manifests.end())},
+        {"stale_groups_cause", plan.stale_groups_cause},
+        {"groups_losing_offsets",
+         boost::json::array(
+             target.groups_losing_offsets.begin(), target.groups_losing_offsets.end()
+         )},
+        {"replaced", std::move(replaced)},
+        {"restored", false}
+    };
+}
+
+std::string retention_advice(const ClusterSession& session, const backup::RestorePlan& plan) {
+    std::string commands;
+    bool is_off = false;
+    for (const backup::PlannedTopic& topic : plan.topics) {
+        if (topic.withheld_retention.empty()) continue;
+        is_off = true;
+        SuggestedCommand command{"topic set", {topic.name}};
+        for (const auto& [name, value] : topic.withheld_retention)
+            command.arguments.push_back(name + "=" + value);
+        commands += "  " + session.line_of(command) + "\n";
+    }
+    return is_off ? "Retention is off, so that old records stay. To turn it on again:\n" + commands
+                  : "";
+}
+
+std::string lost_records_text(const std::set<std::string>& topics) {
+    return concat(
+        "retention or a client has deleted restored records of ",
+        *topics.begin(),
+        topics.size() > 1 ? concat(" and ", topics.size() - 1, " more") : ""
+    );
+}
+
+std::unexpected<Error> cannot_resume(
+    const Invocation& pinned, const std::string& cause, const std::string& first_commands = ""
+) {
+    return fail(
+        ErrorCode::kOffsetOutOfRange,
+        concat(
+            cause,
+            ", so the restore cannot resume. To begin again:\n  ",
+            first_commands,
+            pinned.command_line(),
+            " --abort\n  ",
+            pinned.command_line()
+        )
+    );
+}
+
+// Apache Kafka does not protect the topics of a restore with new offsets.
+Task<Status> check_can_resume(
+    ClusterSession& session,
+    const Invocation& pinned,
+    const OpenBackup& source,
+    backup::RestorePlan plan
+) {
+    if (!plan.choice.has_new_offsets) co_return Status{};
+    for (backup::PlannedTopic& topic : plan.topics) {
+        const client::TopicInfo* const existing = session.cluster.metadata().topic(topic.name);
+        topic.saved.partitions.resize(existing == nullptr ? 0 : existing->partitions.size());
+    }
+    SEALANE_CO_TRY(
+        const auto lost,
+        co_await topics_that_lost_records(*source.archive, session.cluster, plan, nullptr)
+    );
+    if (lost.empty()) co_return Status{};
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
+    SEALANE_CO_TRY(
+        auto unfinished, co_await backup::unfinished_restores(session.cluster, deadline)
+    );
+    // --abort leaves a topic alone whose mark was unset.
+    std::string deletions;
+    for (const std::string& topic : lost)
+        if (std::ranges::count(unfinished[plan.link], topic) == 0)
+            deletions += session.line_of({"topic delete", {topic}}) + "\n  ";
+    co_return cannot_resume(pinned, lost_records_text(lost), deletions);
+}
+
+// The topics are open to producers by now, so --abort no longer applies to them.
+Task<Status> check_records_remain(
+    ClusterSession& session,
+    Invocation again,
+    const OpenBackup& source,
+    const backup::RestorePlan& plan
+) {
+    Progress silent(true);
+    const auto lost = co_await topics_that_lost_records(
+        *source.archive, session.cluster, plan, byte_progress(session.context, silent, "checking")
+    );
+    if (!lost)
+        co_return fail(lost.error().in("all records were written, but the final check failed"));
+    if (lost->empty()) co_return Status{};
+    std::string commands;
+    std::string originals;
+    for (const backup::PlannedTopic& topic : plan.topics) {
+        if (!lost->contains(topic.name)) continue;
+        originals += (originals.empty() ? "" : ",") + topic.saved.name;
+        if (plan.choice.has_new_offsets)
+            commands += "\n  " + session.line_of({"topic delete", {topic.name}});
+    }
+    again.flags["topics"] = {originals};
+    again.flags["skip-acls"] = {"true"};
+    again.flags.erase("keep-retention");
+    if (!plan.choice.has_new_offsets) again.flags["replace"] = {"true"};
+    co_return fail(
+        ErrorCode::kOffsetOutOfRange,
+        concat(
+            lost_records_text(*lost),
+            ". To get them back, stop the producers, leave retention off, and run:",
+            commands,
+            "\n  ",
+            again.command_line()
+        )
+    );
+}
+
+// Says which restores of a damaged backup still work.
+Task<void> advise_on_damage(
+    const Invocation& asked,
+    const OpenBackup& source,
+    std::optional<WallTime> time,
+    const backup::RestoreChoice& choice
+) {
+    const auto selects = [&choice](const std::string& topic) { return choice.selects(topic); };
+    const auto offer = [&asked](std::string_view which, WallTime point) {
+        Invocation other = asked;
+        other.flags["time"] = {point_time_text(point)};
+        note(concat(
+            "To restore ", which, " at which these topics are complete:\n  ", other.command_line()
+        ));
+    };
+    const auto earlier = co_await backup::newest_complete_point(*source.archive, time, selects);
+    if (earlier && *earlier)
+        offer(asked.has("time") ? "the newest earlier point" : "the newest point", **earlier);
+    const auto later =
+        co_await backup::newest_complete_point(*source.archive, std::nullopt, selects);
+    const bool has_later = later && *later && time && **later > *time;
+    if (has_later) offer("a later point", **later);
+    if (has_later || (earlier && *earlier))
+        note(
+            "The store lists the objects of such a point, but only `sealane backup verify` shows "
+            "whether they can be read."
+        );
+    note(
+        "To restore all that is readable, with a list of what is missing:\n  " +
+        asked.command_line() + (asked.enabled("accept-gaps") ? "" : " --accept-gaps")
+    );
+}
+
+Task<void> advise_on_gap_copies(
+    Invocation other, const OpenBackup& source, const backup::RestorePlan& plan
+) {
+    const auto copies = co_await backup::find_gap_copies(*source.archive, plan);
+    if (!copies) {
+        note(
+            "warning: other generations may have the missing records, but cannot be read: " +
+            copies.error().detail()
+        );
+        co_return;
+    }
+    // In the store of a pair, another time could select the other cluster's part.
+    other.arguments = {source.store.name};
+    for (const char* const flag : {"replace", "keep-retention", "yes"}) other.flags.erase(flag);
+    if (other.has("pair")) other.flags.erase("cluster");
+    for (const char* const flag : {"accept-gaps", "skip-groups"}) other.flags[flag] = {"true"};
+    for (const backup::GapCopies& copy : *copies) {
+        std::string text =
+            concat("Generation ", copy.generation, " has records at missing offsets:\n");
+        std::set<std::string> topics;
+        std::string listed;
+        for (const auto& [id, from, to] : copy.ranges) {
+            text += concat(
+                "  ",
+                printable(id.to_string()),
+                ": offsets ",
+                from.value,
+                " to ",
+                to.value - 1,
+                "\n"
+            );
+            if (topics.insert(id.topic).second) listed += (listed.empty() ? "" : ",") + id.topic;
+        }
+        other.flags["topics"] = {listed};
+        other.flags["time"] = {point_time_text(copy.time)};
+        other.flags["as"] = {concat("{topic}.generation-", copy.generation)};
+        note(text + "To restore its copy under another name:\n  " + other.command_line());
+    }
+}
+
+Task<Result<ExitCode>> report_failed_restore(
+    const Invocation& pinned, const OpenBackup& source, const backup::RestorePlan& plan, Error error
+) {
+    const ErrorCode code = error.code();
+    if (code == ErrorCode::kCorrupt) {
+        const ExitCode exit = refused(error.in(source.store.name));
+        // It deletes topics, so it must show them and ask.
+        Invocation asking = pinned;
+        asking.flags.erase("yes");
+        note(
+            "The backup is damaged, so this restore cannot finish. First delete its incomplete "
+            "topics:\n  " +
+            asking.command_line() + " --abort"
+        );
+        co_await advise_on_damage(pinned, source, plan.time, plan.choice);
+        co_return exit;
+    }
+    if (code == ErrorCode::kOffsetOutOfRange && plan.choice.has_new_offsets)
+        co_return cannot_resume(pinned, error.detail());
+    if (refuses_restore_mark(error))
+        co_return fail(
+            code,
+            "a topic is left from an unfinished restore that differs in --new-offsets. Rerun that "
+            "one, or first run: " +
+                pinned.command_line() + " --abort"
+        );
+    if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists &&
+        code != ErrorCode::kNonEmptyGroup)
+        note(
+            "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +
+            "\nTo delete its incomplete topics, add --abort."
+        );
+    co_return fail(std::move(error));
+}
+
+Task<Result<ExitCode>> restore_into(
+    ClusterSession& session, const OpenBackup& source, const backup::RestorePlan& plan
+) {
+    const CommandContext& context = session.context;
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
+    SEALANE_CO_TRY(
+        const auto target, co_await backup::check_restore_target(session.cluster, plan, deadline)
+    );
+    boost::json::object document = restore_plan_json(plan, target);
+    SEALANE_CO_TRY(
+        const auto differences,
+        co_await backup::restore_differences(session.cluster, plan, deadline)
+    );
+    boost::json::object& listed = document["differences"].emplace_object();
+    for (const auto& [difference, topics] : differences)
+        listed[difference] = boost::json::array(topics.begin(), topics.end());
+    print(restore_plan_text(session, plan, target) + differences_text(differences));
+    co_await advise_on_gap_copies(context.invocation, source, plan);
+    // The command that is offered for a rerun must name this point, whatever is newest by then.
+    Invocation pinned = context.invocation;
+    pinned.flags["time"] = {point_time_text(plan.time)};
+    if (pinned.has("pair")) pinned.flags.erase("cluster");
+    if (target.is_resumed)
+        SEALANE_CO_CHECK(co_await check_can_resume(session, pinned, source, plan));
+    if (const auto ended =
+            co_await confirm({context.world, pinned, context.interrupted}, "Restore?")) {
+        if (context.invocation.json()) print_json(document);
+        co_return *ended;
+    }
+    const Instant begun = context.world.now();
+    Progress progress(context.invocation.enabled("quiet"));
+    auto left = co_await backup::run_restore(
+        *source.archive, session.cluster, plan, byte_progress(context, progress, "restoring")
+    );
+    if (!left) co_return co_await report_failed_restore(pinned, source, plan, left.error());
+    const Status kept = co_await check_records_remain(session, pinned, source, plan);
+    if (!kept && kept.error().code() == ErrorCode::kOffsetOutOfRange &&
+        plan.choice.keeps_retention) {
+        note(kept.error().detail());
+        left->emplace_back("some restored records have been deleted already");
+    } else if (!kept) {
+        for (const std::string& sentence : *left) print("warning: " + printable(sentence) + "\n");
+        co_return fail(kept.error());
+    }
+    if (!losses_of(plan).empty())
+        left->emplace_back("the restored topics lack what the plan lists as missing");
+    const Duration took = context.world.now() - begun;
+    progress.done(concat(
+        "restored ",
+        plan.topics.size(),
+        plan.topics.size() == 1 ? " topic in " : " topics in ",
+        duration_text(took)
+    ));
+    for (const std::string& sentence : *left) print("warning: " + printable(sentence) + "\n");
+    print(retention_advice(session, plan));
+    if (!target.aggregates.empty()) print("Resume the links that fill the restored topics:\n");
+    for (const auto& link : target.aggregates)
+        print("  " + SuggestedCommand{"link resume", {link.name}}.text() + "\n");
+    document["restored"] = true;
+    document["duration_ms"] = to_ms(took);
+    document["warnings"] = boost::json::array(left->begin(), left->end());
+    if (context.invocation.json()) print_json(document);
+    co_return left->empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
+Task<Result<backup::PairPoint>> find_point_in(
+    const OpenBackups& backups, std::optional<WallTime> time, backup::LostManifests lost
+) {
+    const auto named = [](const OpenBackup& one) {
+        return backup::NamedArchive{one.store.name, one.archive.get()};
+    };
+    if (backups.size() == 1) {
+        SEALANE_CO_TRY(
+            auto found, co_await backup::find_point(*backups.front().archive, time, lost)
+        );
+        co_return backup::PairPoint{0, std::move(found), std::nullopt};
+    }
+    auto point = co_await backup::find_pair_point(
+        {named(backups.front()), named(backups.back())}, time, lost
+    );
+    if (!point) co_return fail(with_pair_advice(point.error(), backups));
+    print("The primary's backup for that time is " + backups.at(point->cluster).store.name + ".\n");
+    if (point->diverged_point)
+        print(concat(
+            "warning: ",
+            backups.at(1 - point->cluster).store.name,
+            " has the later point ",
+            point_time_text(*point->diverged_point),
+            ", which the old primary took after it was replaced; name that store to restore it\n"
+        ));
+    co_return point;
+}
+
+// `other` is the other part of a pair's store, or null.
+Task<Result<ExitCode>> restore_if_readable(
+    const CommandContext& context,
+    const OpenBackup& source,
+    const OpenBackup* other,
+    backup::RestorePlan& plan
+) {
+    const Invocation& asked = context.invocation;
+    const bool accepts_gaps = asked.enabled("accept-gaps");
+    // A topic with records must not make way for a backup that turns out to be damaged.
+    const bool reads_twice = plan.choice.has_new_offsets || plan.choice.replaces_topics;
+    if (accepts_gaps || (plan.check_no_gaps() ? reads_twice : other != nullptr)) {
+        Progress progress(asked.enabled("quiet"));
+        const auto shown = byte_progress(context, progress, "reading the backup");
+        if (other == nullptr) {
+            SEALANE_CO_CHECK(co_await backup::scan_records(*source.archive, plan, shown));
+        } else {
+            SEALANE_CO_CHECK(
+                co_await backup::scan_pair_records(*source.archive, *other->archive, plan, shown)
+            );
+        }
+        progress.done("read the records of the point");
+    }
+    if (other != nullptr && plan.spare_packs)
+        print(concat(
+            "warning: ",
+            source.store.name,
+            " has lost records, which the restore takes from ",
+            other->store.name,
+            " where that has an identical copy\n"
+        ));
+    if (const Status complete = plan.check_no_gaps(); !complete && !accepts_gaps) {
+        const ExitCode code = refused(complete.error().in(source.store.name));
+        note(
+            losses_text(plan) + "The point " + point_time_text(plan.time) +
+            " is damaged, and nothing was restored."
+        );
+        co_await advise_on_damage(asked, source, plan.time, plan.choice);
+        co_return code;
+    }
+    co_return co_await with_cluster(context, [&](ClusterSession& session) {
+        return restore_into(session, source, plan);
+    });
+}
+
+bool has_missing_offsets(const backup::FoundPoint& found, const backup::RestorePlan& plan) {
+    return std::ranges::any_of(backup::missing_records(plan), [&found](const auto& missing) {
+        const auto copy = found.point.copies.find(missing.partition.topic);
+        const auto index = static_cast<std::size_t>(missing.partition.partition.value);
+        return copy != found.point.copies.end() && index < copy->second.partitions.size() &&
+               copy->second.partitions[index].end > missing.from;
+    });
+}
+
+// Each part of a pair's store has exact points from its times as the primary, and otherwise copies.
+Task<void> advise_on_pair(
+    Invocation offered,
+    const OpenBackups& backups,
+    std::size_t part,
+    std::optional<WallTime> time,
+    const backup::RestorePlan& plan
+) {
+    offered.flags["skip-groups"] = {"true"};
+    for (const char* const flag : {"replace", "yes"}) offered.flags.erase(flag);
+    if (offered.has("pair")) offered.flags.erase("cluster");
+    const auto offer = [&](std::string_view what, const OpenBackup& from, WallTime point) {
+        offered.arguments = {from.store.name};
+        offered.flags["time"] = {point_time_text(point)};
+        note(concat("To restore ", what, " under another name:\n  ", offered.command_line()));
+    };
+    const OpenBackup& other = backups.at(1 - part);
+    const auto selects = [&plan](const std::string& topic) { return plan.choice.selects(topic); };
+    const auto point =
+        co_await backup::newest_complete_point(*other.archive, std::nullopt, selects);
+    offered.flags["as"] = {"{topic}.other-site"};
+    if (point && *point) offer("the other cluster's newest complete point", other, **point);
+    offered.flags["as"] = {"{topic}.standby"};
+    offered.flags["accept-gaps"] = {"true"};
+    for (const OpenBackup& one : backups) {
+        const auto found =
+            co_await backup::find_point(*one.archive, time, backup::LostManifests::kAccept);
+        if (found && !found->point.copies.empty() &&
+            (!plan.lost_manifests.empty() || has_missing_offsets(*found, plan)))
+            offer("the standby's copy", one, found->point.time);
+    }
+}
+
+Task<Result<ExitCode>> restore_from_part(
+    const CommandContext& context,
+    const OpenBackups& backups,
+    std::size_t part,
+    std::optional<WallTime> time,
+    backup::RestorePlan plan
+) {
+    const OpenBackup* const other = backups.size() == 1 ? nullptr : &backups.at(1 - part);
+    auto code = co_await restore_if_readable(context, backups.at(part), other, plan);
+    if (other == nullptr) co_return code;
+    if (code == ExitCode::kBadData && !plan.is_scanned)
+        note(
+            "With --accept-gaps, the restore also takes lost records from " + other->store.name +
+            "."
+        );
+    if (!backup::missing_records(plan).empty() || !plan.lost_manifests.empty())
+        co_await advise_on_pair(context.invocation, backups, part, time, plan);
+    co_return code;
+}
+
+Task<Status> check_newest_point(
+    const CommandContext& context,
+    const OpenBackup& source,
+    const backup::FoundPoint& found,
+    const backup::RestoreChoice& choice
+) {
+    Status plausible =
+        backup::check_not_wiped(found, choice, backup::shrunken_topics(found, choice));
+    if (plausible) co_return plausible;
+    Progress silent(true);
+    const auto unrestored = co_await unrestored_topics(
+        *source.archive, found, choice, byte_progress(context, silent, "checking")
+    );
+    co_return unrestored ? backup::check_not_wiped(found, choice, *unrestored) : plausible;
+}
+
+// Advice about a deleted topic must name its very last point, which another generation or the other
+// cluster of a pair may have. Reading all of them is slow, so it needs a reason.
+Task<Status> add_history_if_needed(
+    const OpenBackups& backups,
+    backup::PairPoint& point,
+    const backup::RestoreChoice& choice,
+    bool is_newest
+) {
+    std::vector<backup::Archive*> archives{backups.at(point.cluster).archive.get()};
+    if (backups.size() == 2) archives.push_back(backups.at(1 - point.cluster).archive.get());
+    backup::FoundPoint& found = point.found;
+    const auto plan = backup::plan_restore(found, choice);
+    if (!plan && plan.error().code() != ErrorCode::kNotFound) co_return Status{};
+    bool is_needed = !plan || !backup::shrunken_topics(found, choice).empty();
+    if (!is_needed && is_newest) {
+        is_needed = std::ranges::none_of(plan->topics, [](const backup::PlannedTopic& topic) {
+            return backup::offsets_written(topic.saved) > 0;
+        });
+        if (!is_needed) is_needed = co_await backup::may_have_been_wiped(archives, found);
+    }
+    co_return is_needed ? co_await backup::add_earlier_history(archives, found) : Status{};
+}
+
+void warn_of_point(const backup::FoundPoint& found, const backup::RestoreChoice& choice) {
+    for (const auto& [name, former] : backup::shrunken_topics(found, choice))
+        print(concat(
+            "warning: ",
+            name,
+            " was deleted or recreated before this point; its earlier records are at --time=",
+            point_time_text(former.last_point),
+            "\n"
+        ));
+    for (const std::string& damage : found.history_damage)
+        print(
+            "warning: earlier points are damaged, and may have had deleted topics: " + damage + "\n"
+        );
+    if (const auto next = found.outage_until)
+        print(
+            "warning: the backup took no points around that time, so this point may lack records "
+            "that the source had by then; the next one is --time=" +
+            point_time_text(*next) + "\n"
+        );
+    for (const std::string& name : found.point.replicas)
+        if (choice.selects(name))
+            print(
+                "warning: the point lacks " + name + ", because the cluster was not its primary\n"
+            );
+}
+
+Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const OpenBackups& backups) {
+    const Invocation& asked = context.invocation;
+    SEALANE_CO_TRY(const auto time, wanted_point_time(context));
+    const backup::RestoreChoice choice{
+        asked.list("topics"),
+        asked.text("as"),
+        !asked.enabled("skip-groups"),
+        !asked.enabled("skip-acls"),
+        asked.enabled("keep-retention"),
+        asked.enabled("new-offsets"),
+        asked.enabled("replace")
+    };
+    // An empty shell variable must not turn into a restore of everything.
+    if (asked.has("topics") && choice.topics.empty())
+        co_return fail(ErrorCode::kBadConfig, "--topics is empty");
+    if (choice.has_new_offsets && choice.replaces_topics)
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "--replace does not work with --new-offsets; delete the topic, or use --as"
+        );
+    const bool accepts_gaps = asked.enabled("accept-gaps");
+    prepare_for_restore(asked, backups);
+    using enum backup::LostManifests;
+    auto found = co_await find_point_in(backups, time, accepts_gaps ? kAccept : kRefuse);
+    if (!found && found.error().code() == ErrorCode::kCorrupt && !accepts_gaps)
+        co_return fail(
+            ErrorCode::kCorrupt,
+            found.error().detail() + "\nTo restore all that is readable, add --accept-gaps"
+        );
+    SEALANE_CO_CHECK(found);
+    if (accepts_gaps)
+        found->found.point.adopt_copies([&choice](const std::string& topic) {
+            return choice.selects(topic);
+        });
+    const backup::PairPoint& point = *found;
+    // A local time that was typed as UTC would select the newest point, with the damage in it.
+    if (const WallTime latest = std::max(context.world.wall(), point.found.point.time);
+        time && time->ms - latest.ms > to_ms(1min))
+        co_return fail(
+            ErrorCode::kBadConfig,
+            concat(
+                "--time is in the future, as it is now ",
+                point_time_text(context.world.wall()),
+                "; check its time zone, or omit it for the newest point"
+            )
+        );
+    SEALANE_CO_CHECK(co_await add_history_if_needed(backups, *found, choice, !time));
+    SEALANE_CO_TRY(backup::RestorePlan plan, backup::plan_restore(point.found, choice));
+    if (!time)
+        SEALANE_CO_CHECK(
+            co_await check_newest_point(context, backups.at(point.cluster), point.found, choice)
+        );
+    warn_of_point(point.found, choice);
+    co_return co_await restore_from_part(context, backups, point.cluster, time, std::move(plan));
+}
+
+}  // namespace
+
+Task<ExitCode> backup_restore_command(CommandContext context) {
+    if (context.invocation.enabled("abort")) return backup_abort_command(std::move(context));
+    return with_archive(std::move(context), plan_and_restore);
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,12 @@
+#pragma once
+// sealane cluster release
+
+#include "topology/cli/cluster/cluster_command.hpp"
+
+#include <vector>
+
+namespace sealane::topology {
+
+[[nodiscard]] CommandSpec release_command();
+
+}  // namespace sealane::topology

@@ -1,0 +1,184 @@
+// sealane topology render: the configuration of every process as files to copy to its host.
+
+#include "topology/cli/commands.hpp"
+#include "topology/cli/deploy/option_check.hpp"
+#include "topology/cli/link_choice.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/deploy/certificate_ends.hpp"
+#include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/former_users.hpp"
+#include "topology/deploy/git_ignore.hpp"
+#include "topology/deploy/host_plan.hpp"
+#include "topology/plan/chart_values.hpp"
+#include "topology/plan/host_folders.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+namespace fs = std::filesystem;
+
+Error io_error(const fs::path& path, const std::error_code& why) {
+    return {ErrorCode::kIo, path.string() + ": " + why.message()};
+}
+
+constexpr fs::perms kSecret = fs::perms::owner_read | fs::perms::owner_write;
+constexpr fs::perms kPublic = kSecret | fs::perms::group_read | fs::perms::others_read;
+
+// Returns whether the file has changed. The mode holds before the file has any content.
+Result<bool> write_changed(
+    const fs::path& path, const std::string& text, std::optional<fs::perms> mode
+) {
+    std::error_code why;
+    const bool is_exposed = mode == kSecret && (fs::status(path, why).permissions() &
+                                                ~fs::perms::owner_all) != fs::perms::none;
+    const auto before = read_text_file(path.string());
+    if (before && *before == text && !is_exposed) return false;
+    fs::create_directories(path.parent_path(), why);
+    if (why) return fail(io_error(path.parent_path(), why));
+    if (mode == kSecret) {
+        if (const Status ignored = keep_out_of_git(path.parent_path(), path.filename()); !ignored)
+            note("warning: " + ignored.error().detail());
+    }
+    const fs::path next = path.string() + ".new";
+    std::ofstream file(next);
+    if (mode) fs::permissions(next, *mode, why);
+    if (why) return fail(io_error(next, why));
+    file << text;
+    file.close();
+    if (!file) return fail(ErrorCode::kIo, "cannot write " + next.string());
+    fs::rename(next, path, why);
+    if (why) return fail(io_error(path, why));
+    return true;
+}
+
+struct Written {
+    std::size_t changed = 0;
+    std::vector<std::string> missing;  // keys that are not there
+};
+
+Result<Written> write_folder(const HostFolder& folder, const fs::path& into) {
+    Written written;
+    const fs::path place = into / folder.name;
+    SEALANE_TRY(
+        const bool changed,
+        write_changed(place / folder.configuration.name, folder.configuration.content, std::nullopt)
+    );
+    written.changed += changed ? 1 : 0;
+    for (const CopiedFile& key : folder.keys) {
+        const auto absent = std::ranges::find_if(key.from, [](const std::string& file) {
+            return !fs::exists(file);
+        });
+        if (absent != key.from.end()) {
+            written.missing.push_back(*absent);
+            continue;
+        }
+        SEALANE_TRY(const std::string content, read_copied(key));
+        SEALANE_TRY(
+            const bool renewed,
+            write_changed(place / key.to, content, key.secret ? kSecret : kPublic)
+        );
+        written.changed += renewed ? 1 : 0;
+    }
+    return written;
+}
+
+// values.yaml holds no key, so it can be kept in version control. secrets.yaml cannot.
+Result<Written> write_release(const ChartRelease& release, const fs::path& place) {
+    Written written;
+    SEALANE_TRY(
+        const bool changed, write_changed(place / "values.yaml", release.values, std::nullopt)
+    );
+    written.changed += changed ? 1 : 0;
+    for (const ChartSecret& secret : release.secrets) {
+        for (const CopiedFile& key : secret.files) {
+            std::ranges::copy_if(
+                key.from,
+                std::back_inserter(written.missing),
+                [](const std::string& file) { return !fs::exists(file); }
+            );
+        }
+    }
+    if (!written.missing.empty() || release.secrets.empty()) return written;
+    SEALANE_TRY(const std::string manifests, secret_manifests(release, read_copied));
+    SEALANE_TRY(const bool renewed, write_changed(place / "secrets.yaml", manifests, kSecret));
+    written.changed += renewed ? 1 : 0;
+    return written;
+}
+
+Task<ExitCode> render(CommandContext context) {
+    const auto topology = sound_topology(context, "nothing was written");
+    if (!topology) co_return refused(topology.error());
+    if (!context.invocation.has("to"))
+        co_return refused({ErrorCode::kBadConfig, "name the output folder: --to=DIR"});
+    const fs::path into = context.invocation.text("to");
+    const auto folders = host_folders(
+        *topology, {.base_dir = {}, .names_peer_authorities = has_anonymous_authority(*topology)}
+    );
+    if (!folders) co_return refused(folders.error());
+    for (const std::string& warning : certificate_warnings(*topology, context.world.wall()))
+        note(warning);
+    for (const std::string& warning : unrendered_access_warnings(*topology)) note(warning);
+    if (const Status kept = check_former_viewers(*topology); !kept) co_return refused(kept.error());
+    // Missing keys are listed below.
+    const Status usable = check_identities(*topology, *folders);
+    if (!usable && usable.error().code() == ErrorCode::kBadConfig)
+        co_return refused(usable.error());
+    if (const Status accepted = co_await check_broker_options(context.operation(), *topology);
+        !accepted)
+        co_return refused(accepted.error());
+    for (const std::string& warning : mark_viewers(*topology)) note(warning);
+    Table table({"FOLDER", "FILES", "CHANGED"});
+    bool whole = true;
+    const auto report = [&](const fs::path& place, std::size_t files, const Written& written) {
+        table.row({place.string(), std::to_string(files), std::to_string(written.changed)});
+        for (const std::string& key : written.missing) note("missing: " + key);
+        whole = whole && written.missing.empty();
+    };
+    for (const HostFolder& folder : *folders) {
+        if (folder.in_pod) continue;
+        const auto written = write_folder(folder, into);
+        if (!written) co_return refused(written.error());
+        report(into / folder.name, 1 + folder.keys.size() - written->missing.size(), *written);
+    }
+    for (const ChartRelease& release : chart_releases(*topology, *folders)) {
+        const auto written = write_release(release, into / release.name);
+        if (!written) co_return refused(written.error());
+        const bool has_secrets = written->missing.empty() && !release.secrets.empty();
+        report(into / release.name, has_secrets ? 2 : 1, *written);
+    }
+    print(table.text());
+    if (whole) co_return ExitCode::kOk;
+    note("create the keys with `sealane domain issue DOMAIN`, then rerun");
+    co_return ExitCode::kUnhealthy;
+}
+
+}  // namespace
+
+std::vector<CommandSpec> render_commands() {
+    return {
+        {.words = "topology render",
+         .arguments = "[FILE]",
+         .summary = "Write the configurations and keys that each host needs in /etc/sealane",
+         .details = "Writes one folder for each broker and for each domain's mirror. Copy a folder "
+                    "to its host, as in\n"
+                    "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
+                    "In a datacenter on Kubernetes, each cluster and mirror gets a folder with "
+                    "values.yaml for the\n"
+                    "Helm chart, and secrets.yaml with its keys.\n"
+                    "Unchanged files are not rewritten. A domain's CA key is never copied.",
+         .flags = {"topology", "to"},
+         .arguments_min = 0,
+         .arguments_max = 1,
+         .body = render},
+    };
+}
+
+}  // namespace sealane::topology

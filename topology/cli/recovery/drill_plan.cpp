@@ -1,0 +1,162 @@
+#include "topology/cli/recovery/drill_plan.hpp"
+
+#include "common/base/version.hpp"
+#include "common/config/scalar.hpp"
+#include "topology/base/response_timeout.hpp"
+#include "topology/cli/link_choice.hpp"
+#include "topology/cli/pair_session.hpp"
+#include "topology/deploy/certificate_names.hpp"
+#include "topology/drill/drill_run.hpp"
+#include "topology/links/pair_status.hpp"
+#include "topology/links/who_asks.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+constexpr ResponseTimeout kFindDrilledLink{20s};
+
+// Null: a link is drilled through the ordinary listeners.
+Result<const Pair*> drilled_pair(const Topology& topology, const Invocation& invocation) {
+    if (invocation.has("pair") && invocation.has("link"))
+        return fail(ErrorCode::kBadConfig, "choose one of --pair and --link");
+    if (invocation.has("pair")) return named_pair(topology, invocation.text("pair"));
+    if (invocation.has("link")) return nullptr;
+    if (!topology.drills.empty()) {
+        const Link* const link = topology.find_link(topology.drills.front().link.value);
+        return link == nullptr ? nullptr : topology.find_pair(link->pair);
+    }
+    const auto replicas = std::ranges::count(topology.links, LinkKind::kReplica, &Link::kind);
+    return topology.pairs.size() == 1 && replicas == 2 ? &topology.pairs.front() : nullptr;
+}
+
+// The link of an open drill, which may have moved the pair already; else the one from the primary.
+runtime::Task<const Link*> drilled_link_of(ClusterPool& pool, const Pair& pair) {
+    const Instant deadline = pool.world().now() + kFindDrilledLink;
+    const PairDirection direction = co_await pair_direction(pool, pair, deadline);
+    for (const Text& name : pair.links) {
+        const Link* const link = pool.topology().find_link(name.value);
+        const auto standby = pool.get(link->to.value);
+        if (!standby || pool.silent(link->to.value) != nullptr) continue;
+        const auto open = co_await find_open_drill(**standby, name.value, deadline);
+        if (open && open->has_value()) co_return link;
+    }
+    co_return pool.topology().find_link(pair.links.at(direction.primary).value);
+}
+
+Result<const Link*> chosen_replica_link(
+    const Topology& topology, const Invocation& invocation, bool in_demo
+) {
+    std::string name = invocation.text("link");
+    if (name.empty() && !topology.drills.empty()) name = topology.drills.front().link.value;
+    std::string replicas;
+    const Link* only = nullptr;
+    for (const Link& link : topology.links) {
+        if (link.kind != LinkKind::kReplica) continue;
+        if (link.name.value == name) return &link;
+        if (only == nullptr) only = &link;
+        replicas += (replicas.empty() ? "'" : ", '") + link.name.value + "'";
+    }
+    if (only == nullptr)
+        return fail(ErrorCode::kBadConfig, "the topology has no replica link to drill");
+    if (!name.empty())
+        return fail(
+            ErrorCode::kBadConfig, "no replica link '" + name + "'; the topology has " + replicas
+        );
+    if (replicas.contains(',') && !in_demo)
+        return fail(
+            ErrorCode::kBadConfig,
+            "which link? --link=NAME, one of " + replicas +
+                (topology.pairs.empty() ? "" : "; or a pair: --pair=NAME")
+        );
+    return only;
+}
+
+// A topic can be in only one pair, so each pair has a prefix of its own.
+std::string probe_prefix(const Link& link) {
+    return link.pair.empty() ? "drill." : "drill." + link.pair + ".";
+}
+
+std::string presented_principal(const Topology& topology, const std::string& name) {
+    const Cluster* const cluster = topology.find_cluster(name);
+    if (cluster == nullptr) return "unknown";
+    const auto options = client_options(topology, *cluster);
+    if (!options) return "unknown";
+    if (!options->tls) return "User:ANONYMOUS";
+    const auto chain = certificates_of_file(options->tls->certificate_file);
+    return chain ? chain->front().principal() : "unknown";
+}
+
+}  // namespace
+
+runtime::Task<Result<const Link*>> drilled_link(
+    ClusterPool& pool, const Invocation& invocation, bool in_demo
+) {
+    SEALANE_CO_TRY(const Pair* const pair, drilled_pair(pool.topology(), invocation));
+    if (pair != nullptr) co_return co_await drilled_link_of(pool, *pair);
+    co_return chosen_replica_link(pool.topology(), invocation, in_demo);
+}
+
+DrillPlan name_drill(const CommandContext& context, const Topology& topology, const Link& link) {
+    DrillPlan plan;
+    plan.link = link.name.value;
+    plan.primary = link.from.value;
+    plan.standby = link.to.value;
+    plan.subject = link.pair.empty() ? plan.link : link.pair;
+    plan.by = who_sits_here();
+    plan.principal = presented_principal(topology, plan.standby);
+    plan.version = release_version();
+    if (!context.commit.empty()) plan.version += " (" + std::string(context.commit) + ")";
+    plan.probes.topic = probe_prefix(link) + std::to_string(context.world.wall().ms);
+    return plan;
+}
+
+Result<DrillPlan> plan_drill(
+    const CommandContext& context, const Topology& topology, const Link& link
+) {
+    DrillPlan plan = name_drill(context, topology, link);
+    plan.objectives = link.objectives;
+    plan.detection.silence = link.detection;
+    plan.lease = link.lease.value_or(Duration(0));
+    SEALANE_TRY(const Pair* const pair, drilled_pair(topology, context.invocation));
+    if (pair != nullptr) plan.pair = pair->name.value;
+    plan.pair_is_automatic = pair != nullptr && pair->automatic_failover;
+    for (const Drill& drill : topology.drills) {
+        const Link* const listed = topology.find_link(drill.link.value);
+        const bool is_of_pair = pair != nullptr && listed != nullptr && listed->pair == plan.pair;
+        if (listed != &link && !is_of_pair) continue;
+        plan.probes.records_per_second = drill.records_per_second;
+        plan.probes.record_bytes = static_cast<std::size_t>(drill.record_bytes);
+        plan.probes.partitions = drill.probe_partitions;
+        plan.baseline = drill.baseline;
+        plan.after = drill.after;
+    }
+    if (context.invocation.has("rate"))
+        plan.probes.records_per_second = context.invocation.number("rate");
+    if (plan.probes.records_per_second < 1 || plan.probes.records_per_second > 100'000) {
+        const std::string setting =
+            context.invocation.has("rate") ? "--rate" : "records_per_second in drills";
+        return fail(ErrorCode::kBadConfig, setting + " must be 1 to 100000 records a second");
+    }
+    if (context.invocation.has("baseline")) {
+        SEALANE_TRY(plan.baseline, config::parse_duration(context.invocation.text("baseline")));
+    }
+    const std::string prefix = probe_prefix(link);
+    const std::string subject = link.pair.empty() ? "link " + plan.link : "pair " + link.pair;
+    if (!link.topics.selects(plan.probes.topic)) {
+        return fail(
+            ErrorCode::kBadConfig,
+            subject + " does not replicate topics named " + prefix +
+                "*; add that pattern to its topics"
+        );
+    }
+    if (pair != nullptr && !pair->groups.selects(plan.probes.topic + ".reader"))
+        return fail(
+            ErrorCode::kBadConfig,
+            subject + " does not admit groups named " + prefix + "*; add that pattern to its groups"
+        );
+    return plan;
+}
+
+}  // namespace sealane::topology

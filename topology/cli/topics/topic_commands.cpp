@@ -1,0 +1,357 @@
+// sealane topic create, list, describe. Produce and consume are in topic_records.hpp.
+
+#include "common/base/printable.hpp"
+#include "common/client/admin.hpp"
+#include "topology/cli/cluster/setting_changes.hpp"
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/commands.hpp"
+#include "topology/cli/completion.hpp"
+#include "topology/cli/name_value.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/pair_forms.hpp"
+#include "topology/cli/topics/origins_command.hpp"
+#include "topology/cli/topics/topic_patterns.hpp"
+#include "topology/cli/topics/topic_records.hpp"
+#include "topology/cluster/cluster_state.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::size_t kTopicArgumentsMax = 1000;
+
+Result<std::map<std::string, std::string>> parse_configs(const Invocation& invocation) {
+    std::map<std::string, std::string> configs;
+    const auto given = invocation.flags.find("config");
+    if (given == invocation.flags.end()) return configs;
+    for (const std::string& pair : given->second) {
+        const auto setting = parse_name_value(pair);
+        if (!setting) return fail(setting.error().in("--config"));
+        configs.insert_or_assign(setting->first, setting->second);
+    }
+    return configs;
+}
+
+// Any topic lists the settings that topics have.
+Task<Error> explain_refused_topic(
+    ClusterSession& session, const client::NewTopic& topic, Error error
+) {
+    if (error.code() != ErrorCode::kInvalidConfig) co_return error;
+    const auto others = co_await names_in_cluster(session.cluster, "TOPIC", session.deadline);
+    if (others.empty()) co_return error;
+    std::vector<std::string> typed;
+    for (const auto& entry : topic.configs) typed.push_back(entry.first);
+    const client::ConfigResource example{client::ConfigResource::Type::kTopic, others.front()};
+    co_return co_await with_nearest_setting(session, example, std::move(typed), std::move(error));
+}
+
+Task<Result<ExitCode>> create(ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    client::Admin admin(session.cluster);
+    client::NewTopic topic;
+    topic.partitions = static_cast<std::int32_t>(invocation.number("partitions"));
+    topic.replication = static_cast<std::int16_t>(invocation.number("replication-factor"));
+    SEALANE_CO_TRY(topic.configs, parse_configs(invocation));
+    for (const std::string& name : invocation.arguments) {
+        topic.name = name;
+        SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
+        const Status created = co_await admin.create_topic(topic, deadline);
+        if (!created && created.error().code() == ErrorCode::kTopicAlreadyExists &&
+            invocation.enabled("if-not-exists")) {
+            note("topic " + name + " exists in " + session.name + ", and was not changed");
+            continue;
+        }
+        if (!created)
+            co_return fail(co_await explain_refused_topic(session, topic, created.error()));
+        std::int64_t partitions = topic.partitions;
+        if (partitions < 0) {  // the cluster has chosen
+            SEALANE_CO_TRY(const auto made, co_await session.cluster.topic(name, deadline));
+            partitions = std::ssize(made.partitions);
+        }
+        note(
+            "topic " + name + " created in " + session.name + ", " + count_text(partitions) +
+            " partition(s)"
+        );
+    }
+    for (const auto& [key, value] : topic.configs)
+        note_if_without_effect(config::SettingOf::kTopic, key);
+    co_return ExitCode::kOk;
+}
+
+// First and next offset of every partition.
+struct Extent {
+    Offset start = kNoOffset;
+    Offset end = kNoOffset;
+};
+
+Task<std::map<TopicPartition, Result<Extent>>> extents(
+    ClusterSession& session, std::vector<TopicPartition> partitions
+) {
+    std::map<TopicPartition, client::StartAt> first;
+    std::map<TopicPartition, client::StartAt> last;
+    for (const auto& partition : partitions) {
+        first.emplace(partition, client::StartAt::earliest());
+        last.emplace(partition, client::StartAt::latest());
+    }
+    // An unavailable partition must leave time for the ends of the others.
+    const Instant now = session.context.world.now();
+    const auto starts = co_await client::list_offsets(
+        session.cluster, first, false, now + (session.deadline - now) * 3 / 4
+    );
+    const auto ends = co_await client::list_offsets(session.cluster, last, false, session.deadline);
+    std::map<TopicPartition, Result<Extent>> all;
+    for (const auto& [partition, start] : starts) {
+        const auto& end = ends.at(partition);
+        if (start && end) {
+            all.emplace(partition, Extent{start->offset, end->offset});
+        } else {
+            all.emplace(partition, fail((start ? end : start).error().in(partition.to_string())));
+        }
+    }
+    co_return all;
+}
+
+std::vector<TopicPartition> partitions_of(const std::vector<client::TopicInfo>& topics) {
+    std::vector<TopicPartition> partitions;
+    for (const auto& topic : topics) {
+        for (const auto& partition : topic.partitions)
+            partitions.push_back({topic.name, partition.id});
+    }
+    return partitions;
+}
+
+Task<Result<ExitCode>> list_topics(ClusterSession& session) {
+    client::Admin admin(session.cluster);
+    SEALANE_CO_TRY(auto topics, co_await admin.list_topics(session.deadline));
+    SEALANE_CO_TRY(const auto is_chosen, topics_of_chosen_pair(session.context));
+    const std::vector<std::string>& patterns = session.context.invocation.arguments;
+    std::erase_if(topics, [&](const client::TopicInfo& topic) {
+        return !is_chosen(topic.name) || !passes_globs(patterns, topic.name);
+    });
+    const auto ranges = co_await extents(session, partitions_of(topics));
+    std::optional<Error> unknown;
+    Table table({"TOPIC", "PARTITIONS", "OFFSETS", "INTERNAL"});
+    boost::json::array rows;
+    for (const auto& topic : topics) {
+        const bool is_internal = topic.internal || topic.name.starts_with("__sealane_");
+        std::optional<std::int64_t> offsets = 0;
+        for (const auto& partition : topic.partitions) {
+            const Result<Extent>& range = ranges.at({topic.name, partition.id});
+            if (range && offsets) *offsets += range->end - range->start;
+            if (!range) offsets.reset();
+            if (!range) unknown = range.error();
+        }
+        table.row(
+            {topic.name,
+             std::to_string(topic.partitions.size()),
+             offsets ? count_text(*offsets) : "unknown",
+             is_internal ? "yes" : ""}
+        );
+        rows.push_back(boost::json::object{
+            {"topic", topic.name},
+            {"id", topic.id.to_string()},
+            {"partitions", topic.partitions.size()},
+            {"offsets", offsets ? boost::json::value(*offsets) : boost::json::value()},
+            // The same number under its released name.
+            {"records", offsets ? boost::json::value(*offsets) : boost::json::value()},
+            {"internal", is_internal},
+        });
+    }
+    if (session.context.invocation.json()) {
+        print_json(boost::json::object{{"cluster", session.name}, {"topics", std::move(rows)}});
+    } else {
+        print(table.text());
+    }
+    if (unknown) co_return fail(*unknown);
+    co_return ExitCode::kOk;
+}
+
+boost::json::array broker_ids_json(const std::vector<BrokerId>& ids) {
+    boost::json::array numbers;
+    for (const BrokerId id : ids) numbers.emplace_back(id.value);
+    return numbers;
+}
+
+Task<Result<ExitCode>> describe(ClusterSession& session) {
+    client::Admin admin(session.cluster);
+    const std::string& name = session.context.invocation.arguments.front();
+    SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(name, session.deadline));
+    SEALANE_CO_TRY(
+        const auto configs,
+        co_await admin.describe_configs(
+            {client::ConfigResource::Type::kTopic, name}, session.deadline
+        )
+    );
+    // An unavailable partition uses up the timeout, so the offsets are read last.
+    const auto ranges = co_await extents(session, partitions_of({topic}));
+    std::string unknown;
+    std::optional<Error> cause;
+    Table table({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC", "START", "END"});
+    boost::json::array rows;
+    for (const auto& partition : topic.partitions) {
+        const Result<Extent>& range = ranges.at({name, partition.id});
+        if (!range) {
+            unknown += (cause ? ", " : "") + std::to_string(partition.id.value);
+            cause = range.error();
+        }
+        table.row(
+            {std::to_string(partition.id.value),
+             std::to_string(partition.leader.value),
+             std::to_string(partition.leader_epoch.value),
+             id_list(partition.replicas),
+             id_list(partition.in_sync),
+             range ? count_text(range->start.value) : "?",
+             range ? count_text(range->end.value) : "?"}
+        );
+        rows.push_back(boost::json::object{
+            {"partition", partition.id.value},
+            {"leader", partition.leader.value},
+            {"leader_epoch", partition.leader_epoch.value},
+            {"replicas", broker_ids_json(partition.replicas)},
+            {"in_sync", broker_ids_json(partition.in_sync)},
+            {"start", range ? boost::json::value(range->start.value) : boost::json::value()},
+            {"end", range ? boost::json::value(range->end.value) : boost::json::value()},
+        });
+    }
+    boost::json::object changed;
+    std::string config_lines;
+    for (const auto& [key, entry] : configs) {
+        if (entry.is_default && !session.context.invocation.enabled("all")) continue;
+        changed[key] = entry.value.value_or("");
+        config_lines += "  " + key + "=" + printable(entry.value.value_or("")) + "\n";
+    }
+    if (session.context.invocation.json()) {
+        print_json(boost::json::object{
+            {"cluster", session.name},
+            {"topic", name},
+            {"id", topic.id.to_string()},
+            {"partitions", std::move(rows)},
+            {"configs", std::move(changed)}
+        });
+    } else {
+        print(name + "  id " + topic.id.to_string() + "  in " + session.name + "\n" + table.text());
+        if (!config_lines.empty()) print("configs\n" + config_lines);
+    }
+    if (cause)
+        co_return fail(
+            cause->code(),
+            "the offsets of partition(s) " + unknown + " are unknown; see sealane cluster health"
+        );
+    co_return ExitCode::kOk;
+}
+
+CommandSpec consume_command() {
+    return {
+        .words = "topic consume",
+        .arguments = "TOPIC ...",
+        .summary = "Print the records of topics",
+        .details =
+            "sealane topic consume orders --last=10\n"
+            "It starts at the beginning by default. Without --exit, --until or --last, it waits "
+            "for "
+            "new records.\n"
+            "--offset also takes -5 (five offsets before each partition's end), +5, "
+            "@UNIX_TIME, @-1h (an hour\n"
+            "ago) and FROM:UNTIL. With --group, the command joins that consumer group, "
+            "resumes from its offsets\n"
+            "and commits what it prints; --offset then says where it starts if the group "
+            "has no offset.\n"
+            "--template knows %t topic, %p partition, %o offset, %k key, %v or %s value, "
+            "%K and %V their lengths,\n"
+            "%h headers, and %d or %T timestamp. With --output=json, each record is one "
+            "line of JSON.\n"
+            "A pattern such as 'orders.*' stands for the topics that match it at the start.\n"
+            "--decode and --registry read Avro and JSON Schema. With --output=json, they add "
+            "key_decoded and\n"
+            "value_decoded. A record that cannot be decoded is printed as it is, and the command "
+            "fails at its end.",
+        .flags = with_access(
+            {"partition",
+             "offset",
+             "until",
+             "last",
+             "group",
+             "isolation",
+             "count",
+             "exit",
+             "key-separator",
+             "template",
+             "tombstone",
+             "origin",
+             "decode",
+             "registry",
+             "registry-user",
+             "registry-secret-file",
+             "registry-ca"}
+        ),
+        .arguments_min = 1,
+        .arguments_max = kTopicArgumentsMax,
+        .body = [](CommandContext context) { return with_cluster(context, consume_records); }
+    };
+}
+
+}  // namespace
+
+std::vector<CommandSpec> topic_commands() {
+    const auto on_cluster = [](const ClusterBody& body) {
+        return [body](CommandContext context) { return with_cluster(context, body); };
+    };
+    return {
+        {.words = "topic create",
+         .arguments = "TOPIC ...",
+         .summary = "Create topics",
+         .details = "",
+         .flags = with_access({"partitions", "replication-factor", "config", "if-not-exists"}),
+         .arguments_min = 1,
+         .arguments_max = kTopicArgumentsMax,
+         .body = on_cluster(create)},
+        {.words = "topic list",
+         .arguments = "[PATTERN ...]",
+         .summary = "List topics with their partitions and offsets",
+         .details =
+             "OFFSETS is the distance from the start to the end of the logs. It exceeds the "
+             "number of records if\n"
+             "the topic is compacted, has transactions, or is the target of an aggregate link.",
+         .flags = with_access(),
+         .arguments_max = kTopicArgumentsMax,
+         .body = on_cluster(list_topics)},
+        {.words = "topic describe",
+         .arguments = "TOPIC",
+         .summary = "Show a topic's partitions, offsets and configs",
+         .details = "",
+         .flags = with_access({"all"}),
+         .arguments_min = 1,
+         .arguments_max = 1,
+         .body = on_cluster(describe)},
+        {.words = "topic produce",
+         .arguments = "TOPIC",
+         .summary = "Write lines of a file or of standard input as records",
+         .details = "echo paid | sealane topic produce orders --key=1017 --header=source=shop\n"
+                    "--input=json keeps each record's key, value and headers. The record gets a "
+                    "new timestamp, and its key\n"
+                    "or --partition chooses the partition.",
+         .flags = with_access(
+             {"file",
+              "input",
+              "key",
+              "key-separator",
+              "header",
+              "tombstone",
+              "partition",
+              "partitioner",
+              "compression",
+              "acks"}
+         ),
+         .arguments_min = 1,
+         .arguments_max = 1,
+         .body = on_cluster(produce_records)},
+        consume_command(),
+        origins_command(),
+    };
+}
+
+}  // namespace sealane::topology
