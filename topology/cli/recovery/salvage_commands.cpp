@@ -390,7 +390,7 @@ std::vector<CommandSpec> salvage_commands() {
         "List the records that a link's failovers left behind",
         "The old primary stored these records, acknowledged or not, and the new one never got "
         "them.\nThey are "
-        "listed before and after `link rejoin`, with the offsets that they had at the old "
+        "listed before and after a rejoin, with the offsets that they had at the old "
         "primary.\n--offset "
         "and --until take such an offset, or a time that is compared with each record's timestamp.",
         list_salvage
