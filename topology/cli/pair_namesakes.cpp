@@ -6,6 +6,7 @@
 #include "common/client/client_quotas.hpp"
 #include "common/client/scram_users.hpp"
 #include "common/config/pair_logs.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
@@ -17,7 +18,7 @@ namespace {
 using runtime::Task;
 
 // A lost site must not hold up the work on the other one.
-constexpr Duration kNamesakeTimeout = 2s;
+constexpr ResponseTimeout kNamesakeTimeout{2s};
 
 struct CommandSubject {
     enum class Kind : std::uint8_t { kGroup, kUser, kAcl, kQuota };

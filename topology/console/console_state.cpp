@@ -1,6 +1,7 @@
 #include "topology/console/console_state.hpp"
 
 #include "common/base/printable.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/console/data_watch.hpp"
 #include "topology/demo/admin_addresses.hpp"
@@ -26,9 +27,9 @@ constexpr Duration kWatchedPace = 1s;
 constexpr Duration kIdlePace = 5s;
 constexpr Duration kWatchedFor = 30s;  // after somebody has asked
 // A cluster that does not answer for so long is shown as unavailable.
-constexpr Duration kClusterPatience = 2s;
-constexpr Duration kStatePatience = 4s;
-constexpr Duration kLinkPatience = 10s;
+constexpr ResponseTimeout kClusterPatience{2s};
+constexpr ResponseTimeout kStatePatience{4s};
+constexpr ResponseTimeout kLinkPatience{10s};
 // Thousands of links are looked at in turn: so much time for each.
 constexpr Duration kLinkShare = 5ms;
 constexpr Duration kPartitionShare = 1ms;

@@ -1,6 +1,7 @@
 #include "topology/console/data_watch.hpp"
 
 #include "common/link/lost_progress.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/topic_origins.hpp"
 #include "topology/status/completeness_reader.hpp"
 #include "topology/status/waiting_salvage.hpp"
@@ -12,7 +13,7 @@ using runtime::Task;
 using RoutesByTopic = std::map<std::string, std::vector<SiteRoute>>;
 
 constexpr Duration kDataEvery = 10s;
-constexpr Duration kLastTierTimeout = 5s;
+constexpr ResponseTimeout kLastTierTimeout{5s};
 
 // Returns false once the console stops.
 Task<bool> await_first_rows(ConsoleState& state) {

@@ -1,5 +1,6 @@
 #include "topology/console/link_answer.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/judge/mirror_findings.hpp"
 #include "topology/links/mirror_page.hpp"
@@ -14,7 +15,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kPatience = 3s;
+constexpr ResponseTimeout kPatience{3s};
 constexpr std::size_t kPartitionsShown = 200;
 
 json::array samples_of(const LagHistory& history) {

@@ -1,5 +1,6 @@
 #include "topology/console/pair_watch.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -9,8 +10,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPrimaryTimeout = 3s;
-constexpr Duration kListenersTimeout = 20s;
+constexpr ResponseTimeout kPrimaryTimeout{3s};
+constexpr ResponseTimeout kListenersTimeout{20s};
 constexpr Duration kListenersEvery = 2s;
 constexpr Duration kFirstRowsPoll = 100ms;
 // Thousands of pairs are queried in turn, and each gets this much time.

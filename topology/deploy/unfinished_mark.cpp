@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/config/revision_keys.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/cluster_revision.hpp"
 #include "topology/deploy/pair_changes.hpp"
 
@@ -11,8 +12,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kMarkReadTimeout = 2s;
-constexpr Duration kMarkChangeTimeout = 5s;
+constexpr ResponseTimeout kMarkReadTimeout{2s};
+constexpr ResponseTimeout kMarkChangeTimeout{5s};
 
 std::string unfinished_mark_key() {
     return std::string(config::kRevisionKeyPrefix) + "unfinished";

@@ -6,6 +6,7 @@
 #include "common/link/groups_of_topics.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/sibling_places.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/missed_records.hpp"
@@ -18,7 +19,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kGroupDrillStep = 30s;
+constexpr ResponseTimeout kGroupDrillStep{30s};
 constexpr std::int64_t kProbeGroupLag = 10;  // offsets
 
 class GroupDrill {
@@ -224,7 +225,7 @@ class GroupDrill {
                 );
                 co_return Status{};
             }
-            if (took >= kGroupDrillStep)
+            if (took >= Duration(kGroupDrillStep))
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
                     "the probe group got no offset in " + move.missing + " at " + link_.to.value

@@ -6,6 +6,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/sibling_places.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/site_progress.hpp"
 #include "topology/model/remote_sites.hpp"
@@ -19,7 +20,7 @@ using runtime::Task;
 namespace {
 
 // For all sites together, because any number of them may be offline.
-constexpr Duration kSiteLogStartPatience = 3s;
+constexpr ResponseTimeout kSiteLogStartPatience{3s};
 
 // Tells the records that are on their way to a groups link's target from those that never arrive.
 class SiblingSupply {

@@ -5,6 +5,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/model/internal_topics.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kCompareHistoriesTimeout = 3s;
+constexpr ResponseTimeout kCompareHistoriesTimeout{3s};
 
 // A pair creates its log of groups once, so that log's ID stands for the history.
 Task<Result<bool>> has_other_groups_log(

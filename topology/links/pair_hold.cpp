@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/judge/primary.hpp"
 #include "topology/links/pair_loss.hpp"
@@ -13,7 +14,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kAskWitnessTimeout = 2s;
+constexpr ResponseTimeout kAskWitnessTimeout{2s};
 
 }  // namespace
 

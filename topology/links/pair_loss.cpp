@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/judge/pair_judge.hpp"
 #include "topology/links/pair_histories.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLossFactTimeout = 3s;
+constexpr ResponseTimeout kLossFactTimeout{3s};
 
 }  // namespace
 

@@ -3,6 +3,7 @@
 #include "common/client/handshake.hpp"
 #include "common/identity/file_stamp.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/kerberos_trial.hpp"
 #include "topology/links/pair_access.hpp"
@@ -17,7 +18,7 @@ Task<std::string> pair_listener_problem(
     const client::ClientOptions options = pair_client_options(pool.topology(), pair, {}, side);
     if (pair.sasl && pair.sasl->keytab) {
         const auto refusing = co_await brokers_refusing_tickets(
-            pool.world(), options, std::min(deadline, pool.world().now() + 2s)
+            pool.world(), options, std::min(deadline, pool.world().now() + ResponseTimeout(2s))
         );
         if (!refusing.empty())
             co_return "the pair listener of " + pair.clusters.at(side).value + " at " +
@@ -30,7 +31,7 @@ Task<std::string> pair_listener_problem(
     const runtime::TlsIdentity& tls = *options.tls;
     for (const std::string& file : {tls.ca_file, tls.certificate_file, tls.key_file})
         if (!file.empty() && identity::stamp_of(file).size < 0) co_return "";
-    deadline = std::min(deadline, pool.world().now() + 1s);
+    deadline = std::min(deadline, pool.world().now() + ResponseTimeout(1s));
     std::string refusal;
     const auto try_broker = [&](runtime::Endpoint broker) -> Task<void> {
         const Status done =

@@ -5,6 +5,7 @@
 #include "common/link/lost_progress.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/root_queries.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_status.hpp"
@@ -19,7 +20,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kUpstreamTierTimeout = 3s;
+constexpr ResponseTimeout kUpstreamTierTimeout{3s};
 
 // The tiers on the way know better what waits there, but they may be lost.
 Task<void> add_upstream_progress(

@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "common/link/leases.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/wave_name.hpp"
 #include "topology/judge/link_judge.hpp"
 #include "topology/links/dropped_copies.hpp"
@@ -28,9 +29,9 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kLookAtSource = 100ms;
-constexpr Duration kLastLook = 2s;
-constexpr Duration kCountPatience = 10s;
-constexpr Duration kWitnessRespondsWithin = 5s;
+constexpr ResponseTimeout kLastLook{2s};
+constexpr ResponseTimeout kCountPatience{10s};
+constexpr ResponseTimeout kWitnessRespondsWithin{5s};
 
 struct Source {
     SourceLife life = SourceLife::kLost;

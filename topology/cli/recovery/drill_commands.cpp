@@ -1,6 +1,7 @@
 // sealane drill run, abort, list, show.
 
 #include "topology/base/child_process.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -36,7 +37,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLookLimit = 20s;
+constexpr ResponseTimeout kLookLimit{20s};
 
 // Everything that one drill works with.
 struct Order {
@@ -353,7 +354,7 @@ Task<ExitCode> move_clusters(Order order) {
 
 // Looks at everything, then tries it with a topic of its own.
 Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
-    const Instant limit = order.context.world.now() + 3 * kLookLimit;
+    const Instant limit = order.context.world.now() + 3 * Duration(kLookLimit);
     order.checks = co_await check_readiness(order.pool, order.link, limit, order.login);
     const bool can_try = std::ranges::none_of(order.checks, [](const ReadinessCheck& check) {
         const bool needed = check.name == "reach" || check.name == "rights" || check.name == "link";

@@ -1,5 +1,6 @@
 #include "topology/cli/recovery/link_recovery.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
@@ -245,7 +246,8 @@ Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
         co_await abort_switchover(session.pool, link, session.options(), session.deadline());
     if (aborted) co_return co_await report_abort(session, *aborted);
     const ExitCode code = refuse_operation(aborted.error());
-    const auto state = co_await link_state(session.pool, link, session.context.world.now() + 2s);
+    const auto state =
+        co_await link_state(session.pool, link, session.context.world.now() + ResponseTimeout(2s));
     if (state && state->writes_at_target())
         note(
             link.to.value + " has become the primary. To make " + link.from.value +

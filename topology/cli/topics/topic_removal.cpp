@@ -4,6 +4,7 @@
 #include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -24,7 +25,7 @@ namespace {
 using runtime::Task;
 
 // A topic must remain deletable when some of its partitions do not answer.
-constexpr Duration kLookAtDoomedTopic = 3s;
+constexpr ResponseTimeout kLookAtDoomedTopic{3s};
 
 Task<Result<std::string>> topic_contents_text(ClusterSession& session, std::string name) {
     SEALANE_CO_TRY(const auto topic, co_await session.cluster.topic(name, session.deadline));
