@@ -60,8 +60,9 @@ Duration DiskRule::time_as_outlier(Instant now, bool is_outlier) {
 bool DiskRule::is_hung(Instant now, const DiskReading& disk, Duration stall_limit) {
     // If the process was paused, it has not seen the completions of that time yet.
     if (now - std::exchange(observed_.last, now) > kLongestJudgingGap) observed_.first = now;
-    return now - observed_.first > stall_limit &&
-           disk.blocked > stall_limit * (disk.has_synced_within_limit ? kLimitsOfOneOperation : 1);
+    const Duration observed = now - observed_.first;
+    if (disk.blocked > stall_limit * kLimitsOfOneOperation) return observed >= kStallConfirmation;
+    return !disk.has_synced_within_limit && std::min(disk.blocked, observed) > stall_limit;
 }
 
 }  // namespace sealane::broker

@@ -25,5 +25,9 @@ TEST(DiskRule, APauseOfTheProcessDoesNotCount) {
     EXPECT_EQ(time_until_hung(false, 60s), 68'500ms);
 }
 
+TEST(DiskRule, AProcessThatKeepsPausingStillFindsAHungDisk) {
+    EXPECT_EQ(time_until_hung(false, 130s), 130'500ms);
+}
+
 }  // namespace
 }  // namespace sealane::broker
