@@ -133,7 +133,7 @@ groups:
           finding: under-min-isr
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all"
-          description: Fewer replicas are in sync than min.insync.replicas. `sealane cluster health` names the brokers.
+          description: Fewer replicas are in sync than min.insync.replicas. `sealane status` names the brokers.
       - alert: SealaneUnderReplicated
         expr: sealane_replication_under_replicated_partitions > 0
         for: 5m
@@ -142,7 +142,7 @@ groups:
           finding: under-replicated
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated"
-          description: Losing another broker may stop writes. `sealane cluster health` names the replicas that are out of sync.
+          description: Losing another broker may stop writes. `sealane status` names the replicas that are out of sync.
       - alert: SealaneNoController
         expr: sum by (cluster) (sealane_controller_active) != 1
         for: 1m
@@ -168,7 +168,7 @@ groups:
           finding: disk-filling
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} will be full soon"
-          description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
+          description: "`sealane status` shows the time that is left. Shorten retention or enlarge the disk."
       - alert: SealaneDiskOffline
         expr: sealane_disk_offline == 1
         for: 1m
@@ -213,7 +213,7 @@ groups:
           finding: future-timestamp
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "a future timestamp holds back retention in {{ $value }} partitions of {{ $labels.instance }}"
-          description: "`sealane cluster health` names the partition and the offset."
+          description: "`sealane status` names the partition and the offset."
       - alert: SealaneBrokerCannotCommit
         expr: sealane_broker_cannot_commit == 1
         for: 30s
@@ -222,7 +222,7 @@ groups:
           finding: '{{ if eq $labels.cause "isolated" }}isolated{{ else }}disk-stalled{{ end }}'
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-disk-hangs-or-a-broker-is-isolated
           summary: "{{ $labels.instance }} cannot commit: {{ $labels.cause }}"
-          description: "`sealane cluster health` shows whether other brokers have taken over. Check the broker's volume or network."
+          description: "`sealane status` shows whether other brokers have taken over. Check the broker's volume or network."
       - alert: SealaneDiskFull
         expr: sealane_disk_writable == 0 or sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
         labels: {severity: critical}
@@ -254,7 +254,7 @@ groups:
           finding: records-lost
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#records-were-set-aside
           summary: "{{ $labels.instance }} has set aside records that their partition has lost"
-          description: Run sealane cluster health, which names the records, when they expire, and the command that reads them.
+          description: Run sealane status, which names the records, when they expire, and the command that reads them.
       - alert: SealaneCleanupPaused
         expr: sealane_log_cleanup_paused > 0
         for: 10m
@@ -263,7 +263,7 @@ groups:
           finding: cleanup-paused
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#retention-and-compaction-are-paused
           summary: "Retention and compaction are paused on {{ $labels.instance }}"
-          description: Check the settings of the topics, then run the command that sealane cluster health prints.
+          description: Check the settings of the topics, then run the command that sealane status prints.
       - alert: SealaneCompactionStuck
         expr: sealane_cleaner_uncleanable_partitions > 0
         for: 10m
@@ -309,7 +309,7 @@ groups:
           finding: '{{ if eq $labels.verdict "BROKEN" }}link-broken{{ else }}link-stalled{{ end }}'
           runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#verdicts
           summary: "link {{ $labels.link }} is {{ $labels.verdict }}"
-          description: "`sealane link status` says why."
+          description: "`sealane status` says why."
       - alert: SealaneLinkPartitionsStopped
         expr: sealane_mirror_stopped_partitions > 0
         for: 1m
@@ -318,7 +318,7 @@ groups:
           finding: link-broken
           runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#causes-of-stopped-partitions
           summary: "{{ $value }} partitions of {{ $labels.link }} are not being replicated"
-          description: They stay stopped until an operator acts. `sealane link status` has the causes.
+          description: They stay stopped until an operator acts. `sealane status` has the causes.
       - alert: SealaneLinkBehind
         expr: sealane_mirror_lag_seconds > 5 unless sealane_mirror_backup_age_seconds unless on (link) (sealane:link_end_down or sealane:link_offline)
         for: 1m
@@ -336,7 +336,7 @@ groups:
           finding: lagging
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/backup.md
           summary: "the newest restore point of {{ $labels.link }} is {{ $value | humanizeDuration }} old"
-          description: "`sealane link status` says why. Set this threshold to the backup's RPO."
+          description: "`sealane status` says why. Set this threshold to the backup's RPO."
       - alert: SealaneCompletenessBehind
         # One path from a site is enough. A site that is down or intermittent raises no second alert.
         expr: |
@@ -377,7 +377,7 @@ groups:
           finding: records-expired
           runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#retention-hold-at-the-source
           summary: "records for {{ $labels.link }} expired at {{ $labels.instance }} before they were replicated"
-          description: The source's retention hold has a time limit. Start the link's mirror; see sealane cluster health.
+          description: The source's retention hold has a time limit. Start the link's mirror; see sealane status.
       - alert: SealaneLeaseVoterLost
         expr: min without (instance) (sealane_mirror_lease_seconds) == 0 unless on (link) sealane:link_end_down
         for: 1m
@@ -385,7 +385,7 @@ groups:
         annotations:
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#split-brain-protection
           summary: "a broker of {{ $labels.cluster }} has no lease from the {{ $labels.voter }} of {{ $labels.link }}"
-          description: Writes stop when the last lease expires, and a failover needs the witness. See sealane link status.
+          description: Writes stop when the last lease expires, and a failover needs the witness. See sealane status.
       - alert: SealaneLeaseExpired
         # The standby of a pair needs no lease.
         expr: |
@@ -412,7 +412,7 @@ groups:
           finding: not-serving
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md
           summary: "no broker that Prometheus reaches serves the clients of pair {{ $labels.pair }}"
-          description: The primary is lost, its lease has expired, or a switchover is stuck. `sealane pair status` says what to run.
+          description: The primary is lost, its lease has expired, or a switchover is stuck. `sealane status` says what to run.
       - alert: SealanePairSplitBrain
         expr: count by (pair) (max by (pair, cluster) (sealane_pair_primary) == 1) > 1
         for: 30s
@@ -430,7 +430,7 @@ groups:
           finding: cannot-commit
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md
           summary: "partitions of pair {{ $labels.pair }} cannot commit at {{ $labels.cluster }}"
-          description: This cluster can neither serve the pair nor take it over. `sealane pair status` says why.
+          description: This cluster can neither serve the pair nor take it over. `sealane status` says why.
       - alert: SealaneLinkHasOneMirrorLeft
         expr: |
           max by (link) (sealane_mirror_link_members) == 1
@@ -450,7 +450,7 @@ groups:
           finding: peer-unreachable
           runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#connection-problems
           summary: "mirror {{ $labels.instance }} cannot reach a broker or mirror of its pair"
-          description: The pair may not survive the loss of another mirror. `sealane pair status` names both ends.
+          description: The pair may not survive the loss of another mirror. `sealane status` names both ends.
       - alert: SealanePairDisconnected
         expr: min by (pair, cluster) (sealane_pair_connected) == 0
         for: 1m
@@ -466,7 +466,7 @@ groups:
         annotations:
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md#3-check-the-applications
           summary: "{{ $labels.cluster }} has become the primary of pair {{ $labels.pair }}"
-          description: A switchover or failover has happened. `sealane pair status` shows whether the old primary is a standby again.
+          description: A switchover or failover has happened. `sealane status` shows whether the old primary is a standby again.
       - alert: SealanePairOutOfSync
         expr: max by (pair, cluster) (sealane_pair_sync_state{state="in_sync"}) == 0
         for: 2m
@@ -475,7 +475,7 @@ groups:
           finding: out-of-sync
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#2-check-the-protection
           summary: "the standby of pair {{ $labels.pair }} is out of sync"
-          description: A failover now may lose records, and none happens automatically. `sealane pair status` says why.
+          description: A failover now may lose records, and none happens automatically. `sealane status` says why.
       - alert: SealanePairWritesStalled
         expr: max by (pair, cluster) (sealane_pair_sync_stalled_seconds) > 2
         for: 30s
@@ -484,7 +484,7 @@ groups:
           finding: writes-stalled
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/recovery.md#override-the-lease
           summary: "writes to pair {{ $labels.pair }} have waited {{ $value | humanizeDuration }} for the standby"
-          description: The primary may not continue alone, or cannot reach the witness. `sealane pair status` says what to run.
+          description: The primary may not continue alone, or cannot reach the witness. `sealane status` says what to run.
       - alert: SealaneAutomaticFailoverNotReady
         expr: max by (link) (sealane_pair_automatic_failover_ready) == 0
         for: 5m
@@ -493,7 +493,7 @@ groups:
           finding: no-automatic-failover
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#2-check-the-protection
           summary: "the standby of link {{ $labels.link }} would not take over by itself"
-          description: It is out of sync, cannot reach the witness, is on hold, or has just failed over. See `sealane pair status`.
+          description: It is out of sync, cannot reach the witness, is on hold, or has just failed over. See `sealane status`.
       - alert: SealaneAutomaticFailover
         # Each failover is an alert of its own. It pages unless the loss of a site of that link has paged since.
         expr: |
@@ -508,7 +508,7 @@ groups:
           finding: failed-over-recently
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md#3-check-the-applications
           summary: "the standby of link {{ $labels.link }} has taken over by itself"
-          description: The primary's site was lost within the last hour. `sealane pair status` reports what happened.
+          description: The primary's site was lost within the last hour. `sealane status` reports what happened.
 
   - name: sealane-evidence
     rules:

@@ -198,7 +198,7 @@ class BackupDrill {
             if (world_.now() >= deadline)
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
-                    "no restore point has the probes of " + name_ + "; see: sealane link status"
+                    "no restore point has the probes of " + name_ + "; see: sealane status"
                 );
             co_await world_.sleep(250ms);
         }

@@ -264,7 +264,7 @@ DEFINE_string(
 );
 DEFINE_string(operation, "", "OPERATION: read, write, describe, create, all, ...; repeatable");
 DEFINE_string(pair, "", "PAIR: a pair of the topology");
-DEFINE_string(reason, "", "TEXT: why the pair is on hold; `sealane pair status` shows it");
+DEFINE_string(reason, "", "TEXT: why the pair is on hold; `sealane status` shows it");
 DEFINE_bool(
     automatic_failover, false, "make the demo's pair synchronous, and let it fail over by itself"
 );

@@ -75,7 +75,7 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
                 co_return fail(
                     ErrorCode::kLeaderNotAvailable,
                     "pair " + pair.name.value +
-                        " has no primary now; see: " + SuggestedCommand{"pair status"}.text()
+                        " has no primary now; see: " + SuggestedCommand{"status"}.text()
                 );
             SEALANE_CO_TRY(
                 Invocation invocation, at_cluster(context.invocation, command, pair, primary)

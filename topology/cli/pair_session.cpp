@@ -43,7 +43,7 @@ Task<Result<ExitCode>> run_at_primary(
             "warning: " + pair.clusters.at(1 - side).value +
             " has not confirmed the pair's latest users, ACLs and quotas. It gets them when it is "
             "connected, and a failover before that loses the changes; see: " +
-            SuggestedCommand{"pair status", {pair.name.value}}.text()
+            SuggestedCommand{"status", {pair.name.value}}.text()
         );
     co_return code;
 }

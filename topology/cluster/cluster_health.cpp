@@ -197,7 +197,7 @@ class Judge {
             return "enlarge the disk, or delete a topic or lower its retention at the primary of "
                    "pair " +
                    state_.standby_of +
-                   ", which this standby follows; see: " + SuggestedCommand{"pair status"}.text();
+                   ", which this standby follows; see: " + SuggestedCommand{"status"}.text();
         return "enlarge the disk, delete a topic, or lower retention: sealane topic set TOPIC "
                "retention.ms=MS" +
                access_text();

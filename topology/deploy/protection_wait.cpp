@@ -80,8 +80,7 @@ std::string protection_text(const PairStatus& status) {
         text += "  " + status.link->cause + "\n";
     for (const auto* reasons : {&status.problems, &status.risks})
         for (const std::string& reason : *reasons) text += "  " + reason + "\n";
-    return text + "To check again, run: " + SuggestedCommand{"pair status", {status.pair}}.text() +
-           "\n";
+    return text + "To check again, run: " + SuggestedCommand{"status", {status.pair}}.text() + "\n";
 }
 
 }  // namespace

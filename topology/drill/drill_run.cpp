@@ -444,7 +444,7 @@ class DrillSession {
         return {
             ErrorCode::kDeadlineExceeded,
             result_.plan.standby + " has not taken over by itself; to see why, run: " +
-                SuggestedCommand{"pair status", {result_.plan.pair}}.text()
+                SuggestedCommand{"status", {result_.plan.pair}}.text()
         };
     }
 

@@ -187,7 +187,7 @@ Task<AbortedDrill> with_write_check(
     }
     co_return AbortedDrill{
         text + ", but the standby is not seen to confirm writes, so they may wait; see: " +
-            SuggestedCommand{link.pair.empty() ? "link status" : "pair status"}.text(),
+            SuggestedCommand{"status"}.text(),
         true
     };
 }
@@ -222,7 +222,7 @@ Task<Result<AbortedDrill>> settle_takeover(
         co_return AbortedDrill{moved + rejoin};
     co_return AbortedDrill{
         to + " has taken over, but its synchronous writes wait for " + from + " (see " +
-            SuggestedCommand{"pair status"}.text() + "); " + rejoin,
+            SuggestedCommand{"status"}.text() + "); " + rejoin,
         true
     };
 }

@@ -149,7 +149,7 @@ ReadinessCheck judge_lag(
             "name the mirrors' admin addresses in the topology: they know how old it is. If a "
             "mirror has just started, wait for its first records";
     if (check.verdict == Verdict::kFailed)
-        check.mend = SuggestedCommand{"link status"}.text() + " says what holds it up";
+        check.mend = SuggestedCommand{"status"}.text() + " says what holds it up";
     return check;
 }
 

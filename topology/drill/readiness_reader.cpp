@@ -237,7 +237,7 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         check.what += "; " + line;
     if (status.verdict != LinkHealth::kOk) {
         check.verdict = Verdict::kFailed;
-        check.mend = SuggestedCommand{"link status"}.text();
+        check.mend = SuggestedCommand{"status"}.text();
     } else if (!status.deleted.empty()) {
         check.verdict = Verdict::kFailed;
         check.what +=

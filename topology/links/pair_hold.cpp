@@ -102,7 +102,7 @@ Task<Status> check_source_is_current(ClusterPool& pool, const Link& link, Instan
         link.from.value +
             " lacks data that it or its successor had, so a switchover would hide a "
             "loss. Nothing was changed; see: " +
-            SuggestedCommand{"pair status"}.text()
+            SuggestedCommand{"status"}.text()
     );
 }
 

@@ -246,7 +246,7 @@ Task<Result<TopicOrigins>> read_topic_origins(
     if (topology.find_cluster(cluster)->kind == ClusterKind::kKafka)
         co_return fail(
             ErrorCode::kNotFound,
-            cluster + " is Apache Kafka, which has no origin maps; see sealane link status"
+            cluster + " is Apache Kafka, which has no origin maps; see sealane status"
         );
     SEALANE_CO_TRY(const auto routes, routes_into(topology, cluster, topic));
     if (routes.empty())
@@ -312,9 +312,8 @@ std::string topic_origins_text(const TopicOrigins& origins, WallTime now) {
     for (const std::string& warning : origins.warnings) text += "warning: " + warning + "\n";
     const std::int64_t until = origins.complete_until_ms();
     return text + "\n" + origins.topic + " at " + origins.cluster +
-           (until < 0
-                ? " is not complete for any time; sealane link status shows what holds a site back"
-                : " is complete until " + identity::to_utc_text({until})) +
+           (until < 0 ? " is not complete for any time; sealane status shows what holds a site back"
+                      : " is complete until " + identity::to_utc_text({until})) +
            "\n";
 }
 

@@ -88,7 +88,7 @@ Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Insta
         co_return fail(
             ErrorCode::kPolicyViolation,
             link.to.value + " is running and has taken over, so " + link.from.value +
-                " is outdated. Nothing was changed; see: " + SuggestedCommand{"link status"}.text()
+                " is outdated. Nothing was changed; see: " + SuggestedCommand{"status"}.text()
         );
     if (co_await has_unheard_takeover(pool, link, deadline))
         co_return fail(ErrorCode::kPolicyViolation, unheard_takeover_text(link));

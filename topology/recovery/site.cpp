@@ -119,7 +119,7 @@ bool is_changing_primary(const LinkStatus& state) {
 Task<Status> check_is_leaving(ClusterPool& pool, const Link& link, Instant deadline) {
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     if (is_changing_primary(state) || state.writes_at_target()) co_return Status{};
-    std::string advice = "see: " + SuggestedCommand{"link status"}.text();
+    std::string advice = "see: " + SuggestedCommand{"status"}.text();
     if (const Link* reverse = reverse_link(pool.topology(), link)) {
         SEALANE_CO_TRY(const LinkStatus inward, co_await link_state(pool, *reverse, deadline));
         if (is_changing_primary(inward) || inward.writes_at_target())

@@ -383,7 +383,7 @@ Task<Result<SourceRenewal>> plan_source_renewal(
                 " at ",
                 plan.link.to.value,
                 ", so it cannot be renewed. See: ",
-                SuggestedCommand{"link status"}.text()
+                SuggestedCommand{"status"}.text()
             )
         );
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(plan.link.from.value));

@@ -122,7 +122,7 @@ class StandbyComparison {
                         " has lost ",
                         name,
                         ". Nothing was changed. First resolve what the status says of that topic: ",
-                        SuggestedCommand{"pair status"}.text()
+                        SuggestedCommand{"status"}.text()
                     )
                 );
             } else if (plan_.back.topics.selects(name)) {

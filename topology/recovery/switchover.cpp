@@ -60,7 +60,7 @@ Error cannot_be_fenced(const Link& link, std::string_view why) {
             " and cannot be fenced, so a switchover is not possible. Nothing was changed.\n"
             "To move to " +
             link.to.value + " without losing records, stop the producers of " + from +
-            " and wait until `sealane link status` shows a lag of 0. Then run: " +
+            " and wait until `sealane status` shows a lag of 0. Then run: " +
             link_command("failover", link.name.value, " --force")
     };
 }
@@ -341,7 +341,7 @@ Task<Result<LinkStatus>> await_opening(
                 ErrorCode::kInvalidRequest,
                 "the switchover was aborted, by an operator or for an automatic failover; to see "
                 "which cluster is the primary, run: " +
-                    SuggestedCommand{plan.link.pair.empty() ? "link status" : "pair status"}.text()
+                    SuggestedCommand{"status"}.text()
             );
         co_await pool.world().sleep(plan.link.into_kafka ? kLookAtKafkaLink : kLookAtLink);
     }

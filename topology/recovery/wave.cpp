@@ -41,7 +41,7 @@ Task<Result<Link>> find_wave(
         co_return fail(
             ErrorCode::kInvalidRequest,
             "link " + wave.wave_of + " replicates no topic that --topic selects; see: " +
-                SuggestedCommand{"link status"}.text()
+                SuggestedCommand{"status"}.text()
         );
     co_return wave;
 }

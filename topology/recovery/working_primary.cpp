@@ -38,7 +38,7 @@ Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant d
             if (const Status has = co_await check_has_pairs_data(pool, *outward, deadline); !has)
                 co_return has.error().detail();
         if (is_starting) co_return std::string(kAwaitsOtherCluster);
-        why = "it turns the pair's clients away; see: " + SuggestedCommand{"pair status"}.text();
+        why = "it turns the pair's clients away; see: " + SuggestedCommand{"status"}.text();
     }
     if (outward == nullptr || !outward->lease) co_return why;
     const LeaseStatus lease = co_await lease_status(pool, *outward, deadline);

@@ -472,7 +472,7 @@ class LinkVerification {
         }
         if (!status) co_return fail(status.error().in(fresh.target.to_string()));
         if (!job.verdict.target_exists)
-            job.verdict.differs("the target does not have this partition; see sealane link status");
+            job.verdict.differs("the target does not have this partition; see sealane status");
         progress_of(job)(job.verdict.compared);
         co_return Status{};
     }

@@ -143,7 +143,7 @@ Status RuleComparison::prepare(
     if (!rules.is_applied && has_begun)
         verdict.differs(
             "the mirror uses other record rules or another hash key than the topology; run sealane "
-            "topology apply, and see sealane link status"
+            "topology apply, and see sealane status"
         );
     LogExtent& extent = sides.source_extent;
     const Offset from =

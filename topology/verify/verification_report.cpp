@@ -307,7 +307,7 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
             if (one.never_replicated > 0)
                 notes += one.target.to_string() + ": the source has deleted " +
                          count_text(one.never_replicated) +
-                         " offsets before they were replicated; see sealane link status\n";
+                         " offsets before they were replicated; see sealane status\n";
             if (one.only_at_source > 0)
                 notes += one.target.to_string() + ": " + count_text(one.only_at_source) +
                          " offsets were not compared: they precede the target's log, as its "

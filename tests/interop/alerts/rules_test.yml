@@ -144,7 +144,7 @@ tests:
               finding: link-stalled
               runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#verdicts
               summary: link a->b is STALLED
-              description: "`sealane link status` says why."
+              description: "`sealane status` says why."
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 10m

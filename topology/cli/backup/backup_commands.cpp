@@ -309,7 +309,7 @@ Status check_no_offline_partitions(const backup::RestorePoint& newest) {
     if (missing.empty()) return {};
     return fail(
         ErrorCode::kCorrupt,
-        "the newest restore point is incomplete; `sealane link status` says why" + missing
+        "the newest restore point is incomplete; `sealane status` says why" + missing
     );
 }
 

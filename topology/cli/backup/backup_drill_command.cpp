@@ -36,7 +36,7 @@ Task<Result<const OpenBackup*>> backup_of_cluster(
 }
 
 constexpr std::string_view kNeitherHasTopics =
-    "the newest points of both clusters have no topic; `sealane pair status` shows whether the "
+    "the newest points of both clusters have no topic; `sealane status` shows whether the "
     "pair has a primary";
 
 struct BackupDrills {

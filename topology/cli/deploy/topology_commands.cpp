@@ -57,7 +57,7 @@ Task<ExitCode> validate(CommandContext context) {
                 " links, no findings by " + std::to_string(all_rules().size()) + " rules\n"
             );
         } else {
-            print("more on a rule: sealane topology explain " + findings.front().rule + "\n");
+            print("more on a rule: sealane explain " + findings.front().rule + "\n");
         }
     }
     co_return has_errors(findings) ? ExitCode::kBadConfig : ExitCode::kOk;

@@ -549,7 +549,7 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         );
     if (is_pair && session.link.witness)
         note(
-            "Start the witness and check `" + SuggestedCommand{"pair status"}.text() +
+            "Start the witness and check `" + SuggestedCommand{"status"}.text() +
             "` before you start " + to + ", which could otherwise take over."
         );
     const auto end = co_await confirm(session.context, "Is " + to + " off?");

@@ -212,7 +212,8 @@ std::string next_steps(const Topology& topology, const std::string& console) {
         }
     }
     if (!topology.pairs.empty())
-        text += "  sealane pair status                 two clusters that clients see as one\n";
+        text +=
+            "  sealane status                      the primaries, and whether they are protected\n";
     if (!topology.backups.empty())
         text += "  sealane backup list " + topology.backups.front().to.value + "\n";
     text +=
