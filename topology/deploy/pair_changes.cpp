@@ -87,9 +87,8 @@ class PairComparison {
     }
 
     Task<void> compare_link(std::string cluster, const StoredLink& link) {
-        const std::string pair = pair_of_stored_link(link);
-        if (pair.empty() || topology_.find_pair(pair) != nullptr) co_return;
-        if (topology_.find_link(link.name) != nullptr && kafka::has_opened(link.state)) co_return;
+        const std::string pair = removed_pair_of(topology_, link);
+        if (pair.empty()) co_return;
         const auto add = [this, &pair](const std::string& name) {
             RemovedPair& removed = out_.removed[pair];
             const bool is_kept = topology_.find_link(name) != nullptr;
@@ -252,6 +251,14 @@ Task<Result<bool>> requires_lease(ClusterPool& pool, std::string cluster, std::s
     if (!held && held.error().code() != ErrorCode::kUnsupportedVersion)
         co_return fail(held.error());
     co_return held.has_value() && held->terms.lease_ms > 0;
+}
+
+std::string removed_pair_of(
+    const Topology& topology, const kafka::MirrorLinksResponse::Link& link
+) {
+    if (topology.find_link(link.name) != nullptr && kafka::has_opened(link.state)) return "";
+    const std::string pair = pair_of_stored_link(link);
+    return topology.find_pair(pair) == nullptr ? pair : "";
 }
 
 std::string removed_pair_text(const std::string& pair) {

@@ -42,6 +42,11 @@ struct PairChanges {
     ClusterPool& pool, std::set<std::string> clusters, std::set<std::string> dropped_links = {}
 );
 
+// The pair that a stored link still serves although the file lacks it, or an empty string.
+[[nodiscard]] std::string removed_pair_of(
+    const Topology& topology, const kafka::MirrorLinksResponse::Link& link
+);
+
 // The links of the cluster that lead to it.
 [[nodiscard]] runtime::Task<Result<kafka::MirrorLinksResponse>> stored_links_of(
     ClusterPool& pool, std::string cluster

@@ -65,9 +65,10 @@ Task<void> set_unfinished_mark(
     );
 }
 
-Task<std::string> read_unfinished_deployment(client::ClusterClient& cluster) {
+Task<Result<std::string>> read_unfinished_deployment(client::ClusterClient& cluster) {
     auto keys = co_await read_revision_keys(cluster, cluster.world().now() + kMarkReadTimeout);
-    const std::string mark = keys ? (*keys)[unfinished_mark_key()] : "";
+    if (!keys) co_return fail(keys.error());
+    const std::string mark = (*keys)[unfinished_mark_key()];
     if (mark.empty()) co_return mark;
     co_return mark +
         " is only partly applied; unless `sealane topology apply` is running, rerun it";

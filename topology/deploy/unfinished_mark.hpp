@@ -18,6 +18,8 @@ namespace sealane::topology {
     std::string mark
 );
 // The warning, which is empty unless the cluster has the mark.
-[[nodiscard]] runtime::Task<std::string> read_unfinished_deployment(client::ClusterClient& cluster);
+[[nodiscard]] runtime::Task<Result<std::string>> read_unfinished_deployment(
+    client::ClusterClient& cluster
+);
 
 }  // namespace sealane::topology

@@ -142,9 +142,15 @@ class FlowFinder {
 
     // While its pair has a problem, the faults of a link that is not in use are only symptoms.
     void add_spare(const LinkStatus& link, const PairStatus* pair) {
-        if (pair != nullptr && pair->is_ready() && !link.runs() &&
-            link.verdict != LinkHealth::kPromoted)
-            flows_.push_back({Flow::Kind::kIdle, answer_for_findings(link.link, link.findings)});
+        if (pair == nullptr || !pair->is_ready() || link.link == pair->link->link) return;
+        StatusFindings findings = link.findings;
+        // The pair has judged the roles.
+        if (link.runs() || link.verdict == LinkHealth::kPromoted)
+            std::erase_if(findings, [](const StatusFinding& one) {
+                return one.kind != FindingKind::kCheckFailed &&
+                       one.kind != FindingKind::kOtherWarning;
+            });
+        flows_.push_back({Flow::Kind::kIdle, answer_for_findings(link.link, findings)});
     }
 
     [[nodiscard]] Flow replica_flow(

@@ -1,6 +1,7 @@
 #include "topology/status/deployment_status.hpp"
 
 #include "topology/cluster/cluster_findings.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/judge/standing.hpp"
 #include "topology/model/remote_sites.hpp"
 
@@ -31,6 +32,29 @@ std::optional<ClusterStatus> judge_surveyed_cluster(
     return judge_cluster(cluster.name, cluster.health, {place.front()});
 }
 
+// What an interrupted `topology apply` has left in the clusters.
+void judge_deployment_marks(
+    const DeploymentSurvey& survey, StatusFacts& facts, DeploymentStatus& status
+) {
+    const auto warn = [&facts](const std::string& cluster, const char* question, const Error& why) {
+        if (!rules_out_check(why))
+            facts.further[cluster].push_back(unchecked_warning(question, why));
+    };
+    for (const auto& [cluster, pairs] : survey.removed_pairs) {
+        if (pairs) facts.removed_pairs.insert(pairs->begin(), pairs->end());
+        if (!pairs) warn(cluster, "it still has a removed pair", pairs.error());
+    }
+    status.removed_pairs = facts.removed_pairs;
+    for (const auto& [cluster, text] : survey.unfinished) {
+        if (text && !text->empty()) status.unfinished = *text;
+        if (!text) warn(cluster, "the last deployment has finished", text.error());
+    }
+    if (!status.unfinished.empty())
+        facts.further["topology"].push_back(
+            {FindingKind::kOtherWarning, "", status.unfinished, SuggestedCommand{"topology plan"}}
+        );
+}
+
 }  // namespace
 
 bool DeploymentStatus::is_ok() const {
@@ -49,8 +73,6 @@ DeploymentStatus judge_deployment(
     std::erase_if(status.links, [&survey](const LinkStatus& one) {
         return !survey.scope.links.contains(one.link);
     });
-    status.removed_pairs = facts.removed_pairs = survey.removed_pairs;
-    status.unfinished = survey.unfinished;
     facts.is_whole = survey.scope.is_whole;
     facts.primaries = std::move(overview.primaries);
     for (const PairStatus& pair : status.pairs) facts.pairs[pair.pair] = &pair;
@@ -61,10 +83,7 @@ DeploymentStatus judge_deployment(
     }
     for (const auto& [link, salvage] : survey.salvage)
         facts.further[link] = judge_salvage(link, salvage);
-    if (!survey.unfinished.empty())
-        facts.further["topology"].push_back(
-            {FindingKind::kOtherWarning, "", survey.unfinished, SuggestedCommand{"topology plan"}}
-        );
+    judge_deployment_marks(survey, facts, status);
     for (const Cluster& listed : topology.clusters) {
         const std::string& name = listed.name.value;
         if (!survey.scope.clusters.contains(name)) continue;

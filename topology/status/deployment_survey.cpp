@@ -24,16 +24,25 @@ StatusScope replication_scope(const Topology& topology, const DeploymentScope& s
     return asked;
 }
 
+Task<Result<std::set<std::string>>> read_removed_pairs(ClusterPool& pool, std::string cluster) {
+    SEALANE_CO_TRY(const auto stored, co_await stored_links_of(pool, std::move(cluster)));
+    std::set<std::string> pairs;
+    for (const auto& link : stored.links) pairs.insert(removed_pair_of(pool.topology(), link));
+    pairs.erase("");
+    co_return pairs;
+}
+
 Task<Result<ClusterState>> read_surveyed_cluster(
-    ClusterPool& pool, std::string name, Instant deadline, std::string& unfinished
+    ClusterPool& pool, std::string name, Instant deadline, DeploymentSurvey& survey
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
     if (const Error* const why = pool.silent(name)) co_return fail(*why);
     SEALANE_CO_TRY(auto state, co_await read_cluster_state(*cluster, "", deadline));
     state.declared = declared_brokers(pool.topology(), name);
-    if (pool.topology().find_cluster(name)->kind == ClusterKind::kSealane)
-        if (std::string text = co_await read_unfinished_deployment(*cluster); !text.empty())
-            unfinished = std::move(text);
+    if (pool.topology().find_cluster(name)->kind != ClusterKind::kSealane) co_return state;
+    survey.unfinished.emplace(name, co_await read_unfinished_deployment(*cluster));
+    if (survey.scope.is_whole)
+        survey.removed_pairs.emplace(name, co_await read_removed_pairs(pool, name));
     co_return state;
 }
 
@@ -45,14 +54,14 @@ Task<DeploymentSurvey> survey_deployment(
     const Topology& topology = pool.topology();
     runtime::World& world = pool.world();
     DeploymentSurvey survey;
+    survey.scope = scope;
     survey.replication =
         co_await take_survey(pool, replication_scope(topology, scope), world.now() + timeout);
     runtime::TaskGroup requests(world);
     for (const std::string& name : scope.clusters)
         requests.spawn([&]() -> Task<void> {
             survey.clusters.emplace(
-                name,
-                co_await read_surveyed_cluster(pool, name, world.now() + timeout, survey.unfinished)
+                name, co_await read_surveyed_cluster(pool, name, world.now() + timeout, survey)
             );
         });
     co_await requests.join();
@@ -65,11 +74,6 @@ Task<DeploymentSurvey> survey_deployment(
         return !scope.links.contains(link);
     });
     survey.salvage = co_await read_waiting_salvage(pool, std::move(salvaged));
-    if (scope.is_whole) {
-        const PairChanges changes = co_await look_at_pairs(pool, sealane_clusters(topology));
-        for (const auto& [name, pair] : changes.removed) survey.removed_pairs.insert(name);
-    }
-    survey.scope = std::move(scope);
     co_return survey;
 }
 

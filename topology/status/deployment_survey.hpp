@@ -14,8 +14,9 @@ struct DeploymentSurvey {
     std::map<std::string, Result<ClusterState>> clusters;
     std::map<std::string, Result<CompletenessFacts>> completeness;  // by link
     std::map<std::string, Result<WaitingSalvage>> salvage;          // by link
-    std::set<std::string> removed_pairs;                            // only in a whole scope
-    std::string unfinished;  // see read_unfinished_deployment()
+    // By cluster. Only a whole scope looks for removed pairs.
+    std::map<std::string, Result<std::set<std::string>>> removed_pairs;
+    std::map<std::string, Result<std::string>> unfinished;  // see read_unfinished_deployment()
 };
 
 // Use a new pool each time, because it gives up on the clusters that do not respond. Each stage
