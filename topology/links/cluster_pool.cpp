@@ -26,15 +26,21 @@ Duration patience_for(const Topology& topology, Duration usual) {
     return std::max<Duration>(usual, kHandshakesOfOneCluster * std::ssize(topology.clusters));
 }
 
-// Slow name servers must not use up the few seconds in which a cluster has to respond.
-Task<void> await_name_servers(ClusterPool& pool, Instant deadline) {
+// Slow name servers must not use up the few seconds in which a cluster has to respond. The names of
+// the `first` clusters do not queue behind those of a fleet.
+Task<void> await_name_servers(
+    ClusterPool& pool, const std::set<std::string>& first, Instant deadline
+) {
     std::vector<std::string> hosts;
     for (const Cluster& cluster : pool.topology().clusters) {
+        const auto earlier = std::ssize(hosts);
         for (const auto& address : cluster.bootstrap) hosts.push_back(address.host);
         for (const Broker& broker : cluster.brokers)
             for (const Listener& listener : broker.listeners)
                 if (const auto address = reachable_address(listener))
                     hosts.push_back(address->host);
+        if (first.contains(cluster.name.value))
+            std::rotate(hosts.begin(), hosts.begin() + earlier, hosts.end());
     }
     for (const auto& [domain, admin] : pool.mirrors())
         if (const auto address = runtime::Endpoint::parse(admin); address && !address->is_unix())
@@ -173,7 +179,7 @@ Result<client::ClusterClient*> ClusterPool::get(const std::string& cluster) {
 }
 
 Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
-    co_await await_name_servers(*this, deadline);
+    co_await await_name_servers(*this, clusters, deadline);
     runtime::TaskGroup calls(world_);
     const Instant limit = std::min(deadline, world_.now() + patience_for(topology_, kCallPatience));
     for (const std::string& name : clusters) {
@@ -191,7 +197,7 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
 }
 
 Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline) {
-    co_await await_name_servers(*this, deadline);
+    co_await await_name_servers(*this, clusters, deadline);
     const Duration patience = patience_for(topology_, kConnectPatience);
     std::erase_if(clusters, [this](const auto& name) { return lost_clusters_.contains(name); });
     std::set<std::string> opened;
