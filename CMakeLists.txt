@@ -11,6 +11,7 @@ include(ops/cmake/Targets.cmake)
 include(ops/cmake/Dependencies.cmake)
 include(ops/cmake/Unity.cmake)
 include(ops/cmake/Precompiled.cmake)
+include(ops/cmake/Tests.cmake)
 enable_testing()
 
 add_subdirectory(common)

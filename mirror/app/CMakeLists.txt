@@ -5,7 +5,7 @@ sealane_client_library(sealane_mirror
          sealane_mirror_backup sealane_login sealane_runtime_asio)
 sealane_library(sealane_mirror_config_file
     SOURCES config_file.cpp topology_text.cpp
-    DEPS sealane_mirror sealane_mirror_mirrormaker sealane_config sealane_link_keys)
+    DEPS sealane_mirror_config sealane_mirror_mirrormaker sealane_config sealane_link_keys)
 # What --check_config looks into.
 sealane_library(sealane_mirror_named_files
     SOURCES named_files.cpp

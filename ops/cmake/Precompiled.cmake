@@ -39,10 +39,15 @@ if(SEALANE_PRECOMPILE)
         HEADERS ${SEALANE_PRECOMPILED_CORE} ${SEALANE_PRECOMPILED_RUNTIME} ${SEALANE_PRECOMPILED_JSON}
         DEPS sealane_asio)
     set_property(TARGET sealane_precompiled_command PROPERTY SEALANE_OPTIMIZE -O0)
-    sealane_precompiled_set(sealane_precompiled_test
-        HEADERS ${SEALANE_PRECOMPILED_CORE} ${SEALANE_PRECOMPILED_RUNTIME} <gmock/gmock.h> <gtest/gtest.h>
-        DEPS sealane_asio GTest::gmock)
-    set_property(TARGET sealane_precompiled_test PROPERTY SEALANE_OPTIMIZE -O0)
+    set(test_headers)
+    set(broker_test_headers [["broker/app/broker.hpp"]] [["tests/simulation/scenario/sim_process.hpp"]])
+    set(link_test_headers ${SEALANE_PRECOMPILED_JSON} [["tests/unit/mirror/app/link_bench.hpp"]])
+    foreach(kind IN ITEMS test broker_test link_test)
+        sealane_precompiled_set(sealane_precompiled_${kind}
+            HEADERS ${SEALANE_PRECOMPILED_CORE} ${SEALANE_PRECOMPILED_RUNTIME} <gmock/gmock.h> <gtest/gtest.h> ${${kind}_headers}
+            DEPS sealane_asio GTest::gmock)
+        set_property(TARGET sealane_precompiled_${kind} PROPERTY SEALANE_OPTIMIZE -O0)
+    endforeach()
 endif()
 # These headers change often. Precompiling them pays only where each file is compiled by itself.
 if(SEALANE_PRECOMPILE AND NOT SEALANE_UNITY)

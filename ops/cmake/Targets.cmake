@@ -11,6 +11,7 @@ set(SEALANE_DEBUG_INFO "-gline-tables-only" CACHE STRING "debug information; nam
 set(SEALANE_SANITIZE "" CACHE STRING "sanitizers, comma separated")
 option(SEALANE_FUZZ "build the libFuzzer harnesses" OFF)
 option(SEALANE_COVERAGE "instrument for llvm-cov" OFF)
+option(SEALANE_OPTIMIZE_COLD "also optimize the code that hardly ever runs (Unity.cmake)" OFF)
 option(SEALANE_MUTANTS "plant historical bugs, chosen at run time (tests/simulation/mutants)" OFF)
 
 # The compiler takes memory from the system in large pieces: that is a twentieth of its time.
@@ -63,7 +64,6 @@ if(SEALANE_SANITIZE)
     target_link_options(sealane_options INTERFACE -fsanitize=${SEALANE_SANITIZE})
 endif()
 if(SEALANE_FUZZ)
-    target_compile_options(sealane_options INTERFACE -fsanitize=fuzzer-no-link)
     target_compile_definitions(sealane_options INTERFACE SEALANE_FUZZ=1)
 endif()
 # Every target needs this, because precompiled headers and inline functions have mutants too.
@@ -75,7 +75,7 @@ if(SEALANE_COVERAGE)
     target_link_options(sealane_options INTERFACE -fprofile-instr-generate)
 endif()
 
-# KIND: core, shell, client, handler or test (Precompiled.cmake). What Asio's headers refer to has to be linked with them.
+# KIND names a set of Precompiled.cmake. What Asio's headers refer to has to be linked with them.
 function(sealane_precompile name kind)
     if(SEALANE_UNITY AND kind MATCHES "^(client|handler)$")
         set(kind shell)
@@ -118,14 +118,14 @@ function(sealane_handler_library name)
     sealane_library_of_kind(handler ${name} ${ARGN})
 endfunction()
 
-# SELDOM: sources of the same library that no record passes. OPTIMIZED: its work grows with its input, so it is fully
-# optimised in units of its own, whatever its folder.
+# SELDOM: sources of the same library that no record passes. OPTIMIZED: its work grows with its input, so it is
+# optimized in units of its own, whatever its folder: lightly, and in packages fully.
 function(sealane_library_of_kind kind name)
     cmake_parse_arguments(ARG "OPTIMIZED" "" "SOURCES;SELDOM;DEPS" ${ARGN})
     add_library(${name} STATIC ${ARG_SOURCES})
     target_link_libraries(${name} PUBLIC sealane_options ${ARG_DEPS})
     get_property(shared GLOBAL PROPERTY SEALANE_UNITS_ARE_SHARED)
-    if(SEALANE_UNITY AND NOT shared AND NOT ARG_OPTIMIZED)
+    if(SEALANE_SHARE_UNITS AND NOT shared AND NOT ARG_OPTIMIZED)
         set_property(GLOBAL APPEND PROPERTY SEALANE_LIBRARIES ${name})  # for sealane_share_units()
     else()
         sealane_precompile(${name} ${kind})
@@ -134,7 +134,7 @@ function(sealane_library_of_kind kind name)
     foreach(folder IN LISTS SEALANE_SELDOM_FOLDERS)
         set(path ${CMAKE_SOURCE_DIR}/${folder})
         cmake_path(IS_PREFIX path ${CMAKE_CURRENT_SOURCE_DIR} seldom)
-        if(seldom AND NOT ARG_OPTIMIZED)
+        if(seldom AND NOT (ARG_OPTIMIZED AND SEALANE_OPTIMIZE_COLD))
             sealane_seldom(${name})
         endif()
     endforeach()
@@ -160,66 +160,4 @@ function(sealane_program name)
     target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS})
     sealane_precompile(${name} shell)
     sealane_unity(${name})
-endfunction()
-
-# What tests share. It is quicker to compile than to run, so it is not optimised; what is tested is, as shipped.
-function(sealane_test_library name)
-    sealane_library_of_kind(test ${name} ${ARGN})
-    target_link_libraries(${name} PRIVATE GTest::gmock)
-    set_property(TARGET ${name} PROPERTY SEALANE_OPTIMIZE -O0)
-endfunction()
-
-# All that ctest runs, without benchmarks and other tools.
-add_custom_target(sealane_tests)
-# The programs of tests/unit that have neither LONG nor TIMEOUT. In ctest they have the label "quick".
-add_custom_target(sealane_quick_tests)
-
-# A limit ends a test that hangs, and says nothing of speed: sanitizers and a busy host together slow one down fiftyfold.
-function(sealane_time_limit name seconds)
-    if(SEALANE_SANITIZE)
-        math(EXPR seconds "${seconds} * 3")
-    endif()
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds} COST ${seconds})  # long ones begin first
-endfunction()
-
-# sealane_test(NAME SOURCES x_test.cpp ... DEPS target ...): one GoogleTest binary, one ctest entry. LONG: it runs for
-# longer than optimising it takes.
-function(sealane_test name)
-    cmake_parse_arguments(ARG "LONG" "TIMEOUT" "SOURCES;DEPS" ${ARGN})
-    add_executable(${name} ${ARG_SOURCES})
-    target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS} GTest::gtest_main GTest::gmock)
-    if(ARG_LONG)
-        sealane_precompile(${name} shell)  # headers precompiled for tests are of code that is not optimised
-        set(limit 300)
-    else()
-        set_property(TARGET ${name} PROPERTY SEALANE_OPTIMIZE -O0)
-        sealane_precompile(${name} test)
-        set(limit 120)
-    endif()
-    sealane_unity(${name})
-    add_test(NAME ${name} COMMAND ${name})
-    add_dependencies(sealane_tests ${name})
-    if(ARG_TIMEOUT)
-        set(limit ${ARG_TIMEOUT})
-    elseif(NOT ARG_LONG AND CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/unit/")
-        add_dependencies(sealane_quick_tests ${name})
-        set_tests_properties(${name} PROPERTIES LABELS quick)
-    endif()
-    sealane_time_limit(${name} ${limit})
-endfunction()
-
-add_custom_target(sealane_fuzzers)
-
-# sealane_fuzz(NAME SOURCES x_fuzz.cpp DEPS ...): only in the fuzz preset.
-function(sealane_fuzz name)
-    cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
-    if(SEALANE_FUZZ)
-        add_executable(${name} ${ARG_SOURCES})
-        target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS} -fsanitize=fuzzer)
-        add_dependencies(sealane_fuzzers ${name})
-    else()
-        # Not built, but in the compilation database, where clang-tidy looks for it.
-        add_library(${name} OBJECT EXCLUDE_FROM_ALL ${ARG_SOURCES})
-        target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS})
-    endif()
 endfunction()

@@ -1,18 +1,40 @@
 # Several sources in one translation unit: what they include and instantiate is compiled once, which halves
-# a first build. The dev preset compiles each file alone, so that a small change is quick.
+# a first build. The dev preset compiles each file alone, which suits editors and debuggers.
 option(SEALANE_UNITY "several sources in one translation unit" ON)
+# Under sanitizers each library has its own units, because a fuzzer or a test needs only a few libraries.
+set(SEALANE_SHARE_UNITS ${SEALANE_UNITY})
+if(SEALANE_SANITIZE)
+    set(SEALANE_SHARE_UNITS OFF)
+endif()
+
+# The sources that are being edited, which are compiled by themselves. ops/build keeps this list.
+set(SEALANE_SEPARATE_SOURCES)
+if(EXISTS ${CMAKE_BINARY_DIR}/separate_sources.txt)
+    file(STRINGS ${CMAKE_BINARY_DIR}/separate_sources.txt SEALANE_SEPARATE_SOURCES)
+    list(TRANSFORM SEALANE_SEPARATE_SOURCES PREPEND ${CMAKE_SOURCE_DIR}/)
+endif()
 
 # The units of the targets of sealane_share_units(), each as a pattern of folders. All other folders form one more unit.
 # Sizes play no part, so a file that is added or grows leaves the other units in the compiler cache.
 # Folders that include the same often changed headers belong together, and those that rarely change go last.
-# Keep a unit near 14,000 lines or below, which take 1.3 GB to compile. Each further unit slows down a first build.
+# Keep a unit below 45 s of compiling, which the first edit of each source costs. Each further unit slows down a first build.
 set(sealane_common_units_FOLDERS "kafka|schemas")
-set(sealane_common_seldom_units_FOLDERS "audit|backup|failover|kafka|link")
+set(sealane_common_seldom_units_FOLDERS "backup|store")
 set(sealane_broker_units_FOLDERS "api|mirrored|pair|replication|stepdown")
-set(sealane_broker_seldom_units_FOLDERS
-    "audit|failover|mirrored|pair" "api" "app|metadata|replication|stepdown" "log|quorum")
-set(sealane_mirror_seldom_units_FOLDERS "app|backup|link|source|witness")
-set(sealane_topology_seldom_units_FOLDERS "audit|backup|console|demo|drill" "cli" "links|recovery|verify")
+set(sealane_broker_seldom_units_FOLDERS "api|app|replication" "groups|log|quorum")
+set(sealane_broker_cold_units_FOLDERS "api|app|config")
+set(sealane_topology_seldom_units_FOLDERS "audit|backup|console|demo|drill" "cli" "links|recovery|verify" "cluster|judge|report|status")
+
+# Libraries that do no work for each record, and each take under 1 % of a profile of the simulation. They compile twice as
+# fast without optimization, so only packages optimize them (SEALANE_OPTIMIZE_COLD).
+set(SEALANE_COLD_LIBRARIES
+    audit certificate_watch client_admin config failover kafka_control link_client link_keys login schemas
+    broker_api_cluster broker_api_configs broker_api_configs_core broker_api_security broker_api_topics broker_audit
+    broker_config broker_config_file broker_failover broker_named_files broker_pair_seldom broker_promotion broker_quorum
+    broker_stepdown
+    mirror mirror_config_file mirror_control mirror_link mirror_mirrormaker mirror_named_files mirror_target_seldom
+    mirror_witness)
+list(TRANSFORM SEALANE_COLD_LIBRARIES PREPEND sealane_)
 
 # What a source declares at the beginning of a line: sources that have such a name in common are kept
 # apart, because each may have it for itself. Aliases may be said twice, as NAME=TYPE here, and
@@ -71,7 +93,10 @@ function(sealane_join_unit path unit result)
         string(REGEX MATCH "^[^=]+" declared "${name}")
         set(${unit}_${declared} "${name}" PARENT_SCOPE)
     endforeach()
-    set_source_files_properties(${path} PROPERTIES UNITY_GROUP unit_${unit})
+    # A separate source keeps its names in the unit, so that no other source moves.
+    if(NOT path IN_LIST SEALANE_SEPARATE_SOURCES)
+        set_source_files_properties(${path} PROPERTIES UNITY_GROUP unit_${unit})
+    endif()
 endfunction()
 
 # Gives each source the unit of its folder. A source whose names clash there gets the first unit where they do not.
@@ -110,10 +135,10 @@ function(sealane_link_first target scope)
     endforeach()
 endfunction()
 
-# A unit costs a second and a half before its first line, so the libraries of one program share theirs: one set for what
-# records pass, one for the rest. Each library keeps its name, and what links it links what they share.
+# A unit costs a second and a half before its first line, so the libraries of one program share theirs: one set for each
+# level of optimization. Each library keeps its name, and what links it links what they share.
 function(sealane_share_units)
-    if(NOT SEALANE_UNITY)
+    if(NOT SEALANE_SHARE_UNITS)
         return()
     endif()
     set_property(GLOBAL PROPERTY SEALANE_UNITS_ARE_SHARED ON)  # tests have their own
@@ -126,7 +151,9 @@ function(sealane_share_units)
         string(REGEX MATCH "^[^/]+" program ${program})
         set(units sealane_${program}_units)
         get_target_property(seldom ${library} SEALANE_SELDOM)
-        if(seldom)
+        if(library IN_LIST SEALANE_COLD_LIBRARIES)
+            set(units sealane_${program}_cold_units)
+        elseif(seldom)
             set(units sealane_${program}_seldom_units)
         endif()
         list(APPEND shared ${units})
@@ -151,22 +178,21 @@ function(sealane_share_units)
         list(REMOVE_DUPLICATES LINK_LIBRARIES_${units})
         target_link_libraries(${units} PRIVATE ${LINK_LIBRARIES_${units}})
         target_compile_definitions(${units} PRIVATE ${COMPILE_DEFINITIONS_${units}})
-        if(units MATCHES "topology")
-            # The command line waits for clusters, never they for it.
+        # The command line waits for clusters, never they for it.
+        if(units MATCHES "topology" OR (units MATCHES "_cold_" AND NOT SEALANE_OPTIMIZE_COLD))
             sealane_precompile(${units} command)
             set_property(TARGET ${units} PROPERTY SEALANE_OPTIMIZE -O0)
         else()
             sealane_precompile(${units} shell)
-        endif()
-        if(units MATCHES "(common|mirror|broker)_seldom")
-            sealane_seldom(${units})
+            if(units MATCHES "_(seldom|cold)_")
+                sealane_seldom(${units})
+            endif()
         endif()
         sealane_unity(${units})
     endforeach()
-    if(NOT SEALANE_FUZZ)
-        foreach(program IN ITEMS broker mirror)
-            sealane_link_first(sealane_${program} INTERFACE common ${program} common_seldom ${program}_seldom)
-        endforeach()
-        sealane_link_first(sealane PRIVATE common common_seldom)
-    endif()
+    foreach(program IN ITEMS broker mirror)
+        sealane_link_first(sealane_${program} INTERFACE
+            common ${program} common_seldom ${program}_seldom common_cold ${program}_cold)
+    endforeach()
+    sealane_link_first(sealane PRIVATE common common_seldom common_cold)
 endfunction()

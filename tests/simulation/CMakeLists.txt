@@ -1,15 +1,16 @@
 sealane_library(sealane_simulation_world
     SOURCES world/disk.cpp world/network.cpp world/sim_files.cpp world/sim_shards.cpp world/sim_world.cpp
-            world/simulator.cpp world/trace.cpp world/sim_http.cpp world/sim_names.cpp
+            world/simulator.cpp world/trace.cpp world/sim_http.cpp world/sim_names.cpp scenario/sim_process.cpp
     DEPS sealane_runtime)
 sealane_test(simulation_world_test SOURCES faults_test.cpp resolver_test.cpp world_test.cpp DEPS sealane_simulation_world)
-sealane_library(sealane_simulation_scenario
+# A run spends its time in the servers and the world, so the scenarios are not optimized.
+sealane_test_library(sealane_simulation_scenario
     SOURCES scenario/clients.cpp scenario/cluster_admin.cpp scenario/cluster_plan.cpp
             scenario/cluster_run.cpp scenario/cluster_view.cpp scenario/fault_injector.cpp scenario/fault_sequences.cpp
             scenario/fault_plan.cpp scenario/mirrored_clusters.cpp scenario/observers.cpp scenario/programs.cpp
             scenario/recording_clients.cpp scenario/replica_watch.cpp scenario/replicated_cluster.cpp
             scenario/replicated_pair.cpp scenario/replicated_plan.cpp
-            scenario/scenario_result.cpp scenario/sim_process.cpp
+            scenario/scenario_result.cpp
             scenario/moves.cpp scenario/moves_judge.cpp scenario/moves_plan.cpp scenario/moving_clients.cpp
             scenario/everyday_work.cpp scenario/forked_trial.cpp scenario/operations.cpp
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
@@ -30,13 +31,10 @@ sealane_test(simulation_plan_test
     DEPS sealane_simulation_scenario)
 sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
     DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
-sealane_library(sealane_simulation_accidents
+sealane_test_library(sealane_simulation_accidents
     SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp
             accidents/accident_steps.cpp accidents/accidents.cpp accidents/accidents_run.cpp
     DEPS sealane_simulation_scenario)
-# A run spends its time in the servers and the world, so the scenarios need only light optimization.
-sealane_seldom(sealane_simulation_scenario)
-sealane_seldom(sealane_simulation_accidents)
 sealane_test(simulation_regression_test
     SOURCES regressions/cluster_plans_test.cpp regressions/controller_plans_test.cpp regressions/expected_mark_test.cpp
             regressions/log_plans_test.cpp regressions/pair_plans_test.cpp regressions/quorum_plans_test.cpp
@@ -61,4 +59,3 @@ add_test(NAME simulation_sees_loss
     COMMAND sealane-simulation --scenario mirrored --seeds 7-9 --lying_disks --shrink_seconds 0)
 set_tests_properties(simulation_sees_loss PROPERTIES PASS_REGULAR_EXPRESSION "(lost-write|unreadable): ")
 sealane_time_limit(simulation_sees_loss 120)
-add_subdirectory(deployments)

@@ -1,7 +1,6 @@
 # Backup and restore with the real brokers and mirror, and an S3 server, in a simulated world.
 sealane_test(mirror_backup_test
-    SOURCES format_test.cpp restore_test.cpp store_faults_test.cpp exact_points_test.cpp worst_day_test.cpp
-            ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp pair_backup_test.cpp
+    SOURCES format_test.cpp restore_test.cpp store_faults_test.cpp exact_points_test.cpp worst_day_test.cpp pair_backup_test.cpp
             checkpoint_test.cpp busy_store_test.cpp credentials_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_link_client sealane_topology_parse
          sealane_topology_recovery sealane_topology_backup

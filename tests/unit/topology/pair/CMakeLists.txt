@@ -1,14 +1,12 @@
 # Operations on a primary and its standby, with the real brokers and mirror in a simulated world.
 sealane_test(topology_pair_test
     SOURCES abandon_test.cpp apply_test.cpp rehearsal_test.cpp salvage_test.cpp site_test.cpp pair_advice_test.cpp link_seat_test.cpp
-            ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_deploy sealane_topology_drill
     TIMEOUT 300)
 # What running clients see of those operations.
 sealane_test(topology_pair_clients_test
     SOURCES moved_clients_test.cpp pair_identity_test.cpp pair_listener_test.cpp pair_coordinators_test.cpp synchronous_test.cpp
-            automatic_failover_test.cpp handover_test.cpp live_drill_test.cpp administration_test.cpp
-            ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp pair_removal_test.cpp slow_responses_test.cpp
+            automatic_failover_test.cpp handover_test.cpp live_drill_test.cpp administration_test.cpp pair_removal_test.cpp slow_responses_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_deploy sealane_topology_drill
     TIMEOUT 900)
@@ -16,7 +14,7 @@ sealane_test(topology_pair_clients_test
 sealane_test(topology_pair_loss_test
     SOURCES far_standby_test.cpp survey_test.cpp
             confirmed_changes_test.cpp snapshot_test.cpp complete_standby_test.cpp status_test.cpp
-            proven_loss_test.cpp obedient_operator_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+            proven_loss_test.cpp obedient_operator_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status
     TIMEOUT 900)

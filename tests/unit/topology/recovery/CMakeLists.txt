@@ -3,7 +3,6 @@ sealane_test(topology_recovery_test
             salvage_rules_test.cpp
             rejoin_acls_test.cpp
     DEPS sealane_topology_recovery)
-# The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(topology_rejoin_test
-    SOURCES failover_days_test.cpp rejoin_days_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+    SOURCES failover_days_test.cpp rejoin_days_test.cpp
     DEPS sealane_topology_drill sealane_topology_verify sealane_topology_parse sealane_broker sealane_mirror sealane_simulation_world)

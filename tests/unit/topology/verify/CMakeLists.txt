@@ -1,5 +1,4 @@
-# The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(topology_verify_test
     SOURCES content_match_test.cpp latest_values_test.cpp verify_under_writes_test.cpp verify_digests_test.cpp verify_deleted_test.cpp
-            shrunk_copies_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+            shrunk_copies_test.cpp
     DEPS sealane_topology_verify sealane_topology_parse sealane_broker sealane_mirror sealane_simulation_world)
