@@ -12,6 +12,7 @@ import pytest
 from harness import namespaces, programs, sandbox
 from harness.cluster import Cluster
 from harness.command import Stage
+from harness.costs import Costs
 from harness.report import Report
 from harness.scripts import skip
 from harness.setting_up import CannotSetUp
@@ -26,6 +27,10 @@ LONG_SECONDS = 4 * 3600
 def pytest_addoption(parser):
     parser.addoption("--keep", action="store_true", help="keep the `work` directories of tests that pass")
     parser.addoption("--older", type=pathlib.Path, metavar="DIR", help="the programs of an earlier version, for the tests of upgrades")
+
+
+def pytest_configure(config):
+    config.pluginmanager.register(Costs())
 
 
 def pytest_report_header():

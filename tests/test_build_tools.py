@@ -81,3 +81,105 @@ def test_sources_stay_together_when_another_is_added_or_grows(work):
     (work / "program/api/missing.cpp").symlink_to("nowhere")
     with pytest.raises(subprocess.CalledProcessError):
         units_with({})
+
+
+def commit_all(clone):
+    for command in ["init", "-q"], ["add", "."], ["-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "-qm", "Change"]:
+        subprocess.run(["git", *command], cwd=clone, check=True)
+
+
+def test_edited_sources_leave_their_unit_until_they_are_folded(work):
+    write(work / "CMakeLists.txt", f"""
+        cmake_minimum_required(VERSION 3.25)
+        project(tiny CXX)
+        include("{ROOT}/ops/cmake/Unity.cmake")
+        add_library(tiny broker/a.cpp broker/b.cpp mirror/c.cpp)
+        sealane_unity(tiny)
+    """)  # fmt: skip
+    for name in "broker/a.cpp", "broker/b.cpp", "mirror/c.cpp", "common/README", "topology/README", "tests/README", "ops/README":
+        write(work / name, "")
+    for name in "ops/build", "CMakePresets.json", ".gitignore":
+        shutil.copy(ROOT / name, work / name)
+    commit_all(work)
+
+    def build(*options, in_ci=""):
+        """Returns what was compiled, and "cmake" if that ran."""
+        configure_log = work / ".build/release.configure.log"
+        configure_log.unlink(missing_ok=True)
+        subprocess.run([work / "ops/build", *options], env=os.environ | {"CI": in_ci}, check=True)
+        compiled = re.findall(r"Building .*/(unity|\w+)\w*\.c..\.o", (work / ".build/release.build.log").read_text())
+        return sorted(compiled + ["cmake"] * configure_log.exists())
+
+    assert build() == ["cmake", "unity"]
+    write(work / "broker/a.cpp", "int first;\n")
+    assert build() == ["a", "cmake", "unity"]
+    write(work / "broker/a.cpp", "int second;\n")
+    assert build() == ["a"]
+    write(work / "broker/b.cpp", "int from_a_checkout;\n")
+    commit_all(work)
+    assert build() == ["cmake", "unity"]
+    assert build("--separate", "mirror/") == ["c", "cmake", "unity"]
+    assert build("--fold") == ["cmake", "unity"]
+    assert build() == []
+    write(work / "broker/a.cpp", "int third;\n")
+    assert build(in_ci="true") == ["cmake", "unity"]
+
+
+SOAK_ITEMS = """
+import os, signal, pytest
+
+def test_short():
+    pass
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["one", "two", "three"])
+def test_item(name):
+    if name == os.environ.get("INTERRUPTING"):
+        os.kill(os.getppid(), signal.SIGINT)
+    if name in (os.environ.get("INTERRUPTING"), os.environ.get("HANGING")):
+        signal.pause()
+    if name == os.environ.get("SKIPPING"):
+        pytest.skip()
+    assert name != os.environ.get("FAILING")
+"""
+
+
+@pytest.fixture
+def soak(work):
+    """A function that runs ops/soak on three items. It returns the exit code, the outcomes in their order, and the seeds."""
+    clone = work / "clone"
+    write(clone / "tests/test_items.py", SOAK_ITEMS)
+    write(clone / "tests/pytest.ini", "[pytest]\nmarkers = long\n")
+    write(clone / "tests/run", f'#!/bin/sh\nexec "{sys.executable}" -m pytest -c tests/pytest.ini "$@"\n').chmod(0o755)
+    write(clone / "ops/setup", "#!/bin/sh\n").chmod(0o755)
+    shutil.copy(ROOT / "ops/soak", clone / "ops")
+    commit_all(clone)
+
+    def run(*arguments, **variables):
+        environment = os.environ | variables | {"XDG_CACHE_HOME": str(work), "SEALANE_SEED": "", "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+        done = subprocess.run([clone / "ops/soak", *arguments], env=environment, stdout=subprocess.PIPE, text=True, check=False)
+        rows = re.findall(r"^(?!running)(\w[\w ]*?) +test_items.py::test_item\[(\w+)\]", done.stdout, re.M)
+        return done.returncode, [f"{name} {outcome}" for outcome, name in rows], re.findall(r"SEALANE_SEED=(\d+)", done.stdout)
+
+    return run
+
+
+@pytest.mark.serial  # at the lowest priority, the items could starve beside other tests
+def test_soak_remembers_what_has_not_passed(soak, work):
+    assert soak("--status", "one") == (1, ["one never finished"], [])
+    code, outcomes, seeds = soak(FAILING="two", SKIPPING="three")
+    assert (code, outcomes) == (1, ["one passed", "two FAILED", "three skipped"])
+    assert soak("two", INTERRUPTING="two") == (1, ["two interrupted"], [])
+    assert soak("--status") == (1, ["three skipped", "two FAILED"], [seeds[2], seeds[1]])
+    assert soak("two") == (0, ["two passed"], [seeds[1]])
+    assert soak()[:2] == (0, ["one passed", "three passed", "two passed"])
+    assert soak("--release") == (0, [], [])
+    write(work / "clone/README.md", "")
+    commit_all(work / "clone")
+    assert (soak("--status")[0], soak("--release")[0]) == (0, 1)
+
+
+@pytest.mark.serial
+def test_an_item_that_exceeds_the_time_of_a_soak_does_not_block_the_others(soak):
+    assert soak("--minutes=0.03", HANGING="one")[:2] == (0, ["one interrupted"])
+    assert soak("--minutes=10")[:2] == (0, ["two passed", "three passed", "one passed"])

@@ -1,20 +1,22 @@
 """The checks of the C++ code that start no cluster: linters, unit tests, sanitizers, fuzzers and the simulation."""
 import os
+import subprocess
 
 import pytest
+from harness.programs import ROOT
 from harness.scripts import run_script
 
 smoke, long = pytest.mark.smoke, pytest.mark.long
 gate, compute, serial = pytest.mark.gate, pytest.mark.compute, pytest.mark.serial
 # A build with an empty cache and a low priority can take most of an hour.
-pytestmark = [pytest.mark.timeout(2 * 3600), pytest.mark.online]
+pytestmark = [pytest.mark.timeout(2 * 3600), pytest.mark.online, pytest.mark.compiled]
 PROCESSORS = len(os.sched_getaffinity(0))
 
 UNIT_TARGETS = ["sealane_tests", "sealane-simulation", "sealane-broker"]
 # CI has time to compile only some unit tests with sanitizers. These cover the code that handles raw bytes, sockets and records.
 ASAN_TESTS = [
     "base_test", "codec_test", "golden_test", "kafka_records_test", "sasl_test", "identity_test", "runtime_asio_test", "client_test",
-    "broker_log_core_test", "broker_log_sendfile_test", "broker_app_test", "broker_mirror_apis_test", "mirror_link_test",
+    "broker_log_core_test", "broker_log_sendfile_test", "mirror_link_test",
 ]  # fmt: skip
 # The long test_thread_sanitizer covers whole brokers and mirrors.
 TSAN_TEST = "runtime_asio_test"
@@ -37,6 +39,7 @@ SEEDS = {
     "synchronous": (0, 15, 100),
     "automatic": (0, 10, 100),
     "far": (0, 10, 100),
+    "services": (0, 10, 100),
 }
 
 
@@ -65,15 +68,13 @@ def test_lint_python():
 
 
 @smoke
-@gate
+@serial
 def test_unit_quick():
-    """These report their failures before the slow tests and the simulation are compiled."""
     build("release", "sealane_quick_tests")
     ctest("release", "--label-regex", "quick")
 
 
-@smoke
-@gate
+@serial
 def test_unit_slow():
     build("release", *UNIT_TARGETS)
     ctest("release", "--label-exclude", "quick")
@@ -81,11 +82,14 @@ def test_unit_slow():
 
 @compute
 @pytest.mark.parametrize("arguments", [
+    pytest.param(["release", "sealane_quick_tests", "sealane-simulation"], id="unit_quick", marks=smoke),
+    pytest.param(["release", *UNIT_TARGETS], id="unit_slow"),
     pytest.param(["release"], id="benchmarks"),
     pytest.param(["fuzz", "sealane_fuzzers", *ASAN_TESTS], id="asan"),
     pytest.param(["tsan", TSAN_TEST], id="tsan"),
 ])  # fmt: skip
 def test_build(arguments):
+    """Compiles what later tests need, while the tests with real processes wait."""
     build(*arguments)
 
 
@@ -115,6 +119,14 @@ def test_simulation(scenario, first, last):
 @pytest.mark.parametrize("scenario", SEEDS)
 def test_simulation_with_new_seeds(scenario, seed):
     simulate(scenario, seed, seed + SEEDS[scenario][2] - 1)
+
+
+@long
+@compute
+def test_regression_plans_with_new_schedules(seed):
+    build("release", "simulation_regression_test")
+    shuffled = ["--gtest_shuffle", "--gtest_repeat=50", f"--gtest_random_seed={seed % 99999 + 1}"]
+    run_script(".build/release/bin/simulation_regression_test", "--gtest_brief=1", *shuffled)
 
 
 @long
@@ -156,6 +168,13 @@ def test_asan():
     ctest("fuzz", "-R", f"^({'|'.join(ASAN_TESTS)})$")
 
 
+@serial
+def test_the_fuzzers_need_no_command_console_or_drill():
+    build("fuzz", "sealane_fuzzers")
+    inputs = subprocess.check_output(["ninja", "-C", ROOT / ".build/fuzz", "-t", "inputs", "sealane_fuzzers"], text=True).split()
+    assert {path.split("/")[1] for path in inputs if path.startswith("topology/")} == {"model", "rules"}
+
+
 @long
 @serial
 def test_asan_everywhere():
@@ -164,9 +183,10 @@ def test_asan_everywhere():
 
 
 @serial
-def test_tsan():
+@pytest.mark.parametrize("repeats", [pytest.param(1, id="once"), pytest.param(5, id="repeated", marks=long)])
+def test_tsan(repeats):
     build("tsan", TSAN_TEST)
-    run_script(f".build/tsan/bin/{TSAN_TEST}", "--gtest_brief=1", "--gtest_filter=-*Second*")
+    run_script(f".build/tsan/bin/{TSAN_TEST}", "--gtest_brief=1", "--gtest_filter=-*Second*", f"--gtest_repeat={repeats}")
 
 
 @serial
@@ -177,5 +197,6 @@ def test_fuzz(limit):
 
 @long
 @serial
-def test_mutants():
-    run_script("tests/simulation/mutants", "--quick", "--jobs", PROCESSORS)
+@pytest.mark.parametrize("name", subprocess.check_output([ROOT / "tests/simulation/mutants", "--list"], text=True).split())
+def test_mutants(name):
+    run_script("tests/simulation/mutants", "--quick", "--jobs", PROCESSORS, name)

@@ -39,7 +39,7 @@ SHORT_FORMS = [
     ("released_failed_over", "tests/released/failed_over"),
     ("nemesis", FOUR_SHARDS + " tests/chaos/run --quick --seed={seed}", root, serial),
     ("console", "tests/interop/console", serial),
-    ("package", "tests/package/run --debian=13", root, online, serial),
+    ("package", "env SEALANE_PRESET=release tests/package/run --debian=13", root, online, serial),
 ]
 
 # ops/soak runs these, one at a time.
@@ -108,7 +108,7 @@ def story_marks(name, story):
         return [pytest.mark.long]
     if story.needs_root:
         return [root, pytest.mark.long]
-    return [] if story.needs_kafka or story.by_name else [smoke]
+    return [smoke] if name in ("readme", "tour") else []
 
 
 @pytest.mark.parametrize("name", [pytest.param(name, marks=story_marks(name, story)) for name, story in STORIES.items()])

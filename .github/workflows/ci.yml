@@ -4,18 +4,21 @@ on:
   push:
     branches: [main]
   pull_request:
+  # Every night, ops/soak runs instead of .ci/run.
+  schedule:
+    - cron: "17 1 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 350 || 90 }}
     container:
       image: debian:12
       # The tests create network namespaces and mount small file systems.
@@ -26,7 +29,7 @@ jobs:
       - name: Install what the actions need
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git zstd
+          apt-get install -y -qq --no-install-recommends ca-certificates git python3 zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
@@ -38,13 +41,35 @@ jobs:
       - name: Cache compiled objects, clang-tidy's results and the clients
         uses: actions/cache@v4
         with:
-          path: /var/cache/ci
+          path: |
+            /var/cache/ci/ccache
+            /var/cache/ci/sealane/*
+            !/var/cache/ci/sealane/soak
           key: debian-12-${{ github.sha }}
           restore-keys: debian-12-
-      - run: .ci/run
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        uses: actions/cache/restore@v4
+        with:
+          path: /var/cache/ci/sealane/soak/results.json
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: soak-
+      - if: github.event_name == 'schedule'
+        run: ops/soak --minutes 320
+      # The results of a failed run matter most, and actions/cache would not save them.
+      - if: always() && github.event_name == 'schedule'
+        uses: actions/cache/save@v4
+        with:
+          path: /var/cache/ci/sealane/soak/results.json
+          key: soak-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: always() && github.event_name == 'schedule'
+        run: ops/soak --status
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-logs
-          path: .build/test-logs
+          path: |
+            .build/test-logs
+            /var/cache/ci/sealane/soak/logs
           include-hidden-files: true
