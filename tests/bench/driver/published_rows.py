@@ -93,8 +93,9 @@ def _pairs():
 
 def _mirror():
     for title, workload, copy, headline in (
-        ("Catch-up, 1 KiB", sections.CATCH_UP, "a plain copy", "Replicate a backlog to another cluster (Kafka: MirrorMaker 2)"),
-        ("Catch-up, 1 KiB, mTLS", sections.CATCH_UP_TLS, "a plain copy over TLS", ""),
+        ("Catch-up, 1 KiB", sections.CATCH_UP, "a plain copy", ""),
+        ("Catch-up, 1 KiB, mTLS", sections.CATCH_UP_TLS, "a plain copy over TLS",
+         "Replicate a backlog to another cluster over TLS, without syncs (Kafka: MirrorMaker 2)"),
     ):
         yield _compared(title, "MB/s", workload, "mb_per_s", "mirror_cpu_s_per_gb", headline=headline,
                         beside=_share_of(copy, (workload, OURS, "socket_to_file_mb_per_s")))
