@@ -16,10 +16,6 @@ namespace {
 
 using runtime::Task;
 
-Task<ExitCode> run_as(CommandContext context, Invocation invocation, CommandBody body) {
-    co_return co_await body({context.world, invocation, context.interrupted, context.commit});
-}
-
 bool is_topic_of(const Pair& pair, const std::string& topic) {
     return selection_covers(pair.topics, topic);
 }
@@ -78,7 +74,7 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
                         " has no primary now; see: " + SuggestedCommand{"status"}.text()
                 );
             SEALANE_CO_TRY(
-                Invocation invocation, at_cluster(context.invocation, command, pair, primary)
+                const Invocation invocation, at_cluster(context.invocation, command, pair, primary)
             );
             SEALANE_CO_TRY(const Instant limit, command_deadline(context));
             if (const auto far = co_await find_far_primary(pool, pair, primary, limit))
@@ -86,7 +82,9 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
                     "warning: " + far->text +
                     "\nTo use the far standby, pass --cluster=" + far->subject
                 );
-            co_return co_await run_as(context, std::move(invocation), command.body);
+            co_return co_await command.body(
+                {context.world, invocation, context.interrupted, context.commit}
+            );
         }
     );
 }

@@ -1,6 +1,5 @@
 // sealane pair status, client-config, waive, hold, resume.
 
-#include "common/runtime/task_group.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -12,7 +11,6 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/who_asks.hpp"
-#include "topology/model/far_standby.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
 
