@@ -3,8 +3,8 @@
 #include "common/base/text.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <re2/re2.h>
+#include <utility>
 
 namespace sealane::identity {
 namespace {
@@ -17,6 +17,7 @@ class JavaTranslator {
 
     Result<TranslatedPattern> translate() {
         while (!rest_.empty()) {
+            if (!in_class_) previous_token_ = std::exchange(token_, result_.text.size());
             if (rest_.starts_with('\\')) {
                 SEALANE_CHECK(escape());
             } else {
@@ -58,6 +59,16 @@ class JavaTranslator {
         static const RE2 kCode(
             R"(\\(x[[:xdigit:]]{2}|u([0-9a-cefA-CEF][[:xdigit:]]|[dD][0-7])[[:xdigit:]]{2}))"
         );
+        static const RE2 kAsciiCode(R"(\\u00[0-7][[:xdigit:]])");
+        static const RE2 kQuotedUnicode(R"(\\[^[:ascii:]])");
+        if (const std::string_view quoted = take(kQuotedUnicode); !quoted.empty()) {
+            result_.text += quoted.substr(1);
+            return {};
+        }
+        if (const std::string_view ascii = take(kAsciiCode); !ascii.empty()) {
+            result_.text += concat("\\x", ascii.substr(4));
+            return {};
+        }
         if (copy(kCommon)) return {};
         if (rest_.starts_with("\\Q")) {
             take(2);
@@ -67,6 +78,12 @@ class JavaTranslator {
         }
         result_.is_ecmascript = false;
         if (copy(kAnchor)) return {};
+        if (rest_.starts_with("\\v")) {
+            constexpr std::string_view kVerticalSpace = R"(\x{85}\x{2028}\x{2029}\n-\r)";
+            take(2);
+            result_.text += concat(in_class_ ? "" : "[", kVerticalSpace, in_class_ ? "" : "]");
+            return {};
+        }
         has_unicode_ = true;
         if (copy(kCategory)) return {};
         const std::string_view code = take(kCode);
@@ -81,7 +98,9 @@ class JavaTranslator {
             result_.has_posix_class = true;
             return {};
         }
-        if (rest_.starts_with('[')) return lacks("Java's nested character classes");
+        // Without a second ], it cannot begin a class.
+        if (rest_.starts_with('[') && std::ranges::count(rest_, ']') > 1)
+            return lacks("Java's nested character classes");
         if (rest_.starts_with("&&")) return lacks("the intersection of classes (&&)");
         in_class_ = !rest_.starts_with(']');
         result_.text += take(1);
@@ -96,7 +115,7 @@ class JavaTranslator {
             in_class_ = true;
             if (rest_.starts_with(']')) result_.text += concat("\\", take(1));
         } else if (copy(kQuantifier)) {
-            if (rest_.starts_with('+')) return lacks("possessive quantifiers");
+            if (rest_.starts_with('+')) return possessive();
         } else if (rest_.starts_with('{')) {
             // RE2 takes a malformed count as literal text, where Java fails.
             return fail(ErrorCode::kOutOfBounds, "write a count as {3} or {1,3}, up to 1000");
@@ -104,6 +123,28 @@ class JavaTranslator {
             result_.text += take(1);
         }
         return {};
+    }
+
+    // A possessive quantifier equals a greedy one if giving a character back cannot help: the
+    // pattern ends, accepts any rest, or continues with a character that the quantifier leaves.
+    Status possessive() {
+        static const RE2 kOneCharacter(R"(\[.*\]|\\[^bBAz]|[[:alnum:]. _,=@-])");
+        static const RE2 kEndOrAnyRest(R"(\)*(\.\*|\(\.\*\))?\)*\$?)");
+        static const RE2 kLiteral(R"(\)*(?:([[:alnum:] _,=@/:;-])|\\([[:punct:]]))(?:[^*?{].*)?)");
+        static const RE2 kOptionalRest(R"(\)*\((?:\?:)?([,@/])\.\*\)\?\$)");
+        take(1);
+        const std::string atom = result_.text.substr(previous_token_, token_ - previous_token_);
+        const std::string rest(rest_);
+        if (RE2::FullMatch(atom, kOneCharacter)) {
+            if (RE2::FullMatch(rest, kEndOrAnyRest)) return {};
+            std::string next;
+            std::string quoted;
+            const RE2 repeated((result_.ignores_case ? "(?i)" : "") + atom, RE2::Quiet);
+            const bool is_known = RE2::FullMatch(rest, kLiteral, &next, &quoted) ||
+                                  RE2::FullMatch(rest, kOptionalRest, &next);
+            if (is_known && !RE2::FullMatch(next + quoted, repeated)) return {};
+        }
+        return lacks("possessive quantifiers that may change the match; remove the last +");
     }
 
     // Only the flag i is common enough to be worth comparing.
@@ -127,6 +168,9 @@ class JavaTranslator {
 
     std::string_view rest_;
     TranslatedPattern result_;
+    // Where the last two tokens begin in the result. A class is one token.
+    std::size_t token_ = 0;
+    std::size_t previous_token_ = 0;
     bool has_unicode_;
     bool in_class_ = false;
 };

@@ -113,7 +113,7 @@ struct RulePattern::Compiled {
         if (!pattern.is_ecmascript)
             return fail(
                 ErrorCode::kBadConfig,
-                R"(a pattern with lookahead cannot use (?i), \A, \z, \p or \u)"
+                R"(a pattern with lookahead cannot use (?i), \A, \z, \p, \v or \u)"
             );
         try {
             const auto flags = std::regex::ECMAScript | std::regex_constants::__polynomial;

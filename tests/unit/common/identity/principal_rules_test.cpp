@@ -116,6 +116,10 @@ TEST(KerberosRules, ReplaceAsJavaDoes) {
              {"x*/-", "éxb", "-é--b-"},
              {"a|ab/_", "abc", "_bc"},
              {"(a)|(b)/$2$10", "ab", "a0b0"},
+             {R"(([^.]++)\.(\w*+)$/$2$1)", "ab.cd", "cdab"},
+             {"a?+b/_", "aabb", "a__"},
+             {R"([^\v]\é/_)", "aéb", "_b"},
+             {R"(\u0061(?=b)/_)", "aab", "a_b"},
              {"[]a]/_", "a]b", "__b"},
              {R"(^(.+)/CORP\\$1)", "bob", R"(CORP\bob)"},
              {R"(a(?!\Q.\E)/_)", "a.aba", "a._b_"},
@@ -136,6 +140,9 @@ TEST(PrincipalRules, RulesOfReleasedVersionsKeepTheirMeaning) {
     EXPECT_EQ(mapped("RULE:^CN=(?!admin)(.*)$/$1/,DEFAULT", "CN=bob"), "bob");
     EXPECT_EQ(mapped("RULE:^CN=(?!admin)(.*)$/$1/,DEFAULT", "CN=admin"), "CN=admin");
     EXPECT_EQ(mapped("RULE:^CN=([[:alpha:]]+)$/$1$$-$&$/", "CN=bob"), "bob$-CN=bob$");
+    for (const std::string rest : {",O=a$", ".*$", "(,.*)?$"})
+        EXPECT_EQ(mapped("RULE:^CN=([^,]++)" + rest + "/$1/", "CN=bob,O=a"), "bob") << rest;
+    EXPECT_EQ(mapped("RULE:^CN=([^[]+).*/$1/", "CN=bob[1"), "bob");
     EXPECT_EQ(mapped("RULE:.*/guest/", "CN=bob"), "guest");
 }
 
@@ -147,7 +154,10 @@ TEST(PrincipalRules, ARuleThatCannotBeEvaluatedIsRefused) {
           R"(\uD83D/x)",
           "[a-z&&[^b]]/x",
           "[a[b]]/x",
-          "a*+/x",
+          "a*+a/x",
+          "a++b?a/x",
+          "(a|ab)++c/x",
+          "(a++){2}/x",
           "(?<=a)b/x",
           "(?U)a/x",
           "a{,2}/x",

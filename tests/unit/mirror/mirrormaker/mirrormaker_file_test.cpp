@@ -206,7 +206,7 @@ TEST(MirrorMakerFile, RefusesWithItsLineWhatItWouldDoDifferently) {
         {"east->west.topics=(?!a).*", "lookahead"},
         {"east->west.topics=[a-z&&b]+", "intersection"},
         {"east->west.topics=[[:alpha:]]+", "nested"},
-        {"east->west.topics=a++", "possessive"},
+        {"east->west.topics=a++a", "possessive"},
         {"east->west.topics=(?U)a+", "group (?U"},
         {R"(east->west.topics=(a)\\1)", R"(Java's \1)"},
         {"east->west.transforms=x", "lacks transforms.x.type"},
