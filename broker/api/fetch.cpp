@@ -9,6 +9,7 @@
 #include "broker/api/fetch_read.hpp"
 #include "broker/api/fetch_session.hpp"
 #include "broker/api/handlers.hpp"
+#include "broker/api/own_clients.hpp"
 #include "broker/api/replica_polls.hpp"
 #include "broker/api/rights.hpp"
 #include "broker/api/security/request_quotas.hpp"
@@ -268,6 +269,7 @@ class FetchCall {
         session.epoch = request_.session_epoch;
         session.by_topic_id = context_.api_version >= kFetchIdsSince;
         session.by_replica = reader_.by_replica();
+        session.by_mirror = is_trusted_mirror(context_);
         session.read_on = session.by_replica && request_.read_on;
         for (const auto& topic : request_.topics) {
             for (const auto& partition : topic.partitions) {

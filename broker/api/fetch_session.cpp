@@ -31,31 +31,32 @@ Result<FetchPlan> FetchSessions::open(SessionRequest request, Instant now) {
 }
 
 std::int32_t FetchSessions::create(const SessionRequest& request, Instant now) {
-    if (!make_room(now, request.by_replica)) return 0;
+    Holder holder = request.by_mirror ? Holder::kMirror : Holder::kConsumer;
+    if (request.by_replica) holder = Holder::kReplica;
+    if (!make_room(now, holder)) return 0;
     std::int32_t id = 0;
     while (id == 0 || sessions_.contains(id))
         id = static_cast<std::int32_t>(rng_.below(INT32_MAX / shards_) * shards_ + shard_);
     Session& session = sessions_[id];
     session.by_topic_id = request.by_topic_id;
-    session.by_replica = request.by_replica;
+    session.holder = holder;
     session.used = now;
     for (const FetchTarget& target : request.targets) put(session, target);
     return id;
 }
 
-// The session unused for longest goes, if that is long enough; else, for a replica, the consumer's
-// that was.
-bool FetchSessions::make_room(Instant now, bool for_replica) {
+// Evicts the least recently used session if it is idle, or else one of a lower priority.
+bool FetchSessions::make_room(Instant now, Holder holder) {
     if (sessions_.size() < slots_) return true;
     if (sessions_.empty()) return false;
     auto oldest =
         std::ranges::min_element(sessions_, {}, [](const auto& item) { return item.second.used; });
     if (now - oldest->second.used < kIdle) {
-        if (!for_replica) return false;
+        if (holder == Holder::kConsumer) return false;
         oldest = std::ranges::min_element(sessions_, {}, [](const auto& item) {
-            return std::pair(item.second.by_replica, item.second.used);
+            return std::pair(item.second.holder, item.second.used);
         });
-        if (oldest->second.by_replica) return false;
+        if (oldest->second.holder >= holder) return false;
     }
     sessions_.erase(oldest);
     ++evictions_;
@@ -106,7 +107,7 @@ void FetchSessions::visit(Session& session, Duration passed, FetchPlan& plan) co
     const std::size_t all = session.entries.size();
     if (session.line.size() == all) return;
     const Duration round =
-        session.by_replica
+        session.holder == Holder::kReplica
             ? replica_round_
             : std::max(consumer_round_, kConsumerVisitEvery * std::ssize(session.entries));
     const std::size_t due =
@@ -214,7 +215,7 @@ std::vector<bool> FetchSessions::close(const FetchPlan& plan, const std::vector<
         }
         Entry& entry = *known;
         // A replica drops the answer that was on its way when its epoch changed.
-        if (session.by_replica && entry.sent_epoch != target.current_leader_epoch)
+        if (session.holder == Holder::kReplica && entry.sent_epoch != target.current_leader_epoch)
             entry.told_high_watermark = kNoOffset;
         entry.sent_epoch = target.current_leader_epoch;
         entry.sent_to = std::max({news[i].next_offset, target.read_from, target.offset});

@@ -35,7 +35,8 @@ struct SessionRequest {
     std::int32_t id = 0;
     std::int32_t epoch = -1;
     bool by_topic_id = false;
-    bool by_replica = false;  // its session outlives those of consumers
+    bool by_replica = false;  // its session outlives those of consumers and mirrors
+    bool by_mirror = false;   // its session outlives those of consumers
     bool read_on = false;     // from where the last answer ended
     std::vector<FetchTarget> targets;
     std::vector<std::pair<TopicName, PartitionId>> forgotten;
@@ -127,10 +128,11 @@ class FetchSessions {
         Offset sent_to = kNoOffset;
         LeaderEpoch sent_epoch = kNoLeaderEpoch;
     };
+    enum class Holder : std::uint8_t { kConsumer, kMirror, kReplica };  // by rising priority
     struct Session {
         std::int32_t next_epoch = 1;
         bool by_topic_id = false;
-        bool by_replica = false;
+        Holder holder = Holder::kConsumer;
         Instant used;
         std::map<Key, Entry> entries;
         std::map<std::uint64_t, Entry*> line;  // those that do not rest, by their places
@@ -142,7 +144,7 @@ class FetchSessions {
     [[nodiscard]] static Key key_of(const FetchTarget& target);
     [[nodiscard]] static bool differs(const Entry& entry, const TargetNews& news);
     [[nodiscard]] std::int32_t create(const SessionRequest& request, Instant now);
-    [[nodiscard]] bool make_room(Instant now, bool for_replica);
+    [[nodiscard]] bool make_room(Instant now, Holder holder);
     [[nodiscard]] Result<FetchPlan> continue_session(SessionRequest request, Instant now);
     static void put(Session& session, FetchTarget target);
     static void add_to(FetchPlan& plan, const Entry& entry);

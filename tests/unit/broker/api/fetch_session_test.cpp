@@ -192,6 +192,17 @@ TEST_F(FetchSessionsTest, AReplicaTakesTheSessionOfAConsumerButNotOfAReplica) {
     EXPECT_TRUE(sessions.open(request(second, 1), now));
 }
 
+TEST_F(FetchSessionsTest, AMirrorTakesTheSessionOfAConsumerAndYieldsToAReplica) {
+    SessionRequest mirror = request(0, 0, {target(0)});
+    SessionRequest replica = mirror;
+    mirror.by_mirror = replica.by_replica = true;
+    for (int slot = 0; slot < 2; ++slot) EXPECT_NE(opened({target(0)}), 0);
+    for (const SessionRequest& stronger : {mirror, replica}) {
+        for (int slot = 0; slot < 2; ++slot) EXPECT_NE(sessions.open(stronger, now)->session_id, 0);
+        EXPECT_EQ(sessions.open(mirror, now)->session_id, 0);
+    }
+}
+
 TEST_F(FetchSessionsTest, ClosingIsByEpochMinusOneOrANewOne) {
     const std::int32_t id = opened({target(0)});
     const auto renewed = sessions.open(request(id, 0, {target(0)}), now);
