@@ -1,5 +1,9 @@
 #include "broker/api/fetch_collection.hpp"
 
+#include "broker/api/own_clients.hpp"
+
+#include <utility>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -18,6 +22,7 @@ Task<void> FetchCollection::read(std::span<const FetchTarget> targets, std::size
     entries_.resize(targets.size());
     bytes_ = 0;
     is_urgent_ = false;
+    lacks_memory_ = false;
     for (std::size_t i = 0; i < targets.size(); ++i) {
         const auto owner = owner_of(services_, targets[i].topic, targets[i].partition);
         entries_[i].data.reset();
@@ -45,6 +50,8 @@ Task<void> FetchCollection::read(std::span<const FetchTarget> targets, std::size
 Task<void> FetchCollection::read_shard(
     std::span<const FetchTarget> targets, std::size_t first, std::size_t limit
 ) {
+    // Consumers that do not read must not slow down replicas, links or backups.
+    const bool is_limited = !reader_.by_replica() && !is_trusted_mirror(*reader_.asker().context);
     bool overtakes = false;
     for (std::size_t i = first; i < targets.size(); ++i) {
         Entry& entry = entries_[i];
@@ -60,10 +67,11 @@ Task<void> FetchCollection::read_shard(
         if (!entry.data) {
             const bool is_early = overtakes && bytes_ == 0;
             if (is_early && found && reader_.has_records(target, **found)) co_return;
-            // Writes wait for replicas and a pair's link, so consumers must not slow them.
-            const bool is_limited = !reader_.asker().sees_unconfirmed;
             std::size_t left = limit - std::min(limit, bytes_);
-            if (is_limited) left = std::min(left, memory_.allowance(bytes_));
+            if (const std::size_t most = memory_.allowance(bytes_); is_limited && most < left) {
+                left = most;
+                lacks_memory_ |= std::cmp_less(most, target.max_bytes);
+            }
             entry.data = co_await reader_.read(target, std::move(found), left, bytes_ == 0);
             if (is_limited) entry.data->records = memory_.charge(*std::move(entry.data->records));
         }

@@ -31,8 +31,9 @@ class FetchCollection {
     void keep(std::size_t targets);
 
     [[nodiscard]] std::size_t bytes() const { return bytes_; }
-    // Whether it has an error or a divergence, which must be reported at once.
-    [[nodiscard]] bool is_urgent() const { return is_urgent_; }
+    // Whether it must be sent at once. It has an error or a divergence, or it has records and the
+    // broker lacks the memory to wait for more.
+    [[nodiscard]] bool is_urgent() const { return is_urgent_ || (lacks_memory_ && bytes_ > 0); }
     [[nodiscard]] std::vector<TargetNews> news() const;
     // For the response.
     [[nodiscard]] PartitionData take(std::size_t target);
@@ -76,6 +77,7 @@ class FetchCollection {
     std::vector<Entry> entries_;  // one for each target, in the same order
     std::size_t bytes_ = 0;
     bool is_urgent_ = false;
+    bool lacks_memory_ = false;
 };
 
 }  // namespace sealane::broker

@@ -3,6 +3,7 @@
 #include "broker/api/registry.hpp"
 #include "broker/api/response_memory.hpp"
 #include "common/client/consumer.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "tests/unit/broker/replication/one_topic_cluster.hpp"
 
 namespace sealane::broker {
@@ -13,18 +14,20 @@ class FetchMemory : public OneTopicCluster {
     static constexpr std::size_t kValueBytes = 100'000;
 
     FetchMemory() { configs_.clear(); }
-    // The encoded response, as it waits for a consumer that does not read.
-    BufferChain unsent_response() {
+    // The encoded response, as it waits for a consumer that does not read. It must come at once.
+    BufferChain unsent_response(RequestContext context = {}) {
         kafka::FetchRequest request;
         request.max_bytes = INT32_MAX;
+        request.min_bytes = 5 * kValueBytes;
+        request.max_wait_ms = 10'000;
         request.topics.emplace_back().topic = kTopic;
         auto& partition = request.topics.back().partitions.emplace_back();
         partition.partition = PartitionId(0);
         partition.fetch_offset = Offset(0);
         partition.partition_max_bytes = INT32_MAX;
-        RequestContext context;
         context.api_key = kafka::FetchRequest::kSchema.number;
         context.api_version = 11;
+        context.received = nodes_[leader()]->world->now();
         const ApiEntry& fetch = *services(leader()).registry.find(context.api_key);
         BufferChain response;
         const Body ask = [&]() -> runtime::Task<void> {
@@ -48,6 +51,10 @@ TEST_F(FetchMemory, UnsentResponsesShrinkFurtherOnesUntilTheyAreReleased) {
     EXPECT_GT(unsent.front().size(), 10 * kValueBytes);
     EXPECT_GT(unsent.back().size(), 2 * kValueBytes);
     EXPECT_LT(unsent.back().size(), ResponseMemory::kGuaranteedBytes);
+    RequestContext mirror;
+    mirror.client_id = kafka::kMirrorClientIdPrefix;
+    mirror.private_apis = true;
+    EXPECT_GT(unsent_response(mirror).size(), 10 * kValueBytes);
     unsent.clear();
     EXPECT_GT(unsent_response().size(), 10 * kValueBytes);
 }
