@@ -2,8 +2,6 @@
 
 #include "broker/api/own_clients.hpp"
 
-#include <utility>
-
 namespace sealane::broker {
 
 using runtime::Task;
@@ -68,9 +66,13 @@ Task<void> FetchCollection::read_shard(
             const bool is_early = overtakes && bytes_ == 0;
             if (is_early && found && reader_.has_records(target, **found)) co_return;
             std::size_t left = limit - std::min(limit, bytes_);
-            if (const std::size_t most = memory_.allowance(bytes_); is_limited && most < left) {
-                left = most;
-                lacks_memory_ |= std::cmp_less(most, target.max_bytes);
+            std::optional<ResponseMemory::Reservation> while_reading;
+            if (is_limited && found && reader_.has_records(target, **found)) {
+                const std::size_t wanted =
+                    std::min(left, static_cast<std::size_t>(std::max(target.max_bytes, 0)));
+                left = std::min(wanted, memory_.allowance(bytes_));
+                lacks_memory_ |= left < wanted;
+                while_reading.emplace(memory_, left);
             }
             entry.data = co_await reader_.read(target, std::move(found), left, bytes_ == 0);
             if (is_limited) entry.data->records = memory_.charge(*std::move(entry.data->records));

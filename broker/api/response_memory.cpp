@@ -6,24 +6,16 @@
 
 namespace sealane::broker {
 
-class ResponseMemory::Charge {
- public:
-    Charge(std::shared_ptr<Counter> used, BufferChain records)
-        : used_(std::move(used)), records_(std::move(records)) {
-        for (const BufferSlice& slice : slices()) bytes_ += slice.retained_bytes();
-        *used_ += bytes_;
-    }
-    ~Charge() { *used_ -= bytes_; }
-    Charge(const Charge&) = delete;
-    Charge& operator=(const Charge&) = delete;
+namespace {
 
-    [[nodiscard]] const std::vector<BufferSlice>& slices() const { return records_.slices(); }
-
- private:
-    std::shared_ptr<Counter> used_;
-    BufferChain records_;
-    std::size_t bytes_ = 0;
+struct ChargedRecords {
+    ChargedRecords(const ResponseMemory& memory, std::size_t bytes, BufferChain held)
+        : reservation(memory, bytes), records(std::move(held)) {}
+    ResponseMemory::Reservation reservation;
+    BufferChain records;
 };
+
+}  // namespace
 
 std::size_t ResponseMemory::allowance(std::size_t collected) const {
     const std::size_t free = limit_ - std::min(limit_, used_->load());
@@ -37,9 +29,11 @@ BufferChain ResponseMemory::charge(BufferChain records) {
     };
     if (records.has_stretches() || is_small(records)) return records;
     if (std::ranges::all_of(records.slices(), is_small)) records = records.joined();
-    const auto owner = std::make_shared<const Charge>(used_, std::move(records));
+    std::size_t retained = 0;
+    for (const BufferSlice& slice : records.slices()) retained += slice.retained_bytes();
+    const auto owner = std::make_shared<const ChargedRecords>(*this, retained, std::move(records));
     BufferChain charged;
-    for (const BufferSlice& slice : owner->slices())
+    for (const BufferSlice& slice : owner->records.slices())
         charged.append(BufferSlice({owner, slice.data()}, slice.view()));
     return charged;
 }

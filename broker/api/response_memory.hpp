@@ -11,7 +11,25 @@
 namespace sealane::broker {
 
 class ResponseMemory {
+    using Counter = std::atomic<std::size_t>;
+
  public:
+    // Counts so many bytes for as long as it lives.
+    class Reservation {
+     public:
+        Reservation(const ResponseMemory& memory, std::size_t bytes)
+            : used_(memory.used_), bytes_(bytes) {
+            *used_ += bytes_;
+        }
+        ~Reservation() { *used_ -= bytes_; }
+        Reservation(const Reservation&) = delete;
+        Reservation& operator=(const Reservation&) = delete;
+
+     private:
+        std::shared_ptr<Counter> used_;
+        std::size_t bytes_;
+    };
+
     static constexpr std::size_t kGuaranteedBytes = 256U << 10U;  // for each response
 
     explicit ResponseMemory(std::size_t limit) : limit_(limit) {}
@@ -22,9 +40,6 @@ class ResponseMemory {
     [[nodiscard]] BufferChain charge(BufferChain records);
 
  private:
-    using Counter = std::atomic<std::size_t>;
-    class Charge;
-
     std::size_t limit_;
     // A response may outlive its handler.
     std::shared_ptr<Counter> used_ = std::make_shared<Counter>(0);
