@@ -183,8 +183,8 @@ Task<Status> PartitionLog::Inner::prepare_append(
     const ActiveSegmentFacts facts{
         .base = segment.base,
         .size = segment.size,
-        .index_entries = parts.index.entries().size(),
-        .time_index_entries = parts.time_index.entries().size(),
+        .index_entries = parts.index.size(),
+        .time_index_entries = parts.time_index.size(),
         .first_timestamp = parts.first_timestamp,
         .created = parts.created,
         .jitter_ms = parts.jitter_ms,

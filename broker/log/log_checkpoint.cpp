@@ -90,6 +90,7 @@ Task<Result<Offset>> PartitionLog::Inner::prepare_checkpoint() {
         if (point > active().base) {
             indexed = segments.back();
             SEALANE_CO_CHECK(co_await files.save_indexes(*indexed));
+            SegmentFiles::unload_indexes(*indexed, point);
         }
         SEALANE_CO_CHECK(co_await save_epochs());
         SEALANE_CO_CHECK(co_await save_rewritten());

@@ -31,10 +31,10 @@ Result<OffsetIndex> OffsetIndex::decode(ByteView bytes) {
 }
 
 BufferSlice OffsetIndex::encode(std::size_t first) const {
-    SEALANE_ASSERT(first <= entries_.size());
-    MutableBuffer bytes((entries_.size() - first) * kEntrySize);
+    SEALANE_ASSERT(unloaded_ <= first && first <= size());
+    MutableBuffer bytes((size() - first) * kEntrySize);
     std::byte* at = bytes.data();
-    for (std::size_t i = first; i < entries_.size(); ++i, at += kEntrySize) {
+    for (std::size_t i = first - unloaded_; i < entries_.size(); ++i, at += kEntrySize) {
         store_be(at, entries_[i].relative_offset);
         store_be(at + 4, entries_[i].position);
     }
@@ -57,7 +57,15 @@ std::uint32_t OffsetIndex::floor(std::uint32_t relative_offset) const {
 }
 
 void OffsetIndex::truncate(std::uint32_t position) {
+    SEALANE_ASSERT(unloaded_ == 0);
     while (!entries_.empty() && entries_.back().position >= position) entries_.pop_back();
+}
+
+void OffsetIndex::unload_below(std::uint32_t relative_offset) {
+    const auto kept =
+        std::ranges::lower_bound(entries_, floor(relative_offset), {}, &Entry::position);
+    unloaded_ += static_cast<std::size_t>(kept - entries_.begin());
+    entries_ = std::vector<Entry>(kept, entries_.end());
 }
 
 }  // namespace sealane::broker

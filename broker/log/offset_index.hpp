@@ -38,9 +38,18 @@ class OffsetIndex {
     [[nodiscard]] std::uint32_t floor(std::uint32_t relative_offset) const;
     // Drops entries at or after this file position.
     void truncate(std::uint32_t position);
+    // Frees the entries that floor() does not need from this offset on. They must be in the file.
+    void unload_below(std::uint32_t relative_offset);
+    // Whether floor() would need an unloaded entry.
+    [[nodiscard]] bool needs_file(std::uint32_t relative_offset) const {
+        return unloaded_ > 0 && relative_offset < entries_.front().relative_offset;
+    }
+    // Includes the unloaded entries, unlike entries().
+    [[nodiscard]] std::size_t size() const { return unloaded_ + entries_.size(); }
     [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
 
  private:
+    std::size_t unloaded_ = 0;
     std::vector<Entry> entries_;
 };
 

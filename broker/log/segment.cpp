@@ -15,6 +15,7 @@ namespace {
 // Index entries are written out in pieces of this many, digest entries of this many bytes.
 constexpr std::size_t kIndexPiece = 512;
 constexpr std::size_t kDigestPiece = 16U << 10U;
+constexpr std::size_t kIndexEntriesWorthUnloading = 128;
 }  // namespace
 
 std::string SegmentFiles::path(Offset base, std::string_view suffix) const {
@@ -56,7 +57,7 @@ void SegmentFiles::note_batch(Segment& segment, const kafka::RecordBatchView& ba
 
 bool SegmentFiles::save_is_due(const Segment& segment) const {
     const ActiveParts& active = *segment.active;
-    return active.index.entries().size() - active.saved_index >= kIndexPiece ||
+    return active.index.size() - active.saved_index >= kIndexPiece ||
            active.pending_digest.size() >= kDigestPiece;
 }
 
@@ -111,7 +112,7 @@ Task<Status> SegmentFiles::save_digest(Segment& segment) const {
 
 Task<Status> SegmentFiles::save_indexes(Segment& segment) const {
     ActiveParts& active = *segment.active;
-    if (active.index.entries().size() > active.saved_index) {
+    if (active.index.size() > active.saved_index) {
         SEALANE_CO_TRY(
             auto file,
             co_await cache_->use(
@@ -121,10 +122,10 @@ Task<Status> SegmentFiles::save_indexes(Segment& segment) const {
         SEALANE_CO_CHECK(co_await file->write_at(
             active.saved_index * OffsetIndex::kEntrySize, active.index.encode(active.saved_index)
         ));
-        active.saved_index = active.index.entries().size();
+        active.saved_index = active.index.size();
         active.indexes_dirty = true;
     }
-    if (active.time_index.entries().size() > active.saved_time_index) {
+    if (active.time_index.size() > active.saved_time_index) {
         SEALANE_CO_TRY(
             auto file,
             co_await cache_->use(
@@ -135,10 +136,21 @@ Task<Status> SegmentFiles::save_indexes(Segment& segment) const {
             active.saved_time_index * TimeIndex::kEntrySize,
             active.time_index.encode(active.saved_time_index)
         ));
-        active.saved_time_index = active.time_index.entries().size();
+        active.saved_time_index = active.time_index.size();
         active.indexes_dirty = true;
     }
     co_return co_await save_digest(segment);
+}
+
+void SegmentFiles::unload_indexes(Segment& segment, Offset recovery_point) {
+    ActiveParts& active = *segment.active;
+    SEALANE_ASSERT(active.saved_index == active.index.size());
+    SEALANE_ASSERT(active.saved_time_index == active.time_index.size());
+    active.pending_digest.shrink_to_fit();
+    if (active.index.entries().size() < kIndexEntriesWorthUnloading) return;
+    const auto relative = std::clamp<std::int64_t>(recovery_point - segment.base, 0, INT32_MAX);
+    active.index.unload_below(static_cast<std::uint32_t>(relative));
+    active.time_index.unload();
 }
 
 Task<Status> SegmentFiles::finish_indexes(Segment& segment) const {

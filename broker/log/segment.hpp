@@ -1,6 +1,6 @@
 #pragma once
 // One segment of a log: its file and, while it is the active one, the indexes and the digest chain
-// that grow with it (in memory, written in the background of appends; all rebuildable).
+// that grow with it (their ends are in memory until a checkpoint; all are rebuildable).
 // A sealed segment keeps a few numbers only; its indexes are searched in their files.
 
 #include "broker/log/digest_chain.hpp"
@@ -80,6 +80,8 @@ class SegmentFiles {
     // Writes what is not in the index and digest files yet (not synced). Cheap when nothing is due.
     [[nodiscard]] runtime::Task<Status> save_indexes(Segment& segment) const;
     [[nodiscard]] bool save_is_due(const Segment& segment) const;
+    // Frees the memory of an active segment's indexes below the recovery point. They must be saved.
+    static void unload_indexes(Segment& segment, Offset recovery_point);
     // Final time index entry and everything saved and trimmed; afterwards `active` may go.
     [[nodiscard]] runtime::Task<Status> finish_indexes(Segment& segment) const;
     // What is in the files becomes durable.

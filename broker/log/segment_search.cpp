@@ -74,7 +74,7 @@ Task<Result<std::uint32_t>> SegmentFiles::floor_position(Segment& segment, Offse
     const auto relative =
         static_cast<std::uint32_t>(std::clamp<std::int64_t>(offset - segment.base, 0, INT32_MAX));
     std::uint32_t position = 0;
-    if (segment.active != nullptr) {
+    if (segment.active != nullptr && !segment.active->index.needs_file(relative)) {
         position = segment.active->index.floor(relative);
     } else {
         const auto is_before = [relative](ByteView entry) {
@@ -98,7 +98,7 @@ Task<Result<std::uint32_t>> SegmentFiles::floor_position(Segment& segment, Offse
 
 Task<Result<Offset>> SegmentFiles::floor_offset(Segment& segment, WallTime at) const {
     std::optional<TimeIndex::Entry> found;
-    if (segment.active != nullptr) {
+    if (segment.active != nullptr && !segment.active->time_index.needs_file(at)) {
         found = segment.active->time_index.floor(at);
     } else {
         const auto is_before = [at](ByteView entry) {
@@ -219,13 +219,14 @@ Task<Result<bool>> SegmentFiles::load_active(Segment& segment, Offset trusted) c
     if (!digest_reaches) co_return false;
     active.index = *std::move(index);
     active.time_index = *std::move(times);
-    active.saved_index = active.index.entries().size();
-    active.saved_time_index = active.time_index.entries().size();
+    active.saved_index = active.index.size();
+    active.saved_time_index = active.time_index.size();
     if (!active.time_index.entries().empty()) {
         const auto& latest = active.time_index.entries().back();
         segment.max_timestamp = latest.timestamp;
         segment.max_timestamp_offset = segment.base + latest.relative_offset;
     }
+    unload_indexes(segment, trusted);
     segment.size = start;
     co_return true;
 }

@@ -32,10 +32,10 @@ Result<TimeIndex> TimeIndex::decode(ByteView bytes) {
 }
 
 BufferSlice TimeIndex::encode(std::size_t first) const {
-    SEALANE_ASSERT(first <= entries_.size());
-    MutableBuffer bytes((entries_.size() - first) * kEntrySize);
+    SEALANE_ASSERT(unloaded_ <= first && first <= size());
+    MutableBuffer bytes((size() - first) * kEntrySize);
     std::byte* at = bytes.data();
-    for (std::size_t i = first; i < entries_.size(); ++i, at += kEntrySize) {
+    for (std::size_t i = first - unloaded_; i < entries_.size(); ++i, at += kEntrySize) {
         store_be(at, entries_[i].timestamp.ms);
         store_be(at + 8, entries_[i].relative_offset);
     }
@@ -59,9 +59,16 @@ std::optional<TimeIndex::Entry> TimeIndex::floor(WallTime at) const {
 }
 
 void TimeIndex::truncate(std::uint32_t relative_offset) {
+    SEALANE_ASSERT(unloaded_ == 0);
     while (!entries_.empty() && entries_.back().relative_offset >= relative_offset) {
         entries_.pop_back();
     }
+}
+
+void TimeIndex::unload() {
+    if (entries_.empty()) return;
+    unloaded_ += entries_.size() - 1;
+    entries_ = std::vector<Entry>{entries_.back()};
 }
 
 }  // namespace sealane::broker

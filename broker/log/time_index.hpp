@@ -39,9 +39,18 @@ class TimeIndex {
     [[nodiscard]] std::optional<Entry> floor(WallTime at) const;
     // Drops entries whose offset is at or after this one.
     void truncate(std::uint32_t relative_offset);
+    // Frees all entries but the last. They must be in the file.
+    void unload();
+    // Whether floor() would need an unloaded entry.
+    [[nodiscard]] bool needs_file(WallTime at) const {
+        return unloaded_ > 0 && at < entries_.front().timestamp;
+    }
+    // Includes the unloaded entries, unlike entries().
+    [[nodiscard]] std::size_t size() const { return unloaded_ + entries_.size(); }
     [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
 
  private:
+    std::size_t unloaded_ = 0;
     std::vector<Entry> entries_;
 };
 

@@ -1,6 +1,8 @@
 // Times, digests, batches that keep their offsets, derived states.
 
 #include "broker/log/digest_chain.hpp"
+#include "broker/log/offset_index.hpp"
+#include "broker/log/time_index.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
@@ -12,6 +14,42 @@ LogConfig small_segments() {
     config.segment_bytes = 1500;
     config.index_interval_bytes = 200;
     return config;
+}
+
+TEST(LogSearch, IndexesThatLeaveMemoryAtCheckpointsStayCompleteInTheirFiles) {
+    constexpr int kBatches = 1000;
+    LogBench bench;
+    bench.config.index_interval_bytes = 1;
+    ASSERT_TRUE(bench.open());
+    for (int i = 1; i <= kBatches; ++i) {
+        ASSERT_TRUE(bench.append(make_batch(std::string(1000, 'v'), 1, FakeWorld::kEpoch + i)));
+        if (i % 200 != 0) continue;
+        ASSERT_TRUE(bench.sync());
+        ASSERT_TRUE(bench.world.run(bench.log->prepare_checkpoint()));
+        EXPECT_LT(bench.log->bytes_above_checkpoint(), 2000U);
+        if (i == 400) ASSERT_TRUE(bench.open(Offset(i)));
+        bench.log->trust_to(Offset(i));
+    }
+    FakeFileSystem& files = bench.world.files();
+    const std::string segment = bench.path("00000000000000000000");
+    EXPECT_EQ(
+        OffsetIndex::decode(as_bytes(files.content(segment + ".index")))->size(), kBatches - 1U
+    );
+    EXPECT_EQ(
+        TimeIndex::decode(as_bytes(files.content(segment + ".timeindex")))->size(), kBatches - 1U
+    );
+    const auto bytes_to_find = [&](int batch) {
+        const std::uint64_t before = files.read_bytes();
+        const WallTime time{FakeWorld::kEpoch + batch};
+        const auto found = bench.world.run(bench.log->offset_for_timestamp(time, Offset(kBatches)));
+        EXPECT_TRUE(found && *found && (*found)->offset == Offset(batch - 1));
+        return files.read_bytes() - before;
+    };
+    EXPECT_LT(bytes_to_find(990), 100'000U);
+    files.content(segment + ".index").clear();
+    EXPECT_GT(bytes_to_find(990), 900'000U) << "only the file had that entry";
+    ASSERT_TRUE(bench.world.run(bench.log->truncate_to(Offset(300))));
+    EXPECT_EQ(bench.all(1U << 20U)->size(), 300U);
 }
 
 TEST(LogSearch, FindsTheFirstRecordAtOrAfterATimeLikeALinearScan) {
