@@ -211,8 +211,8 @@ class AccidentSteps {
     void spoil_sectors() {
         const TopicPartition kept{kKeptTopic, PartitionId(0)};
         Nodes victims = cluster_.replicas(kept);
-        // A gap from an earlier unclean election is in no replica, so a repair would wait for an
-        // operator.
+        // After an unclean election, a repair may wait for an operator. EarlierLossPlan covers
+        // that.
         const auto has_lost_records = [&kept](SimProcess* node) {
             const auto is_lost = [&kept](const std::string& path) {
                 return path.starts_with(directory_of(kept) + ".") && path.contains("-lost/");

@@ -12,6 +12,8 @@
 namespace sealane::simulation {
 namespace {
 
+constexpr Duration kPlanCheckpointInterval = 30s;
+
 AccidentPlan three_brokers_with_two_replicas() {
     broker::BrokerConfig config;
     config.cluster_id = Uuid{{'p', 'l', 'a', 'n'}}.to_string();
@@ -19,6 +21,7 @@ AccidentPlan three_brokers_with_two_replicas() {
     config.auto_create_topics = false;
     config.offsets_topic_partitions = config.transactions_topic_partitions = 1;
     config.producer_id_expiration = kShortestProducerExpiration;
+    config.checkpoint_interval = kPlanCheckpointInterval;
     config.retention_check_interval = 1s;
     config.cluster.broker_principals = {"User:ANONYMOUS"};
     config.cluster.roles = {broker::NodeRole::kBroker, broker::NodeRole::kController};
@@ -179,6 +182,71 @@ TEST_F(ThreeBrokerPlan, ARetryBeforeTheProducerExpiresIsStoredOnce) {
 // The accidents scenario allows this documented limit.
 TEST_F(ThreeBrokerPlan, ARetryAfterTheProducerHasExpiredIsStoredAgain) {
     EXPECT_EQ(copies_after_retry(2 * kShortestProducerExpiration), 2);
+}
+
+// An unclean election leaves a gap in the log. Later, the leader cannot read the segment with that
+// gap, and the follower cannot read another one. The accidents scenario avoids this situation.
+class EarlierLossPlan : public ThreeBrokerPlan {
+ protected:
+    enum class Loss { kBatch, kSegment };
+
+    void elect_leader_with(Loss loss) {
+        choose_topic(kPlainTopic);
+        write_segments(7);
+        run_.check_replicas();
+        stop_replicas();
+        Disk& disk = leader_->disk();
+        if (loss == Loss::kSegment) {
+            delete_path(disk, segments_of(*leader_).at(1));
+        } else {
+            const auto first = segment(*leader_, 0);
+            first->flip_bit(first->bytes().size() - 1);
+        }
+        run_.workload().ledger.allow_setting_aside(kPlainTopic, records_in_log(disk, partition_));
+        // Without its epochs, a starting broker reads the whole log, and so finds the damage.
+        delete_path(disk, directory_of(partition_) + "/leader-epoch-checkpoint");
+        leader_->start();
+        cluster_.elect_uncleanly({partition_});
+        follower_->start();
+        run_.check_replicas();
+    }
+    void damage_both_replicas() {
+        stop_replicas();
+        for (const std::size_t index : {0U, 1U}) segment(*leader_, index)->make_unreadable();
+        segment(*follower_, segments_of(*follower_).size() - 2)->make_unreadable();
+        for (SimProcess* node : {follower_, leader_}) node->start();
+    }
+    void expect_repair_after_checkpoint(Loss loss) {
+        elect_leader_with(loss);
+        cluster_.wait(kPlanCheckpointInterval);
+        damage_both_replicas();
+        run_.check_replicas();
+    }
+
+ private:
+    void stop_replicas() {
+        for (SimProcess* node : {follower_, leader_}) cluster_.stop(*node, Shutdown::kClean);
+    }
+    std::shared_ptr<Inode> segment(SimProcess& node, std::size_t index) {
+        return node.disk().open(segments_of(node).at(index), runtime::OpenMode::kRead).value();
+    }
+};
+
+TEST_F(EarlierLossPlan, ARepairPassesTheGapOfALostBatch) {
+    expect_repair_after_checkpoint(Loss::kBatch);
+}
+
+TEST_F(EarlierLossPlan, ARepairPassesTheGapOfALostSegment) {
+    expect_repair_after_checkpoint(Loss::kSegment);
+}
+
+TEST_F(EarlierLossPlan, DamageBeforeTheNextCheckpointWaitsForAnUncleanElection) {
+    elect_leader_with(Loss::kBatch);
+    damage_both_replicas();
+    EXPECT_FALSE(cluster_.wait_until([this] { return has_leader(); }, 60s));
+    // The second election loses no further record.
+    cluster_.elect_uncleanly({partition_});
+    run_.check_replicas();
 }
 
 }  // namespace
