@@ -51,8 +51,8 @@ Task<Offset> Quorum::Inner::ask_committed(BrokerId voter) {
 Task<void> Quorum::Inner::survey_loop() {
     Offset committed{0};
     Instant counts_until = world.now();
-    const bool may_wait = raft->log_end() > Offset(0) && !SEALANE_MUTANT("hasty-first-election");
-    const Instant waits_until = world.now() + (may_wait ? kWaitForAllVoters : Duration(0));
+    const Instant waits_until =
+        world.now() + (raft->log_end() > Offset(0) ? kWaitForAllVoters : Duration(0));
     const auto require = [this](Offset offset) {
         return step([offset](Raft& core, Instant now, Effects& fx) {
             core.require_offset(now, offset, fx);
@@ -75,7 +75,8 @@ Task<void> Quorum::Inner::survey_loop() {
         const Offset known = world.now() < counts_until ? committed : Offset(0);
         const bool waits = !have_all_responded && world.now() < waits_until;
         if (waits) SEALANE_MARK("waiting-for-silent-voter");
-        (void)co_await require(waits ? Offset(INT64_MAX) : known);
+        const bool abstains = waits && !SEALANE_MUTANT("hasty-first-election");
+        (void)co_await require(abstains ? Offset(INT64_MAX) : known);
         has_surveyed = true;
         news.notify_all();
         if (!co_await tasks.sleep(kSurveyInterval)) co_return;
@@ -132,10 +133,10 @@ Task<Status> Quorum::Inner::check_last_batch(
     const auto reject_last_epoch = [&] {
         // If the snapshot holds part of that epoch, truncating the log is not enough.
         const auto id = raft->snapshot();
-        const bool is_in_snapshot =
-            id && id->epoch == last.epoch && !SEALANE_MUTANT("reused-epoch-in-own-snapshot");
+        const bool is_in_snapshot = id && id->epoch == last.epoch;
         if (is_in_snapshot) SEALANE_MARK("snapshot-holds-reused-epoch");
         answer.diverging = LogEnd{last.epoch - 1, is_in_snapshot ? id->end - 1 : last.offset};
+        if (SEALANE_MUTANT("reused-epoch-in-own-snapshot")) answer.diverging->offset = last.offset;
     };
     // A leader has every record of its own epoch, so another leader wrote these.
     if (answer.diverging && last.epoch == asked.epoch) reject_last_epoch();
@@ -147,8 +148,9 @@ Task<Status> Quorum::Inner::check_last_batch(
         SEALANE_CO_TRY(const auto other, co_await read_at_leader(leader, asked.epoch, last));
         // If the leader has that batch only in its snapshot, a starting node takes the snapshot.
         if (other.snapshot_id.end_offset > last.offset && !raft->has_caught_up() &&
-            raft->high_watermark() <= last.offset && !SEALANE_MUTANT("unverified-metadata-tail")) {
+            raft->high_watermark() <= last.offset) {
             SEALANE_MARK("last-batch-in-leaders-snapshot");
+            if (SEALANE_MUTANT("unverified-metadata-tail")) co_return Status{};
             answer.snapshot = SnapshotId{other.snapshot_id.end_offset, other.snapshot_id.epoch};
             co_return Status{};
         }

@@ -334,10 +334,8 @@ class ResumeSearch {
             client::epochs_contradict(position.next, position.last_epoch, source_log_))
             co_return true;
         SEALANE_CO_TRY(const bool is_inside, co_await is_inside_batch(position));
-        if (is_inside && !SEALANE_MUTANT("renewal-ignores-batches")) {
-            SEALANE_MARK("position-inside-batch");
-            co_return true;
-        }
+        if (is_inside) SEALANE_MARK("position-inside-batch");
+        if (is_inside && !SEALANE_MUTANT("renewal-ignores-batches")) co_return true;
         SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
         if (marked && client::is_comparable(position.mark, *marked))
             co_return client::contradicts(position.mark, *marked);

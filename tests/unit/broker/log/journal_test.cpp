@@ -113,6 +113,26 @@ TEST_F(JournalTest, TheRecoveryPointWaitsForTheSegment) {
     EXPECT_EQ(world.run(log(0).prepare_checkpoint()), Offset(3));
 }
 
+// The cleaned segment is long enough to take the entries that were journaled for the old one.
+TEST_F(JournalTest, NothingIsReplayedIntoACleanedSegment) {
+    start();
+    LogConfig compacted = log(0).config();
+    compacted.compacts = true;
+    log(0).set_config(compacted);
+    ASSERT_TRUE(append(0, "c"));
+    ASSERT_TRUE(append(0, std::string(1000, 'd')));
+    ASSERT_TRUE(world.run(log(0).roll()));
+    ASSERT_TRUE(append(0, "e"));
+    wait(2s);
+    ASSERT_TRUE(world.run(directory->checkpoint()));
+    const auto pace = [](std::uint64_t) -> runtime::Task<bool> { co_return true; };
+    ASSERT_TRUE(world.run(log(0).clean({world.wall(), log(0).durable_offset(), 1U << 16U, pace})));
+    const Values cleaned = values(0);
+    ASSERT_EQ(cleaned.size(), 2U);
+    ASSERT_TRUE(open());
+    EXPECT_EQ(values(0), cleaned);
+}
+
 TEST_F(JournalTest, AFailedJournalIsReplacedAndTakesNoLogOffline) {
     start();
     world.files().fail_matching("sync", "/journal/", ErrorCode::kIo);
