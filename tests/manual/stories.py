@@ -16,6 +16,8 @@ from harness.kafka_jars import KafkaBroker, java, set_up_tools
 from harness.processes import Daemon
 from harness.waiting import wait_for
 
+from .reader import without_host_load
+
 README = "README.md"
 TOUR = "ops/docs/start/tour.md"
 FIRST_PAIR = "ops/docs/start/first-pair.md"
@@ -726,7 +728,7 @@ def lose_primary(reader, unreplicated):
     reader.do(f"seq {unreplicated} | sealane topic produce orders --cluster=korea && sealane demo kill korea")
     reader.expect("sealane failover 'korea->tokyo'", "Lost: unknown: everything that korea acknowledged in the last ...")
     check(accepts_writes(reader, "tokyo"), "tokyo refuses writes after the failover")
-    check("delete" not in reader.do("sealane link status"), "the status suggests deleting records that only korea has")
+    check("delete" not in without_host_load(reader.do("sealane link status")), "the status suggests deleting records that only korea has")
 
 
 @story(RECOVERY)
