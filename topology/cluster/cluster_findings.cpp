@@ -38,4 +38,10 @@ ClusterStatus unread_cluster(const std::string& name, FindingKind kind, const st
     return {{{kind, name, what + error}}, Writes::kUnknown};
 }
 
+std::set<std::string> topic_names_of(const ClusterState& state) {
+    std::set<std::string> names;
+    for (const ClusterPartition& partition : state.partitions) names.insert(partition.id.topic);
+    return names;
+}
+
 }  // namespace sealane::topology

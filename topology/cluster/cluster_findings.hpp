@@ -16,4 +16,6 @@ namespace sealane::topology {
     const std::string& name, FindingKind kind, const std::string& error
 );
 
+[[nodiscard]] std::set<std::string> topic_names_of(const ClusterState& state);
+
 }  // namespace sealane::topology

@@ -48,7 +48,9 @@ ClusterStatus SeenCluster::status(const std::string& name) const {
     if (!answers)
         return unread_cluster(name, refuses ? kClusterRefuses : kClusterUnreachable, trouble);
     if (!trouble.empty()) return unread_cluster(name, kCheckFailed, trouble);
-    return judge_cluster(name, health, {{"cluster", name}});
+    ClusterStatus judged = judge_cluster(name, health, {{"cluster", name}});
+    if (state) judged.topics = topic_names_of(*state);
+    return judged;
 }
 
 json::value number_or_null(const std::optional<std::int64_t>& number) {

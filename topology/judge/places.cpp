@@ -10,10 +10,14 @@ namespace {
 using FlowList = std::vector<const Flow*>;
 using PlaceNames = std::set<std::string>;
 
+NameSet housekeeping_topics() {
+    return {{"__*", "drill.*", "salvage.*"}, {}};
+}
+
 // Whether an application's topic can be in all of `in` and in none of `out`.
 bool leaves_topics(const std::vector<NameSet>& in, std::vector<NameSet> out) {
     if (std::ranges::find_first_of(in, out) != in.end()) return false;
-    out.push_back({{"__*", "drill.*", "salvage.*"}, {}});
+    out.push_back(housekeeping_topics());
     return find_name(in, out).has_value();
 }
 
@@ -340,6 +344,32 @@ std::vector<Place> judge_places(
     const Topology& topology, const StatusFacts& facts, const std::vector<Flow>& flows
 ) {
     return PlaceJudge(topology, facts, flows).run();
+}
+
+std::map<std::string, std::set<std::string>> find_unselected_topics(
+    const Topology& topology, const StatusFacts& facts, const std::vector<Place>& places
+) {
+    std::map<std::string, NameSet> selected;
+    const auto add = [&selected](const Text& cluster, NameSet topics) {
+        std::vector<NameSet>& known = selected[cluster.value].alternatives;
+        if (known.empty() || known.back() != topics) known.push_back(std::move(topics));
+    };
+    for (const Link& link : topology.flows()) {
+        add(link.from, source_topics(link));
+        add(link.to, target_topics(link));
+    }
+    for (const BackupLink& link : topology.backups) add(link.from, NameSet::of(link.topics));
+    const NameSet housekeeping = housekeeping_topics();
+    std::map<std::string, std::set<std::string>> unselected;
+    for (const auto& [name, cluster] : facts.clusters) {
+        if (!facts.has_topology ||
+            (!facts.is_whole && std::ranges::count(places, name, &Place::name) == 0))
+            continue;
+        for (const std::string& topic : cluster.topics)
+            if (!has_name(housekeeping, topic) && !has_name(selected[name], topic))
+                unselected[name].insert(topic);
+    }
+    return unselected;
 }
 
 std::string few_names(const std::set<std::string>& names) {

@@ -25,6 +25,12 @@ struct Place {
     const Topology& topology, const StatusFacts& facts, const std::vector<Flow>& flows
 );
 
+// By cluster, the applications' topics that no link or backup reads or fills. For a part of the
+// topology, only the clusters among `places` count.
+[[nodiscard]] std::map<std::string, std::set<std::string>> find_unselected_topics(
+    const Topology& topology, const StatusFacts& facts, const std::vector<Place>& places
+);
+
 // "korea", "korea and tokyo", "korea and 2 more"
 [[nodiscard]] std::string few_names(const std::set<std::string>& names);
 

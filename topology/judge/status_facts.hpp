@@ -10,6 +10,7 @@ namespace sealane::topology {
 struct ClusterStatus {
     StatusFindings findings = {};
     Writes writes = Writes::kYes;  // as far as its own brokers are concerned
+    std::set<std::string> topics = {};
 
     [[nodiscard]] bool is_down() const {
         return first_finding(findings, FindingKind::kClusterUnreachable) != nullptr;

@@ -69,6 +69,7 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
     const std::vector<Flow> flows = judge_flows(topology, facts);
     TopologyAnswer answer;
     answer.places = judge_places(topology, facts, flows);
+    answer.unselected_topics = find_unselected_topics(topology, facts, answer.places);
     answer.writes = writes_of_all(answer.places);
     if (!answer.places.empty()) answer.protection = Protected::kYes;
     for (const Place& place : answer.places)

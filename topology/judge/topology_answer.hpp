@@ -11,6 +11,8 @@ struct TopologyAnswer {
     Protected protection = Protected::kUnknown;  // that of the worst place
     NextStep next;                               // it has no advice only if no cause has a remedy
     std::vector<NamedCause> causes;              // each once, with the most urgent first
+    // `protection` does not speak of these; see find_unselected_topics().
+    std::map<std::string, std::set<std::string>> unselected_topics;
 };
 
 [[nodiscard]] TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts);

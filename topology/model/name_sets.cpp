@@ -313,6 +313,17 @@ NameSet renamed(const NameSet& set, const config::TopicNaming& naming, std::size
     return target;
 }
 
+bool has_name(const NameSet& set, std::string_view name) {
+    const auto matches = [name](const std::string& glob) {
+        return config::glob_matches(glob, name);
+    };
+    return (std::ranges::any_of(set.include, matches) && std::ranges::none_of(set.exclude, matches)
+           ) ||
+           std::ranges::any_of(set.alternatives, [name](const NameSet& part) {
+               return has_name(part, name);
+           });
+}
+
 bool share_names(const NameSet& one, const NameSet& other) {
     return may_overlap(one, other) &&
            ((one == other && one.exclude.empty()) || find_name({one, other}));

@@ -34,6 +34,7 @@ struct NameSet {
 // A quick test before find_name(), by how the patterns begin and end. False: no name is in both.
 [[nodiscard]] bool may_overlap(const NameSet& one, const NameSet& other);
 
+[[nodiscard]] bool has_name(const NameSet& set, std::string_view name);
 // Whether any name is in both. Exact.
 [[nodiscard]] bool share_names(const NameSet& one, const NameSet& other);
 

@@ -49,6 +49,14 @@ std::set<std::string> clusters_that_are_down(const TopologyAnswer& answer) {
     return names;
 }
 
+// Empty unless the line Protected would seem to cover topics that have no copy by design.
+std::string protection_exceptions(const TopologyAnswer& answer) {
+    std::size_t count = 0;
+    for (const auto& [cluster, topics] : answer.unselected_topics) count += topics.size();
+    if (count == 0 || answer.protection > Protected::kAtRisk) return "";
+    return concat(" (", count, count == 1 ? " topic has" : " topics have", " no link)");
+}
+
 // Returns the first line that fits. If none does, the last one loses its end.
 std::string fitting_line(const std::vector<std::string>& lines) {
     for (const std::string& line : lines)
@@ -100,7 +108,8 @@ std::string writes_line(const TopologyAnswer& answer) {
 
 std::string protection_line(const TopologyAnswer& answer) {
     constexpr std::array kLabels{"yes", "AT RISK", "UNKNOWN", "NO"};
-    const std::string label = kLabels.at(static_cast<std::size_t>(answer.protection));
+    const std::string label =
+        kLabels.at(static_cast<std::size_t>(answer.protection)) + protection_exceptions(answer);
     const std::vector<Place>& places = answer.places;
     if (places.empty()) return "not checked";
     const auto [names, reasons] = worst_places(places, &Place::protection);
@@ -108,7 +117,7 @@ std::string protection_line(const TopologyAnswer& answer) {
     if (names.size() == places.size() && reasons.size() == 1)
         return fitting_line({label + ", " + reason});
     if (answer.protection == Protected::kYes)
-        return label + ", " + all_places_text(places) + " have a copy elsewhere";
+        return fitting_line({label + ", " + all_places_text(places) + " have a copy elsewhere"});
     const std::string count = concat(
         label,
         ", for ",
@@ -133,8 +142,17 @@ std::string three_lines_text(const TopologyAnswer& answer) {
 
 std::string answer_text(const TopologyAnswer& answer) {
     std::string text = three_lines_text(answer) + "\n\n";
-    for (const std::string& line : cause_lines(answer.causes)) text += line + "\n";
-    return answer.causes.empty() ? text : text + "\n";
+    std::vector<std::string> lines = cause_lines(answer.causes);
+    if (!protection_exceptions(answer).empty()) {
+        const auto& [cluster, topics] = *answer.unselected_topics.begin();
+        const bool has_more = answer.unselected_topics.size() > 1 || topics.size() > 2;
+        lines.push_back(
+            cluster + ": no link or backup selects " + few_names(topics) +
+            (has_more ? "; --output=json lists all such topics" : "")
+        );
+    }
+    for (const std::string& line : lines) text += line + "\n";
+    return lines.empty() ? text : text + "\n";
 }
 
 std::string answer_beside(TopologyAnswer answer, const std::string& tables) {
@@ -172,6 +190,9 @@ boost::json::object topology_answer_json(const TopologyAnswer& answer) {
     document["protected_text"] = protection_line(answer);
     document["places"] = std::move(places);
     document["causes"] = std::move(causes);
+    boost::json::object& unselected = document["unselected_topics"].emplace_object();
+    for (const auto& [cluster, topics] : answer.unselected_topics)
+        unselected[cluster] = boost::json::array(topics.begin(), topics.end());
     return document;
 }
 

@@ -29,7 +29,9 @@ std::optional<ClusterStatus> judge_surveyed_cluster(
     place.insert(place.begin(), {"cluster", cluster.name});
     cluster.state->access = flags_text(place);
     cluster.health = judge_health(*cluster.state);
-    return judge_cluster(cluster.name, cluster.health, {place.front()});
+    ClusterStatus judged = judge_cluster(cluster.name, cluster.health, {place.front()});
+    judged.topics = topic_names_of(*cluster.state);
+    return judged;
 }
 
 // What an interrupted `topology apply` has left in the clusters.
@@ -101,9 +103,10 @@ DeploymentStatus judge_deployment(
 }
 
 DeploymentStatus judge_single_cluster(
-    const std::string& name, const ClusterState& state, const CommandFlags& access
+    const std::string& name, ClusterState state, const CommandFlags& access
 ) {
     DeploymentStatus status;
+    state.access = flags_text(access);
     status.clusters.push_back({name, state, judge_health(state)});
     Topology topology;
     topology.clusters.emplace_back().name.value = name;

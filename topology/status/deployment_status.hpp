@@ -34,7 +34,7 @@ struct DeploymentStatus {
 );
 // For a cluster that is reached by the flags `access`, without a topology.
 [[nodiscard]] DeploymentStatus judge_single_cluster(
-    const std::string& name, const ClusterState& state, const CommandFlags& access
+    const std::string& name, ClusterState state, const CommandFlags& access
 );
 
 [[nodiscard]] bool are_protected(const std::vector<PairStatus>& pairs);

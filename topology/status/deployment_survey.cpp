@@ -1,5 +1,7 @@
 #include "topology/status/deployment_survey.hpp"
 
+#include "common/backup/restore.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/unfinished_mark.hpp"
@@ -24,6 +26,21 @@ StatusScope replication_scope(const Topology& topology, const DeploymentScope& s
     return asked;
 }
 
+// A group marks the topics of a restore with new offsets, and listing groups needs every broker.
+Task<void> add_unfinished_restores(
+    client::ClusterClient& cluster, ClusterState& state, Instant deadline
+) {
+    for (const ClusterBroker& broker : state.brokers)
+        if (!broker.unreachable.empty()) co_return;
+    const auto restores = co_await backup::unfinished_restores(
+        cluster, std::min(deadline, cluster.world().now() + ResponseTimeout(2s))
+    );
+    if (!restores) co_return;
+    std::set<std::string> all(state.being_restored.begin(), state.being_restored.end());
+    for (const auto& [name, topics] : *restores) all.insert(topics.begin(), topics.end());
+    state.being_restored.assign(all.begin(), all.end());
+}
+
 Task<Result<std::set<std::string>>> read_removed_pairs(ClusterPool& pool, std::string cluster) {
     SEALANE_CO_TRY(const auto stored, co_await stored_links_of(pool, std::move(cluster)));
     std::set<std::string> pairs;
@@ -37,8 +54,10 @@ Task<Result<ClusterState>> read_surveyed_cluster(
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
     if (const Error* const why = pool.silent(name)) co_return fail(*why);
-    SEALANE_CO_TRY(auto state, co_await read_cluster_state(*cluster, "", deadline));
-    state.declared = declared_brokers(pool.topology(), name);
+    SEALANE_CO_TRY(
+        auto state,
+        co_await survey_one_cluster(*cluster, declared_brokers(pool.topology(), name), deadline)
+    );
     if (pool.topology().find_cluster(name)->kind != ClusterKind::kSealane) co_return state;
     survey.unfinished.emplace(name, co_await read_unfinished_deployment(*cluster));
     if (survey.scope.is_whole)
@@ -75,6 +94,15 @@ Task<DeploymentSurvey> survey_deployment(
     });
     survey.salvage = co_await read_waiting_salvage(pool, std::move(salvaged));
     co_return survey;
+}
+
+Task<Result<ClusterState>> survey_one_cluster(
+    client::ClusterClient& cluster, std::vector<BrokerId> declared, Instant deadline
+) {
+    SEALANE_CO_TRY(auto state, co_await read_cluster_state(cluster, "", deadline));
+    co_await add_unfinished_restores(cluster, state, deadline);
+    state.declared = std::move(declared);
+    co_return state;
 }
 
 }  // namespace sealane::topology

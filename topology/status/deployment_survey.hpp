@@ -25,4 +25,9 @@ struct DeploymentSurvey {
     ClusterPool& pool, DeploymentScope scope, Duration timeout
 );
 
+// One cluster's part of that. `declared` are its brokers in the topology file, if there is one.
+[[nodiscard]] runtime::Task<Result<ClusterState>> survey_one_cluster(
+    client::ClusterClient& cluster, std::vector<BrokerId> declared, Instant deadline
+);
+
 }  // namespace sealane::topology

@@ -2,6 +2,7 @@
 
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/cluster/cluster_findings.hpp"
 #include "topology/recovery/salvage_catalog.hpp"
 
 namespace sealane::topology {
@@ -31,8 +32,7 @@ Task<Result<WaitingSalvage>> count_waiting_salvage(ClusterPool& pool, const Link
 }  // namespace
 
 std::set<std::string> links_with_salvage(const Topology& topology, const ClusterState& cluster) {
-    std::set<std::string> topics;
-    for (const ClusterPartition& partition : cluster.partitions) topics.insert(partition.id.topic);
+    const std::set<std::string> topics = topic_names_of(cluster);
     const auto has_topic = [&topics](const std::string& prefix) {
         const auto first = topics.lower_bound(prefix);
         return first != topics.end() && first->starts_with(prefix);

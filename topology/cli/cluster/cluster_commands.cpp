@@ -1,7 +1,6 @@
 // sealane cluster info, brokers, health. What changes a cluster is in reassign_commands.cpp and
 // membership_commands.cpp.
 
-#include "common/backup/restore.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster/cluster_command.hpp"
@@ -9,6 +8,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/cluster_report.hpp"
+#include "topology/status/deployment_status.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -65,23 +65,9 @@ struct HealthAnswer {
     ExitCode code = ExitCode::kOk;
 };
 
-// A group marks the topics of a restore with new offsets, and listing groups needs every broker.
-Task<void> add_unfinished_restores(
-    client::ClusterClient& cluster, ClusterState& state, Instant deadline
-) {
-    for (const ClusterBroker& broker : state.brokers)
-        if (!broker.unreachable.empty()) co_return;
-    const auto restores = co_await backup::unfinished_restores(
-        cluster, std::min(deadline, cluster.world().now() + ResponseTimeout(2s))
-    );
-    if (!restores) co_return;
-    std::set<std::string> all(state.being_restored.begin(), state.being_restored.end());
-    for (const auto& [name, topics] : *restores) all.insert(topics.begin(), topics.end());
-    state.being_restored.assign(all.begin(), all.end());
-}
-
 Task<HealthAnswer> ask_health(ClusterSession& session, Instant deadline) {
-    auto state = co_await read_cluster_state(session.cluster, session.access, deadline);
+    const auto state =
+        co_await survey_one_cluster(session.cluster, session.declared_brokers, deadline);
     HealthAnswer answer;
     if (!state) {
         // A cluster of which nobody answers has a verdict as well.
@@ -101,13 +87,13 @@ Task<HealthAnswer> ask_health(ClusterSession& session, Instant deadline) {
         answer.code = exit_code_for(state.error());
         co_return answer;
     }
-    co_await add_unfinished_restores(session.cluster, *state, deadline);
-    state->declared = session.declared_brokers;
-    const ClusterHealth health = judge_health(*state);
-    answer.verdict = name_of(health.verdict);
-    answer.text = health_text(session.name, *state, health);
-    answer.json = health_json(session.name, *state, health);
-    answer.code = health.healthy() ? ExitCode::kOk : ExitCode::kUnhealthy;
+    const DeploymentStatus status =
+        judge_single_cluster(session.name, *state, session.access_flags);
+    const CheckedCluster& cluster = status.clusters.front();
+    answer.verdict = name_of(cluster.health.verdict);
+    answer.text = health_text(cluster.name, *cluster.state, cluster.health);
+    answer.json = health_json(cluster.name, *cluster.state, cluster.health);
+    answer.code = status.is_ok() ? ExitCode::kOk : ExitCode::kUnhealthy;
     co_return answer;
 }
 

@@ -9,7 +9,6 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/cluster/cluster_reader.hpp"
 #include "topology/judge/standing.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/report/link_report.hpp"
@@ -66,9 +65,9 @@ Task<bool> await_next_status(const CommandContext& context) {
 
 Task<Result<ExitCode>> show_single_cluster(ClusterSession& session) {
     SEALANE_CO_TRY(
-        auto state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
+        const auto state,
+        co_await survey_one_cluster(session.cluster, session.declared_brokers, session.deadline)
     );
-    state.declared = session.declared_brokers;
     co_return print_status_view(
         session.context.invocation,
         judge_single_cluster(session.name, state, session.access_flags),

@@ -138,6 +138,17 @@ TEST(Places, AClusterWithoutACopyIsNotProtected) {
     EXPECT_THAT(estate.lines(), HasSubstr("NO, for 1 of 3 sites (lab); lab has no standby"));
 }
 
+TEST(Places, TopicsThatNoLinkSelectsAreCountedInTheLine) {
+    JudgedEstate estate = two_regions(2);
+    estate.given.clusters["s0"].topics = {"trips", "__consumer_offsets", "salvage.trips"};
+    estate.given.clusters["global"].topics = {"trips"};
+    EXPECT_THAT(estate.lines(), HasSubstr("Protected: yes, all records"));
+    estate.given.clusters["s0"].topics.insert("fares");
+    EXPECT_THAT(answer_text(estate.judge()), HasSubstr("s0: no link or backup selects fares\n"));
+    estate.given.clusters["global"].topics.insert("reports");
+    EXPECT_THAT(estate.lines(), HasSubstr("Protected: yes (2 topics have no link), "));
+}
+
 TEST(Places, ARegionThatAdmitsProducersIsASiteAndAStandbyIsNot) {
     JudgedEstate estate;
     estate.add_link("a", "b").topic_policy.overrides.clear();
