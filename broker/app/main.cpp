@@ -349,7 +349,7 @@ Task<int> recover_quorum(
             "The quorum is recovered, with this node as its only voter. Start this node, and then "
             "the\n"
             "lost voters. They become voters again when they have caught up. Retention and\n"
-            "compaction are paused until you resume them, as sealane cluster health explains."
+            "compaction are paused until you resume them, as sealane status explains."
         );
         co_return kStopped;
     }

@@ -134,7 +134,7 @@ Task<Status> MetadataLoss::pause_cluster() {
         co_return fail(code);
     services_.world.log("broker").warning(
         "retention and compaction are paused, because the cluster has lost metadata; run sealane "
-        "cluster health"
+        "status"
     );
     co_return Status{};
 }

@@ -301,7 +301,7 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
     );
     if (!found.image.extensions(kLinkFamily).empty() ||
         !found.image.extensions(kFenceFamily).empty())
-        text += "That includes failovers: check sealane link status before clients write again.\n";
+        text += "That includes failovers: check sealane status before clients write again.\n";
     if (lost.empty()) return text;
     return text + "The lost voters must stay stopped until they can reach this node.\n";
 }

@@ -54,7 +54,7 @@ Status check_may_follow_far(
     if (!is_standby && !is_replaced) return {};
     return fail(
         ErrorCode::kPolicyViolation,
-        "only the primary of a pair follows its far standby; see sealane pair status"
+        "only the primary of a pair follows its far standby; see sealane status"
     );
 }
 

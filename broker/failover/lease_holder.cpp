@@ -47,7 +47,7 @@ void LeaseHolder::log_change(const std::string& link, bool refuses) {
     runtime::Log log = broker_.world.log("mirrored");
     if (!refuses) return log.info("the lease is renewed: clients write again", {{"link", link}});
     log.warning(
-        "no lease: clients cannot write the link's topics; see sealane link status, or sealane "
+        "no lease: clients cannot write the link's topics; see sealane status, or sealane "
         "cluster release if the link is gone for good",
         {{"link", link}}
     );

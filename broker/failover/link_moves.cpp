@@ -147,7 +147,7 @@ Result<LinkDecision> switch_over(const Image& image, const LinkState& link) {
             ErrorCode::kPolicyViolation,
             "the far standby of link " + far->link +
                 " has taken over from this pair. Nothing was changed. Fail back first; see sealane "
-                "pair status"
+                "status"
         );
     LinkState changed = with_role(link, next);
     changed.interrupted_epoch = role.epoch.value;

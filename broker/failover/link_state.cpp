@@ -156,7 +156,7 @@ std::string why_taken(const Image& image, const TopicState& topic) {
                "standby: sealane rejoin '" +
                *link + "'";
     if (HoldTable::of(image).holds().contains(topic.id))
-        return "clients write it here, and links replicate it from here: see sealane link status";
+        return "clients write it here, and links replicate it from here: see sealane status";
     return "a topic that exists cannot become a replica: delete it or exclude it from the link";
 }
 

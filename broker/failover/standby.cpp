@@ -32,7 +32,7 @@ Status check_not_taken_over(const Image& image, const LinkTable& links, const To
     return fail(
         ErrorCode::kPolicyViolation,
         "this cluster is no longer the primary of " + topic.name +
-            ". Make the change at the primary; sealane pair status shows which cluster that is"
+            ". Make the change at the primary; sealane status shows which cluster that is"
     );
 }
 
@@ -204,7 +204,7 @@ Status CreationGuard::check(const Image& image, std::string_view topic) {
     if (const LinkState* owner = links_.owner_of(topic); owner != nullptr && !owner->released)
         return {};
     const std::string advice = ", whose patterns cover " + std::string(topic) +
-                               ". Create the topic at the primary; sealane link status shows which "
+                               ". Create the topic at the primary; sealane status shows which "
                                "cluster that is. If the "
                                "link was removed, release it here with sealane cluster release";
     for (const auto& [name, link] : links_.links())

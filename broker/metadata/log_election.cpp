@@ -99,7 +99,7 @@ std::optional<kafka::PartitionChangeRecord> disqualify_intact(
 
 std::string describe_log(const ReplicaLog* log) {
     if (log == nullptr) return "is down, so its log is unknown";
-    if (log->is(LogCondition::kUnusable)) return "cannot use its log; see sealane cluster health";
+    if (log->is(LogCondition::kUnusable)) return "cannot use its log; see sealane status";
     if (log->end <= log->start)
         return concat("has no records, and its log ends at offset ", log->end.value);
     std::string text = concat(
@@ -223,7 +223,7 @@ Result<ForcedElection> force_by_logs(
     if (best.log == nullptr) {
         return fail(
             ErrorCode::kEligibleLeadersNotAvailable,
-            "no running replica can use its log; see sealane cluster health"
+            "no running replica can use its log; see sealane status"
         );
     }
     std::string text =

@@ -369,7 +369,7 @@ Status Pair::may_produce(std::string_view topic) {
     if (!is_behind || !role_.is_primary || !config().has_topic(topic)) return {};
     return fail(
         ErrorCode::kNotLeaderOrFollower,
-        "this cluster has lost data of pair " + config().name + "; see sealane pair status"
+        "this cluster has lost data of pair " + config().name + "; see sealane status"
     );
 }
 
@@ -393,7 +393,7 @@ Status Pair::may_create(std::string_view topic) {
             (other_ ? ", and the other cluster has. Create the pair's topics at its primary"
                     : ", and has not heard whether the other cluster has. Start that cluster and "
                       "the mirrors") +
-            "; see sealane pair status"
+            "; see sealane status"
     );
 }
 
@@ -413,7 +413,7 @@ std::string Pair::deletion_refusal(const std::string& topic) {
     if (!is_synchronous && !is_log) return {};
     if (!now.other || !now.other->is_primary || now.other_age > kPairViewTimeout)
         return "this may be the only copy of " + topic + ", because the primary of pair " + pair +
-               " is not heard; see sealane pair status";
+               " is not heard; see sealane status";
     if (!is_synchronous) return {};
     const Uuid& id = std::ranges::find(link->topics, topic, &kafka::MirrorLinkTopic::target_topic)
                          ->source_topic_id;

@@ -18,7 +18,7 @@ Error unconfirmed_change(const std::string& pair) {
         ErrorCode::kRequestTimedOut,
         "the primary of pair " + pair +
             " has made this change, but the standby has not confirmed it, so a failover may undo "
-            "it; see: sealane pair status"
+            "it; see: sealane status"
     };
 }
 

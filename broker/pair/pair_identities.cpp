@@ -74,7 +74,7 @@ Task<Status> PairIdentities::change(MetadataStore::Decider decide) {
             return fail(
                 ErrorCode::kPolicyViolation,
                 "this cluster is not serving as the primary of pair " + pair_.config().name +
-                    ", so nothing was changed; see: sealane pair status"
+                    ", so nothing was changed; see: sealane status"
             );
         BufferSlice bytes = bytes_in(newest);
         SEALANE_TRY(IdentitySet set, read_identity_set(bytes));

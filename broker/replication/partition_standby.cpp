@@ -41,7 +41,7 @@ Status Partition::check_standby(Commit commit) const {
     return fail(
         ErrorCode::kNotEnoughReplicas,
         "the pair's standby has not confirmed " + id_.to_string() + " for " +
-            std::to_string(stalled / 1s) + " s; see sealane pair status"
+            std::to_string(stalled / 1s) + " s; see sealane status"
     );
 }
 

@@ -40,7 +40,7 @@ Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
     if (all.empty())
         co_return fail(
             ErrorCode::kResourceNotFound,
-            "the store holds no backup; check its URL and `sealane link status`"
+            "the store holds no backup; check its URL and `sealane status`"
         );
     if (std::ranges::all_of(all, &Generation::is_unreadable) && all.back().problem)
         co_return fail(*all.back().problem);
@@ -123,8 +123,7 @@ Result<const Generation*> generation_for(
     if (!unreadable && chosen != nullptr) return chosen;
     if (!unreadable && std::ranges::none_of(all, &Generation::has_points))
         return fail(
-            ErrorCode::kNotFound,
-            "the backup has no restore point yet; `sealane link status` says why"
+            ErrorCode::kNotFound, "the backup has no restore point yet; `sealane status` says why"
         );
     if (!unreadable)
         return fail(ErrorCode::kNotFound, "the backup has no restore point for that time");

@@ -341,7 +341,7 @@ Task<Status> Rejoin::check_still_fenced(const RejoinComparison& plan) {
             ErrorCode::kInvalidRequest,
             topic->name +
                 " is not fenced at the old primary, so nothing is changed there; see: sealane "
-                "link status"
+                "status"
         );
     co_return Status{};
 }

@@ -58,7 +58,7 @@ Task<void> UnattendedRejoin::loop(runtime::TaskGroup& session) {
         board_.world()
             .log("mirror.pair")
             .warning(
-                "the old primary cannot rejoin by itself; see sealane pair status",
+                "the old primary cannot rejoin by itself; see sealane status",
                 {{"pair", board_.context.half.pair}, {"why", now}}
             );
     }
@@ -163,8 +163,7 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
     runtime::Log log = board_.world().log("mirror.pair");
     if (plan.missing_records > 0)
         log.error(
-            "the failover lost committed records, which are in the salvage now; see sealane pair "
-            "status",
+            "the failover lost committed records, which are in the salvage now; see sealane status",
             {{"pair", half.pair}, {"records", *plan.missing_records}}
         );
     if (half.lease > Duration(0))
