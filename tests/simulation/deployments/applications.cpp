@@ -87,7 +87,7 @@ Task<bool> Applications::produce(SimWorld& world, const Place& site) {
         if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) content.value.reset();
         kafka::Record record = kafka::text_record(content.key, content.value, world.wall());
         record.headers.push_back({"id", BufferSlice::copy_of(std::to_string(id))});
-        ledger_.push_back({content, site.name});
+        ledger_.push_back({.content = content, .site = site.name, .timestamp_ms = world.wall().ms});
         const auto sent = co_await producer.send(
             site.topic, std::nullopt, std::move(record), world.now() + kApplicationTimeout
         );
@@ -115,6 +115,7 @@ Result<TopicContent> Applications::read(const Place& place) {
         client::ClusterClient cluster(world, application_options(layout_, place));
         client::Consumer consumer(cluster, {.max_wait = 50ms});
         content = co_await read_to_end(cluster, consumer, place.topic);
+        last_read_ = world.wall();
         co_await consumer.stop();
         co_await cluster.stop();
     });
@@ -128,7 +129,7 @@ Judge Applications::read_everything() {
         if (place.topic.empty()) continue;
         if (auto content = read(place)) contents[place.name] = *std::move(content);
     }
-    return {layout_, ledger_, std::move(contents)};
+    return {layout_, ledger_, std::move(contents), last_read_.ms};
 }
 
 void Applications::start_group(const std::string& place) {

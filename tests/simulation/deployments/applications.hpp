@@ -34,6 +34,7 @@ class Applications {
     Machines& machines_;
     const Layout& layout_;
     Ledger ledger_;
+    WallTime last_read_;
     GroupHistory group_;
     std::string group_place_;
     bool is_member_stopping_ = false;

@@ -84,7 +84,10 @@ std::set<std::string> write_and_check_answers(Deployment& deployment, const Show
     deployment.wait(kDeliveryTime);
     for (const std::string& name : deployment.layout.names_in(Tier::kSite)) {
         const Place& site = deployment.layout.place_of(name);
-        if (!status.answers.contains(site.name_in_file())) continue;
+        if (!status.answers.contains(site.name_in_file())) {
+            deployment.report("false-writes", "the status has no answer for " + name);
+            continue;
+        }
         const ShownStatus::Answer& answer = status.answers.at(site.name_in_file());
         const auto check = [&](const char* kind, const std::string& said, bool is_true) {
             if (said == (is_true ? "no" : "yes") &&
@@ -154,7 +157,7 @@ void check_verify(Deployment& deployment) {
     // From the head office, the command would skip the sites behind NAT.
     const Reply reply = deployment.shell.run("sealane link verify", kOnSite);
     std::string complaint = reply.succeeded() ? "" : reply.summary();
-    if (reply.json.is_object() && reply.json.as_object().contains("links"))
+    if (reply.succeeded() || (reply.json.is_object() && reply.json.as_object().contains("links")))
         for (const auto& link : reply.json.at("links").as_array())
             for (const auto& partition : link.at("partitions").as_array())
                 if (partition.at("different") != 0 || partition.at("behind") != 0)
@@ -200,7 +203,13 @@ void check_quiet_moment(Deployment& deployment) {
         deployment.report("failed-write", site + " refuses records, although the status is OK");
     std::map<std::string, Admissions> admitted = await_completeness(deployment);
     if (deployment.has_failed()) return;
-    const bool splits_keys = recover(deployment).findings.contains("equal keys");
+    const ShownStatus healthy = recover(deployment);
+    for (const auto& [name, answer] : healthy.answers)
+        if (answer != ShownStatus::Answer{"yes", "yes"})
+            deployment.report(
+                "false-alarm", concat(name, ": ", answer.writes, ", ", answer.protection)
+            );
+    const bool splits_keys = healthy.findings.contains("equal keys");
     const Judge judge = deployment.applications.read_everything();
     for (const Place& place : deployment.layout.places) {
         admitted[place.name].splits_keys = splits_keys;

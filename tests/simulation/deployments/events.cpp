@@ -182,7 +182,7 @@ void evacuate_group(Deployment& deployment, const std::string&) {
 
 void switch_over(Deployment& deployment, const std::string& place) {
     const std::string line =
-        "sealane pair switchover " + deployment.layout.place_of(place).name_in_file();
+        "sealane switchover " + deployment.layout.place_of(place).name_in_file();
     if (const Reply reply = deployment.shell.run(line); !reply.succeeded())
         deployment.report("refused", line + ": " + reply.summary());
 }

@@ -106,7 +106,7 @@ class DeploymentJudge : public testing::Test {
             content.emplace_back();
             for (const RecordId id : ids) content.back().push_back({id, "key", "value"});
         }
-        const Judge judge(layout_, ledger_, {{"east", content}});
+        const Judge judge(layout_, ledger_, {{"east", content}}, kCompactionLagMs);
         const Place& east = layout_.place_of("east");
         std::string kinds;
         for (const Violations& found :
@@ -146,6 +146,8 @@ TEST_F(DeploymentJudge, WantsOneTableFromACompactedTopic) {
     EXPECT_EQ(verdict({{1}}), "");
     EXPECT_EQ(verdict({{0}}), "not-carried");
     EXPECT_EQ(verdict({{1}, {2}}), "split-key");
+    ledger_[2].timestamp_ms = 1;  // too young for the cleaner
+    EXPECT_EQ(verdict({{1}}), "not-carried");
 }
 
 TEST_F(DeploymentJudge, OwesAGroupWhatFollowsItsFirstCommit) {

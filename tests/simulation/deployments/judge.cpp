@@ -21,9 +21,12 @@ std::set<RecordId> ids_in(const TopicContent& content) {
 }
 
 Judge::Judge(
-    const Layout& layout, const Ledger& ledger, std::map<std::string, TopicContent> contents
+    const Layout& layout,
+    const Ledger& ledger,
+    std::map<std::string, TopicContent> contents,
+    std::int64_t now_ms
 )
-    : layout_(layout), ledger_(ledger), contents_(std::move(contents)) {
+    : layout_(layout), ledger_(ledger), contents_(std::move(contents)), now_ms_(now_ms) {
     for (const auto& [place, content] : contents_) {
         const std::set<RecordId>& ids = ids_[place] = ids_in(content);
         anywhere_.insert(ids.begin(), ids.end());
@@ -32,6 +35,7 @@ Judge::Judge(
 
 bool Judge::covers(const Place& place, const SentRecord& record) const {
     if (ids_at(place).contains(record.content.id)) return true;
+    if (now_ms_ - record.timestamp_ms < kCompactionLagMs) return false;
     // There is no order between sites.
     const auto replaces_it = [&](RecordId id) {
         return id < ledger_.size() && ledger_[id].content.key == record.content.key &&

@@ -34,6 +34,7 @@ struct SentRecord {
     Fate fate = Fate::kUnacknowledged;
     std::int32_t partition = -1;
     std::int64_t acknowledged_ms = 0;
+    std::int64_t timestamp_ms = 0;
 
     [[nodiscard]] std::string text() const;
 };
@@ -56,8 +57,13 @@ struct Admissions {
 
 class Judge {
  public:
-    // `contents` has the places that could be read.
-    Judge(const Layout& layout, const Ledger& ledger, std::map<std::string, TopicContent> contents);
+    // `contents` has the places that could be read, no later than `now_ms`.
+    Judge(
+        const Layout& layout,
+        const Ledger& ledger,
+        std::map<std::string, TopicContent> contents,
+        std::int64_t now_ms
+    );
 
     [[nodiscard]] bool could_read(const Place& place) const { return ids_.contains(place.name); }
     [[nodiscard]] const std::set<RecordId>& ids_at(const Place& place) const {
@@ -83,6 +89,7 @@ class Judge {
     const Layout& layout_;
     const Ledger& ledger_;
     std::map<std::string, TopicContent> contents_;
+    std::int64_t now_ms_;
     std::map<std::string, std::set<RecordId>> ids_;
     std::set<RecordId> anywhere_;
 };

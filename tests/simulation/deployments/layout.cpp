@@ -105,7 +105,10 @@ std::map<std::string, std::string> Layout::topic_settings() const {
     if (!choices.has("cleanup")) return {};
     // The cleaner runs several times within a simulated run.
     return {
-        {"cleanup.policy", "compact"}, {"segment.ms", "5000"}, {"min.cleanable.dirty.ratio", "0.1"}
+        {"cleanup.policy", "compact"},
+        {"segment.ms", "5000"},
+        {"min.cleanable.dirty.ratio", "0.1"},
+        {"min.compaction.lag.ms", std::to_string(kCompactionLagMs)}
     };
 }
 

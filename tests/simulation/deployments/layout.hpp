@@ -13,6 +13,8 @@ inline constexpr const char* kGroup = "billing";
 inline constexpr const char* kBrokerData = "/data";
 inline constexpr std::uint16_t kApplicationPort = 9092;
 inline constexpr std::uint16_t kFirstPairPort = 9095;
+// No record is compacted away before it is this old, so recent ones must all be there.
+inline constexpr std::int64_t kCompactionLagMs = 40'000;
 
 enum class Tier : std::uint8_t { kSite, kRegion, kGlobal, kFarStandby, kWitness };
 

@@ -55,7 +55,7 @@ TEST(SavedDeployments, AGroupLeavesALostRegion) {
 }
 
 TEST(SavedDeployments, ARegionThatIsAPairChangesItsPrimary) {
-    expect_promises_kept("pair=first-region; switchover east");
+    expect_promises_kept("pair=first-region; switchover east; power-outage east-b");
 }
 
 TEST(SavedDeployments, ReplayExactly) {
