@@ -31,6 +31,13 @@ bool is_final_refusal(const Error& error) {
     return is_wire_code(error.code()) && !is_retriable(error.code());
 }
 
+bool is_refused_for_members(const Error& error) {
+    const ErrorCode code = error.code();
+    return code == ErrorCode::kUnknownMemberId || code == ErrorCode::kIllegalGeneration ||
+           code == ErrorCode::kRebalanceInProgress || code == ErrorCode::kGroupSubscribedToTopic ||
+           code == ErrorCode::kNonEmptyGroup;
+}
+
 void forget_error(GroupStatus& status) {
     status.trouble.clear();
     status.failure.clear();
@@ -333,11 +340,7 @@ Task<Status> GroupKeeper::follow_deletion(std::string group, client::GroupOffset
 void GroupKeeper::note_error(const std::string& group, const Error& error) {
     GroupStatus& status = status_[group];
     status.trouble = error.to_string();
-    const ErrorCode code = error.code();
-    status.is_held_back =
-        code == ErrorCode::kUnknownMemberId || code == ErrorCode::kIllegalGeneration ||
-        code == ErrorCode::kRebalanceInProgress || code == ErrorCode::kGroupSubscribedToTopic ||
-        code == ErrorCode::kNonEmptyGroup;
+    status.is_held_back = is_refused_for_members(error);
     status.failure.note(error, board_.world().now());
     if (status.is_held_back) status.failure.clear();
     if (!is_final_refusal(error)) round_status_ = fail(error.in("group " + group));
@@ -489,14 +492,20 @@ Task<void> GroupKeeper::write(std::string group) {
         co_return;
     const auto& coordinator = coordinators_[group];
     if (coordinator && !coordinator->is_open()) SEALANE_MARK("translation-outlives-connection");
-    const Status done = co_await client::set_group_offsets(
-        board_.context.cluster,
-        target_group(group),
-        kind_of(group),
-        std::move(commits),
-        board_.world().now() + kPatience,
-        SEALANE_MUTANT("commit-reaches-restored-target") ? nullptr : coordinator
-    );
+    const auto commit = [&] {
+        return client::set_group_offsets(
+            board_.context.cluster,
+            target_group(group),
+            kind_of(group),
+            commits,
+            board_.world().now() + kPatience,
+            SEALANE_MUTANT("commit-reaches-restored-target") ? nullptr : coordinator
+        );
+    };
+    Status done = co_await commit();
+    if (!done && is_sibling() && is_refused_for_members(done.error()) &&
+        co_await remove_early_members(group))
+        done = co_await commit();
     GroupStatus& status = status_[group];
     if (!done) {
         // Members at the target own its offsets: they are left alone until the group is empty.

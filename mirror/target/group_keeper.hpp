@@ -85,6 +85,10 @@ class GroupKeeper {
     [[nodiscard]] runtime::Task<void> translate_foreign(Some all);
     // In group_siblings.cpp: places by the roots of the records.
     [[nodiscard]] runtime::Task<void> find_sibling_places();
+    // Members that have joined before their offsets arrived would start at auto.offset.reset. This
+    // removes them, so that the next commit is accepted, and they rejoin at its offsets. Returns
+    // whether it has removed any.
+    [[nodiscard]] runtime::Task<bool> remove_early_members(const std::string& group);
     // These two take the offsets of one partition.
     [[nodiscard]] runtime::Task<void> place_in_sibling(Some all);
     [[nodiscard]] runtime::Task<void> advance_by_roots(Some all);

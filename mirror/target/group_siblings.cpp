@@ -1,6 +1,10 @@
 // GroupKeeper: where groups resume at a target that has the source's records from the same roots.
 // That holds for sibling aggregates, and for clusters that replicate a topic to each other.
 
+#include "common/base/mutants.hpp"
+#include "common/client/admin.hpp"
+#include "common/client/group_request.hpp"
+#include "common/kafka/messages/groups.hpp"
 #include "common/link/sibling_places.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/topic_settings.hpp"
@@ -58,6 +62,32 @@ Task<void> GroupKeeper::place_in_sibling(Some all) {
         place.arrived = !found.is_at_end || found.reread_from.at(found.onward) == 0;
         all[i]->reread_from = found.reread_from;
     }
+}
+
+Task<bool> GroupKeeper::remove_early_members(const std::string& group) {
+    const auto is_first = [](const Compared& one) { return one.commit && !one.there; };
+    if (kind_of(group) != client::GroupKind::kConsumer || SEALANE_MUTANT("early-member-stays") ||
+        std::ranges::none_of(compared_.at(group), is_first))
+        co_return false;
+    client::ClusterClient& cluster = board_.context.cluster;
+    const client::GroupCall call{target_group(group), board_.world().now() + kPatience};
+    const auto described =
+        co_await client::Admin(cluster).describe_group(call.group, call.deadline);
+    if (!described || described->members.empty()) co_return false;
+    kafka::LeaveGroupRequest request;
+    request.group_id = call.group;
+    for (const auto& member : described->members)
+        request.members.push_back({member.member_id, member.group_instance_id, std::nullopt});
+    const auto error_in = [](const kafka::LeaveGroupResponse& one) { return one.error_code; };
+    const auto left = co_await client::send_to_coordinator(cluster, call, request, error_in);
+    if (!left || left->error_code != ErrorCode::kNone) co_return false;
+    board_.world()
+        .log("mirror.groups")
+        .info(
+            "members joined before their offsets had arrived, and must rejoin",
+            {{"link", board_.context.half.link}, {"group", call.group}}
+        );
+    co_return true;
 }
 
 // The origin maps of two active clusters hold a group back at the first record of a third one.

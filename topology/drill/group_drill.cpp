@@ -10,6 +10,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/missed_records.hpp"
+#include "topology/model/groups_of_pair.hpp"
 #include "topology/model/name_sets.hpp"
 
 #include <algorithm>
@@ -279,6 +280,8 @@ Task<std::vector<ReadinessCheck>> drill_groups_link(ClusterPool& pool, const Lin
          link.name.value + " is " + all.front().verdict_and_cause(),
          ""}
     };
+    for (const Text& why : unmoved_pair_groups(pool.topology(), link))
+        checks.push_back({"groups", kFailed, why.value, kUnmovedGroupsRemedy});
     if (!works) co_return checks;
     for (const auto& feed : all)
         if (feed.verdict != LinkHealth::kOk)

@@ -10,6 +10,7 @@
 #include "topology/judge/stored_state.hpp"
 #include "topology/judge/takeover_advice.hpp"
 #include "topology/model/far_standby.hpp"
+#include "topology/model/groups_of_pair.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
@@ -272,6 +273,8 @@ class LinkJudge {
 
     void warn_of_missed_records() {
         if (link_.kind != LinkKind::kGroups || !status_.runs()) return;
+        for (const Text& why : unmoved_pair_groups(topology_, link_))
+            status_.warnings.push_back(why.value + "; " + kUnmovedGroupsRemedy);
         const auto& missed = part(&LinkSurvey::missed_records);
         if (!missed)
             return status_.warnings.push_back(

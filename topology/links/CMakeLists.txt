@@ -4,7 +4,7 @@ sealane_client_library(sealane_topology_links
             link_rpo.cpp stranded_groups.cpp link_state.cpp link_status.cpp link_topics.cpp mirror_page.cpp mirror_word.cpp
             current_primary.cpp pair_status.cpp refetched_records.cpp who_asks.cpp written_side.cpp pair_identities.cpp
             pair_access.cpp pair_histories.cpp pair_hold.cpp pair_loss.cpp backup_status.cpp
-            missed_records.cpp record_origins.cpp remote_status.cpp site_progress.cpp topic_origins.cpp
+            missed_records.cpp record_origins.cpp remote_status.cpp site_progress.cpp topic_origins.cpp topic_roots.cpp sibling_losses.cpp
             dropped_copies.cpp link_release.cpp shrunk_copies.cpp lost_records.cpp
             link_logs.cpp link_readers.cpp link_watch.cpp pair_readers.cpp saved_survey.cpp saved_value.cpp side_reports.cpp
             surveyor.cpp take_survey.cpp

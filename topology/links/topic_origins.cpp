@@ -3,13 +3,12 @@
 #include "common/base/mutants.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/link/lost_progress.hpp"
-#include "common/link/many_partitions.hpp"
-#include "common/link/root_queries.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/links/record_origins.hpp"
+#include "topology/links/sibling_losses.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -113,39 +112,27 @@ void add_reported_bounds(
     }
 }
 
-Task<Result<std::map<std::string, RootCounts>>> count_roots(
-    client::ClusterClient& cluster,
-    const client::TopicInfo& topic,
-    const std::vector<SiteRoute>& routes,
-    Instant deadline
+std::map<std::string, RootCounts> count_roots(
+    const TopicRoots& roots, const std::vector<SiteRoute>& routes
 ) {
     const bool is_filtered = std::ranges::any_of(routes, has_filter);
     const bool wants_all = std::ranges::all_of(routes, wants_whole_log);
     std::map<std::string, RootCounts> counts;
-    const auto add = [&](std::size_t i) -> Task<Status> {
-        const kafka::MirrorRootsRequest request{topic.name, topic.partitions[i].id, true};
-        SEALANE_CO_TRY(
-            const auto response, co_await client::request_roots(cluster, request, deadline)
-        );
-        for (const kafka::RootState& root : response.roots) {
+    for (const auto& [origin, holders] : roots)
+        for (const auto& [partition, held] : holders) {
+            const kafka::RootState& root = held.state;
             RootCounts& sum = counts[cluster_id_of_root(root.origin)];
             sum.arrived += root.arrived;
             if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
             // A new or rebuilt aggregate begins where the site's log does by then. The offsets
-            // before
-            // that need not all have been records, and another path may still deliver them.
+            // before that need not all have been records, and another path may still deliver them.
             const auto is_relay = [&root](const auto& path) { return path.source != root.origin; };
             if (wants_all || std::ranges::any_of(root.paths, is_relay))
                 sum.unknown += root.missing(kafka::kHoleBeforeFirst);
         }
-        co_return Status{};
-    };
-    SEALANE_CO_CHECK(co_await client::for_each_index(
-        cluster.world(), topic.partitions.size(), client::kShortReadsAtOnce, add
-    ));
-    co_return counts;
+    return counts;
 }
 
 std::optional<RootCounts> counts_of_site(const TopicOrigins& origins, const SiteProgress& site) {
@@ -257,7 +244,7 @@ Task<Result<TopicOrigins>> read_topic_origins(
     const std::set names{topic};
     SEALANE_CO_CHECK(co_await target->refresh(names, deadline));
     // A misspelled topic would be complete, because no site has it.
-    SEALANE_CO_TRY(const client::TopicInfo info, co_await target->topic(topic, deadline));
+    SEALANE_CO_CHECK(co_await target->topic(topic, deadline));
     std::set<std::string> last_links;
     for (const SiteRoute& route : routes) last_links.insert(route.links.back()->name.value);
     const auto is_topic = [&topic](const std::string& name) { return name == topic; };
@@ -265,13 +252,16 @@ Task<Result<TopicOrigins>> read_topic_origins(
         auto stored, co_await client::read_checked_progress(*target, last_links, is_topic, deadline)
     );
     TopicOrigins origins{cluster, topic};
+    Result<TopicRoots> roots;
     if (detail == OriginDetail::kAll) {
-        auto counts = co_await count_roots(*target, info, routes, deadline);
-        if (counts) {
-            origins.counts = *std::move(counts);
+        roots = co_await read_topic_roots(*target, topic, deadline);
+        if (roots) {
+            origins.counts = count_roots(*roots, routes);
+            for (const SplitRoot& one : find_split_roots(*roots))
+                origins.warnings.push_back(one.text);
         } else {
             origins.warnings.push_back(
-                "the origin maps cannot be read: " + counts.error().to_string()
+                "the origin maps cannot be read: " + roots.error().to_string()
             );
         }
         co_await add_upstream_progress(pool, routes, stored, origins.warnings);
@@ -281,6 +271,8 @@ Task<Result<TopicOrigins>> read_topic_origins(
         if (const auto counts = counts_of_site(origins, site))
             (*origins.counts)[site.cluster_id] = *counts;
     for (const SiteRoute& route : routes) add_reported_bounds(route, stored, origins);
+    if (origins.counts && std::ranges::all_of(routes, wants_whole_log))
+        co_await add_sibling_losses(pool, routes, *roots, origins);
     for (const SiteProgress& site : origins.sites)
         if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
     co_return origins;

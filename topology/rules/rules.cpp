@@ -639,9 +639,10 @@ constexpr std::array kRules{
     Rule{
         "T068",
         kWarning,
-        "a groups link at one cluster of a pair",
+        "a groups link into one cluster of a pair",
         "A pair stores its applications' groups apart from those of its clusters. A groups link "
-        "moves only the latter, so an application that moves finds no offset and may skip records.",
+        "sets only the latter, so a group that returns to the pair reads again what it has read "
+        "elsewhere.",
         "Protect the region either with a pair, or with a sibling and groups links.",
         judge_groups_of_pairs
     },

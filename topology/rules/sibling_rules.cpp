@@ -1,5 +1,6 @@
 // Whether two aggregates of the same sites can replace each other for a consumer.
 
+#include "topology/model/groups_of_pair.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
@@ -69,21 +70,9 @@ void judge_groups_link_ends(Judgement& judgement) {
 }
 
 void judge_groups_of_pairs(Judgement& judgement) {
-    for (const Link& link : judgement.topology().links) {
-        if (link.kind != LinkKind::kGroups) continue;
-        for (const Pair& pair : judgement.topology().pairs)
-            for (const Text& end : {link.from, link.to})
-                if (std::ranges::count(pair.clusters, end.value, &Text::value) > 0 &&
-                    find_name({source_topics(link), NameSet::of(pair.topics)}) &&
-                    find_name({NameSet::of(link.groups), NameSet::of(pair.groups)}))
-                    judgement.find(
-                        end.mark,
-                        "link " + link.name.value,
-                        "it moves the groups of cluster " + end.value + ", and not those of pair " +
-                            pair.name.value + ", whose consumers would skip records after a move",
-                        "remove the link, or take its groups out of the pair's"
-                    );
-    }
+    for (const Link& link : judgement.topology().links)
+        for (const Text& why : unmoved_pair_groups(judgement.topology(), link))
+            judgement.find(why.mark, "link " + link.name.value, why.value, kUnmovedGroupsRemedy);
 }
 
 void judge_sibling_sources(Judgement& judgement) {

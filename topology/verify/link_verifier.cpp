@@ -11,6 +11,7 @@
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/placed_copies.hpp"
+#include "topology/links/topic_roots.hpp"
 #include "topology/model/internal_topics.hpp"
 #include "topology/verify/compare_aggregate.hpp"
 #include "topology/verify/compare_contents.hpp"
@@ -194,6 +195,8 @@ class LinkVerification {
             co_await client::for_each_read(source_.world(), together.size(), offsets, verify_one)
         );
         for (Job* job : alone) SEALANE_CO_CHECK(co_await verify(*job));
+        if (link_.kind == LinkKind::kAggregate && !kept_ && times.is_everything())
+            SEALANE_CO_CHECK(co_await add_split_roots());
         LinkVerdict verdict{link_.name.value, {}};
         for (Job& job : jobs_) verdict.partitions.push_back(std::move(job.verdict));
         verdict.times = times;
@@ -458,6 +461,25 @@ class LinkVerification {
             co_return co_await compare_aggregate(sides, job.position, job.verdict, progress);
         const bool is_standby = link_.into_kafka && !co_await is_idle();
         co_return co_await compare_contents(sides, position, is_standby, job.verdict, progress);
+    }
+
+    // A source that is an aggregate may have delivered a root to another partition before it was
+    // rebuilt. Each pair of partitions is equal then.
+    Task<Status> add_split_roots() {
+        std::map<std::string, std::vector<Job*>> by_topic;
+        for (Job& job : jobs_)
+            if (job.verdict.target_exists) by_topic[job.verdict.source.topic].push_back(&job);
+        for (const auto& [topic, jobs] : by_topic) {
+            const auto held =
+                co_await read_topic_roots(target_, jobs.front()->verdict.target.topic, deadline());
+            if (!held && held.error().code() == ErrorCode::kUnsupportedVersion) break;
+            SEALANE_CO_CHECK(held);
+            for (const SplitRoot& split : find_split_roots(*held))
+                for (Job* job : jobs)
+                    if (held->at(split.origin).begin()->first == job->verdict.target.partition)
+                        job->verdict.differs(split.text, split.records);
+        }
+        co_return Status{};
     }
 
     Task<Status> verify(Job& job) {

@@ -221,8 +221,10 @@ void check_quiet_moment(Deployment& deployment) {
 }
 
 void check_rehearsal(Deployment& deployment, const Reply& rehearsal) {
-    if (rehearsal.succeeded() &&
-        std::ranges::count(deployment.violations, "skipped", &checker::Violation::kind) > 0)
+    const auto is_of_group = [](const checker::Violation& one) {
+        return one.kind == "skipped" || one.kind == "read-again";
+    };
+    if (rehearsal.succeeded() && std::ranges::any_of(deployment.violations, is_of_group))
         deployment.report("false-rehearsal", "it has passed");
     if (!rehearsal.succeeded() && !deployment.has_failed())
         deployment.report("false-rehearsal", "the move has worked after " + rehearsal.summary());

@@ -166,8 +166,15 @@ void move_group(Deployment& deployment, const std::string&) {
     applications.stop_group();
     applications.write();
     deployment.wait(2s);
+    // The group resumes at its first unread record, and these precede all that are newer.
+    const std::set<RecordId> old = deployment.held[other_region(from)];
+    const bool is_past_old = applications.group().has_read(old);
+    applications.group().take_reread();
     applications.start_group(other_region(from));
     check_quiet_moment(deployment);
+    for (const RecordId id : applications.group().take_reread())
+        if (is_past_old && old.contains(id))
+            deployment.report("read-again", applications.ledger().at(id).text());
     check_rehearsal(deployment, rehearsal);
 }
 

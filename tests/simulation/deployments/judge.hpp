@@ -5,9 +5,11 @@
 #include "tests/checker/violation.hpp"
 #include "tests/simulation/deployments/layout.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <optional>
 #include <set>
+#include <utility>
 
 namespace sealane::simulation::deployments {
 
@@ -98,7 +100,14 @@ class Judge {
 // it is owed the records of a site's partition only after it has committed one of them.
 class GroupHistory {
  public:
-    void add(RecordId id) { read_.insert(id); }
+    void add(RecordId id) {
+        if (!read_.insert(id).second) reread_.insert(id);
+    }
+    // The records that the group has read again since the last call.
+    std::set<RecordId> take_reread() { return std::exchange(reread_, {}); }
+    [[nodiscard]] bool has_read(const std::set<RecordId>& ids) const {
+        return std::ranges::includes(read_, ids);
+    }
     // All that the group has read is committed, and links have had time to replicate the commits.
     void note_commits(const Ledger& ledger);
     [[nodiscard]] bool is_empty() const { return read_.empty(); }
@@ -109,6 +118,7 @@ class GroupHistory {
 
  private:
     std::set<RecordId> read_;
+    std::set<RecordId> reread_;
     std::map<std::pair<std::string, std::int32_t>, RecordId> owed_after_;  // by site and partition
 };
 

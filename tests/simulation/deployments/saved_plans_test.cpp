@@ -15,6 +15,13 @@ std::uint64_t expect_promises_kept(const std::string& text) {
     return result.hash;
 }
 
+std::string broken_promises(const Plan& plan) {
+    const ScenarioResult result = run_plan(plan, 1, {});
+    std::string kinds;
+    for (const auto& one : result.violations) kinds += (kinds.empty() ? "" : " ") + one.kind;
+    return kinds;
+}
+
 TEST(SavedDeployments, ADeclaredPartitionCountWins) {
     expect_promises_kept("site-partitions=3; declared-partitions=2");
 }
@@ -41,6 +48,29 @@ TEST(SavedDeployments, SplitKeysAreReported) {
 
 TEST(SavedDeployments, ARebuiltRegionReportsItsLoss) {
     expect_promises_kept("expire store1; rebuild east");
+}
+
+TEST(SavedDeployments, AWaitingConsumerGetsItsBacklog) {
+    expect_promises_kept("regions=2; groups-links=yes; declared-partitions=2; rebuild east");
+}
+
+TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
+    expect_promises_kept("regions=2; rebuild store1; rebuild west");
+    expect_promises_kept("regions=2; restore store1; rebuild west");
+}
+
+// These two do not keep their promises, but the product must not claim that they do.
+TEST(SavedDeployments, VerifyFindsDuplicatesInAnotherPartition) {
+    const auto plan = parse_plan_text(
+        "global=yes; declared-partitions=4; partitions=spread; grow-declared topology; rebuild east"
+    );
+    EXPECT_EQ(broken_promises(plan.value()), "doubled");
+}
+
+TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
+    Plan plan = parse_plan_text("regions=2; groups-links=yes; move billing; move billing").value();
+    plan.choices.set("pair=first-region");  // validation only warns of this conflict
+    EXPECT_EQ(broken_promises(plan), "read-again");
 }
 
 TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {

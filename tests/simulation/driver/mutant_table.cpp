@@ -534,6 +534,16 @@ constexpr Mutant kMutants[] = {
      "records that expired before a region was rebuilt count as 0 lost",
      "topology/links/topic_origins.cpp: wants_whole_log",
      "simulation_deployments_test --gtest_filter=SavedDeployments.ARebuiltRegion*"},
+    {"early-member-stays",
+     "Sealane 0.4.0",
+     "a member that joins a rebuilt region early keeps its offsets out",
+     "mirror/target/group_siblings.cpp: remove_early_members",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.AWaiting*"},
+    {"uncompared-sibling",
+     "Sealane 0.4.0",
+     "records that only another region has count as 0 lost",
+     "topology/links/sibling_losses.cpp: add_sibling_losses",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.WhatOnly*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {

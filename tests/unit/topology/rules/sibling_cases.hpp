@@ -42,9 +42,9 @@ links:
     return {
         {"OneEndIsInAPair",
          paired,
-         "t.yaml:15:19: warning[T068]: link a->b: it moves the groups of cluster b, and not those "
-         "of pair p, whose consumers would skip records after a move; remove the link, or take its "
-         "groups out of the pair's\n"},
+         "t.yaml:15:19: warning[T068]: link a->b: it sets the offsets of cluster b, and not those "
+         "of pair p, so a group that returns there resumes where it left; remove the link, or take "
+         "its groups out of the pair's\n"},
         {"SpreadOverEqualCounts", counted(counted(spread, "a", "4"), "b", "4"), ""},
         {"SpreadOverDifferentCounts",
          counted(counted(spread, "a", "4"), "b", "6"),
