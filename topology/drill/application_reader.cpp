@@ -7,8 +7,6 @@
 #include "common/config/pair_logs.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "topology/drill/certificate_trial.hpp"
-#include "topology/drill/client_access.hpp"
-#include "topology/drill/topic_dependencies.hpp"
 #include "topology/model/internal_topics.hpp"
 #include "topology/recovery/record_stream.hpp"
 
@@ -128,29 +126,20 @@ Task<ClusterAccess> read_cluster_access(client::ClusterClient& cluster, Instant 
 
 }  // namespace
 
-Task<std::vector<ReadinessCheck>> check_applications(
+Task<Result<ApplicationFacts>> read_application_facts(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
     const Topology& topology = pool.topology();
-    const Error* silent = pool.silent(link.from.value);
-    if (silent == nullptr) silent = pool.silent(link.to.value);
-    Result<PrimaryApplications> found = fail(ErrorCode::kBusy, "both clusters have to answer");
-    if (silent == nullptr) found = co_await read_applications(pool, link, deadline);
-    if (!found)
-        co_return std::vector<ReadinessCheck>{
-            {"applications",
-             Verdict::kUnknown,
-             "dependencies, ACLs, users, quotas and client certificates were not compared: " +
-                 found.error().detail(),
-             ""}
-        };
-    std::vector<ReadinessCheck> checks = judge_dependencies(link.to.value, *found);
-    AccessComparison access;
+    if (pool.silent(link.from.value) != nullptr || pool.silent(link.to.value) != nullptr)
+        co_return fail(ErrorCode::kBusy, "both clusters have to answer");
+    ApplicationFacts facts;
+    SEALANE_CO_TRY(facts.primary, co_await read_applications(pool, link, deadline));
+    AccessComparison& access = facts.access;
     access.link = link;
     access.primary_domain = topology.domain_of(link.from.value);
     access.standby_domain = topology.domain_of(link.to.value);
-    for (const auto& [name, topic] : found->topics) access.topics.insert(name);
-    for (const auto& [name, group] : found->groups) access.groups.insert(name);
+    for (const auto& [name, topic] : facts.primary.topics) access.topics.insert(name);
+    for (const auto& [name, group] : facts.primary.groups) access.groups.insert(name);
     access.primary = co_await read_cluster_access(**pool.get(link.from.value), deadline);
     access.standby = co_await read_cluster_access(**pool.get(link.to.value), deadline);
     // The operator can also list ACLs that are declared and not enforced yet.
@@ -161,13 +150,29 @@ Task<std::vector<ReadinessCheck>> check_applications(
             side->acls = fail(ErrorCode::kSecurityDisabled);
     const Pair* const pair = topology.find_pair(link.pair);
     access.pair_enforces_acls = pair != nullptr && pair->acls;
-    checks.push_back(judge_acls(access));
-    checks.push_back(judge_users(access));
-    checks.push_back(judge_quotas(access));
-    for (ReadinessCheck& check :
-         co_await try_client_certificates(pool, link, certificate_clients(access), deadline))
-        checks.push_back(std::move(check));
-    co_return checks;
+    facts.certificates =
+        co_await try_client_certificates(pool, link, certificate_clients(access), deadline);
+    co_return facts;
+}
+
+std::vector<ReadinessCheck> judge_applications(const Result<ApplicationFacts>& facts) {
+    if (!facts)
+        return std::vector<ReadinessCheck>{
+            {"applications",
+             Verdict::kUnknown,
+             "dependencies, ACLs, users, quotas and client certificates were not compared: " +
+                 facts.error().detail(),
+             ""}
+        };
+    const AccessComparison& access = facts->access;
+    const std::string& standby = access.link.to.value;
+    auto checks = judge_dependencies(standby, facts->primary);
+    checks.insert(checks.end(), {judge_acls(access), judge_users(access), judge_quotas(access)});
+    if (facts->certificates)
+        for (ReadinessCheck& check :
+             judge_client_certificates(standby, access.standby_domain, *facts->certificates))
+            checks.push_back(std::move(check));
+    return checks;
 }
 
 }  // namespace sealane::topology

@@ -3,7 +3,6 @@
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "topology/base/response_timeout.hpp"
-#include "topology/drill/client_access.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/model/identity_files.hpp"
 
@@ -75,7 +74,7 @@ Task<ClientCertificate> try_client(
 
 }  // namespace
 
-Task<std::vector<ReadinessCheck>> try_client_certificates(
+Task<std::optional<std::vector<ClientCertificate>>> try_client_certificates(
     ClusterPool& pool, const Link& link, std::set<std::string> names, Instant deadline
 ) {
     const Topology& topology = pool.topology();
@@ -83,12 +82,12 @@ Task<std::vector<ReadinessCheck>> try_client_certificates(
     const Domain* standby = topology.find_domain(topology.domain_of(link.to.value));
     if (primary == nullptr || standby == nullptr ||
         !topology.find_cluster(link.to.value)->uses_domain_ca())
-        co_return std::vector<ReadinessCheck>{};
+        co_return std::nullopt;
     add_clients_of(*primary, pool.world().wall(), names);
     std::vector<ClientCertificate> clients;
     for (const std::string& name : names)
         clients.push_back(co_await try_client(pool, link, name, deadline));
-    co_return judge_client_certificates(link.to.value, standby->name.value, clients);
+    co_return clients;
 }
 
 }  // namespace sealane::topology

@@ -211,18 +211,22 @@ std::vector<ReadinessCheck> judge_standby_clients(const Link& link, const Cluste
     return checks;
 }
 
-runtime::Task<std::vector<ReadinessCheck>> check_connected_clients(
-    ClusterPool& pool, const Link& link
+runtime::Task<LinkClients> read_link_clients(ClusterPool& pool, const Link& link) {
+    LinkClients seen{{{}, {"Apache Kafka does not list them"}}, {}, pool.world().wall()};
+    if (!link.from_kafka) seen.at_source = co_await read_applications_at(pool, link.from.value);
+    if (pool.topology().find_pair(link.pair) != nullptr)
+        seen.at_standby = co_await read_standby_clients(pool, link);
+    co_return seen;
+}
+
+std::vector<ReadinessCheck> judge_link_clients(
+    const Topology& topology, const Link& link, const LinkClients& seen
 ) {
-    ClusterClients seen{{}, {"Apache Kafka does not list them"}};
-    if (!link.from_kafka) seen = co_await read_applications_at(pool, link.from.value);
-    const Pair* const pair = pool.topology().find_pair(link.pair);
-    auto checks = judge_clients(link, pair, seen, pool.world().wall());
-    if (pair == nullptr) co_return checks;
-    const auto refused = judge_standby_clients(link, co_await read_standby_clients(pool, link));
+    auto checks = judge_clients(link, topology.find_pair(link.pair), seen.at_source, seen.at);
+    const auto refused = judge_standby_clients(link, seen.at_standby);
     checks.insert(checks.end(), refused.begin(), refused.end());
     if (!refused.empty()) keep_worst_client_checks(link, checks);
-    co_return checks;
+    return checks;
 }
 
 }  // namespace sealane::topology

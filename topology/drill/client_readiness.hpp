@@ -30,9 +30,15 @@ namespace sealane::topology {
     const Link& link, const ClusterClients& seen
 );
 
-// Asks the source's brokers, and those of a pair's standby. Waits at most 3 s for each cluster.
-[[nodiscard]] runtime::Task<std::vector<ReadinessCheck>> check_connected_clients(
-    ClusterPool& pool, const Link& link
+struct LinkClients {
+    ClusterClients at_source;
+    ClusterClients at_standby;  // only for a pair
+    WallTime at;
+};
+// Waits at most 3 s for each cluster.
+[[nodiscard]] runtime::Task<LinkClients> read_link_clients(ClusterPool& pool, const Link& link);
+[[nodiscard]] std::vector<ReadinessCheck> judge_link_clients(
+    const Topology& topology, const Link& link, const LinkClients& seen
 );
 
 }  // namespace sealane::topology

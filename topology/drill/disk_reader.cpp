@@ -3,8 +3,6 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
-#include "topology/cluster/cluster_reader.hpp"
-#include "topology/drill/readiness.hpp"
 #include "topology/model/internal_topics.hpp"
 
 #include <algorithm>
@@ -13,14 +11,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-using PartitionSizes = std::map<TopicPartition, std::int64_t>;
-
-struct ClusterDisks {
-    std::map<BrokerId, BrokerDisk>
-        of_brokers;        // of all; one that does not answer has no free_bytes
-    PartitionSizes sizes;  // of the largest replica
-    bool complete = false;
-};
 
 Task<ClusterDisks> read_cluster_disks(ClusterPool& pool, std::string name, Instant deadline) {
     ClusterDisks disks;
@@ -92,15 +82,22 @@ Task<Result<std::map<TopicPartition, PartitionGrowth>>> read_growth(
 
 }  // namespace
 
-Task<ReadinessCheck> check_standby_disks(ClusterPool& pool, const Link& link, Instant deadline) {
-    const std::string& name = link.to.value;
-    const ClusterDisks standby = co_await read_cluster_disks(pool, name, deadline);
-    if (standby.of_brokers.empty()) co_return judge_room(name, {});
-    ClusterDisks primary = co_await read_cluster_disks(pool, link.from.value, deadline);
-    std::erase_if(primary.sizes, [&link](const auto& entry) {
+Task<DiskFacts> read_disk_facts(ClusterPool& pool, const Link& link, Instant deadline) {
+    DiskFacts facts;
+    facts.standby = co_await read_cluster_disks(pool, link.to.value, deadline);
+    if (facts.standby.of_brokers.empty()) co_return facts;
+    facts.primary = co_await read_cluster_disks(pool, link.from.value, deadline);
+    std::erase_if(facts.primary.sizes, [&link](const auto& entry) {
         return is_internal_to(link, entry.first.topic) || !link.topics.selects(entry.first.topic);
     });
-    auto growth = co_await read_growth(**pool.get(name), standby.sizes, deadline);
+    facts.growth = co_await read_growth(**pool.get(link.to.value), facts.standby.sizes, deadline);
+    co_return facts;
+}
+
+ReadinessCheck judge_standby_disks(const Link& link, const DiskFacts& facts) {
+    const std::string& name = link.to.value;
+    const auto& [standby, primary, growth] = facts;
+    if (standby.of_brokers.empty()) return judge_room(name, {});
     // Partitions that the standby has not created yet take at least one replica's worth.
     std::int64_t unplaced = 0;
     for (const auto& [partition, bytes] : primary.sizes)
@@ -125,7 +122,7 @@ Task<ReadinessCheck> check_standby_disks(ClusterPool& pool, const Link& link, In
         check.what += growth ? "; " + link.from.value + " does not report the size of every topic"
                              : "; its growth is not known: " + growth.error().to_string();
     }
-    co_return check;
+    return check;
 }
 
 }  // namespace sealane::topology

@@ -1,8 +1,6 @@
 #include "topology/drill/group_kinds_check.hpp"
 
 #include "common/client/admin.hpp"
-#include "common/client/group_kinds.hpp"
-#include "common/client/group_settings.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/mirror_page.hpp"
@@ -17,22 +15,19 @@ using runtime::Task;
 
 class GroupKindsCheck {
  public:
-    GroupKindsCheck(
-        client::ClusterClient& primary,
-        client::ClusterClient& standby,
-        const Link& link,
-        Instant deadline
-    )
-        : primary_(primary), standby_(standby), link_(link), deadline_(deadline) {}
+    explicit GroupKindsCheck(const Link& link) : link_(link) {}
 
-    Task<std::vector<ReadinessCheck>> run() {
-        if (const Status done = co_await check_kinds(); !done)
-            add(kFailed, "the kinds of the groups are unknown: " + done.error().to_string(), "");
-        if (const Status done = co_await check_settings(); !done)
+    std::vector<ReadinessCheck> run(const GroupFacts& facts) {
+        if (facts.kinds) check_kinds(*facts.kinds);
+        if (!facts.kinds)
+            add(kFailed,
+                "the kinds of the groups are unknown: " + facts.kinds.error().to_string(),
+                "");
+        if (const Status done = check_settings(facts); !done)
             add(share_groups_.empty() ? kWarning : kFailed,
                 "the settings of the groups are unknown: " + done.error().to_string(),
                 "");
-        co_return std::move(checks_);
+        return std::move(checks_);
     }
 
  private:
@@ -42,24 +37,8 @@ class GroupKindsCheck {
         checks_.push_back({"groups", verdict, std::move(what), std::move(fix)});
     }
 
-    Task<Status> check_kinds() {
-        SEALANE_CO_TRY(const auto listed, co_await client::Admin(primary_).list_groups(deadline_));
-        for (const auto& group : listed) known_.insert(group.group_id);
-        const client::GroupTypes types = client::types_of_groups(listed);
-        std::vector<std::string> names;
-        for (const auto& [name, type] : types)
-            if (type.kind != client::GroupKind::kCoordination) names.push_back(name);
-        if (names.empty()) co_return Status{};
-        SEALANE_CO_TRY(
-            const auto served,
-            co_await client::Admin(standby_).api_versions(std::nullopt, deadline_)
-        );
-        auto here = co_await client::fetch_group_offsets(
-            primary_, names, types, client::UnsetStart::kZero, deadline_
-        );
-        const auto there = co_await client::fetch_group_offsets(
-            standby_, names, types, client::UnsetStart::kOmit, deadline_
-        );
+    void check_kinds(GroupsOfOtherKinds groups) {
+        auto& [types, served, here, there] = groups;
         for (auto& [name, offsets] : here) {
             const client::GroupType& type = types.at(name);
             const bool is_selected = link_.groups.selects(name);
@@ -81,7 +60,6 @@ class GroupKindsCheck {
                 check_start_offsets(name, offsets, there.at(name));
             }
         }
-        co_return Status{};
     }
 
     void check_start_offsets(
@@ -109,23 +87,12 @@ class GroupKindsCheck {
         share_groups_.insert(name);
     }
 
-    Task<Status> check_settings() {
-        if (link_.groups.include.empty()) co_return Status{};
-        const auto selects = [this](const std::string& group) {
-            return link_.groups.selects(group);
-        };
-        SEALANE_CO_TRY(
-            auto here,
-            co_await client::GroupSettingsReader(primary_).read(known_, selects, deadline_)
-        );
+    Status check_settings(const GroupFacts& facts) {
+        SEALANE_TRY(auto here, facts.settings_at_primary);
         for (const std::string& name : share_groups_)
             here[name][client::kShareIsolationKey] = client::kShareReadCommitted;
-        if (here.empty()) co_return Status{};
-        for (const auto& [name, settings] : here) known_.insert(name);
-        SEALANE_CO_TRY(
-            auto there,
-            co_await client::GroupSettingsReader(standby_).read(known_, selects, deadline_)
-        );
+        if (here.empty()) return {};
+        SEALANE_TRY(auto there, facts.settings_at_standby);
         for (const auto& [name, settings] : here) {
             std::vector<std::string> missing;
             for (const auto& [key, value] : settings)
@@ -141,17 +108,37 @@ class GroupKindsCheck {
                         link_.to.value,
                     "");
         }
-        co_return Status{};
+        return {};
     }
 
-    client::ClusterClient& primary_;
-    client::ClusterClient& standby_;
     const Link& link_;
-    Instant deadline_;
-    std::set<std::string> known_;
     std::set<std::string> share_groups_;  // those with all their start offsets at the standby
     std::vector<ReadinessCheck> checks_;
 };
+
+Task<Result<GroupsOfOtherKinds>> read_other_kinds(
+    client::ClusterClient& primary,
+    client::ClusterClient& standby,
+    client::GroupTypes types,
+    Instant deadline
+) {
+    std::vector<std::string> names;
+    for (const auto& [name, type] : types)
+        if (type.kind != client::GroupKind::kCoordination) names.push_back(name);
+    GroupsOfOtherKinds groups;
+    if (names.empty()) co_return groups;
+    SEALANE_CO_TRY(
+        groups.served, co_await client::Admin(standby).api_versions(std::nullopt, deadline)
+    );
+    groups.at_primary = co_await client::fetch_group_offsets(
+        primary, names, types, client::UnsetStart::kZero, deadline
+    );
+    groups.at_standby = co_await client::fetch_group_offsets(
+        standby, names, types, client::UnsetStart::kOmit, deadline
+    );
+    groups.types = std::move(types);
+    co_return groups;
+}
 
 Task<std::vector<std::string>> group_obstacles_at_mirror(ClusterPool& pool, const Link& link) {
     const auto entry = co_await ask_leading_mirror(
@@ -173,13 +160,35 @@ Task<std::vector<std::string>> group_obstacles_at_mirror(ClusterPool& pool, cons
 
 }  // namespace
 
-Task<std::vector<ReadinessCheck>> check_group_kinds(
+Task<GroupFacts> read_group_facts(
     client::ClusterClient& primary,
     client::ClusterClient& standby,
     const Link& link,
     Instant deadline
 ) {
-    co_return co_await GroupKindsCheck(primary, standby, link, deadline).run();
+    GroupFacts facts;
+    std::set<std::string> known;
+    if (const auto listed = co_await client::Admin(primary).list_groups(deadline)) {
+        for (const auto& group : *listed) known.insert(group.group_id);
+        facts.kinds =
+            co_await read_other_kinds(primary, standby, client::types_of_groups(*listed), deadline);
+    } else {
+        facts.kinds = fail(listed.error());
+    }
+    if (link.groups.include.empty()) co_return facts;
+    const auto selects = [&link](const std::string& group) { return link.groups.selects(group); };
+    auto& here = facts.settings_at_primary;
+    here = co_await client::GroupSettingsReader(primary).read(known, selects, deadline);
+    const bool has_other_kinds = facts.kinds && !facts.kinds->at_primary.empty();
+    if (!here || (here->empty() && !has_other_kinds)) co_return facts;
+    for (const auto& [name, settings] : *here) known.insert(name);
+    facts.settings_at_standby =
+        co_await client::GroupSettingsReader(standby).read(known, selects, deadline);
+    co_return facts;
+}
+
+std::vector<ReadinessCheck> judge_group_kinds(const Link& link, const GroupFacts& facts) {
+    return GroupKindsCheck(link).run(facts);
 }
 
 Task<std::vector<std::string>> groups_left_behind(ClusterPool& pool, const Link& link) {
@@ -190,9 +199,10 @@ Task<std::vector<std::string>> groups_left_behind(ClusterPool& pool, const Link&
     const auto target = pool.get(link.to.value);
     if (!source || !target || pool.silent(link.from.value) != nullptr)
         co_return co_await group_obstacles_at_mirror(pool, link);
-    for (const ReadinessCheck& check : co_await check_group_kinds(
-             **source, **target, link, pool.world().now() + ResponseTimeout(5s)
-         ))
+    const GroupFacts facts = co_await read_group_facts(
+        **source, **target, link, pool.world().now() + ResponseTimeout(5s)
+    );
+    for (const ReadinessCheck& check : judge_group_kinds(link, facts))
         if (check.verdict != ReadinessCheck::Verdict::kOk)
             warnings.push_back("warning: " + check.what);
     co_return warnings;

@@ -52,7 +52,7 @@ Task<Result<GroupsSeen>> compare_groups(
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
     std::vector<std::string> groups;
     for (const auto& group : listed) groups.push_back(group.group_id);
-    // check_group_kinds() covers these.
+    // judge_group_kinds() covers these.
     client::GroupTypes types = client::types_of_groups(listed);
     std::erase_if(groups, [&types](const std::string& group) {
         return types[group].kind == client::GroupKind::kShare ||

@@ -26,13 +26,13 @@ std::string missing_client_file(const client::ClientOptions& options) {
 
 // Returns what is wrong with the brokers that a client has learned, or an empty text.
 std::string problem_of_shown_brokers(
-    const client::MetadataCache& shown, const Pair& pair, const std::string& primary
+    const ListenerTrial& shown, const Pair& pair, const std::string& primary
 ) {
-    const std::vector<BrokerId> brokers = shown.broker_ids();
+    const std::vector<BrokerId>& brokers = shown.brokers;
     for (const std::size_t side : {0U, 1U})
         if (std::ranges::find(brokers, side, side_of_node) == brokers.end())
             return "it lists no broker of " + pair.clusters.at(side).value;
-    const std::string& named = pair.clusters.at(side_of_node(shown.controller())).value;
+    const std::string& named = pair.clusters.at(side_of_node(shown.controller)).value;
     return named == primary ? "" : "it names " + named + " as the primary";
 }
 
@@ -53,8 +53,8 @@ Task<PairStatus> settled_pair_status(ClusterPool& pool, const Pair& pair, Instan
 }
 
 // Each broker has its own Kerberos key and files of users, so one login says nothing about the
-// others. Returns what is wrong, or an empty text.
-Task<std::string> problem_of_logins(
+// others.
+Task<Status> try_logins(
     runtime::World& world, client::ClusterClient& application, std::size_t side, Instant deadline
 ) {
     for (const BrokerId broker : application.metadata().broker_ids()) {
@@ -62,48 +62,56 @@ Task<std::string> problem_of_logins(
         const auto connection = co_await application.connection(
             broker, client::Lane::kControl, std::min(deadline, world.now() + kPairClientTimeout)
         );
-        if (!connection) co_return connection.error().to_string();
+        if (!connection) co_return fail(connection.error());
     }
-    co_return "";
+    co_return Status{};
 }
 
-Task<ReadinessCheck> try_pair_side(
-    ClusterPool& pool,
-    const Pair& pair,
-    PairLogin login,
-    std::size_t side,
-    std::string primary,
-    Instant deadline
+Task<ListenerTrial> try_pair_side(
+    ClusterPool& pool, const Pair& pair, PairLogin login, std::size_t side, Instant deadline
+) {
+    client::ClientOptions options = pair_client_options(pool.topology(), pair, login, side);
+    ListenerTrial trial;
+    trial.lacks_login = pair.sasl && !login;
+    trial.missing_file = missing_client_file(options);
+    if (trial.lacks_login || !trial.missing_file.empty()) co_return trial;
+    client::ClusterClient application(pool.world(), std::move(options));
+    trial.metadata = co_await application.refresh(
+        {}, std::min(deadline, pool.world().now() + kPairClientTimeout)
+    );
+    trial.brokers = application.metadata().broker_ids();
+    trial.controller = application.metadata().controller();
+    if (trial.metadata && pair.sasl)
+        trial.logins = co_await try_logins(pool.world(), application, side, deadline);
+    co_await application.stop();
+    co_return trial;
+}
+
+ReadinessCheck judge_pair_side(
+    const Pair& pair, std::size_t side, const std::string& primary, const ListenerTrial& trial
 ) {
     using enum ReadinessCheck::Verdict;
     const std::string name = "pair clients";
     const std::string where = "the pair listener of " + pair.clusters.at(side).value;
-    client::ClientOptions options = pair_client_options(pool.topology(), pair, login, side);
-    if (pair.sasl && !login)
-        co_return ReadinessCheck{
+    if (trial.lacks_login)
+        return {
             name,
             kUnknown,
             where + " was not tried, because it asks for SASL",
             "name a user of the pair with --sasl-mechanism, --sasl-user and --sasl-secret-file"
         };
-    if (const std::string file = missing_client_file(options); !file.empty())
-        co_return ReadinessCheck{
+    if (const std::string& file = trial.missing_file; !file.empty())
+        return {
             name,
             kUnknown,
             where + " was not tried, because " + file + " is not on this machine",
             "copy the client's files of the pair's domain here"
         };
-    client::ClusterClient application(pool.world(), std::move(options));
-    const Status answered = co_await application.refresh(
-        {}, std::min(deadline, pool.world().now() + kPairClientTimeout)
-    );
-    std::string problem = answered ? problem_of_shown_brokers(application.metadata(), pair, primary)
-                                   : answered.error().to_string();
-    if (problem.empty() && pair.sasl)
-        problem = co_await problem_of_logins(pool.world(), application, side, deadline);
-    co_await application.stop();
-    if (problem.empty()) co_return ReadinessCheck{name, kOk, where + " leads to " + primary, ""};
-    co_return ReadinessCheck{
+    std::string problem = trial.metadata ? problem_of_shown_brokers(trial, pair, primary)
+                                         : trial.metadata.error().to_string();
+    if (problem.empty() && !trial.logins) problem = trial.logins.error().to_string();
+    if (problem.empty()) return {name, kOk, where + " leads to " + primary, ""};
+    return {
         name,
         kFailed,
         where + ": " + problem,
@@ -116,11 +124,23 @@ Task<ReadinessCheck> try_pair_side(
 
 }  // namespace
 
-Task<std::vector<ReadinessCheck>> check_pair_readiness(
+Task<PairReadinessFacts> read_pair_readiness(
     ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
 ) {
+    PairReadinessFacts facts;
+    facts.status = co_await settled_pair_status(pool, pair, deadline);
+    if (facts.status.primary.empty()) co_return facts;
+    for (const std::size_t side : {0U, 1U})
+        facts.listeners.at(side) = co_await try_pair_side(pool, pair, login, side, deadline);
+    co_return facts;
+}
+
+std::vector<ReadinessCheck> judge_pair_readiness(
+    const Topology& topology, const PairReadinessFacts& facts
+) {
     using enum ReadinessCheck::Verdict;
-    const PairStatus status = co_await settled_pair_status(pool, pair, deadline);
+    const PairStatus& status = facts.status;
+    const Pair& pair = *topology.find_pair(status.pair);
     std::vector<ReadinessCheck> checks;
     for (const std::string& problem : status.problems)
         checks.push_back({"pair", kFailed, problem, ""});
@@ -128,7 +148,7 @@ Task<std::vector<ReadinessCheck>> check_pair_readiness(
         checks.push_back({"pair", kOk, "every broker serves pair " + status.pair, ""});
     for (const std::string& warning : status.warnings)
         checks.push_back({"pair", kWarning, warning, ""});
-    if (status.primary.empty()) co_return checks;
+    if (status.primary.empty()) return checks;
     for (const std::string& risk : status.risks)
         checks.push_back({"protection", kFailed, risk, ""});
     if (status.is_protected() && !pair.synchronous.include.empty())
@@ -137,12 +157,12 @@ Task<std::vector<ReadinessCheck>> check_pair_readiness(
         );
     if (status.if_lost.takeover_time)
         if (auto late = judge_takeover_time(
-                *pool.topology().find_link(pair.links[0].value), *status.if_lost.takeover_time
+                *topology.find_link(pair.links[0].value), *status.if_lost.takeover_time
             ))
             checks.push_back(*std::move(late));
     for (const std::size_t side : {0U, 1U})
-        checks.push_back(co_await try_pair_side(pool, pair, login, side, status.primary, deadline));
-    co_return checks;
+        checks.push_back(judge_pair_side(pair, side, status.primary, facts.listeners.at(side)));
+    return checks;
 }
 
 }  // namespace sealane::topology

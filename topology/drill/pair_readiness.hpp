@@ -2,16 +2,37 @@
 // Whether the applications of a pair would follow a failover.
 
 #include "topology/drill/drill_state.hpp"
+#include "topology/judge/pair_findings.hpp"
 #include "topology/links/cluster_pool.hpp"
 #include "topology/links/pair_access.hpp"
 
 namespace sealane::topology {
 
+// What a client has found that knows the addresses of only one cluster.
+struct ListenerTrial {
+    // With either of these two, it has not tried.
+    bool lacks_login = false;
+    std::string missing_file;
+    Status metadata;
+    std::vector<BrokerId> brokers;
+    BrokerId controller = kNoBroker;
+    Status logins;
+};
+
+struct PairReadinessFacts {
+    PairStatus status;
+    std::array<ListenerTrial, 2> listeners;  // by the pair's clusters; untried without a primary
+};
+
+[[nodiscard]] runtime::Task<PairReadinessFacts> read_pair_readiness(
+    ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
+);
+
 // "pair": what `sealane pair status` reports. "pair clients": a client that knows the addresses of
 // only one cluster is admitted there and led to the primary, for each of the two clusters.
 // "protection": a synchronous pair is in sync, and an automatic one would fail over.
-[[nodiscard]] runtime::Task<std::vector<ReadinessCheck>> check_pair_readiness(
-    ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
+[[nodiscard]] std::vector<ReadinessCheck> judge_pair_readiness(
+    const Topology& topology, const PairReadinessFacts& facts
 );
 
 }  // namespace sealane::topology

@@ -246,8 +246,10 @@ Task<Status> check_pair_works(const Order& order) {
     if (!order.plan.probes_follow_pair()) co_return Status{};
     const Pair& pair = *order.pool.topology().find_pair(order.plan.pair);
     const Instant limit = order.context.world.now() + kLookLimit;
-    for (const ReadinessCheck& check :
-         co_await check_pair_readiness(order.pool, pair, order.login, limit))
+    for (const ReadinessCheck& check : judge_pair_readiness(
+             order.pool.topology(),
+             co_await read_pair_readiness(order.pool, pair, order.login, limit)
+         ))
         if (check.verdict == ReadinessCheck::Verdict::kWarning)
             note("warning: " + check.what);
         else if (check.verdict != ReadinessCheck::Verdict::kOk && check.name != kRtoCheck)

@@ -276,7 +276,9 @@ Task<Status> show_switchover(const LinkSession& session, const SwitchoverPlan& p
             const std::string wave, co_await describe_wave(session.pool, link, session.deadline())
         );
         note(wave);
-        const auto checks = co_await check_applications(session.pool, link, session.deadline());
+        const auto checks = judge_applications(
+            co_await read_application_facts(session.pool, link, session.deadline())
+        );
         for (const ReadinessCheck& check : checks)
             if (check.verdict != ReadinessCheck::Verdict::kOk)
                 note(

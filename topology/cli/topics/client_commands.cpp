@@ -152,7 +152,10 @@ CommandSpec client_list_command() {
 
 Task<void> warn_of_clients_left_behind(ClusterPool& pool, const Link& link) {
     // Apache Kafka lists no clients, and the preview says that all have to be redirected.
-    if (!link.from_kafka) warn_of_client_checks(co_await check_connected_clients(pool, link));
+    if (!link.from_kafka)
+        warn_of_client_checks(
+            judge_link_clients(pool.topology(), link, co_await read_link_clients(pool, link))
+        );
     for (const std::string& warning : co_await groups_left_behind(pool, link)) note(warning);
 }
 

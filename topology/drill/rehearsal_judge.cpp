@@ -1,0 +1,240 @@
+#include "topology/drill/rehearsal_judge.hpp"
+
+#include "common/kafka/messages/broker_conditions.hpp"
+#include "topology/cluster/cluster_health.hpp"
+#include "topology/model/kafka_fencing.hpp"
+#include "topology/model/reverse_link.hpp"
+#include "topology/report/answer_report.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using Verdict = ReadinessCheck::Verdict;
+using Checks = std::vector<ReadinessCheck>;
+
+ReadinessCheck failed(std::string name, std::string what, std::string mend = "") {
+    return {std::move(name), Verdict::kFailed, std::move(what), std::move(mend)};
+}
+
+// What makes a cluster refuse us, in words that say what to do.
+std::string mend_for(const Error& error, const std::string& cluster) {
+    switch (error.code()) {
+        case ErrorCode::kTlsFailed:
+            return "look at the certificates of both sides; those of this one are below";
+        case ErrorCode::kUnsupportedVersion:
+        case ErrorCode::kClusterAuthorizationFailed:
+        case ErrorCode::kPermissionDenied:
+            return "add the operator to super.users of " + cluster;
+        default:
+            return "start " + cluster + ", or correct the address in the topology";
+    }
+}
+
+// Every broker counts, since a failover needs the leaders of all partitions.
+ReadinessCheck check_reach(const RehearsedCluster& cluster) {
+    const std::string& name = cluster.name;
+    if (!cluster.contact)
+        return failed(
+            "reach",
+            cluster.contact.error().in(name).to_string(),
+            mend_for(cluster.contact.error(), name)
+        );
+    std::string silent;
+    for (const auto& [broker, responds] : cluster.responding_brokers)
+        if (!responds) silent += " " + std::to_string(broker.value);
+    const std::string count = std::to_string(cluster.responding_brokers.size());
+    if (silent.empty())
+        return {"reach", Verdict::kOk, name + ": all " + count + " brokers answer", ""};
+    return failed("reach", name + ": no answer of broker" + silent + " of " + count);
+}
+
+ReadinessCheck check_rights(const Topology& topology, const RehearsedCluster& cluster) {
+    const std::string& name = cluster.name;
+    if (is_fenced_by_hand(topology, name))
+        return {
+            "rights",
+            Verdict::kWarning,
+            name +
+                " is Apache Kafka with fence: manual, so it accepts writes even when it is not "
+                "the primary",
+            "set fence: acls, or keep its clients away"
+        };
+    const bool is_kafka = topology.find_cluster(name)->kind == ClusterKind::kKafka;
+    if (cluster.may_change_roles)
+        return {
+            "rights",
+            Verdict::kOk,
+            is_kafka ? name + " can be fenced with ACLs" : "the operator may move links of " + name,
+            ""
+        };
+    const std::string why = cluster.may_change_roles.error().to_string();
+    if (is_kafka) return failed("rights", name + " cannot be fenced with ACLs: " + why);
+    return failed(
+        "rights",
+        "the operator may not move links of " + name + ": " + why,
+        mend_for(Error(ErrorCode::kPermissionDenied), name)
+    );
+}
+
+// Good certificates share a line. Returns the files that have a line of their own.
+std::set<std::string> check_certificates(
+    const Topology& topology, const RehearsedCluster& cluster, WallTime now, Checks& checks
+) {
+    std::set<std::string> named;
+    std::optional<WallTime> first;
+    for (const auto& [file, expiries] : cluster.certificates) {
+        if (!expiries) {
+            checks.push_back(failed("certificates", expiries.error().in(file).to_string()));
+            named.insert(file);
+            continue;
+        }
+        for (const WallTime expiry : *expiries) {
+            first = std::min(first.value_or(expiry), expiry);
+            ReadinessCheck check = judge_certificate(file, expiry, now);
+            if (check.verdict == Verdict::kOk) continue;
+            checks.push_back(std::move(check));
+            named.insert(file);
+        }
+    }
+    if (first && judge_certificate("", *first, now).verdict == Verdict::kOk)
+        checks.push_back(judge_certificate(
+            "this machine's copy of the main certificates of " +
+                std::string(topology.domain_of(cluster.name)),
+            *first,
+            now
+        ));
+    return named;
+}
+
+// A certificate in the folder may be out of use, so its expiry is only a warning.
+void check_application_certificate(const LocalCertificate& one, WallTime now, Checks& checks) {
+    ReadinessCheck check = one.expiries ? judge_certificate(one.file, one.expiries->front(), now)
+                                        : failed("certificates", one.file + " cannot be read");
+    if (check.verdict == Verdict::kOk) return;
+    check.verdict = Verdict::kWarning;
+    checks.push_back(std::move(check));
+}
+
+void check_health(const std::string& name, const Result<ClusterState>& state, Checks& checks) {
+    if (!state) return checks.push_back(failed("health", state.error().in(name).to_string()));
+    const ClusterHealth health = judge_health(*state);
+    ReadinessCheck check{
+        "health", Verdict::kOk, name + " is " + std::string(name_of(health.verdict)), ""
+    };
+    if (health.verdict == ClusterVerdict::kDegraded) check.verdict = Verdict::kWarning;
+    if (health.verdict == ClusterVerdict::kUnavailable) check.verdict = Verdict::kFailed;
+    if (!health.healthy() && !health.findings.empty()) {
+        check.what += ": " + health.findings.front().what;
+        check.mend = SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
+    }
+    checks.push_back(std::move(check));
+    for (const HealthFinding& finding : health.findings)
+        if (finding.kind == kafka::condition::kTlsFiles)
+            checks.push_back(failed("certificates", name + ": " + finding.what, finding.next));
+}
+
+void check_link(const Link& link, const RehearsalFacts& facts, Checks& checks) {
+    const LinkStatus& status = facts.link;
+    ReadinessCheck check{
+        "link", Verdict::kOk, link.name.value + " is " + std::string(name_of(status.verdict)), ""
+    };
+    if (!status.cause.empty()) check.what += ": " + status.cause;
+    for (const std::string& line : further_faults(status, status.findings))
+        check.what += "; " + line;
+    if (status.verdict != LinkHealth::kOk) {
+        check.verdict = Verdict::kFailed;
+        check.mend = SuggestedCommand{"status"}.text();
+    } else if (!status.deleted.empty()) {
+        check.verdict = Verdict::kFailed;
+        check.what +=
+            ", but a failover would bring back the deleted topic " + status.deleted.front();
+        check.mend = first_finding(status.findings, FindingKind::kCopyOfDeletedTopic)->text;
+    }
+    checks.push_back(std::move(check));
+    for (const std::string& warning : status.tls_warnings)
+        checks.push_back(failed("certificates", warning, SuggestedCommand{"topology apply"}.text())
+        );
+    if (!status.lag_is_known || status.rests) return;
+    if (link.witness && status.lease) {
+        const std::string& witness = link.witness->value;
+        checks.push_back(
+            status.lease->witness_left_ms > 0
+                ? ReadinessCheck{"witness", Verdict::kOk, status.lease->words, ""}
+                : failed(
+                      "witness",
+                      witness + " does not vote, and a failover needs its consent",
+                      "see that it runs, and its mirror"
+                  )
+        );
+    }
+    if (const std::string topic = unreplicated_topic(status); !topic.empty())
+        checks.push_back(failed(
+            "topics", topic + " is not replicated: its clients would find nothing at the standby"
+        ));
+    std::optional<Duration> behind;
+    if (status.lag() == 0) behind = Duration(0);
+    const std::optional<LastWord>& word = facts.mirror_lag;
+    const bool may_be_older = word && !behind && word->may_be_older();
+    if (word && !behind) behind = word->span();
+    checks.push_back(judge_lag(status.lag(), behind, may_be_older, link.objectives));
+}
+
+void check_way_back(const Topology& topology, const Link& link, Checks& checks) {
+    if (reverse_link(topology, link) != nullptr) return;
+    checks.push_back(
+        {"way back",
+         Verdict::kWarning,
+         "no replica link leads from " + link.to.value + " back to " + link.from.value,
+         "add one: without it, a failback has to copy everything again"}
+    );
+}
+
+}  // namespace
+
+std::vector<ReadinessCheck> judge_rehearsal(
+    const Topology& topology, const Link& link, const RehearsalFacts& facts
+) {
+    Checks checks;
+    const auto add = [&checks](const Checks& more) {
+        checks.insert(checks.end(), more.begin(), more.end());
+    };
+    std::set<std::string> named_files;
+    for (const RehearsedCluster& cluster : facts.clusters) {
+        checks.push_back(check_reach(cluster));
+        named_files.merge(check_certificates(topology, cluster, facts.at, checks));
+        if (!cluster.contact) continue;
+        checks.push_back(check_rights(topology, cluster));
+        check_health(cluster.name, cluster.state, checks);
+    }
+    for (const LocalCertificate& one : facts.application_certificates)
+        if (!named_files.contains(one.file)) check_application_certificate(one, facts.at, checks);
+    check_link(link, facts, checks);
+    if (facts.pair) add(judge_pair_readiness(topology, *facts.pair));
+    if (std::ranges::count(checks, std::string_view(kRtoCheck), &ReadinessCheck::name) == 0)
+        if (auto late =
+                judge_takeover_time(link, std::max(link.detection, link.lease.value_or(0s))))
+            checks.push_back(*std::move(late));
+    if (const auto& groups = facts.groups)
+        checks.push_back(
+            *groups ? judge_groups(link.to.value, **groups)
+                    : failed("groups", groups->error().to_string())
+        );
+    add(judge_group_kinds(link, facts.group_kinds));
+    checks.push_back(judge_standby_disks(link, facts.disks));
+    add(judge_applications(facts.applications));
+    add(judge_link_clients(topology, link, facts.clients));
+    check_way_back(topology, link, checks);
+    add(judge_offsite_copies(topology, link, facts.host));
+    return checks;
+}
+
+std::string unreplicated_topic(const LinkStatus& status) {
+    if (!status.lag_is_known || status.rests) return "";
+    for (const LinkPartitionStatus& partition : status.partitions)
+        if (!status.binds(partition.source.topic)) return partition.source.topic;
+    return "";
+}
+
+}  // namespace sealane::topology

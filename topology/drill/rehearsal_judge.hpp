@@ -1,0 +1,52 @@
+#pragma once
+// What a rehearsal has read, as a plain value, and the checks that follow from it. The verdicts on
+// the link, the pair and the clusters are those of the status.
+
+#include "topology/drill/application_reader.hpp"
+#include "topology/drill/client_readiness.hpp"
+#include "topology/drill/disk_reader.hpp"
+#include "topology/drill/group_kinds_check.hpp"
+#include "topology/drill/offsite_copies.hpp"
+#include "topology/drill/pair_readiness.hpp"
+#include "topology/recovery/failover_cost.hpp"
+
+namespace sealane::topology {
+
+// A certificate file on the rehearsal's host.
+struct LocalCertificate {
+    std::string file;
+    Result<std::vector<WallTime>> expiries;  // of each certificate in it; never empty
+};
+
+struct RehearsedCluster {
+    std::string name;
+    std::vector<LocalCertificate> certificates;
+    Status contact;  // the rest is read only if the cluster responds
+    std::map<BrokerId, bool> responding_brokers;
+    Status may_change_roles;
+    Result<ClusterState> state;
+};
+
+struct RehearsalFacts {
+    WallTime at;
+    std::vector<RehearsedCluster> clusters;  // the primary and the standby
+    std::vector<LocalCertificate> application_certificates;
+    LinkStatus link;
+    std::optional<LastWord> mirror_lag;
+    std::optional<PairReadinessFacts> pair;
+    std::optional<Result<GroupsSeen>> groups;  // empty unless both clusters respond
+    GroupFacts group_kinds;
+    DiskFacts disks;
+    Result<ApplicationFacts> applications;
+    LinkClients clients;
+    RehearsalHost host;
+};
+
+[[nodiscard]] std::vector<ReadinessCheck> judge_rehearsal(
+    const Topology& topology, const Link& link, const RehearsalFacts& facts
+);
+
+// Returns a source topic that the link does not replicate, or an empty name.
+[[nodiscard]] std::string unreplicated_topic(const LinkStatus& status);
+
+}  // namespace sealane::topology
