@@ -13,7 +13,7 @@
 
 namespace sealane::asio_runtime {
 
-// Ends the text of a problem that no renewal solves. topology/judge/reported_texts.hpp matches it.
+// Ends the text of a problem that no renewal solves. Command lines up to 0.4.0 match it.
 inline constexpr std::string_view kRestartRemedy = "; restart the process";
 
 // Reports whether the process has a problem with its TLS files.

@@ -147,7 +147,8 @@ Task<void> ProducerHalf::run() {
         const Status ended = co_await run_session();
         if (tasks_.stopping()) co_return;
         was_refused_ = refused_;
-        if (is_of_other_source(ended) && seat_ != nullptr) seat_->yield_to_other_source();
+        met_other_source_ = is_of_other_source(ended);
+        if (met_other_source_ && seat_ != nullptr) seat_->yield_to_other_source();
         if (!apart_since_) apart_since_ = board_.world().now();
         const bool takes_over = std::exchange(takes_over_, false);
         std::string why;

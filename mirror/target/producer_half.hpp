@@ -154,6 +154,7 @@ class ProducerHalf {
     kafka::TopicScope scope_;               // as the consumer half reported it
     std::string trouble_;                   // why there is no session, empty when there is one
     bool refused_ = false;                  // by the target or the other half, and not only for now
+    bool met_other_source_ = false;         // the last session ended at another source cluster
     bool was_refused_ = false;  // the last session; it counts while the next one is tried
     std::string notice_;        // what the other half does otherwise, although the link runs
     LinkChange changed_;        // of the link's state, the last one

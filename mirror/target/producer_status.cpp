@@ -243,7 +243,12 @@ void ProducerHalf::add_contacts(LinkStatus& status, const LinkFacts& facts, Inst
         );
     // A session also ends when a cluster is lost, which is no second fault.
     if (status.findings.empty() || facts.refused)
-        status.add({verdict_with(nullptr), trouble_, report_code::kNoSession});
+        status.add(
+            {verdict_with(nullptr),
+             trouble_,
+             met_other_source_ ? name_of(ErrorCode::kInconsistentClusterId)
+                               : report_code::kNoSession}
+        );
 }
 
 void ProducerHalf::add_standby_role(LinkStatus& status) const {

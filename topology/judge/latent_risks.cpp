@@ -5,7 +5,6 @@
 #include "common/config/name_scope.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/mirror_findings.hpp"
-#include "topology/judge/reported_texts.hpp"
 #include "topology/judge/stored_state.hpp"
 #include "topology/model/internal_topics.hpp"
 
@@ -197,9 +196,8 @@ void judge_certificates(
         {FindingKind::kCertificateExpiring,
          site.cluster,
          "at " + site.cluster + ", the certificate " + *expiring +
-             (advises_restart(*expiring) ? ""
-                                         : "; renew it with sealane domain issue, and run: " +
-                                               SuggestedCommand{"topology apply"}.text())}
+             "; to renew a certificate, use sealane domain issue, and run: " +
+             SuggestedCommand{"topology apply"}.text()}
     );
 }
 

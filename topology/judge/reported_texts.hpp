@@ -88,11 +88,7 @@ using Impairment = kafka::PairHealth::Cause;
                                        : set_aside.directory.starts_with(kAuditTopic);
 }
 
-// No version sends a code for the next three facts.
-
-[[nodiscard]] inline bool advises_restart(std::string_view certificate_problem) {
-    return certificate_problem.contains("; restart the process");
-}
+// No version sends a code for the next two facts. No status depends on them.
 
 // The details of the audit event `pair.sync` begin with the name of the phase.
 [[nodiscard]] inline bool records_in_sync(std::string_view details) {

@@ -58,7 +58,8 @@ void judge_hidden_topics(const SideReport& report, LinkStatus& status) {
 bool is_replaced_log_code(std::string_view code) {
     return code == kafka::report_code::kTopicDeleted ||
            code == kafka::report_code::kSourceTruncated || code == "TOPIC_RECREATED" ||
-           code == "DIVERGED" || code == "PARTITION_GONE";
+           code == "DIVERGED" || code == "PARTITION_GONE" ||
+           code == name_of(ErrorCode::kInconsistentClusterId);
 }
 
 // Whether a finding of the clusters can stand for a mirror's finding with this code.
@@ -134,6 +135,8 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
             finding.subject = one.topic;
             if (status.kind == LinkKind::kAggregate && is_replaced_log_code(one.code))
                 finding.remedy = SuggestedCommand{"link renew", {status.link}};
+            if (finding.remedy && one.code == name_of(ErrorCode::kInconsistentClusterId))
+                finding = {FindingKind::kSourceReplaced, status.from, one.text, finding.remedy};
         } else if (verdict == kSourceLost || verdict == kTargetLost) {
             finding.subject = verdict == kSourceLost ? status.from : status.to;
         } else if (verdict != kStalled) {

@@ -51,11 +51,12 @@ Task<void> await_name_servers(
 
 // A client tries its bootstrap addresses in turn, so its silence may be that of one host. The
 // kernel accepts connections for a frozen process, so only a handshake shows that a broker runs.
-Task<Status> survey_cluster(client::ClusterClient& cluster, Duration patience, Instant deadline) {
+Task<Status> survey_cluster(
+    client::ClusterClient& cluster, Duration patience, Instant deadline, bool& is_alive
+) {
     runtime::World& world = cluster.world();
     const Instant began = world.now();
     const Instant limit = std::min(deadline, began + patience);
-    bool is_alive = false;
     runtime::TaskGroup probes(world);
     for (const runtime::Endpoint& address : cluster.options().bootstrap)
         probes.spawn([&]() -> Task<void> {
@@ -112,6 +113,7 @@ struct ContactRound {
     std::map<std::string, bool> mirrors;  // by address
     std::set<std::string> late_clusters;
     std::set<std::string> late_mirrors;
+    bool has_slow_cluster = false;  // a late one has a broker that has completed a handshake
     Duration fair_timeout{0};
 };
 
@@ -133,9 +135,12 @@ Task<ContactRound> contact_all(
         calls.spawn([&]() -> Task<void> {
             const auto cluster = pool.get(name);
             Status& contact = round.clusters[name];
-            if (cluster) contact = co_await survey_cluster(**cluster, patience, deadline);
+            bool is_alive = false;
+            if (cluster) contact = co_await survey_cluster(**cluster, patience, deadline, is_alive);
             if (!cluster) contact = fail(cluster.error());
-            if (pace.note(contact.has_value())) round.late_clusters.insert(name);
+            if (!pace.note(contact.has_value())) co_return;
+            round.late_clusters.insert(name);
+            if (is_alive && !refuses_operator(contact.error())) round.has_slow_cluster = true;
         });
     for (const std::string& mirror : mirrors)
         calls.spawn([&]() -> Task<void> {
@@ -211,7 +216,9 @@ Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline)
     for (const auto& [key, address] : mirrors_)
         if (!lost_mirrors_.contains(address)) mirrors.insert(address);
     ContactRound round = co_await contact_all(*this, clusters, mirrors, patience, deadline);
-    const Duration longer = std::min({round.fair_timeout, 5 * patience, deadline - world_.now()});
+    const Duration longest = std::min(5 * patience, deadline - world_.now());
+    const Duration longer =
+        round.has_slow_cluster ? longest : std::min(round.fair_timeout, longest);
     if (longer > patience) {
         for (const std::string& name : round.late_clusters) {
             // A client ends each handshake after its connect timeout.

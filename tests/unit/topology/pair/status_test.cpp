@@ -31,13 +31,51 @@ std::string answer_lines(std::string text) {
     return text.substr(0, text.find("\n\n"));
 }
 
-void expect_transcript(const std::string& name, const std::string& text) {
-    const std::string path =
-        SEALANE_SOURCE_DIR "/tests/unit/topology/pair/transcripts/" + name + ".txt";
-    if (std::getenv("SEALANE_RECORD") != nullptr) std::ofstream(path) << text;
+std::string transcript_path(const std::string& file) {
+    return SEALANE_SOURCE_DIR "/tests/unit/topology/pair/transcripts/" + file;
+}
+
+std::string transcript_file(const std::string& file) {
     std::ostringstream recorded;
-    recorded << std::ifstream(path).rdbuf();
-    EXPECT_EQ(answer_lines(text), answer_lines(recorded.str())) << name << ":\n" << text;
+    recorded << std::ifstream(transcript_path(file)).rdbuf();
+    return recorded.str();
+}
+
+void expect_transcript(const std::string& name, const std::string& text) {
+    if (std::getenv("SEALANE_RECORD") != nullptr)
+        std::ofstream(transcript_path(name + ".txt")) << text;
+    EXPECT_EQ(answer_lines(text), answer_lines(transcript_file(name + ".txt"))) << name << ":\n"
+                                                                                << text;
+}
+
+// The situations whose surveys are kept as files, and whether their exit code is 0.
+const std::map<std::string, bool> kKeptSurveys{
+    {"pair-healthy", true},
+    {"pair-failed-over", false},
+    {"pair-primary-isolated", false},
+    {"link-failed-back", true},
+    {"link-recreated-topic-dead-mirror", false},
+    {"kafka-awaits-rejoin", false}
+};
+
+// Only a missing file is recorded, because later versions must still read what is there.
+std::string survey_to_record(const std::string& name) {
+    const bool is_due = std::getenv("SEALANE_RECORD") != nullptr && kKeptSurveys.contains(name) &&
+                        transcript_file(name + ".json").empty();
+    return is_due ? transcript_path(name + ".json") : "";
+}
+
+TEST(KeptSurveys, GiveTheirTranscriptsWithoutAWorld) {
+    for (const auto& [name, is_ok] : kKeptSurveys) {
+        SCOPED_TRACE(name);
+        const std::string saved = transcript_file(name + ".json");
+        const DeploymentStatus status = status_of_saved(saved);
+        EXPECT_EQ(
+            answer_lines(answer_text(status.answer)), answer_lines(transcript_file(name + ".txt"))
+        );
+        EXPECT_EQ(status.is_ok(), is_ok);
+        expect_no_gain_from_errors(saved);
+    }
 }
 
 LinkStatus with_codes_for_texts(LinkStatus link) {
@@ -96,11 +134,12 @@ void expect_no_decision_from_texts(const Pair& pair, const PairStatus& status) {
 }
 
 Task<DeploymentStatus> run_status(
-    runtime::World& world, const Topology& topology, Subject subject
+    runtime::World& world, const Topology& topology, Subject subject, std::string name
 ) {
     const Instant began = world.now();
     DeploymentScope scope = scope_of(topology, {subject});
-    DeploymentStatus status = co_await surveyed_status(world, topology, std::move(scope));
+    DeploymentStatus status =
+        co_await surveyed_status(world, topology, std::move(scope), survey_to_record(name));
     EXPECT_LE(to_ms(world.now() - began), 3'000) << answer_text(status.answer);
     co_return status;
 }
@@ -108,7 +147,7 @@ Task<DeploymentStatus> run_status(
 // Also tries a write at the primary, unless the status leaves the answer open.
 Task<TopologyAnswer> expect_pair_status(ThreeSites& sites, std::string name, Writes writes) {
     const Subject scope{Subject::Kind::kPair, "shop"};
-    const DeploymentStatus seen = co_await run_status(sites.world(), sites.topology, scope);
+    const DeploymentStatus seen = co_await run_status(sites.world(), sites.topology, scope, name);
     expect_transcript(name, answer_text(seen.answer) + pair_summary_text(seen.pairs));
     const PairStatus& status = seen.pairs.front();
     expect_no_decision_from_texts(sites.pair(), status);
@@ -189,9 +228,9 @@ void play_links(Clusters clusters, const std::function<Task<void>(PairBench&)>& 
     });
 }
 
-Task<DeploymentStatus> status_of_both_links(PairBench& b) {
+Task<DeploymentStatus> status_of_both_links(PairBench& b, std::string name = "") {
     const Subject scope{Subject::Kind::kLink, "link"};
-    DeploymentStatus seen = co_await run_status(b.world(), b.topology, scope);
+    DeploymentStatus seen = co_await run_status(b.world(), b.topology, scope, name);
     expect_no_plan_from_texts(b.topology, seen.links[0], seen.links[1]);
     expect_no_plan_from_texts(b.topology, seen.links[1], seen.links[0]);
     const std::vector coded{
@@ -207,8 +246,8 @@ Task<DeploymentStatus> status_of_both_links(PairBench& b) {
 }
 
 Task<std::string> expect_link_status(PairBench& b, std::string name) {
-    const DeploymentStatus seen = co_await status_of_both_links(b);
     name.insert(0, b.link("link").has_kafka() ? "kafka-" : "link-");
+    const DeploymentStatus seen = co_await status_of_both_links(b, name);
     expect_transcript(name, answer_text(seen.answer) + link_table_text(seen.links));
     co_return link_status_text(seen.links);
 }

@@ -128,11 +128,11 @@ TEST(TakeSurvey, OpensOneConnectionToEachBroker) {
     });
 }
 
-// Returns whether a survey gives up on the target, whose handshake takes longer than 2 s.
-Task<bool> gives_up_on_slow_target(PairBench& b, Duration delay_of_source) {
+// Returns whether a survey gives up on the target. The delays apply to each response.
+Task<bool> gives_up_on_slow_target(PairBench& b, Duration delay, Duration delay_of_source) {
     b.bench.network().extra_delay = [=](const simulation::Pipe& pipe, std::size_t) -> Duration {
         if (pipe.to_host != "client") return 0s;
-        return pipe.from_host == "target" ? 1200ms : delay_of_source;
+        return pipe.from_host == "target" ? delay : delay_of_source;
     };
     ClusterPool pool(b.world(), b.topology);
     const std::set<std::string> clusters{"source", "target"};
@@ -141,12 +141,48 @@ Task<bool> gives_up_on_slow_target(PairBench& b, Duration delay_of_source) {
     co_return pool.given_up("target") != nullptr;
 }
 
+TEST(TakeSurvey, WaitsForOneSlowClusterThatResponds) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.replicate();
+        EXPECT_FALSE(co_await gives_up_on_slow_target(b, 1200ms, 0s));
+    });
+}
+
+TEST(TakeSurvey, AdvisesARenewalForAReplacedSourceThatOnlyTheMirrorReaches) {
+    PairBench bench;
+    bench.topology.links.resize(1);
+    Link& link = bench.topology.links.front();
+    link.name.value = "up";
+    link.kind = LinkKind::kAggregate;
+    link.dial = config::Dial::kSource;
+    bench.bench.mirror_config().halves.resize(2);
+    for (mirror::HalfConfig& half : bench.bench.mirror_config().halves) {
+        half.link = "up";
+        half.topics_include = {"clicks"};
+        half.kind = mirror::LinkKind::kAggregate;
+    }
+    bench.run([](PairBench& b) -> Task<void> {
+        co_await restart_with_reports(b);
+        co_await b.bench.create("source", "clicks", 1);
+        co_await b.replicate();
+        co_await b.set_running(b.bench.broker("source"), false);
+        b.bench.broker("source").disk().wipe();
+        co_await b.set_running(b.bench.broker("source"), true);
+        b.bench.network().cut("client", "source");
+        co_await b.bench.sleep(60s);
+        const LinkStatus up =
+            judge_survey(b.topology, co_await survey_bench(b, ReportingPath::kHttp)).links.at(0);
+        EXPECT_TRUE(up.has(FindingKind::kSourceReplaced)) << up.verdict_and_cause();
+        EXPECT_EQ(up.remedy, (SuggestedCommand{"link renew", {"up"}}));
+    });
+}
+
 TEST(TakeSurvey, WaitsLongerWhileEverythingIsSlow) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await b.replicate();
-        EXPECT_FALSE(co_await gives_up_on_slow_target(b, 400ms));
+        EXPECT_FALSE(co_await gives_up_on_slow_target(b, 2200ms, 600ms));
         co_await b.set_running(b.bench.broker("target"), false);
-        EXPECT_TRUE(co_await gives_up_on_slow_target(b, 400ms));
+        EXPECT_TRUE(co_await gives_up_on_slow_target(b, 2200ms, 600ms));
     });
 }
 

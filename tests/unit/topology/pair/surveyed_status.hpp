@@ -8,6 +8,8 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 namespace sealane::topology::testing {
 
 inline void expect_same_status_when_saved(
@@ -28,13 +30,14 @@ inline void expect_same_status_when_saved(
 }
 
 inline runtime::Task<DeploymentStatus> surveyed_status(
-    runtime::World& world, const Topology& topology, DeploymentScope scope
+    runtime::World& world, const Topology& topology, DeploymentScope scope, std::string save_to = ""
 ) {
     ClusterPool pool(world, topology);
     const DeploymentSurvey survey = co_await survey_deployment(pool, std::move(scope), 30s);
     co_await pool.stop();
     expect_same_status_when_saved(topology, survey);
     expect_no_gain_from_errors(saved_deployment_text(topology, survey));
+    if (!save_to.empty()) std::ofstream(save_to) << saved_deployment_text(topology, survey);
     co_return judge_deployment(topology, survey);
 }
 
