@@ -165,7 +165,7 @@ def test_mirror_hosts_with_new_seeds(seed, monkeypatch):
 def test_asan():
     """The fuzz preset has the address and undefined-behaviour sanitizers, so the fuzzers share this build."""
     build("fuzz", *ASAN_TESTS)
-    ctest("fuzz", "-R", f"^({'|'.join(ASAN_TESTS)})$")
+    ctest("fuzz", "-R", rf"^({'|'.join(ASAN_TESTS)})(\.|$)")
 
 
 @serial

@@ -200,7 +200,9 @@ DEFINE_bool(
     origin, false, "print the site, partition and offset to which each record was produced"
 );
 DEFINE_bool(watch, false, "print again every second until interrupted");
-DEFINE_bool(exit_code, false, "exit 10 when something is not OK");
+DEFINE_bool(
+    exit_code, false, "exit 10 when a cluster, pair or link has a fault; warnings do not count"
+);
 DEFINE_string(format, "ascii", "svg|mermaid|ascii: format of the diagram");
 DEFINE_string(listen, "127.0.0.1:9600", "ADDRESS:PORT: the address to listen on");
 DEFINE_string(

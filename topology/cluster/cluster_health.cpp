@@ -577,6 +577,13 @@ class Judge {
 
     void judge_restores() {
         const std::vector<std::string>& topics = state_.being_restored;
+        if (!state_.restores_error.empty())
+            find(
+                ClusterVerdict::kHealthy,
+                "restore",
+                "it is unknown whether a restore is unfinished: " + state_.restores_error,
+                "rerun the command with a longer --timeout"
+            );
         if (topics.empty()) return;
         find(
             ClusterVerdict::kHealthy,

@@ -92,6 +92,7 @@ struct ClusterState {
     std::vector<ExpiredForLink> expired;           // by link
     std::string standby_of = {};                   // a pair of which this cluster is the standby
     std::vector<std::string> being_restored = {};  // topics
+    std::string restores_error = {};               // why being_restored may lack topics
     bool is_quorum_forbidden = false;              // this client may not describe it
     std::vector<BrokerId> declared = {};  // by the topology file; empty: the reader has none
 

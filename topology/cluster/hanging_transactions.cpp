@@ -60,7 +60,7 @@ Task<Result<OpenTransactions>> read_open_transactions(
                 co_return fail(
                     ErrorCode::kLeaderNotAvailable,
                     TopicPartition{topic.name, partition.id}.to_string() +
-                        " has no leader; see sealane cluster health"
+                        " has no leader; see sealane status"
                 );
             auto& asked = requests[partition.leader].topics;
             if (asked.empty() || asked.back().name != topic.name) asked.push_back({topic.name, {}});

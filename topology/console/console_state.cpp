@@ -2,7 +2,6 @@
 
 #include "common/base/printable.hpp"
 #include "topology/base/response_timeout.hpp"
-#include "topology/cluster/cluster_reader.hpp"
 #include "topology/console/data_watch.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
@@ -11,6 +10,7 @@
 #include "topology/links/link_watch.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
+#include "topology/status/deployment_survey.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -293,13 +293,12 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
     }
     seen.answers = true;
     const Instant limit = context_.world.now() + kStatePatience;
-    auto state =
-        co_await read_cluster_state(**client, flags_text(commands_.cluster_flags(name)), limit);
+    auto state = co_await survey_one_cluster(**client, declared_brokers(topology_, name), limit);
     if (!state) {
         seen.trouble = state.error().to_string();
         co_return;
     }
-    state->declared = declared_brokers(topology_, name);
+    state->access = flags_text(commands_.cluster_flags(name));
     most_partitions_ = std::max(most_partitions_, state->partitions.size());
     seen.health = judge_health(*state);
     seen.state = *std::move(state);

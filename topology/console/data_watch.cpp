@@ -2,8 +2,10 @@
 
 #include "common/link/lost_progress.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/links/topic_origins.hpp"
 #include "topology/status/completeness_reader.hpp"
+#include "topology/status/deployment_status.hpp"
 #include "topology/status/waiting_salvage.hpp"
 
 namespace sealane::topology {
@@ -20,6 +22,22 @@ Task<bool> await_first_rows(ConsoleState& state) {
     while (state.facts().links.size() < state.topology().links.size())
         if (!co_await state.tasks().sleep(100ms)) break;
     co_return !state.tasks().stopping();
+}
+
+Task<std::map<std::string, Result<std::string>>> read_deployment_marks(ConsoleState& state) {
+    std::map<std::string, Result<std::string>> marks;
+    runtime::TaskGroup requests(state.context().world);
+    for (const Cluster& listed : state.topology().clusters) {
+        const std::string& name = listed.name.value;
+        const SeenCluster* const seen = state.cluster(name);
+        if (listed.kind != ClusterKind::kSealane || seen == nullptr || !seen->answers) continue;
+        requests.spawn([&state, &marks, &name]() -> Task<void> {
+            if (const auto cluster = state.pool().get(name))
+                marks.emplace(name, co_await read_unfinished_deployment(**cluster));
+        });
+    }
+    co_await requests.join();
+    co_return marks;
 }
 
 // The time until which every topic of these links is complete. `known` keeps the routes, which are
@@ -73,6 +91,7 @@ Task<void> watch_further_findings(ConsoleState& state) {
             if (completeness.contains(link.link))
                 further[link.link] = judge_completeness(link, completeness.at(link.link));
         for (const auto& [link, waiting] : salvage) further[link] = judge_salvage(link, waiting);
+        judge_unfinished_deployment(co_await read_deployment_marks(state), further);
         state.set_further_findings(std::move(further));
         co_await state.rest(begun, kDataEvery);
     }

@@ -56,7 +56,7 @@ void find_missing_brokers(const Cluster& cluster, const ClusterState& state, Dif
             {"broker " + std::to_string(broker.id) + " of " + cluster.name.value +
                  (seen != nullptr ? " is down"
                                   : " has not joined its cluster, or was removed from it"),
-             SuggestedCommand{"cluster health", {}, {{"cluster", cluster.name.value}}}.text()}
+             SuggestedCommand{"status", {cluster.name.value}}.text()}
         );
     }
 }

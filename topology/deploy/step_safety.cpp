@@ -40,7 +40,7 @@ std::string metadata_obstacle(const ClusterState& state, BrokerId broker) {
 std::string offline_disk_remark(const ClusterBroker& broker) {
     for (const ReportedCondition& one : broker.conditions)
         if (one.kind == kafka::condition::kDiskOffline)
-            return " (" + one.message + "; see sealane cluster health)";
+            return " (" + one.message + "; see sealane status)";
     return {};
 }
 

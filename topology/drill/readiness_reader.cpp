@@ -16,6 +16,7 @@
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/recovery/last_word.hpp"
+#include "topology/status/deployment_survey.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -110,8 +111,9 @@ Task<RehearsedCluster> read_rehearsed_cluster(
         seen.responding_brokers[broker] = (co_await admin.api_versions(broker, limit)).has_value();
     }
     seen.may_change_roles = co_await try_role_permissions(pool, link, name, deadline);
-    seen.state = co_await read_cluster_state(**cluster, "--cluster=" + name, deadline);
-    if (seen.state) seen.state->declared = declared_brokers(pool.topology(), name);
+    seen.state =
+        co_await survey_one_cluster(**cluster, declared_brokers(pool.topology(), name), deadline);
+    if (seen.state) seen.state->access = "--cluster=" + name;
     co_return seen;
 }
 

@@ -127,7 +127,7 @@ void check_health(const std::string& name, const Result<ClusterState>& state, Ch
     if (health.verdict == ClusterVerdict::kUnavailable) check.verdict = Verdict::kFailed;
     if (!health.healthy() && !health.findings.empty()) {
         check.what += ": " + health.findings.front().what;
-        check.mend = SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
+        check.mend = SuggestedCommand{"status", {name}}.text();
     }
     checks.push_back(std::move(check));
     for (const HealthFinding& finding : health.findings)

@@ -272,7 +272,7 @@ void judge_site_risks(Inquiry& inquiry, const Pair& pair, const Link& outward, P
                  ", so it cannot hand over, and writes stop if " + standby.cluster +
                  " is lost; check that the mirrors of " + source.cluster +
                  " reach the witness, and see: " +
-                 SuggestedCommand{"cluster health", {}, {{"cluster", witness.cluster}}}.text()}
+                 SuggestedCommand{"status", {witness.cluster}}.text()}
         );
 }
 

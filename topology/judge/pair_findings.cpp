@@ -29,7 +29,7 @@ StatusFinding impairment_finding(
 ) {
     const std::string& own = pair.clusters.at(side).value;
     const std::string& other = pair.clusters.at(1 - side).value;
-    const SuggestedCommand look{"cluster health", {}, {{"cluster", own}}};
+    const SuggestedCommand look{"status", {own}};
     std::string text = health.impairment + "; see: " + look.text();
     const Impairment impairment = impairment_in(health);
     if (impairment == Impairment::kFailedDisk)
@@ -134,7 +134,7 @@ StatusFindings judge_pair_broker(
              own,
              response ? "not ready: " + std::string(name_of(error))
                       : "no response: " + response.error().to_string(),
-             SuggestedCommand{"cluster health", {}, {{"cluster", own}}}}
+             SuggestedCommand{"cluster brokers", {}, {{"cluster", own}}}}
         };
     if (at_primary && response->is_rebuilt) return {lost_data_finding(pair, "this cluster", other)};
     StatusFindings found;

@@ -64,7 +64,7 @@ void compare_broker_lists(
     };
     for (const BrokerId id : declared_brokers(topology, cluster))
         if (std::ranges::count(live, id, &PairBroker::id) == 0)
-            warn(id, " is down", {"cluster health", {}, {{"cluster", cluster}}});
+            warn(id, " is down", {"cluster brokers", {}, {{"cluster", cluster}}});
     for (const PairBroker& broker : live)
         if (!broker.unlisted_host.empty())
             warn(

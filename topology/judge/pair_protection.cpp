@@ -259,10 +259,8 @@ class ProtectionJudge {
                 "",
                 "no mirror of " + standby_ + " reaches witness " + pair_.witness->value +
                     ", or the witness cannot commit; check that the mirrors of " + standby_ +
-                    " and " + pair_.witness->value + " run, and see: " +
-                    SuggestedCommand{
-                        "cluster health", {}, {{"cluster", pair_.witness->value}}
-                    }.text()
+                    " and " + pair_.witness->value +
+                    " run, and see: " + SuggestedCommand{"status", {pair_.witness->value}}.text()
             };
         switch (witness()->verdict) {
             case kafka::kVerdictWouldGrant:

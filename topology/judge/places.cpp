@@ -132,6 +132,25 @@ class PlaceJudge {
         return written;
     }
 
+    // Whether `flow` takes only topics that refuse producers. A selection such as "*" is no sign
+    // that applications write at a relay, but a pattern or a topic outside of `relayed` is.
+    [[nodiscard]] bool only_relays(const Flow& flow, const std::vector<NameSet>& relayed) const {
+        const auto is_relayed = [&relayed](const NameSet& names) {
+            return std::ranges::any_of(relayed, [&names](const NameSet& one) {
+                return share_names(one, names);
+            });
+        };
+        if (!is_relayed(flow.topics)) return false;
+        const auto is_own = [&](const std::string& pattern) {
+            const NameSet names = NameSet::just(pattern);
+            return !is_relayed(names) && leaves_topics({names, flow.topics}, {});
+        };
+        // The target still shows which topics a lost relay had.
+        const auto seen = facts_.clusters.find(is_down(flow.from) ? flow.to : flow.from);
+        return std::ranges::none_of(flow.topics.include, is_own) &&
+               (seen == facts_.clusters.end() || std::ranges::none_of(seen->second.topics, is_own));
+    }
+
     WrittenTopics written_at_cluster(const std::string& name) {
         WrittenTopics written{name};
         const FlowList& entering = entering_[name];
@@ -140,15 +159,16 @@ class PlaceJudge {
                 written.excluded.push_back(flow->topics);
         for (const Flow* flow : leaving_[name])
             if (flow->has_roles() && !flow->pair.empty()) written.excluded.push_back(flow->topics);
-        for (const Flow* flow : leaving_[name]) {
-            const auto is_relayed = [flow](const Flow* earlier) {
-                return earlier->kind == Flow::Kind::kRelay &&
-                       share_names(earlier->target_topics, flow->topics);
-            };
-            if (flow->pair.empty() && std::ranges::none_of(entering, is_relayed) &&
+        std::vector<NameSet> relayed;
+        for (const Flow* flow : entering)
+            if (flow->kind == Flow::Kind::kRelay &&
+                (relayed.empty() || relayed.back() != flow->target_topics))
+                relayed.push_back(flow->target_topics);
+        for (const Flow* flow : leaving_[name])
+            if (flow->pair.empty() && !only_relays(*flow, relayed) &&
                 (written.excluded.empty() || written.exceed(*flow, {})))
                 written.flows.push_back(flow);
-        }
+        written.excluded.insert(written.excluded.end(), relayed.begin(), relayed.end());
         // The backup of a standby or a hub is no sign that applications write there.
         const bool has_other_records = !entering.empty() || !written.excluded.empty();
         if (has_other_records &&

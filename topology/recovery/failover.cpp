@@ -122,7 +122,7 @@ Task<void> note_missing_copies(ClusterPool& pool, FailoverPlan& plan) {
             plan.source_text +=
                 ".\n" + to + " no longer has the topic " + topic +
                 ", as after its deletion or a restore. If its copy was set aside, " +
-                SuggestedCommand{"cluster health", {}, {{"cluster", to}}}.text() + " names it";
+                SuggestedCommand{"status", {to}}.text() + " names it";
     }
 }
 

@@ -218,8 +218,7 @@ class StandbyComparison {
                     " has an open transaction at offset ",
                     stable->offset.value,
                     ": later records are set aside instead of being salvaged; see afterwards: ",
-                    SuggestedCommand{"cluster health", {}, {{"cluster", plan_.back.to.value}}}.text(
-                    )
+                    SuggestedCommand{"status", {plan_.back.to.value}}.text()
                 ));
         }
         co_return Status{};

@@ -137,7 +137,7 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
         std::string text = "a switchover needs every log of " + name + ": " +
                            online.error().to_string() +
                            ". Nothing was changed.\nTo find the cause, run: " +
-                           SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
+                           SuggestedCommand{"status", {name}}.text();
         if (name == link.from.value)
             text += "\nTo move without that log, after a preview of the loss, run: " +
                     takeover_command("failover", link).with({{"force"}}).text();

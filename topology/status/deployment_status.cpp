@@ -38,26 +38,37 @@ std::optional<ClusterStatus> judge_surveyed_cluster(
 void judge_deployment_marks(
     const DeploymentSurvey& survey, StatusFacts& facts, DeploymentStatus& status
 ) {
-    const auto warn = [&facts](const std::string& cluster, const char* question, const Error& why) {
-        if (!rules_out_check(why))
-            facts.further[cluster].push_back(unchecked_warning(question, why));
-    };
     for (const auto& [cluster, pairs] : survey.removed_pairs) {
         if (pairs) facts.removed_pairs.insert(pairs->begin(), pairs->end());
-        if (!pairs) warn(cluster, "it still has a removed pair", pairs.error());
+        if (!pairs && !rules_out_check(pairs.error()))
+            facts.further[cluster].push_back(
+                unchecked_warning("it still has a removed pair", pairs.error())
+            );
     }
     status.removed_pairs = facts.removed_pairs;
-    for (const auto& [cluster, text] : survey.unfinished) {
-        if (text && !text->empty()) status.unfinished = *text;
-        if (!text) warn(cluster, "the last deployment has finished", text.error());
-    }
-    if (!status.unfinished.empty())
-        facts.further["topology"].push_back(
-            {FindingKind::kOtherWarning, "", status.unfinished, SuggestedCommand{"topology plan"}}
-        );
+    status.unfinished = judge_unfinished_deployment(survey.unfinished, facts.further);
 }
 
 }  // namespace
+
+std::string judge_unfinished_deployment(
+    const std::map<std::string, Result<std::string>>& marks,
+    std::map<std::string, StatusFindings>& findings
+) {
+    std::string warning;
+    for (const auto& [cluster, text] : marks) {
+        if (text && !text->empty()) warning = *text;
+        if (!text && !rules_out_check(text.error()))
+            findings[cluster].push_back(
+                unchecked_warning("the last deployment has finished", text.error())
+            );
+    }
+    if (!warning.empty())
+        findings["topology"].push_back(
+            {FindingKind::kOtherWarning, "", warning, SuggestedCommand{"topology plan"}}
+        );
+    return warning;
+}
 
 bool DeploymentStatus::is_ok() const {
     return std::ranges::all_of(clusters, &CheckedCluster::is_healthy) && are_protected(pairs) &&

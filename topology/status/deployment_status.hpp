@@ -37,6 +37,13 @@ struct DeploymentStatus {
     const std::string& name, ClusterState state, const CommandFlags& access
 );
 
+// Adds the findings for the marks that read_unfinished_deployment() has returned, by cluster.
+// Returns the warning, which is empty unless a cluster has the mark.
+std::string judge_unfinished_deployment(
+    const std::map<std::string, Result<std::string>>& marks,
+    std::map<std::string, StatusFindings>& findings
+);
+
 [[nodiscard]] bool are_protected(const std::vector<PairStatus>& pairs);
 
 }  // namespace sealane::topology

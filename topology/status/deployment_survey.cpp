@@ -5,6 +5,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/unfinished_mark.hpp"
+#include "topology/judge/failed_requests.hpp"
 #include "topology/links/take_survey.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/status/completeness_reader.hpp"
@@ -33,9 +34,12 @@ Task<void> add_unfinished_restores(
     for (const ClusterBroker& broker : state.brokers)
         if (!broker.unreachable.empty()) co_return;
     const auto restores = co_await backup::unfinished_restores(
-        cluster, std::min(deadline, cluster.world().now() + ResponseTimeout(2s))
+        cluster, std::min(deadline, cluster.world().now() + ResponseTimeout(5s))
     );
-    if (!restores) co_return;
+    if (!restores) {
+        if (!rules_out_check(restores.error())) state.restores_error = restores.error().to_string();
+        co_return;
+    }
     std::set<std::string> all(state.being_restored.begin(), state.being_restored.end());
     for (const auto& [name, topics] : *restores) all.insert(topics.begin(), topics.end());
     state.being_restored.assign(all.begin(), all.end());

@@ -40,6 +40,7 @@ BOOST_DESCRIBE_STRUCT(
      expired,
      standby_of,
      being_restored,
+     restores_error,
      is_quorum_forbidden,
      declared)
 )

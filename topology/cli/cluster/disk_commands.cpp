@@ -107,7 +107,7 @@ Task<Result<DisksOfBroker>> move_between_disks(
                 is_interrupted ? ErrorCode::kStopped : ErrorCode::kDeadlineExceeded,
                 text +
                     ", and the broker continues by itself; rerun the command to watch, and see "
-                    "sealane cluster health"
+                    "sealane status"
             );
         }
         progress.update(text);
@@ -175,13 +175,7 @@ Task<Result<ExitCode>> balance_disks(ClusterSession& session) {
     if (moved < moves.size())
         co_return fail(
             ErrorCode::kKafkaStorageError,
-            concat(
-                "only ",
-                moved,
-                " of ",
-                moves.size(),
-                " replicas have moved; see sealane cluster health"
-            )
+            concat("only ", moved, " of ", moves.size(), " replicas have moved; see sealane status")
         );
     note(concat("moved ", moved, " replica(s) between the disks of broker ", disks.broker.value));
     co_return ExitCode::kOk;
@@ -214,12 +208,7 @@ Task<Result<ExitCode>> drain_disk(ClusterSession& session) {
     if (!moves.empty())
         co_return fail(
             ErrorCode::kKafkaStorageError,
-            concat(
-                moves.size(),
-                " replica(s) are left in ",
-                disks.named,
-                "; see sealane cluster health"
-            )
+            concat(moves.size(), " replica(s) are left in ", disks.named, "; see sealane status")
         );
     note(
         disks.named +
@@ -328,7 +317,7 @@ Task<Result<ExitCode>> give_up_disk(ClusterSession& session, bool is_replaced) {
     SEALANE_CO_CHECK(co_await alter_log_dirs(session, disks.broker, std::move(request)));
     if (is_replaced && named_directory(disks).is_cordoned)
         SEALANE_CO_CHECK(co_await set_cordoned(session, disks, false));
-    note("copying " + work + "; watch it with: " + session.line_of({"cluster health"}));
+    note("copying " + work + "; watch it with: " + session.line_of({"status"}));
     co_return ExitCode::kOk;
 }
 

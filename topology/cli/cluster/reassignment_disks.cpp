@@ -116,7 +116,7 @@ Task<Status> await_directories(
                     moves.begin()->first.to_string(),
                     " to ",
                     moves.begin()->second,
-                    "; see sealane cluster health, and rerun the command"
+                    "; see sealane status, and rerun the command"
                 )
             );
         }

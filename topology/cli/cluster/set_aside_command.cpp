@@ -132,7 +132,7 @@ Task<Result<ExitCode>> read_set_aside(CommandContext context) {
     if (segments.empty() && !partition)
         co_return fail(
             ErrorCode::kBadConfig,
-            directory + " is not a set-aside directory; `sealane cluster health` names them"
+            directory + " is not a set-aside directory; `sealane status` names them"
         );
     SetAsidePrinter printer(partition.value_or(TopicPartition{"", PartitionId(-1)}));
     for (const std::string& segment : segments)
@@ -174,7 +174,7 @@ CommandSpec read_set_aside_command() {
         .arguments = "DIRECTORY",
         .summary = "Print the records that a broker has set aside",
         .details =
-            "Run it on the broker's host, with a directory that `sealane cluster health` names. "
+            "Run it on the broker's host, with a directory that `sealane status` names. "
             "Each record is\n"
             "one line of JSON, as in `topic consume --output=json`. A transactional record also "
             "says whether its\n"

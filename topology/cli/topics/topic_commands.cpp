@@ -239,7 +239,7 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
     if (cause)
         co_return fail(
             cause->code(),
-            "the offsets of partition(s) " + unknown + " are unknown; see sealane cluster health"
+            "the offsets of partition(s) " + unknown + " are unknown; see sealane status"
         );
     co_return ExitCode::kOk;
 }

@@ -160,6 +160,32 @@ TEST(Places, ARegionThatAdmitsProducersIsASiteAndAStandbyIsNot) {
     EXPECT_EQ(writes_line(estate.judge()), "yes, a accepts writes");
 }
 
+TEST(Places, ARelayWithTopicsOfItsOwnIsASite) {
+    const auto relay = [](const char* selection) {
+        JudgedEstate estate;
+        estate.add_link("seoul", "korea");
+        estate.add_link("seoul", "tokyo");
+        estate.add_link("korea", "global", selection);
+        estate.given.clusters["korea"].topics = {"trips", "__consumer_offsets"};
+        estate.given.clusters["global"].topics = {"trips", "__consumer_offsets"};
+        estate.down = {"korea"};
+        return estate;
+    };
+    EXPECT_EQ(relay("*").judge().writes, Writes::kYes);
+
+    JudgedEstate by_pattern = relay("trips");
+    by_pattern.topology.links.back().topics.include.emplace_back().value = "orders.*";
+    EXPECT_EQ(writes_line(by_pattern.judge()), "PARTLY, yes at 1 of 2 sites; korea is down");
+
+    JudgedEstate by_topic = relay("*");
+    by_topic.given.clusters["global"].topics.insert("orders");
+    EXPECT_EQ(by_topic.judge().writes, Writes::kPartly);
+    by_topic.down.clear();
+    EXPECT_EQ(by_topic.judge().places.size(), 1U);
+    by_topic.given.clusters["korea"].topics.insert("orders");
+    EXPECT_EQ(by_topic.judge().places.size(), 2U);
+}
+
 // Counts the copies of one site by the shape of two_regions().
 void expect_counted_copies(const JudgedEstate& estate, const Place& site) {
     const auto works = [&estate](const std::string& from, const std::string& to) {

@@ -362,7 +362,7 @@ TEST(PairStatus, AdvisesARestartWhenAnOfflineLogBlocksTheRejoin) {
         for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
         EXPECT_LT(co_await time_to_takeover(sites), 25s);
         sites.disk("tokyo-1").faults.bad_paths = "/orders-0";
-        co_await expect_advice(sites, "has taken the log offline", "cluster health");
+        co_await expect_advice(sites, "has taken the log offline", "sealane status");
         sites.heal();
         co_await expect_advice(sites, "korea cannot rejoin by itself", "restart its broker");
         const PairStatus blocked = co_await sites.status();

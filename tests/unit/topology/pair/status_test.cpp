@@ -403,7 +403,7 @@ TEST(StatusAtNight, NamesABrokerThatIsDown) {
         co_await sites.apply("korea-3", &SiteProcess::crash);
         EXPECT_TRUE(co_await sites.becomes([](const PairStatus& status) {
             return answer_for_pair(status).next.command ==
-                   SuggestedCommand{"cluster health", {}, {{"cluster", "korea"}}};
+                   SuggestedCommand{"cluster brokers", {}, {{"cluster", "korea"}}};
         }));
     });
 }
