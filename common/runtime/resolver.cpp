@@ -92,9 +92,9 @@ void Resolver::on_response(
         // decides, so another server only supplies addresses while that lookup is in flight.
         if (server > 0 && (!response || !name.asked_at.front())) return;
         const bool is_late = took >= kShortestNameServerTimeout;
-        const bool is_denied = !response && response.error().code() == ErrorCode::kNotFound;
-        const bool keeps_addresses =
-            !response && name.known && *name.known && (is_late || !is_denied);
+        // Only other addresses replace the known ones. A denial may come from a public server that
+        // stands in for a lost internal one.
+        const bool keeps_addresses = !response && name.known && *name.known;
         if (is_late || keeps_addresses) warn(host, took, response);
         if (!keeps_addresses) name.known = std::move(response);
         name.known_at = now_();

@@ -75,10 +75,16 @@ TEST_F(Resolving, AHostThatMovesIsFollowed) {
     EXPECT_EQ(ask(), "third after 0 ms");
 }
 
-TEST_F(Resolving, ADeletedNameIsGoneUntilItReturns) {
-    know_for(1s);
+TEST_F(Resolving, AnUnknownNameIsDenied) {
     servers_.records["db"] = {};
     EXPECT_EQ(ask(), "cannot resolve 'db': no such name after 0 ms");
+}
+
+TEST_F(Resolving, ADeniedNameKeepsItsAddressesUntilItHasOthers) {
+    know_for(1h);
+    servers_.records["db"] = {};
+    EXPECT_EQ(ask(), "first after 0 ms");
+    simulator_.run_for(1s);
     servers_.records["db"] = {"second"};
     EXPECT_EQ(ask(), "second after 0 ms");
 }
