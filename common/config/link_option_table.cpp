@@ -27,6 +27,8 @@ constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::standby, "standby", "standby", kLinksAndPairs, kBoth},
     {&Options::dial, "dial", "dial", kLinks, kBoth},
     {&Options::partitions, "partitions", "partitions", kLinks, kTarget},
+    {&Options::spread_over, "spread_over", "spread.over", kLinks, kTarget, kUnlessDefault,
+     range(1, 10'000)},
     {&Options::linger, "linger", "linger.ms", kLinksAndPairs, kSource, kUnlessDefault,
      millis(0, 1000)},
     {LinkOption::ByteRate{&Options::bandwidth}, "bandwidth", "bandwidth", kLinksAndPairs, kSource},

@@ -37,6 +37,8 @@ struct LinkOptions {
     bool standby = false;  // several mirrors run the link, and one of them is active
     Dial dial = Dial::kTarget;
     PartitionPlacement partitions = PartitionPlacement::kSame;
+    // The number of target partitions to spread over. 0: as many as there are when a topic begins.
+    std::int32_t spread_over = 0;
     // Record bytes per second; 0: no limit. If both sides set one, the lower applies. It can change
     // while the link runs.
     std::int64_t bandwidth = 0;

@@ -141,6 +141,8 @@ Status validate_topic_keys(const HalfConfig& half) {
         return bad(
             half, "partitions: spread is for the producer half of an aggregate link without groups"
         );
+    if (half.spread_over > 0 && half.partitions != config::PartitionPlacement::kSpread)
+        return bad(half, "spread.over needs partitions: spread");
     if (half.kind == LinkKind::kReplica && !half.renames.empty())
         return bad(half, "a replica keeps the topic's name; remove rename");
     if (half.kind == LinkKind::kReplica && half.topic_policy.alter_shared)

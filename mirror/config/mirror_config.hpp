@@ -125,6 +125,8 @@ struct HalfConfig : config::LinkOptions {
     bool has_intermittent_peer = false;  // the other half's site may be offline
     // Producer half: the links that deliver some of the same records to the target.
     std::vector<std::string> other_paths = {};
+    // Producer half: the links that must catch up with a topic before this one begins it.
+    std::vector<std::string> refill_links = {};
     // Consumer half at the second cluster of a pair: a new link names the first as its source, so
     // that all paths agree on the origin.
     bool names_first_of_pair = false;

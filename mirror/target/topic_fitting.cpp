@@ -10,6 +10,7 @@
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/key_translation.hpp"
 #include "mirror/target/partition_spread.hpp"
+#include "mirror/target/refill_wait.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -43,6 +44,10 @@ void add_declared_settings(const config::TopicPolicy& policy, client::NewTopic& 
                    !policy.overrides.contains(setting.first);
         });
     for (const auto& [name, value] : policy.declared.at(topic.name)) topic.configs[name] = value;
+}
+
+std::int32_t needed_partitions(const HalfConfig& half, const Topics::Topic& source) {
+    return std::max(source.partition_count, compacts(source.configs) ? 0 : half.spread_over);
 }
 
 // Partitions cannot be removed again, so no source adds any beyond a declared count.
@@ -220,13 +225,19 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
     client::TopicInfo copy = *existing;
     if (!board_.topics[topic.name].ready) {
         SEALANE_CO_TRY(std::string obstacle, co_await check_key_translation(board_, topic, copy));
+        if (obstacle.empty()) {
+            SEALANE_CO_TRY(obstacle, co_await find_pending_refill(board_, target));
+        }
         if (!obstacle.empty()) {
             warn(topic.name, &CarriedTopic::blocker, std::move(obstacle));
             co_return "";
         }
     }
+    const std::string mismatch = placement_mismatch(topic, copy, board_.context.half);
     SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, std::move(copy)));
     SEALANE_CO_CHECK(co_await place_partitions(board_, topic, target));
+    const std::string misplacement = describe_misplacement(board_, topic);
+    warn(topic.name, &CarriedTopic::mismatch, misplacement.empty() ? mismatch : misplacement);
     SEALANE_CO_TRY(std::string trouble, co_await fit_settings(topic, now));
     // The backlog would expire on arrival, and never be copied again. A copy that has begun
     // continues, because new records are safer at both clusters.
@@ -266,15 +277,11 @@ Task<bool> TopicKeeper::has_begun(const Topics::Topic& topic) {
 Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
     const Topics::Topic& topic, client::TopicInfo existing
 ) {
-    warn(
-        topic.name,
-        &CarriedTopic::mismatch,
-        placement_mismatch(topic, existing, board_.context.half)
-    );
     const auto count = static_cast<std::int32_t>(existing.partitions.size());
+    const std::int32_t needed = needed_partitions(board_.context.half, topic);
     const std::int32_t most =
-        std::max(count, most_partitions(board_.context.half, existing.name, topic.partition_count));
-    if (count < std::min(most, topic.partition_count)) {
+        std::max(count, most_partitions(board_.context.half, existing.name, needed));
+    if (count < std::min(most, needed)) {
         SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
         if (spared) {
             warn(
@@ -285,7 +292,7 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
                     "partitions yourself, or set alter_shared_topics on the link "
                     "(alter.shared.topics in a mirror's own file)"
             );
-            co_return count;
+            co_return std::min(count, topic.partition_count);
         }
         const Status added = co_await admin_.create_partitions(
             existing.name, most, board_.world().now() + kPatience
@@ -304,7 +311,7 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
                     ", or add the partitions yourself"
                 )
             );
-            co_return count;
+            co_return std::min(count, topic.partition_count);
         }
         SEALANE_CO_CHECK(added);
     }
@@ -369,9 +376,9 @@ Task<std::map<std::string, Status>> TopicKeeper::create_missing(
         client::NewTopic& one = missing[target];
         one.name = target;
         one.replication = board_.context.half.topic_policy.replication_factor;
-        one.partitions = most_partitions(
-            board_.context.half, target, std::max(one.partitions, topic.partition_count)
-        );
+        const std::int32_t needed = needed_partitions(board_.context.half, topic);
+        one.partitions =
+            most_partitions(board_.context.half, target, std::max(one.partitions, needed));
         for (const auto& config : settings_for(topic)) one.configs[config.name] = config.value;
         add_declared_settings(board_.context.half.topic_policy, one);
     }

@@ -43,6 +43,12 @@ class Regions:
         if name in self.at:
             self.daemons[name].wait_until(lambda: "1 brokers" in kcat.kcat(self.at[name], "-L", "-m", 1), 60)
 
+    def restart_mirror_with(self, topology):
+        self.space.write("topology.yaml", json.dumps(topology))
+        self.daemons["mirror"].end()
+        self.must("topology", "render", f"--to={self.space.path('hosts')}")
+        self.daemons["mirror"].start()
+
     def must(self, *words):
         return self.space.must(*words, f"--topology={self.topology}")
 
@@ -120,6 +126,31 @@ def test_a_group_moves_between_regions_without_skipping(workspace):
     regions.wait_resumes_at("korea", last[0])
     assert regions.read("japan", 3) == last[:3]
     regions.wait_resumes_at("korea", last[3])
+
+
+def test_a_rebuilt_region_is_refilled_from_its_sibling(workspace):
+    regions = Regions(workspace)
+    expired = regions.write("seoul", *REGIONS)
+    assert regions.read("korea", 4) == expired[:4]
+    regions.wait_resumes_at("japan", expired[4])
+    regions.must("topic", "trim", "trips", "--offset=end", "--cluster=seoul", "--yes")
+    regions.daemons["korea"].kill()
+    shutil.rmtree(workspace.path("korea-1"))
+    kept = regions.write("seoul", "japan")
+
+    topology = json.loads(workspace.path("topology.yaml").read_text())
+    refill = {"from": "japan", "to": "korea", "kind": "aggregate", "topics": ["trips"], "refill": True}
+    regions.restart_mirror_with(topology | {"links": [*topology["links"], refill]})
+    regions.start("korea", "korea-1", "sealane-broker", "broker.yaml")
+    regions.wait_resumes_at("korea", expired[4])
+    wait_for("the status is OK", lambda: workspace.sealane("link", "status", "--exit-code", f"--topology={regions.topology}")[0] == 0,
+             90, regions.status, pause=1)
+    regions.restart_mirror_with(topology)
+
+    last = regions.write("seoul", *REGIONS)
+    assert kcat.kcat_read(regions.at["korea"], "trips")[1] == expired + kept + last
+    assert regions.read("korea", 26) == expired[4:] + kept + last
+    regions.must("link", "verify", "seoul->korea")
 
 
 @pytest.mark.long

@@ -48,6 +48,7 @@ struct RootTotals {
     std::int64_t arrived = 0;
     std::int64_t lost = 0;
     std::int64_t forked = 0;  // offsets that the site has lost and written again
+    std::int64_t before_first = 0;
 };
 
 RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& origin) {
@@ -56,13 +57,18 @@ RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& or
     for (const auto& [partition, held] : roots.at(origin)) {
         totals.arrived += held.state.arrived;
         totals.lost += held.state.missing(kafka::kHoleInLedger);
+        totals.before_first += held.state.missing(kafka::kHoleBeforeFirst);
         for (const kafka::RootFork& fork : held.state.forks) totals.forked += fork.end - fork.from;
     }
     return totals;
 }
 
-// Returns the counts by cluster ID.
-Task<Result<std::map<std::string, RootCounts>>> count_only_at_sibling(
+struct OnlyAtSibling {
+    std::map<std::string, RootCounts> counts;  // by cluster ID
+    bool has_expired_records = false;          // the region's own maps count these
+};
+
+Task<Result<OnlyAtSibling>> count_only_at_sibling(
     ClusterPool& pool, std::string sibling, std::string topic, const TopicRoots& own
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(sibling));
@@ -72,7 +78,8 @@ Task<Result<std::map<std::string, RootCounts>>> count_only_at_sibling(
     SEALANE_CO_TRY(const auto report, co_await cluster->send_any(request, deadline));
     if (report.error_code != ErrorCode::kNone)
         co_return fail(report.error_code, "listing its links");
-    std::map<std::string, RootCounts> counts;
+    OnlyAtSibling found;
+    std::map<std::string, RootCounts>& counts = found.counts;
     for (const auto& [origin, holders] : theirs) {
         const std::string id = cluster_id_of_root(origin);
         kafka::MirrorLinkTopic pin;
@@ -86,11 +93,12 @@ Task<Result<std::map<std::string, RootCounts>>> count_only_at_sibling(
         const RootTotals here = totals_of_root(own, origin);
         if (std::ranges::any_of(report.links, reads_it)) {
             if (there.forked > here.forked) counts[id].unknown += there.forked - here.forked;
+            if (here.before_first > there.before_first) found.has_expired_records = true;
         } else if (id != report.cluster_id && there.arrived > here.arrived + here.lost) {
             counts[id].lost += there.arrived - here.arrived - here.lost;
         }
     }
-    co_return counts;
+    co_return found;
 }
 
 }  // namespace
@@ -104,15 +112,15 @@ Task<void> add_sibling_losses(
     if (SEALANE_MUTANT("uncompared-sibling")) co_return;
     std::map<std::string, RootCounts> most;
     for (const std::string& sibling : sibling_regions(pool.topology(), routes, origins.topic)) {
-        const auto counts = co_await count_only_at_sibling(pool, sibling, origins.topic, own);
-        if (!counts) {
+        const auto found = co_await count_only_at_sibling(pool, sibling, origins.topic, own);
+        if (!found) {
             origins.warnings.push_back(
                 sibling +
-                " could not be compared, so more may be lost: " + counts.error().to_string()
+                " could not be compared, so more may be lost: " + found.error().to_string()
             );
             continue;
         }
-        for (const auto& [id, count] : *counts) {
+        for (const auto& [id, count] : found->counts) {
             most[id].lost = std::max(most[id].lost, count.lost);
             most[id].unknown = std::max(most[id].unknown, count.unknown);
             origins.warnings.push_back(
@@ -120,6 +128,11 @@ Task<void> add_sibling_losses(
                 concat(" have reached only ", sibling, ", and their site no longer has them")
             );
         }
+        if (found->has_expired_records || !found->counts.empty())
+            origins.warnings.push_back(
+                concat("to copy what ", sibling, " still has, add a link from there to ") +
+                origins.cluster + " with `refill: true`, and apply the topology"
+            );
     }
     for (const auto& [id, count] : most) {
         (*origins.counts)[id].lost += count.lost;

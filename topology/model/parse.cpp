@@ -494,6 +494,9 @@ Link read_link(ObjectReader& r, const Topology& known) {
     link.schemas_mark = r.mark_of("schemas");
     check_begin(r, link, replica);
     check_shaping(r, link, replica);
+    r.optional("refill", link.refill);
+    // A groups link between the same regions has the plain name.
+    if (link.refill && r.peek("name") == nullptr) link.name.value += ".refill";
     check_link_acls(r, link);
     if (kind_known) check_renaming(r, link);
     for (const char* key : {"from", "to"})

@@ -216,6 +216,8 @@ struct Link : config::DeclaredLinkOptions {
     Duration detection = std::chrono::seconds(10);
     std::optional<Text> witness;  // a third cluster
     Selection synchronous;        // as in its pair
+    // It fills a rebuilt region from a sibling, and the links from their common sites wait for it.
+    bool refill = false;
     Mark target_topic_mark;
     Mark rename_mark;
     Mark schemas_mark;

@@ -37,10 +37,7 @@ std::string resolved(const std::string& path, const RenderOptions& options) {
 // "[a, b]"
 std::string list_of(const std::vector<std::string>& values) {
     std::string out = "[";
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        if (i > 0) out += ", ";
-        out += yaml_quote(values[i]);
-    }
+    for (const std::string& value : values) out += (out == "[" ? "" : ", ") + yaml_quote(value);
     return out + "]";
 }
 
@@ -455,10 +452,11 @@ class OriginLines {
         const Link& link = *topology_.find_link(flow.name.value);
         std::string out = relays_origins(topology_, link) ? "    origins.relay: true\n" : "";
         if (role == Role::kProducer) {
-            const auto& others = shared().other_paths[link.name.value];
-            if (!others.empty())
-                out += "    origins.other.paths: " +
-                       list_of(std::vector(others.begin(), others.end())) + "\n";
+            for (const auto& [key, names] :
+                 {std::pair("    origins.other.paths: ", shared().other_paths[link.name.value]),
+                  std::pair("    origins.refill.links: ", shared().refill_links[link.name.value])})
+                if (!names.empty())
+                    out += key + list_of(std::vector(names.begin(), names.end())) + "\n";
         } else if (flow.from.value != link.from.value &&
                    shared().first_links.contains(link.name.value)) {
             out += "    origins.second.of.pair: true\n";

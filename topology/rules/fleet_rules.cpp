@@ -62,7 +62,15 @@ void judge_remote_sites(Judgement& judgement) {
 
 void judge_spread_partitions(Judgement& judgement) {
     for (const Link& link : judgement.topology().links) {
-        if (link.partitions != config::PartitionPlacement::kSpread) continue;
+        const bool spreads = link.partitions == config::PartitionPlacement::kSpread;
+        if (!spreads && link.spread_over > 0)
+            judgement.find(
+                link.mark,
+                "link " + link.name.value,
+                "`spread_over` needs `partitions: spread`",
+                "add that, or remove `spread_over`"
+            );
+        if (!spreads) continue;
         const std::string obstacle = obstacle_to_spreading(judgement.topology(), link);
         if (!obstacle.empty())
             judgement.find(

@@ -54,26 +54,44 @@ void judge_declared_counts(Judgement& judgement) {
     }
 }
 
-// What decides the partitions of a groups link's topics at one of its ends.
-struct SiblingPlacement {
-    std::set<std::string> spread_sites;
-    std::map<std::string, std::int32_t> counts;  // of the declared topics that they fill
-    friend bool operator==(const SiblingPlacement&, const SiblingPlacement&) = default;
-};
+// Returns the `spread_over` of each site that is spread into a groups link's topics at one end.
+std::map<std::string, std::int32_t> spread_sites_at(
+    const Topology& topology, const Link& groups, const Text& end
+) {
+    std::map<std::string, std::int32_t> sites;
+    for (const Link& feed : topology.links)
+        if (feed.partitions == config::PartitionPlacement::kSpread && feed.to.value == end.value &&
+            find_name({target_topics(feed), source_topics(groups)}))
+            sites[feed.from.value] = feed.spread_over;
+    return sites;
+}
 
-SiblingPlacement placement_at(const Topology& topology, const Link& groups, const Text& end) {
-    SiblingPlacement placement;
-    for (const Link& feed : topology.links) {
-        if (feed.partitions != config::PartitionPlacement::kSpread || feed.to.value != end.value ||
-            !find_name({target_topics(feed), source_topics(groups)}))
-            continue;
-        placement.spread_sites.insert(feed.from.value);
-        for (const auto& [name, topic] : counted_topics(topology, feed.to, feed.or_to))
-            if (!placement.counts.contains(name) && groups.topics.selects(name) &&
-                find_name({target_topics(feed), NameSet::just(name)}))
-                placement.counts[name] = topic->partitions;
+// Returns a link that needs each site in the same partitions after the feed's target was rebuilt,
+// or null.
+const Link* link_relying_on_placement(const Topology& topology, const Link& feed) {
+    const auto is_fed = [&feed](const Text& cluster) {
+        return feed.to == cluster.value || (feed.or_to && *feed.or_to == cluster.value);
+    };
+    for (const Link& link : topology.links) {
+        const bool relies = link.kind == LinkKind::kGroups
+                                ? is_fed(link.from) || is_fed(link.to)
+                                : link.kind == LinkKind::kAggregate && is_fed(link.from);
+        if (relies && find_name({target_topics(feed), source_topics(link)})) return &link;
     }
-    return placement;
+    return nullptr;
+}
+
+void judge_declared_spread(Judgement& judgement, const Link& link) {
+    for (const auto& [name, topic] : counted_topics(judgement.topology(), link.to, link.or_to))
+        if (topic->partitions < link.spread_over &&
+            find_name({target_topics(link), NameSet::just(name)}))
+            judgement.find(
+                link.mark,
+                "link " + link.name.value,
+                concat("it spreads over ", link.spread_over, " partitions, and ", link.to.value) +
+                    concat(" declares only ", topic->partitions, " for '", name, "'"),
+                "declare at least as many there, or lower `spread_over`"
+            );
 }
 
 }  // namespace
@@ -82,17 +100,35 @@ void judge_partition_counts(Judgement& judgement) {
     judge_declared_counts(judgement);
     const Topology& topology = judgement.topology();
     for (const Link& link : topology.links) {
-        if (link.kind != LinkKind::kGroups) continue;
-        const SiblingPlacement source = placement_at(topology, link, link.from);
-        if (source != placement_at(topology, link, link.to) ||
-            (!source.spread_sites.empty() && source.counts.empty()))
+        if (link.spread_over > 0) judge_declared_spread(judgement, link);
+        if (link.kind == LinkKind::kGroups &&
+            spread_sites_at(topology, link, link.from) != spread_sites_at(topology, link, link.to))
             judgement.find(
                 link.topics.mark,
                 "link " + link.name.value,
-                "its two clusters may spread a site over different partitions, so a group that "
-                "moves would skip records",
-                "give a site's links the same `partitions`, and declare the topics with equal "
-                "counts at both clusters"
+                "its two clusters spread a site over different partitions, so a group that moves "
+                "would skip records",
+                "give a site's links the same `partitions` and `spread_over`"
+            );
+    }
+}
+
+void judge_unstable_spread(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        if (link.partitions != config::PartitionPlacement::kSpread || link.spread_over > 0)
+            continue;
+        if (const Link* const relying = link_relying_on_placement(topology, link))
+            judgement.find(
+                link.mark,
+                "link " + link.name.value,
+                "if " + link.to.value +
+                    " is rebuilt after its topic has grown, the site gets other partitions, and "
+                    "link " +
+                    relying->name.value +
+                    (relying->kind == LinkKind::kGroups ? " makes groups skip records"
+                                                        : " duplicates its records"),
+                "set `spread_over` to the partition count with which the link began"
             );
     }
 }

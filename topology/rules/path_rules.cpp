@@ -38,6 +38,14 @@ struct TopicRoute {
             if (link->kind == LinkKind::kAggregate) names.emplace_back(link->name.value);
         return names;
     }
+    // The source and the `spread_over` of each link that spreads the partitions.
+    [[nodiscard]] std::vector<std::pair<std::string_view, std::int32_t>> spreads() const {
+        std::vector<std::pair<std::string_view, std::int32_t>> all;
+        for (const Link* link : links)
+            if (link->partitions == config::PartitionPlacement::kSpread)
+                all.emplace_back(link->from.value, link->spread_over);
+        return all;
+    }
     [[nodiscard]] std::string text() const {
         std::string path = origin();
         for (const Link* link : links) path += " -> " + link->to.value;
@@ -178,11 +186,9 @@ class DoublePathSearch {
     }
 
     [[nodiscard]] static std::string spread_remedy(const TopicRoute& one, const TopicRoute& other) {
-        for (const TopicRoute* route : {&one, &other})
-            for (const Link* link : route->links)
-                if (link->partitions == config::PartitionPlacement::kSpread)
-                    return "remove `partitions: spread` from both paths; or ";
-        return "";
+        if (one.spreads().empty() && other.spreads().empty()) return "";
+        return "give the site's links the same `spread_over`, or remove `partitions: spread` from "
+               "both paths; or ";
     }
 
     // Why the target cannot recognize the copies of the two routes as the same records. The result
@@ -199,7 +205,8 @@ class DoublePathSearch {
                 const Cluster* const cluster = topology.find_cluster(link->to.value);
                 if (cluster != nullptr && cluster->kind == ClusterKind::kKafka)
                     return link->to.value + " is Apache Kafka, which stores no origins";
-                if (link->partitions == config::PartitionPlacement::kSpread)
+                if (link->partitions == config::PartitionPlacement::kSpread &&
+                    (link->spread_over == 0 || one.spreads() != other.spreads()))
                     return "link " + link->name.value + " spreads them over other partitions";
             }
             const Link& last = *route->links.back();
@@ -234,9 +241,13 @@ class DoublePathSearch {
     }
 
     void note_shared(const TopicRoute& route, const TopicRoute& other) {
-        const std::string& last = route.links.back()->name.value;
-        if (last != other.links.back()->name.value)
-            shared_.other_paths[last].insert(other.links.back()->name.value);
+        const Link& last = *route.links.back();
+        const Link& second = *other.links.back();
+        // The other links wait for a refill link, so it must not wait for them.
+        if (last.name.value != second.name.value && !last.refill) {
+            shared_.other_paths[last.name.value].insert(second.name.value);
+            if (second.refill) shared_.refill_links[last.name.value].insert(second.name.value);
+        }
         shared_.first_links.emplace(route.aggregate_links().front());
     }
 

@@ -39,6 +39,7 @@ void judge_double_paths(Judgement& judgement);
 void judge_groups_link_ends(Judgement& judgement);
 void judge_groups_of_pairs(Judgement& judgement);
 void judge_sibling_sources(Judgement& judgement);
+void judge_refill_links(Judgement& judgement);
 void judge_merged_compaction(Judgement& judgement);
 
 // target_topic_rules.cpp
@@ -74,6 +75,7 @@ void judge_second_mirrors(Judgement& judgement);
 void judge_remote_sites(Judgement& judgement);
 void judge_spread_partitions(Judgement& judgement);
 void judge_partition_counts(Judgement& judgement);
+void judge_unstable_spread(Judgement& judgement);
 
 // place_rules.cpp
 void judge_addresses(Judgement& judgement);

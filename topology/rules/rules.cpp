@@ -542,8 +542,8 @@ constexpr std::array kRules{
         "A target stores a record once if all paths name the same first origin. That fails behind "
         "Apache Kafka, between active/active clusters, and if one path begins at a replica.",
         "Keep one path for each topic, or separate the copies with `target_topic`. Or begin "
-        "both paths at the same source, and lead them through Sealane clusters only, without "
-        "`partitions: spread`.",
+        "both paths at the same source, and lead them through Sealane clusters only. With "
+        "`partitions: spread`, both need the same `spread_over`.",
         judge_double_paths
     },
     Rule{
@@ -656,6 +656,25 @@ constexpr std::array kRules{
         "Declare the topic with equal counts at all sites, and with at least as many at each "
         "aggregate.",
         judge_partition_counts
+    },
+    Rule{
+        "T070",
+        kWarning,
+        "spread partitions that a rebuild can move",
+        "Without `spread_over`, a site's partitions depend on how many the target topic has when "
+        "the link begins. A later tier and a groups link need the same partitions after a rebuild.",
+        "Set `spread_over` on all links of the site. If they run already, use the count with "
+        "which they began; `sealane status` warns of a wrong one.",
+        judge_unstable_spread
+    },
+    Rule{
+        "T071",
+        kError,
+        "a refill link that refills nothing",
+        "A refill link copies a region's topics into a rebuilt region of the same sites, whose "
+        "links wait for it.",
+        "Make it an aggregate link from such a region, without `begin` and without renaming.",
+        judge_refill_links
     },
 };
 

@@ -3,6 +3,7 @@
 #include "topology/model/groups_of_pair.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
+#include "topology/rules/shared_paths.hpp"
 
 #include <algorithm>
 
@@ -92,6 +93,31 @@ void judge_sibling_sources(Judgement& judgement) {
         };
         compare(link.from.value, link.to.value);
         compare(link.to.value, link.from.value);
+    }
+}
+
+void judge_refill_links(Judgement& judgement) {
+    const auto& links = judgement.topology().links;
+    if (std::ranges::none_of(links, &Link::refill)) return;
+    std::set<std::string> awaited;
+    const SharedPaths shared = find_shared_paths(judgement.topology());
+    for (const auto& [waiting, refills] : shared.refill_links)
+        awaited.insert(refills.begin(), refills.end());
+    for (const Link& link : links) {
+        if (!link.refill) continue;
+        const auto refuse = [&](const std::string& what, const char* remedy) {
+            judgement.find(link.mark, "link " + link.name.value, what, remedy);
+        };
+        if (link.kind != LinkKind::kAggregate || link.begin != "earliest")
+            refuse(
+                "only an aggregate link that begins at the earliest record can refill a region",
+                "set `kind: aggregate`, and remove `begin`"
+            );
+        else if (!awaited.contains(link.name.value))
+            refuse(
+                "no other link into " + link.to.value + " delivers the same records as this one",
+                "name a region of the same sites, and keep its topic names; or remove `refill`"
+            );
     }
 }
 

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/group_consumer.hpp"
 #include "common/client/producer.hpp"
+#include "common/client/transactional_producer.hpp"
 
 #include <algorithm>
 
@@ -75,30 +76,79 @@ std::set<std::string> Applications::write() {
     return failed;
 }
 
+kafka::Record Applications::enter_record(SimWorld& world, const Place& site, int key) {
+    const RecordId id = ledger_.size();
+    const std::string owner = layout_.choices.has("keys") ? "item" : site.name;
+    SeenRecord content{id, concat(owner, "-", key), concat("sale ", id)};
+    if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) content.value.reset();
+    kafka::Record record = kafka::text_record(content.key, content.value, world.wall());
+    record.headers.push_back({"id", BufferSlice::copy_of(std::to_string(id))});
+    ledger_.push_back({.content = content, .site = site.name, .timestamp_ms = world.wall().ms});
+    return record;
+}
+
+void Applications::note_acknowledged(RecordId id, PartitionId partition, WallTime now) {
+    ledger_[id].fate = SentRecord::Fate::kStored;
+    ledger_[id].partition = partition.value;
+    ledger_[id].acknowledged_ms = now.ms;
+}
+
 Task<bool> Applications::produce(SimWorld& world, const Place& site) {
     client::ClusterClient cluster(world, application_options(layout_, site));
+    if (layout_.choices.has("transactions")) {
+        const Status done = co_await transact(world, cluster, site);
+        if (!done) world.log("producer").info("a transaction failed", {{"error", done.error()}});
+        co_await cluster.stop();
+        co_return done.has_value();
+    }
     client::Producer producer(cluster, {.delivery_timeout = kApplicationTimeout});
     int written = 0;
     for (; written < kKeysOfSite; ++written) {
         co_await world.sleep(std::chrono::milliseconds(world.rng().between(1, 60)));
         const RecordId id = ledger_.size();
-        const std::string owner = layout_.choices.has("keys") ? "item" : site.name;
-        SeenRecord content{id, concat(owner, "-", written), concat("sale ", id)};
-        if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) content.value.reset();
-        kafka::Record record = kafka::text_record(content.key, content.value, world.wall());
-        record.headers.push_back({"id", BufferSlice::copy_of(std::to_string(id))});
-        ledger_.push_back({.content = content, .site = site.name, .timestamp_ms = world.wall().ms});
         const auto sent = co_await producer.send(
-            site.topic, std::nullopt, std::move(record), world.now() + kApplicationTimeout
+            site.topic,
+            std::nullopt,
+            enter_record(world, site, written),
+            world.now() + kApplicationTimeout
         );
         if (!sent) break;
-        ledger_[id].fate = SentRecord::Fate::kStored;
-        ledger_[id].partition = sent->partition.partition.value;
-        ledger_[id].acknowledged_ms = world.wall().ms;
+        note_acknowledged(id, sent->partition.partition, world.wall());
     }
     co_await producer.stop();
     co_await cluster.stop();
     co_return written == kKeysOfSite;
+}
+
+// Each record has a transaction of its own. One more record is aborted before the last one.
+Task<Status> Applications::transact(
+    SimWorld& world, client::ClusterClient& cluster, const Place& site
+) {
+    const auto soon = [&world] { return world.now() + kApplicationTimeout; };
+    client::TransactionalProducer producer(cluster, "checkout", 2 * kApplicationTimeout);
+    SEALANE_CO_CHECK(co_await producer.begin_anew(soon()));
+    SEALANE_CO_TRY(const client::TopicInfo topic, co_await cluster.topic(site.topic, soon()));
+    for (int step = 0; step <= kKeysOfSite; ++step) {
+        co_await world.sleep(std::chrono::milliseconds(world.rng().between(1, 60)));
+        const int key = std::min(step, kKeysOfSite - 1);
+        const PartitionId partition(key % static_cast<int>(topic.partitions.size()));
+        const RecordId id = ledger_.size();
+        kafka::RecordBatchBuilder builder(kafka::BatchOptions{});
+        (void)builder.add(enter_record(world, site, key));
+        ledger_[id].is_aborted = step == kKeysOfSite - 1;
+        SEALANE_CO_TRY(const auto batch, std::move(builder).build());
+        std::vector<client::TransactionalProducer::Batches> parts;
+        parts.push_back({{site.topic, partition}, {batch.bytes()}});
+        SEALANE_CO_TRY(const auto written, co_await producer.write(std::move(parts), soon()));
+        if (written.front().error) co_return fail(*written.front().error);
+        if (ledger_[id].is_aborted) {
+            SEALANE_CO_CHECK(co_await producer.begin_anew(soon()));
+            continue;
+        }
+        SEALANE_CO_CHECK(co_await producer.commit(soon()));
+        note_acknowledged(id, partition, world.wall());
+    }
+    co_return Status{};
 }
 
 void Applications::give_up(const std::string& site, SentRecord::Fate fate, RecordId first) {
@@ -113,7 +163,10 @@ Result<TopicContent> Applications::read(const Place& place) {
     if (std::ranges::none_of(place.clusters, is_on)) return content;
     machines_.run("reader", [&](SimWorld& world) -> Task<void> {
         client::ClusterClient cluster(world, application_options(layout_, place));
-        client::Consumer consumer(cluster, {.max_wait = 50ms});
+        client::ConsumerOptions options{.max_wait = 50ms};
+        // An aggregate has no aborted records, so its consumers keep the default.
+        if (!place.is_aggregate()) options.isolation = client::Isolation::kReadCommitted;
+        client::Consumer consumer(cluster, options);
         content = co_await read_to_end(cluster, consumer, place.topic);
         last_read_ = world.wall();
         co_await consumer.stop();

@@ -2,6 +2,8 @@
 // The producers and consumers of a deployment. They use only Kafka's protocol, on the applications'
 // listeners, and have Kafka's default settings except for shorter timeouts and intervals.
 
+#include "common/client/cluster_client.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
 #include "tests/simulation/deployments/judge.hpp"
 #include "tests/simulation/deployments/machines.hpp"
 
@@ -28,7 +30,13 @@ class Applications {
     [[nodiscard]] GroupHistory& group() { return group_; }
 
  private:
+    // Adds a record with the site's key of that number to the ledger, as its last entry.
+    kafka::Record enter_record(SimWorld& world, const Place& site, int key);
+    void note_acknowledged(RecordId id, PartitionId partition, WallTime now);
     runtime::Task<bool> produce(SimWorld& world, const Place& site);
+    runtime::Task<Status> transact(
+        SimWorld& world, client::ClusterClient& cluster, const Place& site
+    );
     runtime::Task<void> consume(SimWorld& world, const Place& place);
 
     Machines& machines_;

@@ -36,6 +36,7 @@ struct Deployment {
     RecordId settled = 0;  // all earlier records had arrived everywhere at the last quiet moment
     std::map<std::string, std::set<RecordId>> held;  // by aggregate, at that moment
     std::set<std::string> clones;                    // sites that run on a copy of another's disk
+    std::string earlier_placement{layout.choices["partitions"]};  // before its last edit
     Violations violations;
 };
 

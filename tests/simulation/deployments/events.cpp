@@ -43,6 +43,14 @@ Subjects any_pair(const Layout& layout) {
     return places_where(layout, [](const Place& one) { return one.is_pair(); });
 }
 
+// Validation refuses a refill between regions that may have spread a site differently.
+Subjects any_replaceable_region(const Layout& layout) {
+    if (layout.choices.meets("partitions=spread")) return {};
+    return places_where(layout, [](const Place& one) {
+        return one.tier == Tier::kRegion && !one.is_pair();
+    });
+}
+
 Subjects the_group(const Layout&) {
     return {kGroup};
 }
@@ -149,12 +157,30 @@ void outlast_retention(Deployment& deployment, const std::string& site) {
 }
 
 void edit_file(Deployment& deployment, const std::string& assignment) {
-    deployment.layout.choices.set(assignment);
+    Choices& choices = deployment.layout.choices;
+    if (assignment.starts_with("partitions=")) deployment.earlier_placement = choices["partitions"];
+    choices.set(assignment);
     deployment.apply();
 }
 
 std::string other_region(const std::string& region) {
     return region == "east" ? "west" : "east";
+}
+
+// This is the manual's procedure. Afterwards the region must have all that its sibling had.
+void replace_region(Deployment& deployment, const std::string& name) {
+    // The operator may have undone the edit that allowed a refill.
+    if (any_replaceable_region(deployment.layout).empty()) return rebuild_cluster(deployment, name);
+    Place& region = deployment.layout.place_of(name);
+    deployment.destroy(name);
+    check_during_fault(deployment);
+    region.refilled_from = other_region(name);
+    deployment.held[name] = deployment.held[region.refilled_from];
+    deployment.bring_back(name);
+    check_quiet_moment(deployment);
+    if (deployment.has_failed()) return;
+    region.refilled_from.clear();
+    deployment.apply();
 }
 
 void move_group(Deployment& deployment, const std::string&) {
@@ -198,6 +224,7 @@ constexpr EventKind kEventKinds[] = {
     {"power-outage", 2, "", any_cluster, power_outage},
     {"network-outage", 1, "", any_cluster, network_outage},
     {"rebuild", 4, "", any_cluster, rebuild_cluster},
+    {"replace", 4, "regions=2", any_replaceable_region, replace_region},
     {"restore", 2, "", any_restorable, restore_cluster},
     {"add-site", 1, "", the_file, open_site},
     {"clone", 1, "", any_single_site, clone_site},

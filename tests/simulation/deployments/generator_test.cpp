@@ -67,7 +67,7 @@ TEST(DrawnFiles, LeaveOutOnlyWhatValidationReports) {
 
 TEST(DrawnPlans, HaveEveryAllowedPair) {
     PairTable table;
-    EXPECT_THAT(table.missing(), testing::Contains("partitions=spread move"));
+    EXPECT_THAT(table.missing(), testing::Contains("partitions=spread-over-2 move"));
     for (std::uint64_t seed = 1; seed <= 2000; ++seed) table.add(draw_plan(seed));
     EXPECT_THAT(table.missing(), testing::IsEmpty()) << table.text();
 }
@@ -128,6 +128,8 @@ TEST_F(DeploymentJudge, WantsEachRecordOnceAndInItsKeysOrder) {
     EXPECT_EQ(verdict({{1, 0, 2}}), "reordered");
     EXPECT_EQ(verdict({{0, 2}, {1}}), "moved-key");
     EXPECT_EQ(verdict({{1, 2}}), "not-carried");
+    ledger_[1].is_aborted = true;
+    EXPECT_EQ(verdict({{0, 1, 2}}), "aborted");
     ledger_[0].content.value.reset();
     EXPECT_EQ(verdict({{0, 1, 2}}), "altered");
 }

@@ -60,6 +60,7 @@ Violations Judge::check_log(const Place& place) const {
                 return Violations{{kind, concat(sent.text(), " ", how, " at ", place.name)}};
             };
             if (!seen.insert(one.id).second) return broken("doubled", "is twice");
+            if (sent.is_aborted) return broken("aborted", "is visible");
             if (sent.fate == Fate::kUnacknowledged) continue;
             auto& [its_partition, its_id] =
                 last.try_emplace({sent.site, sent.partition, one.key}, partition, one.id)
@@ -105,9 +106,12 @@ Violations Judge::check_complete(
     for (const std::string& site : layout_.names_in(Tier::kSite)) {
         const auto [least, most] =
             admitted.losses.contains(site) ? admitted.losses.at(site) : Admissions::Loss{};
-        if (must_report[site] <= most && least <= absent[site]) continue;
+        // The product counts offsets, and each record may have a transaction marker.
+        const bool is_overstated =
+            least > absent[site] * (layout_.choices.has("transactions") ? 2 : 1);
+        if (must_report[site] <= most && !is_overstated) continue;
         return {
-            {least > absent[site] ? "overstated-loss" : "silent-loss",
+            {is_overstated ? "overstated-loss" : "silent-loss",
              concat(place.name, " lacks ", absent[site], " records of ", site) +
                  concat(", and reports ", least, " to ", most, " as lost")}
         };

@@ -37,6 +37,7 @@ struct SentRecord {
     std::int32_t partition = -1;
     std::int64_t acknowledged_ms = 0;
     std::int64_t timestamp_ms = 0;
+    bool is_aborted = false;  // its transaction is never committed
 
     [[nodiscard]] std::string text() const;
 };

@@ -29,6 +29,7 @@ struct Place {
     std::vector<std::string> clusters = {name};
     int brokers = 1;  // in each cluster
     int mirrors = 1;
+    std::string refilled_from = {};  // the sibling region, while the file has that link
 
     [[nodiscard]] bool is_pair() const { return clusters.size() == 2; }
     [[nodiscard]] bool is_aggregate() const {

@@ -25,6 +25,14 @@ void declare_more_partitions(Deployment& deployment) {
     deployment.apply();
 }
 
+void undo_placement_edit(Deployment& deployment) {
+    deployment.layout.choices.set("partitions", deployment.earlier_placement);
+    deployment.apply();
+}
+
+// The operator acts on this warning although the status is OK.
+constexpr std::string_view kMisplacementWarning = "would place them elsewhere";
+
 // Advice that is no command, by the words with which the status or a refusal gives it.
 struct ManualRemedy {
     std::string_view words;
@@ -34,6 +42,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"on_gap: ledger", accept_gaps},
     {"with its own data or empty data directories", empty_the_clones},
     {"raise `partitions` in the topology", declare_more_partitions},
+    {kMisplacementWarning, undo_placement_edit},
 };
 
 // An asynchronous failover warns that it loses the records which are not replicated yet.
@@ -106,9 +115,9 @@ ShownStatus follow_advice(Deployment& deployment, Duration time) {
     const Instant limit = deployment.now() + time;
     for (Duration pause = 2s;; pause += 1s) {
         ShownStatus status = read_status(deployment);
-        if ((status.is_ok && status.command.empty()) || deployment.now() >= limit ||
-            deployment.has_failed())
-            return status;
+        const bool is_settled = status.is_ok && status.command.empty() &&
+                                !status.findings.contains(kMisplacementWarning);
+        if (is_settled || deployment.now() >= limit || deployment.has_failed()) return status;
         obey(deployment, status);
         deployment.wait(pause);
     }

@@ -25,10 +25,13 @@ std::span<const Option> option_table() {
         // The topic and its producers.
         {"cleanup", {{"delete"}, {"compact"}}},
         {"keys", {{"own"}, {"shared"}}, "sites"},
+        {"transactions", {{"no"}, {"yes"}}},
         {"site-partitions", {{"1"}, {"3"}, {"mixed"}}},
         {"declared-partitions", {{"none"}, {"2"}, {"4"}}},
         // The links from the sites.
-        {"partitions", {{"same"}, {"spread", "partitions: spread"}}, "", kEditable},
+        {"partitions", {{"same"},
+                        {"spread", "partitions: spread"},
+                        {"spread-over-2", "partitions: spread, spread_over: 2"}}, "", kEditable},
         {"dial", {{"target"}, {"source", "dial: source"}}, "", kEditable},
         {"nat", {{"no"}, {"yes"}}, "dial=source"},
         {"on-gap", {{"stop"}, {"ledger", "on_gap: ledger"}}, "", kEditable},
@@ -49,12 +52,12 @@ std::span<const Option> option_table() {
 
 std::span<const Conflict> conflict_table() {
     static const std::vector<Conflict> table{
-        {{"partitions=spread", "regions=2", "global=yes"}, "T057"},
-        {{"partitions=spread", "cleanup=compact", "declared-partitions"}, "T067"},
+        {{"partitions=spread", "global=yes"}, "T070"},
+        {{"partitions=spread", "groups-links"}, "T070"},
+        {{"partitions", "cleanup=compact", "declared-partitions"}, "T067"},
         {{"dial=source", "pair=first-site"}, "T066"},
         {{"groups-links", "pair=first-region"}, "T068"},
         {{"groups-links", "pair=last-place", "global=no"}, "T068"},
-        {{"groups-links", "partitions=spread", "declared-partitions=none"}, "T069"},
     };
     return table;
 }

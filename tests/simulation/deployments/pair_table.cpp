@@ -66,6 +66,7 @@ char PairTable::cell(std::size_t row, std::size_t column) const {
     if (count > 0) return count > 9 ? '+' : static_cast<char>('0' + count);
     const std::string_view condition =
         row < value_count_ ? labels_[row] : event_table()[row - value_count_].needs;
+    if (labels_[row] == "replace" && labels_[column] == "partitions=spread") return '.';  // T057
     return condition.empty() || can_meet({labels_[column], condition}, {}) ? '0' : '.';
 }
 

@@ -15,7 +15,10 @@ std::uint64_t expect_promises_kept(const std::string& text) {
     return result.hash;
 }
 
-std::string broken_promises(const Plan& plan) {
+// `conflict` is an option that validation only warns of in this plan.
+std::string broken_promises(const std::string& text, std::string_view conflict) {
+    Plan plan = parse_plan_text(text).value();
+    plan.choices.set(conflict);
     const ScenarioResult result = run_plan(plan, 1, {});
     std::string kinds;
     for (const auto& one : result.violations) kinds += (kinds.empty() ? "" : " ") + one.kind;
@@ -31,9 +34,37 @@ TEST(SavedDeployments, AClonedSiteIsRefused) {
 }
 
 TEST(SavedDeployments, BothRegionsSpreadASiteAlike) {
+    const std::string plan = "regions=2; groups-links=yes; declared-partitions=4; move billing";
+    EXPECT_EQ(broken_promises(plan, "partitions=spread"), "");
+}
+
+TEST(SavedDeployments, ARegionSpreadsAlikeAfterGrowthAndARebuild) {
     expect_promises_kept(
-        "regions=2; groups-links=yes; declared-partitions=4; partitions=spread; move billing"
+        "regions=2; global=yes; declared-partitions=4; partitions=spread-over-2; "
+        "grow-declared topology; rebuild east"
     );
+}
+
+TEST(SavedDeployments, AnEditMovesNoSiteThatIsRebuilt) {
+    expect_promises_kept("declared-partitions=4; edit partitions=spread; rebuild store1");
+    expect_promises_kept(
+        "declared-partitions=4; partitions=spread; edit partitions=same; rebuild store1"
+    );
+}
+
+TEST(SavedDeployments, AnEditThatWouldMoveASiteIsReported) {
+    expect_promises_kept("sites=2; global=yes; edit partitions=spread-over-2; rebuild east");
+}
+
+TEST(SavedDeployments, ARefillBringsWhatTheSitesHaveLost) {
+    expect_promises_kept(
+        "sites=2; regions=2; global=yes; groups-links=yes; expire store1; rebuild store2; "
+        "replace east"
+    );
+}
+
+TEST(SavedDeployments, RegionsRefillEachOtherInTurn) {
+    expect_promises_kept("regions=2; cleanup=compact; restore store1; replace west; replace east");
 }
 
 TEST(SavedDeployments, ARebuiltSiteKeepsItsPartition) {
@@ -61,16 +92,14 @@ TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
 
 // These two do not keep their promises, but the product must not claim that they do.
 TEST(SavedDeployments, VerifyFindsDuplicatesInAnotherPartition) {
-    const auto plan = parse_plan_text(
-        "global=yes; declared-partitions=4; partitions=spread; grow-declared topology; rebuild east"
-    );
-    EXPECT_EQ(broken_promises(plan.value()), "doubled");
+    const std::string plan =
+        "global=yes; declared-partitions=4; grow-declared topology; rebuild east";
+    EXPECT_EQ(broken_promises(plan, "partitions=spread"), "doubled");
 }
 
 TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
-    Plan plan = parse_plan_text("regions=2; groups-links=yes; move billing; move billing").value();
-    plan.choices.set("pair=first-region");  // validation only warns of this conflict
-    EXPECT_EQ(broken_promises(plan), "read-again");
+    const std::string plan = "regions=2; groups-links=yes; move billing; move billing";
+    EXPECT_EQ(broken_promises(plan, "pair=first-region"), "read-again");
 }
 
 TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {

@@ -71,6 +71,13 @@ class FileWriter {
             if (!is_in_fleet(source)) add_link(source, place, link_keys(source, place));
             if (place.tier == Tier::kFarStandby) add_link(place, source, link_keys(source, place));
         }
+        if (!place.refilled_from.empty()) add_refill(layout_.place_of(place.refilled_from), place);
+    }
+
+    void add_refill(const Place& from, const Place& to) {
+        if (!choices_.has("groups-links")) add_crossings(from, to);
+        const std::string ends = "from: " + from.name_in_file() + ", to: " + to.name_in_file();
+        add("links", ends + ", " + link_keys(from, to) + ", refill: true");
     }
 
     [[nodiscard]] std::string cluster_keys(const Place& place, const std::string& name) const {

@@ -66,6 +66,22 @@ TEST(DoublePaths, SuggestsRemovingSpreadOnlyWhereItIsSet) {
     EXPECT_THAT(double_paths(hop("site", "east") + rest), testing::Not(advice));
 }
 
+TEST(DoublePaths, MergesPathsThatSpreadOverTheSameCount) {
+    const auto with_counts = [](const std::string& east, const std::string& west) {
+        const std::string keys = "topics: ['*'], partitions: spread";
+        const std::string upper = hop("east", "global") + hop("west", "global");
+        return double_paths(
+            hop("site", "east", keys + east) + hop("site", "west", keys + west) + upper, ""
+        );
+    };
+    EXPECT_EQ(with_counts(", spread_over: 4", ", spread_over: 4"), "");
+    EXPECT_THAT(
+        with_counts(", spread_over: 4", ", spread_over: 6"),
+        testing::HasSubstr("same `spread_over`")
+    );
+    EXPECT_THAT(with_counts("", ""), testing::HasSubstr("same `spread_over`"));
+}
+
 TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApartInKafka) {
     const std::string regions = hop("site", "east") + hop("site", "west");
     EXPECT_THAT(

@@ -27,11 +27,13 @@ links:
         return with(text, entry, entry + " topics: [{name: t, partitions: " + keys + "}],");
     };
     const std::string spread = with(
-        with(siblings, "s1, to: a,", "s1, to: a, partitions: spread,"),
+        with(siblings, "s1, to: a,", "s1, to: a, partitions: spread, spread_over: 4,"),
         "s1, to: b,",
-        "s1, to: b, partitions: spread,"
+        "s1, to: b, partitions: spread, spread_over: 4,"
     );
     const std::string one_region = siblings.substr(0, siblings.find("  - {from: s1, to: b"));
+    const std::string open_spread =
+        with(one_region, "s1, to: a,", "s1, to: a, partitions: spread,");
     const std::string paired =
         with(
             with(with(siblings, "s1, to: b", "s1, to: p"), "s2, to: b", "s2, to: p"),
@@ -45,12 +47,43 @@ links:
          "t.yaml:15:19: warning[T068]: link a->b: it sets the offsets of cluster b, and not those "
          "of pair p, so a group that returns there resumes where it left; remove the link, or take "
          "its groups out of the pair's\n"},
-        {"SpreadOverEqualCounts", counted(counted(spread, "a", "4"), "b", "4"), ""},
+        {"SpreadOverEqualCounts", counted(counted(spread, "a", "4"), "b", "6"), ""},
         {"SpreadOverDifferentCounts",
-         counted(counted(spread, "a", "4"), "b", "6"),
-         "t.yaml:14:44: warning[T069]: link a->b: its two clusters may spread a site over "
-         "different partitions, so a group that moves would skip records; give a site's links the "
-         "same `partitions`, and declare the topics with equal counts at both clusters\n"},
+         with(
+             spread,
+             "b, partitions: spread, spread_over: 4",
+             "b, partitions: spread, spread_over: 6"
+         ),
+         "t.yaml:14:44: warning[T069]: link a->b: its two clusters spread a site over different "
+         "partitions, so a group that moves would skip records; give a site's links the same "
+         "`partitions` and `spread_over`\n"},
+        {"SpreadExceedsTheDeclaredCount",
+         counted(spread, "a", "3"),
+         "t.yaml:10:5: warning[T069]: link s1->a: it spreads over 4 partitions, and a declares "
+         "only 3 for 't'; declare at least as many there, or lower `spread_over`\n"},
+        {"OneHubNeedsNoFixedCount", open_spread, ""},
+        {"ALaterTierNeedsAFixedCount",
+         open_spread + "  - {from: a, to: b, kind: aggregate, topics: [t]}\n",
+         "t.yaml:10:5: warning[T070]: link s1->a: if a is rebuilt after its topic has grown, the "
+         "site gets other partitions, and link a->b duplicates its records; set `spread_over` to "
+         "the partition count with which the link began\n"},
+        {"RefillBesideAGroupsLink",
+         spread + "  - {from: a, to: b, kind: aggregate, topics: [t], refill: true}\n",
+         ""},
+        {"RefillFromAnotherSite",
+         one_region + "  - {from: b, to: a, kind: aggregate, topics: [t], refill: true}\n",
+         "t.yaml:12:5: error[T071]: link b->a.refill: no other link into a delivers the same "
+         "records as this one; name a region of the same sites, and keep its topic names; or "
+         "remove `refill`\n"},
+        {"RefillFromTheEnd",
+         siblings +
+             "  - {from: a, to: b, kind: aggregate, topics: [t], refill: true, begin: latest}\n",
+         "t.yaml:15:5: error[T071]: link a->b.refill: only an aggregate link that begins at the "
+         "earliest record can refill a region; set `kind: aggregate`, and remove `begin`\n"},
+        {"CountWithoutSpread",
+         with(one_region, "s1, to: a,", "s1, to: a, spread_over: 4,"),
+         "t.yaml:10:5: error[T067]: link s1->a: `spread_over` needs `partitions: spread`; add "
+         "that, or remove `spread_over`\n"},
         {"SiteFitsTheDeclaredCount", counted(counted(siblings, "a", "4"), "s1", "4"), ""},
         {"SiteExceedsTheDeclaredCount",
          counted(counted(siblings, "a", "4"), "s1", "40"),
