@@ -3,7 +3,7 @@ sealane_client_library(sealane_link_client
             groups_of_topics.cpp offset_ranges.cpp sibling_places.cpp record_stream.cpp rejoin_steps.cpp salvage_keeper.cpp
             link_order.cpp missing_records.cpp new_primary.cpp rejoin.cpp many_partitions.cpp range_reader.cpp
             kafka_fence.cpp kafka_orders.cpp kafka_roles.cpp kafka_tail.cpp role_topic.cpp common_ends.cpp
-            incomplete_copies.cpp link_writers.cpp former_links.cpp source_mark.cpp
+            incomplete_copies.cpp site_call.cpp link_writers.cpp former_links.cpp source_mark.cpp
             lost_progress.cpp origin_runs.cpp root_queries.cpp restore_signs.cpp retention_note.cpp link_report_json.cpp
     DEPS sealane_client sealane_config_values sealane_failover Boost::json)
 sealane_seldom(sealane_link_client)

@@ -130,9 +130,12 @@ Result<LinkDoor::Taker> taker_at(LinkWitness& witness, const LinkDoor::Call& cal
 
 Result<LinkDoor::Taker> taker_at(ProducerHalf& half, const LinkDoor::Call& call) {
     if (call.is_retired) return fail(ErrorCode::kInvalidRequest, kRetiredSiteRefusal);
-    return [&half, mirror = *call.offered_by](auto stream) {
-        half.offers().add(mirror, std::move(stream));
-    };
+    if (call.site_call)
+        return [&half, site_call = *call.site_call](auto stream) {
+            half.offers().relay(site_call, std::move(stream));
+        };
+    return
+        [&half, offer = *call.offer](auto stream) { half.offers().add(offer, std::move(stream)); };
 }
 
 template <class Side>
@@ -435,7 +438,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         };
     }
     [[nodiscard]] Result<CalledHalf> half_for(const LinkDoor::Call& call) const {
-        if (call.offered_by) return half_for(producers_, call);
+        if (call.offer || call.site_call) return half_for(producers_, call);
         return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
     }
     template <class Side>
@@ -461,7 +464,7 @@ class Mirror::Impl final : public runtime::MetricSource {
                 "link " + call.link + " is for " + half.peer + ", not for " + call.principal
             );
         }
-        if (call.offered_by)
+        if (call.offer || call.site_call)
             return fail(
                 ErrorCode::kNotFound, "no link " + call.link + " with dial: source ends here"
             );

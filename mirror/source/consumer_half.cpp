@@ -2,6 +2,7 @@
 
 #include "common/client/backoff.hpp"
 #include "mirror/link/far_link.hpp"
+#include "mirror/source/site_view.hpp"
 #include "mirror/source/source_session.hpp"
 #include "mirror/source/source_views.hpp"
 #include "mirror/transport/accept_streams.hpp"
@@ -49,9 +50,15 @@ ConsumerHalf::ConsumerHalf(SourceContext context)
               if (session_ && session_->greeted()) session_->ping({}, std::move(asked));
           }
       )),
-      sync_(std::make_unique<SourceSync>(context_, tasks_, lease_->handover(), [this] {
-          if (session_ && session_->greeted()) session_->ping();
-      })) {}
+      sync_(std::make_unique<SourceSync>(
+          context_,
+          tasks_,
+          lease_->handover(),
+          [this] {
+              if (session_ && session_->greeted()) session_->ping();
+          }
+      )),
+      site_calls_(std::make_unique<SiteCalls>(context_, tasks_)) {}
 
 ConsumerHalf::~ConsumerHalf() = default;
 
@@ -82,13 +89,18 @@ Task<void> ConsumerHalf::offer_loop(runtime::Endpoint address, Uuid mirror) {
     std::string logged;
     while (!tasks_.stopping()) {
         Offer offer{half.link, half.own_target(), context_.current_config().roster.self, mirror};
-        auto stream = co_await call->offer(address, half.peer, std::move(offer));
-        if (stream) {
+        offer.serves_site_calls = true;
+        auto taken = co_await call->offer(address, half.peer, std::move(offer));
+        if (taken) {
             backoff.reset();
             logged.clear();
-            begin(*std::move(stream));
+            if (taken->site_call) {
+                site_calls_->take(*std::move(taken->site_call), std::move(taken->stream));
+            } else {
+                begin(std::move(taken->stream));
+            }
         } else if (!tasks_.stopping()) {
-            trouble_ = stream.error().to_string();
+            trouble_ = taken.error().to_string();
             if (std::exchange(logged, trouble_) != trouble_)
                 log_.info(
                     "not connected to the target side, retrying",

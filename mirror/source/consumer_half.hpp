@@ -20,6 +20,7 @@
 
 namespace sealane::mirror {
 
+class SiteCalls;
 class SourceLease;
 class SourceSession;
 class SourceSync;
@@ -93,6 +94,7 @@ class ConsumerHalf {
     runtime::TaskGroup tasks_;
     std::unique_ptr<SourceLease> lease_;
     std::unique_ptr<SourceSync> sync_;
+    std::unique_ptr<SiteCalls> site_calls_;
 };
 
 }  // namespace sealane::mirror

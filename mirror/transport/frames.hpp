@@ -24,6 +24,7 @@
 // Changes and ChangesApplied serve a synchronous pair, when asked for in Hello.
 // Offer precedes Hello if the source side dials. Watermark is sent when asked for in Hello.
 // Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
+// Types 73 and 74 open a site call (common/link/site_call.hpp) instead of a session.
 //
 // Flow control is per channel. Data frames cost their record bytes, and the sum sent never exceeds
 // the sum of credit, except that one frame may always be in flight, however large its batch is.

@@ -123,11 +123,13 @@ struct Offer {
     std::string target;  // as in Hello
     std::string caller;  // as in Hello
     Uuid mirror;         // tells the source's mirrors apart, because a session must stay with one
+    bool serves_site_calls = false;  // the target side may send a SiteCall instead of Hello
     static void fields(auto& io, auto& m) {
         io.field("Link", m.link, kafka::Since{0});
         io.field("Target", m.target, kafka::Since{0});
         io.field("Caller", m.caller, kafka::Since{0});
         io.field("Mirror", m.mirror, kafka::Since{0});
+        io.field("ServesSiteCalls", m.serves_site_calls, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const Offer&, const Offer&) = default;
 };

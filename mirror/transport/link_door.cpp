@@ -1,5 +1,6 @@
 #include "mirror/transport/link_door.hpp"
 
+#include "common/identity/organization.hpp"
 #include "common/link/port_probe.hpp"
 #include "mirror/transport/accept_streams.hpp"
 #include "mirror/transport/eviction.hpp"
@@ -32,7 +33,7 @@ Result<LinkDoor::Call> call_of(
             false,
             offer->target,
             roster.retired.contains(offer->caller),
-            offer->mirror
+            *offer
         };
     const auto* hello = std::get_if<Hello>(&first);
     if (hello == nullptr) return fail(ErrorCode::kMalformed, "the first frame is no Hello");
@@ -139,11 +140,21 @@ Task<Status> LinkDoor::hand_over(Caller& caller) {
         co_return co_await stream.write(
             client::port_probe_frame(links_that_admit(stream)), deadline
         );
+    if (const auto site_call = client::site_call_in(heard.from(kFrameLengthBytes))) {
+        const auto relay = taker_for(*site_call, stream);
+        if (relay) {
+            (*relay)(std::move(caller.stream));
+            co_return Status{};
+        }
+        SEALANE_CO_CHECK(co_await client::reply_to_site_call(stream, fail(relay.error()), deadline)
+        );
+        co_return fail(relay.error());
+    }
     SEALANE_CO_TRY(const Frame frame, decode_frame(heard.from(kFrameLengthBytes)));
     SEALANE_CO_TRY(const Call call, call_of(frame, stream.peer().principal, config_().roster));
     const auto half = taker_for(call, stream);
     if (half) {
-        if (!call.offered_by)
+        if (!call.offer)
             caller.stream = unread_greeting(std::move(heard), std::move(caller.stream));
         (*half)(std::move(caller.stream));
         co_return Status{};
@@ -160,6 +171,26 @@ Result<LinkDoor::Taker> LinkDoor::taker_for(const Call& call, const runtime::Str
     return taker;
 }
 
+Result<LinkDoor::Taker> LinkDoor::taker_for(
+    const client::SiteCall& site_call, const runtime::Stream& stream
+) const {
+    const std::string& principal = stream.peer().principal;
+    for (const HalfConfig& half : config_().halves) {
+        if (half.link != site_call.link || half.role != HalfRole::kProducer ||
+            principal != "User:CN=operator,O=" + std::string(identity::organization_of(half.peer)))
+            continue;
+        SEALANE_CHECK(check_peer_authority(world_, config_(), stream, half.peer));
+        return half_for_(
+            {half.link, "", half.peer, false, site_call.target, false, std::nullopt, site_call}
+        );
+    }
+    return fail(
+        ErrorCode::kClusterAuthorizationFailed,
+        principal + " is not the operator of the source of a link " + site_call.link +
+            " that ends here"
+    );
+}
+
 std::set<std::string> LinkDoor::links_that_admit(const runtime::Stream& stream) const {
     std::set<std::string> links;
     for (const HalfConfig& half : config_().halves) {
@@ -171,7 +202,7 @@ std::set<std::string> LinkDoor::links_that_admit(const runtime::Stream& stream) 
             half.role == HalfRole::kWitness,
             half.own_target(),
             false,
-            half.role == HalfRole::kProducer ? std::optional(Uuid{}) : std::nullopt
+            half.role == HalfRole::kProducer ? std::optional(Offer{}) : std::nullopt
         };
         if (taker_for(call, stream)) links.insert(half.link);
     }

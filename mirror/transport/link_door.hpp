@@ -2,11 +2,14 @@
 // LinkDoor: the one port at which mirrors of other domains reach the link halves and witnesses
 // of this one. Who connects shows a certificate and names a link; a half hears of it only when that
 // is its peer, signed by the peer's own CA, so nobody else can disturb a link that runs. A full
-// port closes a waiting connection to make room for a new one.
+// port closes a waiting connection to make room for a new one. The operator of a domain that dials
+// this one may make a site call to that domain's own site.
 
+#include "common/link/site_call.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
 #include "mirror/config/mirror_config.hpp"
+#include "mirror/transport/handshake_frames.hpp"
 
 #include <functional>
 #include <memory>
@@ -25,7 +28,9 @@ class LinkDoor {
         bool for_witness = false;
         std::string target = {};  // the cluster that calls; empty: the link has one target
         bool is_retired = false;  // the caller belongs to a site that was replaced or removed
-        std::optional<Uuid> offered_by = std::nullopt;  // Offer::mirror, if a source side calls
+        std::optional<Offer> offer = std::nullopt;  // if a source side calls
+        // If the operator of a source calls. `principal` is then that of the source's mirror.
+        std::optional<client::SiteCall> site_call = std::nullopt;
     };
     using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.
@@ -51,6 +56,9 @@ class LinkDoor {
     [[nodiscard]] runtime::Task<void> greet(std::shared_ptr<Caller> caller);
     [[nodiscard]] runtime::Task<Status> hand_over(Caller& caller);
     [[nodiscard]] Result<Taker> taker_for(const Call& call, const runtime::Stream& stream) const;
+    [[nodiscard]] Result<Taker> taker_for(
+        const client::SiteCall& site_call, const runtime::Stream& stream
+    ) const;
     [[nodiscard]] std::set<std::string> links_that_admit(const runtime::Stream& stream) const;
     [[nodiscard]] runtime::Task<void> report_loop();
 

@@ -3,6 +3,7 @@
 // connection open to each of the target's, and replaces it when the target side takes it. From
 // Hello on, such a connection is like one that the target side has opened.
 
+#include "common/link/site_call.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/config/mirror_config.hpp"
 #include "mirror/transport/frames.hpp"
@@ -12,11 +13,16 @@
 
 namespace sealane::mirror {
 
-// For the source side: connects, and returns once the target side has sent its Hello.
+struct TakenOffer {
+    std::unique_ptr<runtime::Stream> stream;
+    std::optional<client::SiteCall> site_call;  // without one, the stream begins with Hello
+};
+
+// For the source side: connects, and returns once the target side has taken the connection.
 class OfferCall {
  public:
     OfferCall(runtime::World& world, const MirrorConfig& config) : world_(world), config_(config) {}
-    [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> offer(
+    [[nodiscard]] runtime::Task<Result<TakenOffer>> offer(
         runtime::Endpoint address, std::string peer, Offer frame
     );
     void stop();
@@ -34,18 +40,30 @@ class OfferCall {
 class OfferedStreams {
  public:
     OfferedStreams(runtime::World& world, runtime::TaskGroup& tasks);
-    void add(Uuid mirror, std::unique_ptr<runtime::Stream> stream);
+    void add(const Offer& offer, std::unique_ptr<runtime::Stream> stream);
     // The connections of one turn lead to the same mirror. A new turn prefers another mirror.
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> take(
         std::size_t turn, Instant deadline
     );
+    // Joins an operator whom the link port has admitted to a spare connection, or refuses the call.
+    void relay(client::SiteCall call, std::unique_ptr<runtime::Stream> caller);
 
  private:
     struct Spare {
         Uuid mirror;
         std::unique_ptr<runtime::Stream> stream;  // null once it is taken
+        bool serves_site_calls = false;
         bool is_pinging = false;
     };
+    struct Relay {
+        std::unique_ptr<runtime::Stream> caller;
+        std::unique_ptr<runtime::Stream> site = nullptr;
+        void close() const;
+    };
+    [[nodiscard]] runtime::Task<void> run_relay(
+        client::SiteCall call, std::shared_ptr<Relay> relay
+    );
+    [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> take_for_site_call();
     [[nodiscard]] runtime::Task<void> keep_alive(std::shared_ptr<Spare> spare);
     [[nodiscard]] std::shared_ptr<Spare> choose(std::size_t turn) const;
 
@@ -53,6 +71,8 @@ class OfferedStreams {
     runtime::TaskGroup& tasks_;
     runtime::Event changed_;
     std::vector<std::shared_ptr<Spare>> spares_;  // the oldest first
+    std::vector<std::shared_ptr<Relay>> relays_;  // also those that are being refused
+    Uuid last_caller_;                            // the mirror that has dialed last
     std::optional<std::size_t> turn_;
     Uuid mirror_;  // of that turn
 };

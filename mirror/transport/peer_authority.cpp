@@ -47,7 +47,15 @@ std::vector<Authority> authorities_by_organization(
 Status check_peer_authority(
     runtime::World& world, const MirrorConfig& config, const runtime::Stream& stream
 ) {
-    const std::string& peer = stream.peer().principal;
+    return check_peer_authority(world, config, stream, stream.peer().principal);
+}
+
+Status check_peer_authority(
+    runtime::World& world,
+    const MirrorConfig& config,
+    const runtime::Stream& stream,
+    const std::string& peer
+) {
     SEALANE_TRY(const auto own, authorities_for_peer(world, config, peer));
     const auto named = config.peer_trust(peer);
     if (own.empty() && !named) return {};  // simulated certificates have no CA
@@ -57,7 +65,7 @@ Status check_peer_authority(
             return {};
     return fail(
         ErrorCode::kTlsFailed,
-        "the certificate of " + peer + " was signed by '" +
+        "the certificate of " + stream.peer().principal + " was signed by '" +
             (chain.empty() ? "" : chain.back().subject) + "', which is not that peer's CA" +
             (named ? " in " + named->ca_file
                    : "; if it is, name it under peers in the mirror configuration of " +

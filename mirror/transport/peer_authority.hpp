@@ -23,6 +23,13 @@ namespace sealane::mirror {
 [[nodiscard]] Status check_peer_authority(
     runtime::World& world, const MirrorConfig& config, const runtime::Stream& stream
 );
+// The same for another certificate of the domain of `peer`.
+[[nodiscard]] Status check_peer_authority(
+    runtime::World& world,
+    const MirrorConfig& config,
+    const runtime::Stream& stream,
+    const std::string& peer
+);
 
 // Logs a warning for each peer whose CA cannot be told from the other trusted ones.
 void warn_of_unbound_peers(runtime::World& world, const MirrorConfig& config);

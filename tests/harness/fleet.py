@@ -14,7 +14,7 @@ clusters:
 mirrors: [{domain: hq, host: 127.0.0.1, address: "127.0.0.1:$LINKS", admin: "127.0.0.1:$ADMIN"}]
 fleets:
   - sites: $SITES
-    domain: {hash_key: hash.key}
+    domain: {hash_key: hash.key, renewal: $RENEWAL}
     cluster:
       intermittent: true
       brokers: [{id: 1, host: "127.1.0.{site}", listeners: [{name: tls, address: "127.1.0.{site}:$STORE"}]}]
@@ -27,12 +27,13 @@ fleets:
 class Fleet:
     """The stores are named 1, 2, and so on, up to 254."""
 
-    def __init__(self, workspace, stores, records=None):
+    def __init__(self, workspace, stores, records=None, renewal="operator"):
         self.workspace, self.sites = workspace, [str(number) for number in range(1, stores + 1)]
         *ports, closed = free_ports(5)
         text = TOPOLOGY.replace("$DATA", str(workspace.path("data"))).replace("$SITES", json.dumps(self.sites))
         text = text.replace("$RECORDS", f", records: {json.dumps(records)}" if records else "")
-        self.store_port, self.closed_port = ports[3], closed
+        text = text.replace("$RENEWAL", renewal)
+        self.link_port, self.store_port, self.closed_port = f"127.0.0.1:{ports[1]}", ports[3], closed
         for name, port in zip(("$HUB", "$LINKS", "$ADMIN"), ports[:3], strict=True):
             text = text.replace(name, str(port))
         self.inside = f"--topology={workspace.write('inside.yaml', text.replace('$STORE', str(ports[3])))}"
@@ -56,7 +57,7 @@ class Fleet:
         return self._start(Mirror, "mirror", f"mirror-{domain}")
 
     def sell(self, site, count):
-        self.workspace.must("topic", "produce", "sales", f"--cluster={site}", self.inside, stdin=f"{site}\n" * count)
+        self.workspace.must("topic", "produce", "sales", "--key=till", f"--cluster={site}", self.inside, stdin=f"{site}\n" * count)
 
     def fill_store(self, site, records):
         broker = self.start_broker(site)

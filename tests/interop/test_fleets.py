@@ -51,11 +51,12 @@ def test_the_hub_knows_how_its_stores_stand(workspace):
 
 
 @pytest.mark.long
-def test_a_restored_store_stays_in_its_partition(workspace):
-    fleet = Fleet(workspace, 1)
+@pytest.mark.parametrize("route", ["mirrors", "mirrors with record rules", "tunnel"])
+def test_a_restored_store_stays_in_its_partition(workspace, route):
+    fleet = Fleet(workspace, 1, records=[{"key": "hash"}] if "rules" in route else None)
     complete = ("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", fleet.outside)
     workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
-    broker, _ = fleet.open_store("1", 5)
+    broker, mirror = fleet.open_store("1", 5)
     broker.end()
     shutil.copytree(workspace.path("data/1-1"), workspace.path("snapshot"))
     broker.start()
@@ -67,10 +68,14 @@ def test_a_restored_store_stays_in_its_partition(workspace):
     broker.start()
     fleet.sell("1", 2)
     renew = ("link", "renew", "1->hub", "--yes", fleet.outside)
-    mapped = f"127.1.0.1:{fleet.closed_port}="
-    code, output = workspace.sealane(*renew)
-    assert code == 4 and "ssh -N -R 19093:" in output and mapped in output, output
-    workspace.must(*renew, f"--address-map={mapped}127.1.0.1:{fleet.store_port}")
+    if route == "tunnel":
+        mapped = f"127.1.0.1:{fleet.closed_port}="
+        mirror.stop()
+        code, output = workspace.sealane(*renew)
+        assert code == 4 and "ssh -N -R 19093:" in output and mapped in output, output
+        mirror.start()
+        renew += (f"--address-map={mapped}127.1.0.1:{fleet.store_port}",)
+    assert "resumes at offset 5 instead of 15" in workspace.must(*renew)
     workspace.must(*complete)
     partitions = workspace.must("topic", "consume", "sales", "--cluster=hub", "--exit", "--template=%p ", fleet.outside).split()
     assert partitions == partitions[:1] * 17 and partitions[0] != "0"
@@ -80,7 +85,7 @@ def test_a_restored_store_stays_in_its_partition(workspace):
 def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(workspace):
     fleet = Fleet(workspace, 2)
     complete = ("topic", "origins", "sales", "--cluster=hub", "--wait-until=now", "--timeout=50s", fleet.outside)
-    renew = ("link", "renew", "2->hub", "--yes", fleet.inside)
+    renew = ("link", "renew", "2->hub", "--yes", fleet.outside)
 
     def wait_broken(cause):
         def status():

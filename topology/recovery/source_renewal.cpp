@@ -27,6 +27,7 @@ class RenewalPlanner {
     RenewalPlanner(
         ClusterPool& pool,
         client::ClusterClient& source,
+        SourceForm form,
         client::ClusterClient& target,
         SourceRenewal& plan,
         Duration timeout
@@ -36,7 +37,8 @@ class RenewalPlanner {
           target_(target),
           plan_(plan),
           link_(plan.link),
-          timeout_(timeout) {}
+          timeout_(timeout),
+          rules_(pool.world(), pool.topology(), plan.link, form) {}
 
     Task<Status> run(std::optional<std::string> only_topic) {
         SEALANE_CO_CHECK(co_await read_source());
@@ -332,11 +334,31 @@ class RenewalPlanner {
     SourceRenewal& plan_;
     const Link& link_;
     Duration timeout_;
-    RuleComparison rules_{pool_.world(), pool_.topology(), link_};
+    RuleComparison rules_;
     std::vector<std::string> pair_ids_;  // of both clusters, if the source is a pair
     std::map<std::string, client::TopicInfo> topics_;
     std::map<TopicPartition, PartitionCopies> histories_;  // by source partition
 };
+
+Task<Status> compare_with_source(
+    ClusterPool& pool,
+    LinkSource& link_source,
+    SourceRenewal& plan,
+    std::optional<std::string> only_topic,
+    Duration timeout
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, co_await link_source.open(timeout));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(plan.link.to.value));
+    RenewalPlanner planner(pool, *source, link_source.form(), *target, plan, timeout);
+    SEALANE_CO_CHECK(co_await planner.run(std::move(only_topic)));
+    if (!plan.link.or_to) co_return Status{};
+    const Link to_standby = plan.link.per_target().back();
+    const auto standby = co_await link_state(pool, to_standby, pool.world().now() + timeout);
+    plan.standby_is_outdated =
+        standby ? standby->target_follows() && !planner.is_source(standby->source_cluster_id)
+                : plan.replaces_source();
+    co_return Status{};
+}
 
 std::string resume_point_text(const ResumePoint& point, const std::string& target) {
     std::string text = concat(
@@ -386,16 +408,11 @@ Task<Result<SourceRenewal>> plan_source_renewal(
                 SuggestedCommand{"status"}.text()
             )
         );
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(plan.link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(plan.link.to.value));
-    RenewalPlanner planner(pool, *source, *target, plan, timeout);
-    SEALANE_CO_CHECK(co_await planner.run(std::move(only_topic)));
-    if (!link.or_to) co_return plan;
-    const Link to_standby = plan.link.per_target().back();
-    const auto standby = co_await link_state(pool, to_standby, pool.world().now() + timeout);
-    plan.standby_is_outdated =
-        standby ? standby->target_follows() && !planner.is_source(standby->source_cluster_id)
-                : plan.replaces_source();
+    LinkSource source(pool, plan.link, SourceForm::kAfterRules);
+    const Status planned =
+        co_await compare_with_source(pool, source, plan, std::move(only_topic), timeout);
+    co_await source.stop();
+    SEALANE_CO_CHECK(planned);
     co_return plan;
 }
 

@@ -14,6 +14,8 @@
 #include "common/link/role_topic.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/link_lag.hpp"
+#include "topology/links/link_source.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/source_renewal.hpp"
 
@@ -267,6 +269,30 @@ bool has_progressed_since(const LinkStatus& earlier, const LinkStatus& now) {
            !std::ranges::equal(earlier.partitions, now.partitions, {}, kNext, kNext);
 }
 
+Task<Status> read_lag_from(
+    ClusterPool& pool, LinkSource& link_source, const Link& link, LinkStatus& status
+) {
+    constexpr ResponseTimeout kLagTimeout{10s};
+    SEALANE_CO_TRY(client::ClusterClient* const source, co_await link_source.open(kLagTimeout));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(status.to));
+    const Instant deadline = pool.world().now() + kLagTimeout;
+    SEALANE_CO_TRY(const auto topics, co_await carried_topics(*source, link, deadline, status));
+    SEALANE_CO_TRY(
+        status.partitions,
+        co_await read_partitions(*source, *target, link, topics, status, deadline)
+    );
+    co_return Status{};
+}
+
+// For a site behind NAT, the status has only the lag of its last report, which may be older than
+// the renewal.
+Task<void> add_lag_of_remote_site(ClusterPool& pool, const Link& link, LinkStatus& status) {
+    if (status.lag_is_known || !status.runs() || !can_call_site(pool.topology(), link)) co_return;
+    LinkSource source(pool, link, SourceForm::kDigests);
+    status.lag_is_known = (co_await read_lag_from(pool, source, link, status)).has_value();
+    co_await source.stop();
+}
+
 }  // namespace
 
 Task<Status> run_source_renewal(ClusterPool& pool, const SourceRenewal& plan, Duration timeout) {
@@ -320,7 +346,8 @@ Task<Result<LinkStatus>> await_renewed_link(
     std::optional<LinkStatus> first;
     bool was_running = false;
     while (!context.interrupted()) {
-        const auto all = co_await ask_links(pool, links, pool.world().now() + kStatusTimeout);
+        auto all = co_await ask_links(pool, links, pool.world().now() + kStatusTimeout);
+        co_await add_lag_of_remote_site(pool, link, all.front());
         const LinkStatus& now = all.front();
         if (!first && now.lag_is_known) first = now;
         const bool runs =

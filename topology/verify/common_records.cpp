@@ -59,6 +59,7 @@ class CommonSearch {
         RecordCursor target(
             sides_.target, target_, kept.start, kept.end, sides_.timeout, kCommitted
         );
+        target.set_filter(sides_.digest_filter);
         const Status read =
             co_await match_in_order(source, target, sides_.compacted || first < kept.start);
         co_await source.stop();
@@ -137,6 +138,7 @@ class CommonSearch {
                     copy_.has_ranges ? client::Isolation::kReadCommitted
                                      : client::Isolation::kReadUncommitted
                 );
+                target.set_filter(sides_.digest_filter);
                 const Status read = co_await compare_ranges(source, target, group);
                 co_await source.stop();
                 co_await target.stop();

@@ -43,6 +43,8 @@ struct ComparedSides {
     // It applies the link's record rules to the source, which `source_filter` then does too.
     BatchFilter rule_filter = nullptr;
     Offset rules_from{0};  // the source's records before it were replicated under other rules
+    // If the source returns digests, this turns the target's records into digests.
+    BatchFilter digest_filter = nullptr;
     // The offsets of the window that both sides have. If there are none, it does not end above its
     // start.
     [[nodiscard]] LogExtent common_extent() const { return source_window().overlap(target_extent); }

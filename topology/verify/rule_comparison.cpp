@@ -4,6 +4,7 @@
 #include "common/kafka/records/record_reader.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/restore_signs.hpp"
+#include "common/masking/record_digests.hpp"
 
 #include <deque>
 #include <set>
@@ -28,6 +29,10 @@ Task<Result<kafka::RecordBatch>> run_both_filters(
     SEALANE_CO_TRY(batch, co_await first(batch));
     if (!second) co_return batch;
     co_return co_await second(std::move(batch));
+}
+
+Task<Result<kafka::RecordBatch>> digest_target_batch(kafka::RecordBatch batch) {
+    co_return masking::digest_batch(batch);
 }
 
 }  // namespace
@@ -90,8 +95,11 @@ struct RuleComparison::Tally {
     }
 };
 
-RuleComparison::RuleComparison(runtime::World& world, const Topology& topology, const Link& link)
+RuleComparison::RuleComparison(
+    runtime::World& world, const Topology& topology, const Link& link, SourceForm form
+)
     : link_(link),
+      form_(form),
       transforms_(world, transform_settings(topology, link)),
       fields_(world, transform_settings(topology, link)) {}
 
@@ -111,12 +119,17 @@ Task<Result<kafka::RecordBatch>> RuleComparison::transformed(
     kafka::RecordBatch batch,
     std::shared_ptr<Tally> tally
 ) {
-    if (batch->is_control() || batch->next_offset() <= from) co_return batch;
-    SEALANE_CO_TRY(const auto kept, co_await transforms_.apply(transform, batch, from));
-    if (tally) {
-        SEALANE_CO_CHECK(tally->at_source(batch, kept));
-        SEALANE_CO_CHECK(co_await fields_.add(tally->verdict.source.topic, batch));
+    if (batch->is_control() || form_ == SourceForm::kAfterRules) co_return batch;
+    masking::TransformedBatch kept;
+    if (form_ == SourceForm::kDigests) {
+        SEALANE_CO_TRY(kept, masking::without_placeholders(batch));
+    } else if (batch->next_offset() <= from) {
+        co_return batch;
+    } else {
+        SEALANE_CO_TRY(kept, co_await transforms_.apply(transform, batch, from));
+        if (tally) SEALANE_CO_CHECK(co_await fields_.add(tally->verdict.source.topic, batch));
     }
+    if (tally) SEALANE_CO_CHECK(tally->at_source(batch, kept));
     if (kept.is_unchanged) co_return batch;
     co_return masking::rebuild_batch(
         batch, batch->base_offset(), batch->last_offset(), kept.records, kafka::Codec::kNone
@@ -152,13 +165,17 @@ Status RuleComparison::prepare(
         sides.window.overlap({std::exchange(extent.start, from), from}).count();
     sides.rules_from = rules.from;
     sides.rule_filter = rules.filter;
+    if (form_ == SourceForm::kDigests) {
+        sides.digest_filter = digest_target_batch;
+        sides.target_filter =
+            std::bind_front(run_both_filters, sides.digest_filter, sides.target_filter);
+    }
     if (!rules.filter) return {};
     SEALANE_TRY(
         const masking::RecordTransform* const transform, transforms_.of(verdict.source.topic)
     );
-    const auto tally = std::make_shared<Tally>(
-        Tally{verdict, sides.source_window(), by_contents || sides.compacted}
-    );
+    const bool keeps_prints = form_ == SourceForm::kStored && (by_contents || sides.compacted);
+    const auto tally = std::make_shared<Tally>(Tally{verdict, sides.source_window(), keeps_prints});
     const BatchFilter at_source = [this, transform, from, tally](kafka::RecordBatch batch) {
         return transformed(*transform, from, std::move(batch), tally);
     };

@@ -1,17 +1,24 @@
 #pragma once
 // RuleComparison: applies a link's record rules to the source's records, so that they can be
-// compared with the target's. It needs the hash key of the source's domain.
+// compared with the target's. It needs the hash key of the source's domain. If a site's mirror
+// has applied the rules already, it only counts what they withheld.
 
 #include "common/kafka/records/link_note.hpp"
 #include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
+#include "topology/links/link_source.hpp"
 #include "topology/verify/compare_replica.hpp"
 
 namespace sealane::topology {
 
 class RuleComparison {
  public:
-    RuleComparison(runtime::World& world, const Topology& topology, const Link& link);
+    RuleComparison(
+        runtime::World& world,
+        const Topology& topology,
+        const Link& link,
+        SourceForm form = SourceForm::kStored
+    );
 
     // Reads which rules the mirror applies. Call it first.
     [[nodiscard]] runtime::Task<Status> load(client::ClusterClient& target, Instant deadline);
@@ -42,6 +49,7 @@ class RuleComparison {
     );
 
     const Link& link_;
+    SourceForm form_;
     masking::LinkTransforms transforms_;
     std::map<std::string, kafka::LinkRules> noted_;
     masking::FieldSurvey fields_;

@@ -148,6 +148,62 @@ runtime::Task<void> note_broken_link(
         verdict.not_verified = statuses.front().verdict_and_cause();
 }
 
+struct LinkToVerify {
+    const Link& asked;
+    const Link& read;  // as link_as_compared() returns it
+    VerifyBy method;
+    VerifiedTimes times;
+    Duration timeout;
+};
+
+runtime::Task<Result<LinkVerdict>> verify_from(
+    ClusterPool& pool, LinkSource& link_source, LinkToVerify task, ProgressSink& progress
+) {
+    runtime::World& world = pool.world();
+    const Link& read = task.read;
+    const Duration timeout = task.timeout;
+    SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
+    SEALANE_CO_TRY(client::ClusterClient* const source, co_await link_source.open(timeout));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(read.to.value));
+    RuleComparison rules(world, pool.topology(), read, link_source.form());
+    const std::string name = read.name.value;
+    const auto total = co_await offsets_to_verify(
+        *source, read, task.times, world.now() + std::min<Duration>(timeout, kLookForTotal)
+    );
+    ProgressMeter meter(progress, "verifying " + name, "records", total, world.now());
+    const auto told = [&meter, &world](std::int64_t compared) {
+        meter.update(compared, world.now());
+    };
+    const auto is_idle = [&] { return is_idle_link(pool, task.asked, world.now() + timeout); };
+    auto verdict = co_await verify_link(
+        *source,
+        *target,
+        read,
+        told,
+        world.now() + timeout,
+        task.method,
+        is_idle,
+        schemas.get(),
+        &rules,
+        task.times
+    );
+    if (!verdict) co_return fail(verdict.error().in("verifying " + name));
+    if (read.pair.empty() && task.times.is_everything())
+        SEALANE_CO_CHECK(co_await note_verified_copies(
+            *target, name, equal_topics(*verdict), world.now() + timeout
+        ));
+    SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
+    co_await note_broken_link(pool, task.asked, *verdict, world.now() + timeout);
+    progress.done(
+        verdict->not_verified
+            ? "could not verify " + name
+            : "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
+                  count_text(verdict->different()) + " different"
+    );
+    verdict->missing_fields = rules.fields().missing_fields();
+    co_return verdict;
+}
+
 std::string record_rule_notes(const PartitionVerdict& one) {
     const auto note = [&one](std::int64_t count, const char* what) {
         return count == 0 ? "" : concat(one.target.to_string(), ": ", count_text(count), what);
@@ -214,50 +270,14 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     VerifiedTimes times
 ) {
     std::vector<LinkVerdict> verdicts;
-    runtime::World& world = pool.world();
-    const Duration timeout = deadline - world.now();
+    const Duration timeout = deadline - pool.world().now();
     for (const Link* asked : links) {
         SEALANE_CO_TRY(const Link read, co_await link_as_compared(pool, *asked, timeout));
-        SEALANE_CO_TRY(const auto schemas, SchemaComparison::open(world, pool.topology(), read));
-        RuleComparison rules(world, pool.topology(), read);
-        const Link* const link = &read;
-        SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link->from.value));
-        SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link->to.value));
-        const std::string name = link->name.value;
-        const auto total = co_await offsets_to_verify(
-            *source, *link, times, world.now() + std::min<Duration>(timeout, kLookForTotal)
-        );
-        ProgressMeter meter(progress, "verifying " + name, "records", total, world.now());
-        const auto told = [&meter, &world](std::int64_t compared) {
-            meter.update(compared, world.now());
-        };
-        const auto is_idle = [&] { return is_idle_link(pool, *asked, world.now() + timeout); };
-        auto verdict = co_await verify_link(
-            *source,
-            *target,
-            *link,
-            told,
-            world.now() + timeout,
-            method,
-            is_idle,
-            schemas.get(),
-            &rules,
-            times
-        );
-        if (!verdict) co_return fail(verdict.error().in("verifying " + name));
-        if (read.pair.empty() && times.is_everything())
-            SEALANE_CO_CHECK(co_await note_verified_copies(
-                *target, name, equal_topics(*verdict), world.now() + timeout
-            ));
-        SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
-        co_await note_broken_link(pool, *asked, *verdict, world.now() + timeout);
-        progress.done(
-            verdict->not_verified
-                ? "could not verify " + name
-                : "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
-                      count_text(verdict->different()) + " different"
-        );
-        verdict->missing_fields = rules.fields().missing_fields();
+        LinkSource source(pool, read, SourceForm::kDigests);
+        const LinkToVerify task{*asked, read, method, times, timeout};
+        auto verdict = co_await verify_from(pool, source, task, progress);
+        co_await source.stop();
+        SEALANE_CO_CHECK(verdict);
         verdicts.push_back(*std::move(verdict));
     }
     co_return verdicts;

@@ -154,9 +154,9 @@ void check_verify(Deployment& deployment) {
         return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered";
     });
     if (deployment.has_failed() && !differs) return;
-    // From the head office, the command would skip the sites behind NAT.
-    const Reply reply = deployment.shell.run("sealane link verify", kOnSite);
-    std::string complaint = reply.succeeded() ? "" : reply.summary();
+    const Reply reply = deployment.shell.run("sealane link verify");
+    const bool is_complete = reply.succeeded() && !reply.json.as_object().contains("skipped_links");
+    std::string complaint = is_complete ? "" : reply.summary();
     if (reply.succeeded() || (reply.json.is_object() && reply.json.as_object().contains("links")))
         for (const auto& link : reply.json.at("links").as_array())
             for (const auto& partition : link.at("partitions").as_array())

@@ -10,7 +10,7 @@ namespace sealane::simulation::deployments {
 
 // The host of the operator, which does not reach a site behind NAT.
 inline constexpr const char* kHeadOffice = "head-office";
-// Stands for a host beside whichever cluster it talks to, or with a tunnel to it.
+// Stands for a host beside whichever cluster it talks to.
 inline constexpr const char* kOnSite = "on-site";
 
 class Machines {

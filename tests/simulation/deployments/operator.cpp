@@ -74,9 +74,7 @@ void obey(Deployment& deployment, const ShownStatus& status) {
     if (status.command.contains(" apply")) return deployment.apply();
     constexpr int kUsageError = 64;
     constexpr int kBadConfiguration = 78;
-    Reply reply = deployment.shell.run(status.command);
-    if (reply.summary().contains("open a tunnel"))
-        reply = deployment.shell.run(status.command, kOnSite);
+    const Reply reply = deployment.shell.run(status.command);
     if (!reply.succeeded()) perform_remedies_in(deployment, reply.summary());
     if (reply.exit_code == kUsageError || reply.exit_code == kBadConfiguration)
         deployment.report("bad-advice", status.command + ": " + reply.summary());

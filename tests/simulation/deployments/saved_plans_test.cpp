@@ -109,6 +109,10 @@ TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {
     );
 }
 
+TEST(SavedDeployments, StoresBehindNatAreRenewedFromTheHeadOffice) {
+    expect_promises_kept("dial=source; nat=yes; restore store1; rebuild store1");
+}
+
 TEST(SavedDeployments, AGroupLeavesALostRegion) {
     expect_promises_kept("regions=2; global=yes; groups-links=yes; evacuate billing");
 }

@@ -2,7 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "topology/links/cluster_access.hpp"
-#include "topology/model/remote_sites.hpp"
+#include "topology/links/link_source.hpp"
 
 namespace sealane::topology {
 
@@ -29,11 +29,9 @@ runtime::Task<Status> check_source_behind_nat(
     constexpr int kFirstTunnelPort = 19093;
     const Topology& topology = pool.topology();
     const std::string& site = link.from.value;
-    if (!is_behind_nat(topology, site)) co_return Status{};
-    SEALANE_CO_CHECK(pool.get(site));
-    const std::set sites{site};
-    co_await pool.call(sites, deadline);
-    if (pool.silent(site) == nullptr || pool.refusal(site) != nullptr) co_return Status{};
+    const Status readable = co_await check_link_source(pool, link, deadline - pool.world().now());
+    if (readable || pool.silent(site) == nullptr || pool.refusal(site) != nullptr)
+        co_return readable;
     SEALANE_CO_TRY(const auto options, client_options(topology, *topology.find_cluster(site)));
     std::string ssh = "ssh -N";
     int port = kFirstTunnelPort;
@@ -44,9 +42,9 @@ runtime::Task<Status> check_source_behind_nat(
     co_return fail(
         pool.silent(site)->code(),
         concat(
-            site,
-            " does not respond, and its records must be compared. Nothing was changed. If it is "
-            "behind NAT, open a tunnel at the site with `",
+            readable.error().detail(),
+            ". Nothing was changed, because its records must be compared. Fix that and rerun, or "
+            "open a tunnel at the site with `",
             ssh,
             " THIS_MACHINE`, and run: ",
             rerun.text()

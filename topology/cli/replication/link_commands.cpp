@@ -1,6 +1,7 @@
 // sealane link list, status, verify, pause, resume, renew, waive, promote.
 
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/many_partitions.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -11,6 +12,7 @@
 #include "topology/cli/time_flag.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/backup_status.hpp"
+#include "topology/links/link_source.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/model/remote_sites.hpp"
@@ -75,22 +77,35 @@ Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, const Pair* only,
     co_return links_to_verify(pool.topology(), std::move(links), idle);
 }
 
-// Removes the links of remote sites that do not respond, and returns their names.
+// Removes the links of remote sites that cannot be read, and returns their names.
 Task<boost::json::array> skip_remote_links(
-    ClusterPool& pool, std::vector<const Link*>& links, Instant deadline
+    ClusterPool& pool, std::vector<const Link*>& links, Duration timeout
 ) {
     std::set<std::string> sites;
     for (const Cluster& cluster : pool.topology().clusters)
         if (is_remote_site(pool.topology(), cluster.name.value)) sites.insert(cluster.name.value);
-    co_await pool.call(sites, deadline);
+    co_await pool.call(sites, pool.world().now() + timeout);
     const auto is_away = [&](const Text& end) {
         return sites.contains(end.value) && pool.silent(end.value) != nullptr &&
                pool.refusal(end.value) == nullptr;
     };
+    std::map<const Link*, std::string> reasons;
+    const auto find_reason = [&](std::size_t i) -> Task<Status> {
+        const Link* const link = links[i];
+        if (is_away(link->to) || (is_away(link->from) && !can_call_site(pool.topology(), *link))) {
+            reasons[link] = "its site is offline or behind NAT";
+        } else if (is_away(link->from)) {
+            const Status called = co_await check_link_source(pool, *link, timeout);
+            if (!called) reasons[link] = called.error().detail();
+        }
+        co_return Status{};
+    };
+    constexpr std::size_t kSitesAtOnce = 64;
+    (void)co_await client::for_each_index(pool.world(), links.size(), kSitesAtOnce, find_reason);
     boost::json::array skipped;
     std::erase_if(links, [&](const Link* link) {
-        if (!is_away(link->from) && !is_away(link->to)) return false;
-        print(link->name.value + ": not verified, because its site is offline or behind NAT\n");
+        if (!reasons.contains(link)) return false;
+        print(link->name.value + ": not verified, because " + reasons.at(link) + "\n");
         skipped.emplace_back(link->name.value);
         return true;
     });
@@ -164,10 +179,11 @@ Task<ExitCode> verify(CommandContext context) {
     }
     Progress progress(context.invocation.enabled("quiet"));
     ClusterPool pool = open_pool(context, *topology);
+    const Duration timeout = *deadline - context.world.now();
     boost::json::array skipped;
     if (context.invocation.arguments.empty()) {
         links = co_await links_in_use(pool, nullptr, *deadline);
-        skipped = co_await skip_remote_links(pool, links, *deadline);
+        skipped = co_await skip_remote_links(pool, links, timeout);
     }
     for (const Pair* pair : pairs) {
         const auto in_use = co_await links_in_use(pool, pair, *deadline);
@@ -175,7 +191,8 @@ Task<ExitCode> verify(CommandContext context) {
     }
     const auto method =
         context.invocation.enabled("records") ? VerifyBy::kRecords : VerifyBy::kSize;
-    const auto verdicts = co_await verify_links(pool, links, progress, *deadline, method, *times);
+    const auto verdicts =
+        co_await verify_links(pool, links, progress, context.world.now() + timeout, method, *times);
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());
     if (context.invocation.json()) {

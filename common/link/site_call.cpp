@@ -1,0 +1,92 @@
+#include "common/link/site_call.hpp"
+
+#include "common/base/endian.hpp"
+#include "common/base/text.hpp"
+#include "common/kafka/codec/instantiate.hpp"
+
+#include <array>
+
+namespace sealane::client {
+
+struct SiteReply {
+    static constexpr kafka::MessageSchema kSchema{
+        "SiteReply", kafka::MessageKind::kData, 74, {0, 0}, 0
+    };
+    ErrorCode error_code = ErrorCode::kNone;
+    std::string error_message;
+    static void fields(auto& io, auto& m) {
+        io.field("ErrorCode", m.error_code, kafka::Since{0});
+        io.field("ErrorMessage", m.error_message, kafka::Since{0});
+    }
+    friend bool operator==(const SiteReply&, const SiteReply&) = default;
+};
+
+}  // namespace sealane::client
+
+namespace sealane::kafka {
+template struct MessageCodec<client::SiteCall>;
+template struct MessageCodec<client::SiteReply>;
+}  // namespace sealane::kafka
+
+namespace sealane::client {
+namespace {
+
+using runtime::Task;
+
+constexpr std::size_t kSiteReplyBytesMax = 16U << 10U;
+
+template <class Message>
+Result<Message> decode_site_frame(const BufferSlice& frame) {
+    if (frame.empty() || std::to_integer<std::int16_t>(frame.view()[0]) != Message::kSchema.number)
+        return fail(ErrorCode::kMalformed, "the peer is no link port of a mirror");
+    return kafka::decode<Message>(frame.from(1), 0);
+}
+
+template <class Message>
+Task<Status> write_site_frame(runtime::Stream& stream, Message message, Instant deadline) {
+    const std::array type{static_cast<std::byte>(Message::kSchema.number)};
+    SEALANE_CO_TRY(BufferChain bytes, kafka::encode_framed(type, message, 0));
+    co_return co_await stream.write(std::move(bytes), deadline);
+}
+
+}  // namespace
+
+std::optional<SiteCall> site_call_in(const BufferSlice& frame) {
+    auto call = decode_site_frame<SiteCall>(frame);
+    return call ? std::optional(*std::move(call)) : std::nullopt;
+}
+
+Task<Result<Status>> make_site_call(runtime::Stream& stream, SiteCall call, Instant deadline) {
+    SEALANE_CO_CHECK(co_await write_site_frame(stream, std::move(call), deadline));
+    SEALANE_CO_TRY(
+        const BufferSlice frame, co_await read_sized_message(stream, kSiteReplyBytesMax, deadline)
+    );
+    SEALANE_CO_TRY(const SiteReply reply, decode_site_frame<SiteReply>(frame));
+    Result<Status> outcome(std::in_place);
+    if (reply.error_code != ErrorCode::kNone)
+        *outcome = fail(reply.error_code, reply.error_message);
+    co_return outcome;
+}
+
+Task<Status> reply_to_site_call(runtime::Stream& stream, Status outcome, Instant deadline) {
+    SiteReply reply;
+    if (!outcome) reply = {outcome.error().code(), outcome.error().detail()};
+    return write_site_frame(stream, std::move(reply), deadline);
+}
+
+Task<Result<BufferSlice>> read_sized_message(
+    runtime::Stream& stream, std::size_t bytes_max, Instant deadline
+) {
+    std::array<std::byte, sizeof(std::uint32_t)> head{};
+    SEALANE_CO_CHECK(co_await runtime::read_exactly(stream, head, deadline));
+    const auto size = load_be<std::uint32_t>(head.data());
+    if (size == 0 || size > bytes_max)
+        co_return fail(
+            ErrorCode::kOutOfBounds, concat("a message of ", size, " bytes is not accepted")
+        );
+    MutableBuffer body(size);
+    SEALANE_CO_CHECK(co_await runtime::read_exactly(stream, body.view(), deadline));
+    co_return std::move(body).freeze();
+}
+
+}  // namespace sealane::client
