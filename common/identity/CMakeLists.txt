@@ -4,7 +4,7 @@ sealane_core_library(sealane_identity_core
     DEPS sealane_base PkgConfig::RE2)
 sealane_library(sealane_identity
     SOURCES certificate_facts.cpp file_stamp.cpp identity_files.cpp issue.cpp jks.cpp key_store.cpp
-            openssl_owner.cpp sha256.cpp certificate_chain.cpp
+            openssl_owner.cpp sha256.cpp certificate_chain.cpp certificate_usage.cpp
     DEPS sealane_identity_core sealane_base OpenSSL::Crypto)
 sealane_library(sealane_certificate_watch SOURCES certificate_watch.cpp DEPS sealane_runtime sealane_sasl)
 sealane_seldom(sealane_certificate_watch)

@@ -41,7 +41,8 @@ install(FILES ops/prometheus/sealane.rules.yml ops/grafana/sealane.json DESTINAT
 install(FILES LICENSE DESTINATION share/doc/sealane RENAME copyright)
 
 file(READ ops/systemd/service.conf SEALANE_SERVICE)
-foreach(unit IN ITEMS sealane-broker.service sealane-mirror@.service sealane-rehearsal@.service sealane-rehearsal@.timer)
+foreach(unit IN ITEMS sealane-broker.service sealane-mirror@.service sealane-rehearsal@.service sealane-rehearsal@.timer
+        sealane-certificates.service sealane-certificates.timer)
     configure_file(ops/systemd/${unit}.in ${CMAKE_BINARY_DIR}/service/${unit} @ONLY)
 endforeach()
 install(DIRECTORY ${CMAKE_BINARY_DIR}/service/ DESTINATION /usr/lib/systemd/system

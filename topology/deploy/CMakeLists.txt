@@ -8,7 +8,7 @@ sealane_client_library(sealane_topology_deploy
     SOURCES access_changes.cpp access_survey.cpp certificate_ends.cpp certificate_names.cpp cluster_contents.cpp deployment.cpp differences.cpp
             domain_keys.cpp former_users.cpp cluster_steps.cpp host_access.cpp host_plan.cpp host_refusals.cpp host_facts.cpp isolation_check.cpp isolation_plan.cpp trial_chains.cpp
             isolation_report.cpp link_primaries.cpp pair_changes.cpp pair_removal.cpp principal_names.cpp
-            certificate_delivery.cpp cluster_revision.cpp content_resets.cpp retired_sites.cpp rule_changes.cpp skipped_sites.cpp dropped_disks.cpp git_ignore.cpp protection_wait.cpp
+            certificate_delivery.cpp local_renewal.cpp cluster_revision.cpp content_resets.cpp retired_sites.cpp rule_changes.cpp skipped_sites.cpp dropped_disks.cpp git_ignore.cpp protection_wait.cpp
             applied_store.cpp applied_topology.cpp deployment_report.cpp deployment_run.cpp host_survey.cpp pair_offsets.cpp unfinished_mark.cpp
             retired_authorities.cpp
     DEPS sealane_topology_access sealane_topology_cluster_reader sealane_topology_links sealane_topology_parse sealane_topology_plan sealane_topology_steps)

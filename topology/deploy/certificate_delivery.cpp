@@ -6,7 +6,18 @@
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_facts.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
+namespace {
+
+bool renews_itself(const PlannedProcess& process) {
+    return std::ranges::any_of(process.wanted, [](const WantedFile& file) {
+        return file.path.ends_with("/ca.key");
+    });
+}
+
+}  // namespace
 
 Status check_renewable(const HostSurvey& survey) {
     const std::string advice =
@@ -38,7 +49,7 @@ runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
     Status locked = co_await lock.acquire();
     for (const PlannedProcess& one : survey.processes) {
         if (locked) locked = context.interrupted() ? fail(Error::stopped()) : lock.check();
-        if (!locked || one.is_retired) continue;
+        if (!locked || one.is_retired || renews_itself(one)) continue;
         const std::string who = one.name + " on " + one.process.host;
         if (one.trouble) pending.push_back(who + ": " + one.trouble->detail());
         const auto files = renewed_certificates(one);

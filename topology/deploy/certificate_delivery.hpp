@@ -9,7 +9,8 @@ namespace sealane::topology {
 // Otherwise new certificates could lack the name of a running host, or be refused there.
 [[nodiscard]] Status check_renewable(const HostSurvey& survey);
 
-// Returns a line for each process whose host does not answer.
+// Returns a line for each process whose host does not answer. It leaves out the domains with
+// `renewal: hosts`.
 [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
     OperationContext context, const Topology& topology, ProgressSink& progress
 );

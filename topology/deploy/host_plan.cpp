@@ -199,6 +199,7 @@ Status check_shipped_chains(const Topology& topology, const HostFolder& folder) 
         const auto key = std::ranges::find(folder.keys, key_path, &CopiedFile::to);
         const Domain* const domain = topology.find_domain(path.parent_path().filename().string());
         if (path.extension() != ".crt" || key == folder.keys.end() || domain == nullptr) continue;
+        if (path.stem() == "ca") continue;
         // Apache Kafka may trust another CA for its clients than the one that signed its brokers.
         const bool is_for_kafka =
             file.from.front() == mirror_identity(*domain).certificate &&

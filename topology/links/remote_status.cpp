@@ -30,7 +30,8 @@ std::optional<WallTime> end_of_hold(const Cluster& site, WallTime complete_until
 }
 
 std::optional<WallTime> end_of_link_certificate(const Domain* domain) {
-    if (domain == nullptr) return std::nullopt;
+    // Hosts that renew their own certificates have later ones than this machine.
+    if (domain == nullptr || domain->renews_on_hosts) return std::nullopt;
     const auto pem = identity::read_pem_file(links_identity(*domain).certificate);
     const auto chain = pem ? identity::read_certificates(*pem) : fail(pem.error());
     return chain ? std::optional(chain->front().not_after) : std::nullopt;

@@ -162,6 +162,7 @@ Domain read_domain(ObjectReader& r, const Paths& paths) {
     r.optional("secrets", domain.secrets, config::not_empty());
     r.optional("ca", domain.ca, config::not_empty());
     r.optional("hash_key", domain.hash_key, config::not_empty());
+    read_renewal(r, domain);
     read_people(r, domain);
     return domain;
 }

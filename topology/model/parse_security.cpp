@@ -156,6 +156,14 @@ std::optional<Text> read_dns_domain(config::ObjectReader& r) {
     return domain;
 }
 
+void read_renewal(config::ObjectReader& r, Domain& domain) {
+    std::string renewal = "operator";
+    r.optional("renewal", renewal);
+    domain.renews_on_hosts = renewal == "hosts";
+    if (renewal != "hosts" && renewal != "operator")
+        r.wrong("renewal", "'" + renewal + "' is not valid", "write operator or hosts");
+}
+
 void read_people(config::ObjectReader& r, Domain& domain) {
     r.optional("admins", domain.admins);
     r.optional("viewers", domain.viewers);

@@ -20,6 +20,7 @@ void check_sasl_listeners(config::ObjectReader& r, const Broker& broker);
 
 // Reads `admins` and `viewers`. A name without "User:" is a role of the domain.
 void read_people(config::ObjectReader& r, Domain& domain);
+void read_renewal(config::ObjectReader& r, Domain& domain);
 // Reads `advertised` of a pair's clients. Returns an empty text if there is none.
 [[nodiscard]] std::string read_advertised_host(config::ObjectReader& r);
 

@@ -57,6 +57,7 @@ struct Domain {
     std::string chain_file = {};            // the CA with its issuers; empty: it is a root
     std::vector<std::string> revoked = {};  // principals that brokers refuse
     std::string hash_key = {};              // as the file names it; use Cluster::hash_key_file
+    bool renews_on_hosts = false;           // its hosts have the CA's key
 };
 
 // The part of a Kubernetes cluster in which a datacenter's brokers and mirrors run.

@@ -191,6 +191,15 @@ std::vector<CopiedFile> broker_keys(
     return keys;
 }
 
+// With this key, `sealane domain renew-local` renews the folder's certificates.
+void add_authority_key(const Topology& topology, HostFolder& folder) {
+    const Domain* const domain = topology.find_domain(folder.domain);
+    if (domain == nullptr || !domain->renews_on_hosts || folder.keys.empty()) return;
+    folder.keys.push_back(
+        {{domain->secrets.value + "/ca.key"}, folder_of(folder.domain) + "/ca.key", true}
+    );
+}
+
 }  // namespace
 
 Result<std::vector<HostFolder>> host_folders(
@@ -225,6 +234,7 @@ Result<std::vector<HostFolder>> host_folders(
             );
         }
     }
+    for (HostFolder& folder : folders) add_authority_key(topology, folder);
     return folders;
 }
 

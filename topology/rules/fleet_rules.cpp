@@ -1,5 +1,6 @@
 // The options of links and clusters that serve fleets of sites.
 
+#include "topology/model/kubernetes.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/rules/rule_functions.hpp"
@@ -57,6 +58,25 @@ void judge_remote_sites(Judgement& judgement) {
                     "its failover depends on " + end.value + ", which is intermittent",
                     "remove `intermittent`"
                 );
+    }
+}
+
+void judge_renewing_hosts(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Cluster& cluster : topology.clusters) {
+        const Domain* const domain = topology.find_domain(cluster.domain.value);
+        if (domain == nullptr || !domain->renews_on_hosts) continue;
+        const char* const obstacle =
+            kubernetes_of(topology, cluster) != nullptr     ? " runs on Kubernetes"
+            : !is_remote_site(topology, cluster.name.value) ? " is no remote site"
+                                                            : nullptr;
+        if (obstacle != nullptr)
+            judgement.find(
+                domain->name.mark,
+                "domain " + domain->name.value,
+                "its hosts would get the CA's key, but " + cluster.name.value + obstacle,
+                "remove `renewal`, or give the remote sites their own domains"
+            );
     }
 }
 

@@ -73,6 +73,7 @@ void judge_synchronous_topics(Judgement& judgement);
 void judge_single_mirrors(Judgement& judgement);
 void judge_second_mirrors(Judgement& judgement);
 void judge_remote_sites(Judgement& judgement);
+void judge_renewing_hosts(Judgement& judgement);
 void judge_spread_partitions(Judgement& judgement);
 void judge_partition_counts(Judgement& judgement);
 void judge_unstable_spread(Judgement& judgement);

@@ -676,6 +676,15 @@ constexpr std::array kRules{
         "Make it an aggregate link from such a region, without `begin` and without renaming.",
         judge_refill_links
     },
+    Rule{
+        "T073",
+        kError,
+        "a CA's key on hosts that do not need it",
+        "`renewal: hosts` puts the CA's key on every host of a domain. Only remote sites need "
+        "that, and pods cannot replace their certificates.",
+        "Remove `renewal`, and run `sealane domain renew` from a timer.",
+        judge_renewing_hosts
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.

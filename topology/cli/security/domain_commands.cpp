@@ -14,6 +14,7 @@
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/git_ignore.hpp"
 #include "topology/deploy/isolation_check.hpp"
+#include "topology/deploy/local_renewal.hpp"
 #include "topology/deploy/trial_chains.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/pair.hpp"
@@ -250,6 +251,12 @@ Result<ExitCode> init_domains(const CommandContext& context) {
         keep_keys_out_of_git(domain);
         SEALANE_TRY(const bool is_complete, complete_domain(context, topology, domain));
         if (!is_complete) code = ExitCode::kUnhealthy;
+        if (domain.renews_on_hosts && std::filesystem::exists(authority_chain_file(domain)))
+            note(
+                "warning: the hosts of " + domain.name.value +
+                " get the key of an intermediate CA, so a stolen host can issue certificates for "
+                "anything that trusts the root CA; create this domain's CA without --root-ca"
+            );
     }
     std::vector<std::string> warnings = shared_authority_warnings(topology);
     std::ranges::move(
@@ -503,6 +510,27 @@ CommandSpec renewal_command() {
     };
 }
 
+Result<ExitCode> renew_this_host(const CommandContext& context) {
+    SEALANE_CHECK(check_days(context.invocation));
+    const auto within = config::parse_duration(context.invocation.text("within"));
+    if (!within) return fail(within.error().in("--within"));
+    const auto& words = context.invocation.arguments;
+    const WallTime now = context.world.wall();
+    SEALANE_TRY(
+        const LocalRenewal result,
+        renew_local_certificates(
+            words.empty() ? "/etc/sealane" : words.front(),
+            {now, {now.ms + to_ms(*within)}, validity(context, kCertificateDays)}
+        )
+    );
+    for (const std::string& file : result.renewed) note("renewed " + file);
+    for (const std::string& problem : result.problems) note("warning: " + problem);
+    if (!result.problems.empty()) return ExitCode::kUnhealthy;
+    if (result.renewed.empty())
+        note("found no certificate to renew within " + context.invocation.text("within"));
+    return ExitCode::kOk;
+}
+
 ExitCode exit_code_of_isolation(const std::vector<IsolationAttempt>& attempts) {
     const IsolationVerdict verdict = isolation_verdict(attempts);
     if (verdict == IsolationVerdict::kIsolated) return ExitCode::kOk;
@@ -544,6 +572,23 @@ CommandBody body_of(Body body) {
     return [body](CommandContext context) -> Task<ExitCode> {
         const Result<ExitCode> code = body(context);
         co_return code ? *code : refused(code.error());
+    };
+}
+
+CommandSpec local_renewal_command() {
+    return {
+        .words = "domain renew-local",
+        .arguments = "[FOLDER]",
+        .summary = "Renew the certificates on this host that are due",
+        .details =
+            "For the hosts of a domain with `renewal: hosts`, where the package runs it daily. "
+            "FOLDER is\n"
+            "/etc/sealane by default. It creates new keys, and needs no topology file and no "
+            "network. The exit\n"
+            "code is 10 if the CA or a certificate that it cannot renew is due.",
+        .flags = {"within", "days"},
+        .arguments_max = 1,
+        .body = body_of(renew_this_host)
     };
 }
 
@@ -590,6 +635,7 @@ std::vector<CommandSpec> domain_commands() {
          .arguments_max = 20,
          .body = body_of(issue)},
         renewal_command(),
+        local_renewal_command(),
         {.words = "domain expiry",
          .arguments = "",
          .summary = "List when certificates expire, the soonest first",

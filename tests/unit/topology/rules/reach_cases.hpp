@@ -28,6 +28,12 @@ clusters:
                "'a1:9093'}]}\n",
          "t.yaml:8:39: warning[T053]: broker a-1, listener more: it would bind a random port on "
          "127.0.0.1; give it an `address`\n"},
+        {"RenewalOnTheHostsOfAHub",
+         "version: 1\nname: t\ndomains: [{name: d, renewal: hosts}]\nclusters:\n"
+         "  - {name: hub, domain: d, brokers: [{id: 1}]}\n"
+         "  - {name: ship, domain: d, intermittent: true, brokers: [{id: 1}]}\n",
+         "t.yaml:3:18: error[T073]: domain d: its hosts would get the CA's key, but hub is no "
+         "remote site; remove `renewal`, or give the remote sites their own domains\n"},
         {"PairOfHostsAndPods",
          one + R"(      - {id: 1, host: a1}
   - {name: b, domain: a, datacenter: cloud, brokers: [{id: 1}]}
