@@ -210,7 +210,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         serving_ = false;
         if (door_) co_await door_->stop();
         co_await hand_overs_.stop_and_join();
-        for (const auto& half : producers_) co_await leave(half);
+        co_await leave(producers_);
         // The clients first: their waits for a cluster that does not answer end at once, and the
         // halves need not sit them out.
         for (const auto& [key, cluster] : clusters_) co_await cluster->stop();
@@ -310,8 +310,13 @@ class Mirror::Impl final : public runtime::MetricSource {
         SEALANE_ASSERT(world_.waits().is_on(shard));
         return *clusters_.at({link.cluster, shard});
     }
-    Task<void> leave(const RunningHalf<ProducerHalf>& half) {
-        return on_shard_of(half.config, [&half] { return half.side->leave(); });
+    Task<void> leave(const std::vector<RunningHalf<ProducerHalf>>& halves) {
+        for (const auto& half : halves)
+            co_await on_shard_of(half.config, [&half]() -> Task<void> {
+                co_return half.side->prepare_to_leave();
+            });
+        for (const auto& half : halves)
+            co_await on_shard_of(half.config, [&half] { return half.side->leave(); });
     }
     Task<void> end(const auto& link, auto& side) {
         return on_shard_of(link, [&side] { return side.stop(); });
@@ -562,10 +567,8 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (RunningHalf<Side>& half : halves)
             if (!stays(half.config)) ended.push_back(std::move(half));
         std::erase_if(halves, [](const RunningHalf<Side>& half) { return half.side == nullptr; });
-        for (const RunningHalf<Side>& half : ended) {
-            if constexpr (requires { half.side->leave(); }) co_await leave(half);
-            co_await end(half.config, *half.side);
-        }
+        if constexpr (std::is_same_v<Side, ProducerHalf>) co_await leave(ended);
+        for (const RunningHalf<Side>& half : ended) co_await end(half.config, *half.side);
     }
 
     // All that there were: halves go on with the one that they began with.

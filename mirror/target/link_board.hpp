@@ -104,6 +104,8 @@ struct LinkBoard {
     FrameStream* other_stream = nullptr;
     // Set when the target serves no mirror API: Apache Kafka.
     ForeignTarget* foreign = nullptr;
+    bool is_leaving = false;        // no further transaction may begin there
+    bool in_transaction = false;    // with records; `changed` is notified at its end
     client::LinkNotebook notebook;  // at the target
     std::string source_cluster_id;  // of the connected consumer half
     // Of a source that is a pair: what the target knew of the link when the halves met.

@@ -41,6 +41,10 @@ void LinkWorker::start(runtime::TaskGroup& tasks) {
     tasks.spawn([this, &tasks] { return run(tasks); });
 }
 
+Task<void> LinkWorker::await_transaction(Instant deadline) {
+    return mirror::await_transaction(board_, deadline);
+}
+
 Task<void> LinkWorker::run(runtime::TaskGroup& tasks) {
     client::Backoff backoff(200ms, 5s);
     while (!tasks.stopping()) {

@@ -18,6 +18,9 @@ class LinkWorker {
     LinkWorker(HalfContext context, GapLedger& ledger, LinkSeat& seat, runtime::Event& rebalanced);
 
     void start(runtime::TaskGroup& tasks);
+    // These two concern a share at Apache Kafka, as in ProducerHalf::leave().
+    void prepare_to_leave() { board_.is_leaving = true; }
+    [[nodiscard]] runtime::Task<void> await_transaction(Instant deadline);
     // Adds what this mirror replicates, or why it cannot.
     void add_to(LinkStatus& status) const;
 

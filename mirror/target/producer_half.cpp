@@ -130,7 +130,15 @@ Task<void> ProducerHalf::stop() {
     co_await tasks_.stop_and_join();
 }
 
+void ProducerHalf::prepare_to_leave() {
+    board_.is_leaving = true;
+    if (worker_) worker_->prepare_to_leave();
+    leaves_by_ = board_.world().now() + kLastTransactionTimeout;
+}
+
 Task<void> ProducerHalf::leave() {
+    co_await await_transaction(board_, leaves_by_);
+    if (worker_) co_await worker_->await_transaction(leaves_by_);
     if (seat_ != nullptr) co_await seat_->leave();
 }
 
@@ -274,6 +282,9 @@ Task<Status> ProducerHalf::stand_by_apart() {
     apart_since_.reset();
     source_.reset();
     while (stands_by() && !tasks_.stopping()) co_await board_.changed.wait_until(Instant::never());
+    // A new leader fences all workers, its own too.
+    if (worker_)
+        co_await worker_->await_transaction(board_.world().now() + kLastTransactionTimeout);
     if (tasks_.stopping()) co_return fail(Error::stopped());
     co_return become_active();
 }

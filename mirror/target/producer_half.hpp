@@ -40,7 +40,10 @@ class ProducerHalf {
     using AddWarnings = std::function<void(LinkStatus&)>;
     void start(const AddWarnings& add_warnings);
     [[nodiscard]] runtime::Task<void> stop();
-    // Another mirror of the link may carry from now on.
+    // Begins no further transaction at Apache Kafka. Call it for all links before the first
+    // leave(), so that their timeouts run together.
+    void prepare_to_leave();
+    // Waits for an open transaction. Then another mirror of the link may take over.
     [[nodiscard]] runtime::Task<void> leave();
     [[nodiscard]] OfferedStreams& offers() { return offers_; }
     [[nodiscard]] const ProgressKeeper& progress() const { return progress_; }
@@ -131,6 +134,7 @@ class ProducerHalf {
     ClusterWatch target_;
     std::unique_ptr<LinkSeat> seat_;  // null: this mirror is the only one
     bool takes_over_ = false;         // the session ended for a change of role, not for an error
+    Instant leaves_by_;               // set by prepare_to_leave()
     std::unique_ptr<ForeignTarget> foreign_;
     TopicKeeper topics_;
     GroupKeeper groups_;

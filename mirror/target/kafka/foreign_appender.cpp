@@ -38,6 +38,19 @@ bool has_small_batch_limit(const CarriedTopic& topic) {
     return combined_bytes(topic) < kCombinedBytes;
 }
 
+Task<void> await_transaction(LinkBoard& board, Instant deadline) {
+    while (board.in_transaction && board.world().now() < deadline)
+        co_await board.changed.wait_until(deadline);
+    if (board.in_transaction)
+        board.world()
+            .log("mirror.link")
+            .warning(
+                "the target has not committed the last transaction in time, so its "
+                "read_uncommitted consumers may get those records twice",
+                {{"link", board.context.half.link}}
+            );
+}
+
 std::size_t ForeignAppender::part_bytes() const {
     return pace_.is_slow() ? pace_.bytes() : kForeignPartBytes;
 }
@@ -63,7 +76,7 @@ Task<void> ForeignAppender::loop() {
     RepeatGuard repeats(board_);
     Instant next;
     while (!tasks_.stopping()) {
-        if (!board_.running()) {
+        if (!board_.running() || board_.is_leaving) {
             co_await board_.flow.wait_until(board_.world().now() + 1s);
             continue;
         }
@@ -79,7 +92,7 @@ Task<void> ForeignAppender::loop() {
         Status checked = co_await tails_.store_findings();
         if (checked && board_.context.half.into_kafka) checked = co_await guard_.check();
         if (!checked) target.lose(checked.error().code());
-        if (!target.joined()) continue;
+        if (!target.joined() || board_.is_leaving) continue;
         const std::optional<std::size_t> ready = ready_bytes();
         const Instant now = board_.world().now();
         if (!ready || (now < next && *ready < kWorthOne)) {
@@ -88,6 +101,7 @@ Task<void> ForeignAppender::loop() {
             );
             continue;
         }
+        board_.in_transaction = true;
         std::vector<Part> parts = collect();
         co_await refuse_repeats(repeats, parts);
         std::size_t sent = 0;
@@ -96,6 +110,8 @@ Task<void> ForeignAppender::loop() {
         const Status committed = co_await carry(target, parts);
         if (!committed) target.lose(committed.error().code());
         settle(parts, committed);
+        board_.in_transaction = false;
+        board_.changed.notify_all();
         const Instant ended = board_.world().now();
         const Instant rested = std::max(ended, target.producer().rests_until());
         if (committed) pace_.on_done(sent, rested - now);

@@ -15,6 +15,11 @@ namespace sealane::mirror {
 // Whether the appender must know the topic's max.message.bytes when it combines batches.
 [[nodiscard]] bool has_small_batch_limit(const CarriedTopic& topic);
 
+// The link's next writer aborts an open transaction, and writes its records again. Consumers with
+// read_uncommitted would get both copies, so a writer that gives up its role waits so long for it.
+inline constexpr Duration kLastTransactionTimeout = std::chrono::seconds(10);
+[[nodiscard]] runtime::Task<void> await_transaction(LinkBoard& board, Instant deadline);
+
 class ForeignAppender {
  public:
     ForeignAppender(LinkBoard& board, runtime::TaskGroup& tasks) : board_(board), tasks_(tasks) {}

@@ -16,3 +16,8 @@ sealane_test(mirror_shaping_test
     SOURCES bandwidth_test.cpp fleet_test.cpp foreign_shares_test.cpp hub_test.cpp target_topics_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)
+# What unchanged applications get from a copy.
+sealane_test(mirror_readable_test
+    SOURCES clean_stop_test.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world
+    TIMEOUT 300)
