@@ -220,6 +220,7 @@ Task<Result<backup::RestorePoint>> GenerationWriter::find_point(Instant until) {
         if (tried) tried = co_await try_round(until);
         if (tried) {
             add_transactions_in_doubt();
+            trim_connect_offsets();
             backup::RestorePoint point = std::move(candidate_->point);
             add_copies(point);
             discard_candidate();
@@ -294,6 +295,7 @@ Task<Status> GenerationWriter::propose() {
             static_cast<std::size_t>(id.partition.value)
         ) = saved;
     }
+    candidate.first_ends = std::move(round.first_ends);
     SEALANE_CO_CHECK(add_offline_partitions(candidate));
     SEALANE_CO_CHECK(co_await fill_from_previous_point(candidate.point));
     candidate_ = std::move(candidate);
@@ -408,6 +410,26 @@ void GenerationWriter::add_transactions_in_doubt() {
     }
 }
 
+// The brokers report their ends at different moments. A position that Kafka Connect had stored
+// before the round's first ends covers only records below the second ones, and no commit lies in
+// between. While a partition is offline, only the positions of the previous point are safe.
+void GenerationWriter::trim_connect_offsets() {
+    for (const auto& [id, first_end] : candidate_->first_ends) {
+        if (!copier_.logs().at(id).detector.is_offset_topic()) continue;
+        const auto index = static_cast<std::size_t>(id.partition.value);
+        backup::SavedPartition& saved = candidate_->point.topics.at(id.topic).partitions.at(index);
+        Offset end = first_end;
+        if (!survey_.offline.empty() && stored_point_ && stored_point_->topics.contains(id.topic)) {
+            const auto& before = stored_point_->topics.at(id.topic).partitions;
+            if (index < before.size() && before[index].log == saved.log) end = before[index].end;
+        }
+        saved.end = std::clamp(end, saved.start, saved.end);
+        std::erase_if(saved.in_doubt, [&saved](const auto& open) {
+            return open.from >= saved.end;
+        });
+    }
+}
+
 void GenerationWriter::discard_candidate() {
     candidate_.reset();
     for (auto& [id, log] : copier_.logs()) log.transactions.watch(kNoOffset, kNoOffset);
@@ -450,7 +472,9 @@ Status GenerationWriter::check_exact() {
             return fail(
                 ErrorCode::kConcurrentTransactions, id.to_string() + " got a commit marker"
             );
-        if (log.compacted_below > saved.end)
+        const Offset end =
+            log.detector.is_offset_topic() ? candidate_->first_ends.at(id) : saved.end;
+        if (log.compacted_below > end)
             return fail(
                 ErrorCode::kOffsetNotAvailable, id.to_string() + " was compacted while it was read"
             );

@@ -79,6 +79,7 @@ class GenerationWriter {
         std::set<ProducerId> waiting_commits = {};
         bool lacks_transaction_coordinator = false;
         std::set<ProducerId> known_producers = {};  // in that case, those of the other coordinators
+        std::map<TopicPartition, Offset> first_ends = {};  // as in SourceRound
     };
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> audit_loop();
@@ -90,6 +91,7 @@ class GenerationWriter {
     [[nodiscard]] backup::SavedPartition copied_part_of(const TopicPartition& id);
     void add_copies(backup::RestorePoint& point);
     void add_transactions_in_doubt();
+    void trim_connect_offsets();
     void add_point(backup::Manifest& manifest, const backup::RestorePoint& point) const;
     [[nodiscard]] runtime::Task<Status> survey();
     [[nodiscard]] runtime::Task<Result<backup::RestorePoint>> find_point(Instant until);

@@ -137,6 +137,7 @@ void LogCopier::take(client::FetchedPartition& fetched) {
     if (log.cursor.epoch == kNoLeaderEpoch) log.purge_baseline = fetched.purged_to;  // first read
     if (kafka::has_missed_purge(log.cursor.next, log.purge_baseline, fetched.purged_to))
         return restart();
+    log.detector.inspect(fetched.batches);
     for (const kafka::RecordBatch& batch : fetched.batches) {
         if (batch->next_offset() <= log.cursor.next) continue;
         if (batch->base_offset() > log.cursor.next ||

@@ -2,6 +2,7 @@
 // LogCopier: reads the selected partitions for one generation, and uploads their batches in packs.
 
 #include "common/client/consumer.hpp"
+#include "common/kafka/records/connect_offsets.hpp"
 #include "mirror/backup/backup_context.hpp"
 #include "mirror/backup/transaction_track.hpp"
 
@@ -37,6 +38,7 @@ struct CopiedLog {
     BrokerId leader = kNoBroker;
     std::shared_ptr<client::Connection> connection;
     bool awaits_last_batch = false;
+    kafka::ConnectOffsetDetector detector = {};
 };
 
 class LogCopier {

@@ -38,6 +38,7 @@ RecordFeed::RecordFeed(HalfContext& context, FeedSession session, RecordFeed* yi
 void RecordFeed::start() {
     tasks_.spawn([this] { return begin_loop(); });
     tasks_.spawn([this] { return poll_loop(); });
+    if (barriers_) tasks_.spawn([this] { return barriers_->loop(); });
     if (config::needs_hash_key(context_.half.records))
         tasks_.spawn([this] { return watch_hash_key(); });
 }
@@ -48,7 +49,8 @@ Status RecordFeed::on_credit(const Credit& credit) {
 }
 
 void RecordFeed::apply_pause(const TopicPartition& partition, const Assigned& assigned) {
-    if (assigned.paused || parked_.contains(assigned.what.route.broker)) {
+    if (assigned.paused || parked_.contains(assigned.what.route.broker) ||
+        withheld_.contains(partition)) {
         consumer_->pause(partition);
     } else {
         consumer_->resume(partition);
@@ -57,6 +59,7 @@ void RecordFeed::apply_pause(const TopicPartition& partition, const Assigned& as
 
 void RecordFeed::fetch_from_unsent(const TopicPartition& partition, Assigned& assigned) {
     if (!assigned.started) return;
+    assigned.released_to = Offset(0);  // a new leader may have other records there
     consumer_->assign(partition, assigned.unsent);
     apply_pause(partition, assigned);
 }

@@ -5,6 +5,7 @@
 #include "common/client/backoff.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/kafka/records/connect_offsets.hpp"
 #include "common/link/range_reader.hpp"
 #include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
@@ -12,6 +13,7 @@
 #include "mirror/link/leader_session.hpp"
 #include "mirror/link/rate_limiter.hpp"
 #include "mirror/link/send_window.hpp"
+#include "mirror/source/barrier_sender.hpp"
 #include "mirror/source/record_gate.hpp"
 #include "mirror/source/schema_sender.hpp"
 #include "mirror/source/source_hold.hpp"
@@ -39,6 +41,7 @@ struct FeedSession {
     std::function<Status()> check_source_id;
     std::function<std::int64_t()> bandwidth_limit;
     std::function<void()> on_truncation;  // the source has lost records that were replicated
+    bool is_worker = false;
 };
 
 class RecordFeed {
@@ -46,6 +49,10 @@ class RecordFeed {
     // What this feed sends also counts against the bandwidth limit of `yielding`, if that is set.
     RecordFeed(HalfContext& context, FeedSession session, RecordFeed* yielding);
 
+    // Call it before start(), if the target side knows barriers.
+    void use_barriers(BarrierSender::Source source) {
+        barriers_.emplace(context_.world, tasks_, std::move(source));
+    }
     void start();
     // Call after the session's tasks were told to stop.
     [[nodiscard]] runtime::Task<void> stop() { return consumer_->stop(); }
@@ -53,6 +60,9 @@ class RecordFeed {
     [[nodiscard]] bool add_connection(FrameStream& stream) { return out_.add(stream); }
 
     [[nodiscard]] Status on_credit(const Credit& credit);
+    void on_barrier_reached(std::int64_t number) {
+        if (barriers_) barriers_->on_reached(number);
+    }
     void assign(const Assign& what);
     void unassign(std::int64_t assignment);
     void note_carried(const std::vector<CarriedTo>& carried);
@@ -93,6 +103,8 @@ class RecordFeed {
         std::optional<RecordGate> gate;  // if the topic has record rules
         LeaderSession leader;            // in which the mark was checked
         std::optional<Instant> leader_lost_at;
+        kafka::ConnectOffsetDetector detector;
+        Offset released_to{0};  // a barrier was reached for the records below it
     };
     // Starts reading when log start, end and topic id are known and right (source_assignments.cpp).
     [[nodiscard]] runtime::Task<void> begin_loop();
@@ -168,6 +180,15 @@ class RecordFeed {
     [[nodiscard]] Assigned* current(const Fetched& fetched) {
         return current(fetched.data.partition, fetched.assignment);
     }
+    // Kafka Connect's offsets (withheld_offsets.cpp).
+    struct Withheld {
+        Fetched fetched;
+        std::int64_t barrier = 0;  // 0: it only stays behind the earlier ones
+    };
+    [[nodiscard]] bool needs_barrier(const Fetched& fetched);
+    void withhold(Fetched fetched);
+    [[nodiscard]] std::optional<TopicPartition> find_released();
+    [[nodiscard]] runtime::Task<void> serve_released(TopicPartition partition);
     // Record rules (source_rules.cpp).
     void load_rules();
     [[nodiscard]] runtime::Task<void> watch_hash_key();
@@ -206,6 +227,8 @@ class RecordFeed {
     Instant next_rewriting_pause_;
     // What was fetched for slow target brokers. Their partitions are paused until it has been sent.
     std::map<BrokerId, std::deque<Fetched>> parked_;
+    std::optional<BarrierSender> barriers_;
+    std::map<TopicPartition, std::deque<Withheld>> withheld_;  // only poll_loop() changes it
     std::int64_t sent_bytes_ = 0;
     Instant next_recheck_;
     runtime::Event changed_;   // for assignments that have not started

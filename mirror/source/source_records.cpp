@@ -88,9 +88,11 @@ Task<void> RecordFeed::poll_loop() {
         const auto unparked = std::ranges::find_if(parked_, [this](const auto& entry) {
             return !window_.exceeds_share(entry.first);
         });
-        const Instant due =
-            backlog_.empty() && unparked == parked_.end() ? Instant::never() : limiter_.ask(now);
-        const Instant wake = std::min(due, now + (parked_.empty() ? kLookAtLimit : kLookAtParked));
+        const auto released = find_released();
+        const bool is_idle = backlog_.empty() && unparked == parked_.end() && !released;
+        const Instant due = is_idle ? Instant::never() : limiter_.ask(now);
+        const bool has_waiting = !parked_.empty() || !withheld_.empty();
+        const Instant wake = std::min(due, now + (has_waiting ? kLookAtParked : kLookAtLimit));
         const bool has_room = limiter_.limit() > 0 && backlog_.bytes() < kMostBacklogBytes;
         if (backlog_.empty() || has_room) {
             const bool fetched = co_await fetch_until(wake);
@@ -100,6 +102,7 @@ Task<void> RecordFeed::poll_loop() {
             co_await tasks_.sleep(wake - now);
         }
         if (due > now) continue;
+        if (released) co_await serve_released(*released);
         if (unparked != parked_.end()) co_await serve_parked(unparked->first);
         if (!backlog_.empty()) co_await serve_backlog();
     }
@@ -108,7 +111,11 @@ Task<void> RecordFeed::poll_loop() {
 Task<void> RecordFeed::serve_backlog() {
     Fetched& fetched = backlog_.front();
     const std::string topic = fetched.data.partition.topic;
-    if (const auto slow = co_await slow_broker_of(fetched)) {
+    if (needs_barrier(fetched) || withheld_.contains(fetched.data.partition)) {
+        detach_from_response(fetched.data.batches);
+        withhold(std::move(fetched));
+        backlog_.serve(0, true);
+    } else if (const auto slow = co_await slow_broker_of(fetched)) {
         detach_from_response(fetched.data.batches);
         parked_[*slow].push_back(std::move(fetched));
         backlog_.serve(0, true);
@@ -150,6 +157,7 @@ Task<void> RecordFeed::change_limit() {
     );
     backlog_ = {};
     parked_.clear();
+    withheld_.clear();
     steered_topics_.clear();
     const auto old = std::exchange(consumer_, make_consumer());
     for (auto& [partition, assigned] : assigned_) {

@@ -124,7 +124,8 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
         has_pair_logs_,
         [this] { return check_source_id(); },
         [this] { return bandwidth_limit(); },
-        [this] { sync_.on_lost_records(); }
+        [this] { sync_.on_lost_records(); },
+        is_worker_
     };
     RecordFeed& main = feeds_.emplace_back(context_, shared, nullptr);
     if (hello.knows_channels) welcome.session = id_ = context_.world.random_uuid();
@@ -135,6 +136,8 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
         welcome.synchronous.include = {config::pair_groups_log(half.pair)};
     }
     if (!welcome.synchronous.include.empty()) feeds_.emplace_back(context_, shared, &main);
+    if (std::int8_t channel = kMainChannel; hello.knows_barriers)
+        for (RecordFeed& feed : feeds_) feed.use_barriers(barrier_source(channel++));
     if (hello.opens_data_connections) return;
     // This fails only if the session has ended already.
     for (RecordFeed& feed : feeds_) (void)feed.add_connection(*stream_);
@@ -325,6 +328,9 @@ Status SourceSession::take(const Frame& frame) {
         feed->assign(*what);
     } else if (const auto* gone = std::get_if<Unassign>(&frame)) {
         for (RecordFeed& feed : feeds_) feed.unassign(gone->assignment);
+    } else if (const auto* reached = std::get_if<BarrierReached>(&frame)) {
+        SEALANE_TRY(RecordFeed* const feed, feed_of(reached->channel));
+        feed->on_barrier_reached(reached->number);
     } else if (const auto* confirmed = std::get_if<Confirmed>(&frame)) {
         if (sends_views_)
             sync_.hear(*confirmed, {target_cluster_id_, began_, is_worker_ ? id_ : Uuid{}});

@@ -77,6 +77,10 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> ends_loop();
     [[nodiscard]] runtime::Task<void> watermark_loop(Hello hello);
     [[nodiscard]] runtime::Task<Result<Watermark>> read_watermark();
+    [[nodiscard]] BarrierSender::Source barrier_source(std::int8_t channel);
+    [[nodiscard]] runtime::Task<Result<BarrierSender::TopicEnds>> read_barrier_ends(
+        std::int8_t channel
+    );
     // Ends the session if what was just read may be from another cluster than the session's source.
     [[nodiscard]] Status check_source_id();
     [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);

@@ -1,5 +1,8 @@
-// SourceSession: the watermarks from which the target side derives "complete until".
+// SourceSession: the watermarks from which the target side derives "complete until", and the end
+// offsets for barriers.
 
+#include "common/config/drill_topic.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/relay_topics.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/link/lost_progress.hpp"
@@ -188,6 +191,39 @@ Task<Result<Watermark>> SourceSession::read_watermark() {
     if (!pair_->word().writes) co_return fail(ErrorCode::kBusy, "the cluster is not the primary");
     for (Watermark::Topic& topic : mark.topics) topic.id = pair_->told_id(topic.name, topic.id);
     co_return mark;
+}
+
+// Connect stores a position after its records were acknowledged. While a pair is in sync, the
+// standby has those of synchronous topics by then.
+BarrierSender::Source SourceSession::barrier_source(std::int8_t channel) {
+    const auto is_needed = [this](const std::string& topic) {
+        const kafka::SyncState& state = sync_.state();
+        return !state.is_in_sync() || !config::makes_synchronous(state.terms.topics, topic);
+    };
+    return {*stream_, channel, is_needed, [this, channel] { return read_barrier_ends(channel); }};
+}
+
+// A synchronous topic never waits for an asynchronous one, or the pair could not stay in sync.
+Task<Result<BarrierSender::TopicEnds>> SourceSession::read_barrier_ends(std::int8_t channel) {
+    const HalfConfig& half = context_.half;
+    const kafka::TopicPatterns synchronous{half.synchronous_include, half.synchronous_exclude};
+    const TopicTest counts = [&](const std::string& topic) {
+        return topics_.takes(topic) && asked_topics_.takes(topic) &&
+               !config::is_reserved_topic(topic) && !config::is_drill_topic(topic) &&
+               (channel == kMainChannel || config::makes_synchronous(synchronous, topic));
+    };
+    SEALANE_CO_TRY(auto agreed, co_await ask_all_brokers(context_.cluster, counts));
+    auto topics = co_await read_agreed_ends(context_.cluster, std::move(agreed));
+    if (tasks_.stopping()) co_return fail(Error::stopped());
+    SEALANE_CO_CHECK(check_source_id());
+    for (Watermark::Topic& topic : topics) {
+        if (topic.ends.empty())
+            co_return fail(
+                ErrorCode::kLeaderNotAvailable, "a partition of " + topic.name + " is unavailable"
+            );
+        if (pair_) topic.id = pair_->told_id(topic.name, topic.id);
+    }
+    co_return topics;
 }
 
 Task<void> SourceSession::watermark_loop(Hello hello) {

@@ -55,6 +55,7 @@ struct CarriedTopic {
     bool awaits_listing = false;  // the source has not listed it since the link's epoch changed
     // The smaller count in that listing, until the other partitions are forgotten.
     std::optional<std::int32_t> renewed_partitions = std::nullopt;
+    bool has_connect_offsets = false;  // a barrier has named it
 };
 
 struct CarriedPartition {

@@ -214,6 +214,7 @@ Task<Status> ProducerHalf::run_session() {
         if (!is_sealane) session.spawn([&foreign_appender] { return foreign_appender.loop(); });
         confirmer_.start(session);
         changes_.start(session);
+        session.spawn([this, &session] { return barriers_.loop(session); });
         session.spawn([&positions] { return positions.loop(); });
         if (is_sealane && !is_aggregate) session.spawn([&log_starts] { return log_starts.loop(); });
         session.spawn([this, &session] { return control_loop(session); });
@@ -493,6 +494,8 @@ Status ProducerHalf::take(const Frame& frame) {
         changes_.take(*changes);
     } else if (const auto* watermark = std::get_if<Watermark>(&frame)) {
         progress_.take(*watermark);
+    } else if (const auto* barrier = std::get_if<Barrier>(&frame)) {
+        return barriers_.take(*barrier);
     } else if (const auto* view = std::get_if<View>(&frame)) {
         return views_.take(*view);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {

@@ -7,6 +7,7 @@
 #include "mirror/link/cluster_watch.hpp"
 #include "mirror/link/link_verdict.hpp"
 #include "mirror/target/appender.hpp"
+#include "mirror/target/barrier_watch.hpp"
 #include "mirror/target/change_confirmer.hpp"
 #include "mirror/target/confirmer.hpp"
 #include "mirror/target/failover_watch.hpp"
@@ -142,6 +143,7 @@ class ProducerHalf {
     ViewRelay views_{board_.context, tasks_};
     FailoverWatch failover_{board_.context};
     Confirmer confirmer_{board_};
+    BarrierWatch barriers_{board_};
     GapExchange gaps_{board_, ledger_};
     ProgressKeeper progress_{board_, ledger_};
     OfferedStreams offers_{board_.world(), tasks_};

@@ -458,6 +458,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         const bool awaits_turn =
             status.throttled && one.lag.now && copy.is_placed() && one.trouble.empty();
         if (awaits_turn && one.verdict == Verdict::kStalled) one.verdict = Verdict::kLagging;
+        barriers_.explain(one);
         one.copied_records = copy.lag().copied_records();
         one.copied_bytes = copy.lag().copied_bytes();
         status.copied_records += one.copied_records;

@@ -76,6 +76,7 @@ bool ShareKeeper::is_shareable(const CarriedPartition& carried) const {
     if (board_.source_lacks_hold && carried.copy.compacts()) return false;
     const auto topic = board_.topics.find(carried.origin.topic_name);
     if (topic == board_.topics.end() || board_.moved.contains(topic->first)) return false;
+    if (topic->second.has_connect_offsets) return false;  // only the leader watches barriers
     if (board_.foreign != nullptr && has_small_batch_limit(topic->second)) return false;
     return topic->second.ready && !carried.origin.topic_id.is_zero() &&
            !recalled_.contains({carried.origin.topic_id, carried.origin.partition_index}) &&

@@ -40,6 +40,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.groups_include = half.groups_include;
     hello.groups_exclude = half.groups_exclude;
     hello.wants_rights = half.acls;
+    hello.knows_barriers = true;
     hello.knows_channels = true;
     hello.knows_record_rules = true;
     hello.opens_data_connections = !board.context.near.contains(socket);

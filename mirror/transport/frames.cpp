@@ -25,6 +25,8 @@ template struct MessageCodec<mirror::Changes>;
 template struct MessageCodec<mirror::ChangesApplied>;
 template struct MessageCodec<mirror::RejoinRequest>;
 template struct MessageCodec<mirror::RejoinResponse>;
+template struct MessageCodec<mirror::Barrier>;
+template struct MessageCodec<mirror::BarrierReached>;
 template struct MessageCodec<mirror::View>;
 template struct MessageCodec<mirror::Confirmed>;
 template struct MessageCodec<mirror::EndsChanges>;

@@ -21,6 +21,7 @@
 // Between current versions, repeated reports hold only what has changed (report_changes.hpp).
 //
 // RejoinRequest and RejoinResponse serve an old primary that rejoins by itself.
+// Barrier and BarrierReached serve Kafka Connect's offset topics, if Hello says that it knows them.
 // Changes and ChangesApplied serve a synchronous pair, when asked for in Hello.
 // Offer precedes Hello if the source side dials. Watermark is sent when asked for in Hello.
 // Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
@@ -42,6 +43,7 @@
 #include "common/schemas/schema.hpp"
 #include "mirror/transport/applied_rules.hpp"
 #include "mirror/transport/authority_words.hpp"
+#include "mirror/transport/barrier_frames.hpp"
 #include "mirror/transport/cause.hpp"
 #include "mirror/transport/handshake_frames.hpp"
 #include "mirror/transport/rejoin_step.hpp"
@@ -681,6 +683,8 @@ using Frame = std::variant<
     ChangesApplied,
     RejoinRequest,
     RejoinResponse,
+    Barrier,
+    BarrierReached,
     View,
     Confirmed,
     Offer,

@@ -76,6 +76,7 @@ struct Hello {
     // Set on a data connection, which gets no Welcome: the session and the channel that it serves.
     Uuid session = {};
     std::int8_t channel = kMainChannel;
+    bool knows_barriers = false;
     bool confirms_changes = false;
     bool wants_watermarks = false;
     std::string caller = {};  // as its roster names it
@@ -111,6 +112,7 @@ struct Hello {
         io.field("WantsWatermarks", m.wants_watermarks, kafka::Since{0}, kafka::Tagged{100});
         io.field("ConfirmsChanges", m.confirms_changes, kafka::Since{0}, kafka::Tagged{530});
         io.field("Caller", m.caller, kafka::Since{0}, kafka::Tagged{780});
+        io.field("KnowsBarriers", m.knows_barriers, kafka::Since{0}, kafka::Tagged{964});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -96,6 +96,7 @@ Task<Result<PrimaryApplications>> read_applications(
         PrimaryTopic& topic = found.topics[one.name];
         topic.of_this_link = link.topics.selects(one.name);
         topic.replicated = is_replicated(pool.topology(), link, &Link::topics, one.name);
+        topic.is_synchronous = link.synchronous.selects(one.name);
         names.push_back(one.name);
     }
     for (const client::TopicInfo& copy : copies)

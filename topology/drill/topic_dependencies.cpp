@@ -1,5 +1,6 @@
 #include "topology/drill/topic_dependencies.hpp"
 
+#include "common/kafka/records/connect_offsets.hpp"
 #include "topology/drill/readiness.hpp"
 
 #include <algorithm>
@@ -115,7 +116,7 @@ std::optional<std::string_view> connect_role_of(
         if (key.starts_with(start)) return "config";
     for (const char* start : {"status-connector-", "status-task-", "status-topic-"})
         if (key.starts_with(start)) return "status";
-    if (key.starts_with("[\"") && key.contains("\",{")) return "offset";
+    if (kafka::is_connect_offset_key(key)) return "offset";
     if (!name.contains("connect") && (!has_workers || !key.empty())) return std::nullopt;
     for (const std::string_view role : kConnectRoles)
         if (name.contains(role)) return role;
@@ -160,6 +161,29 @@ void judge_connect(const std::string& standby, const PrimaryApplications& primar
         );
 }
 
+// The mirror holds connector positions back for the other topics, but not synchronous ones.
+void judge_connect_order(const PrimaryApplications& primary, Checks& checks) {
+    NameList offsets;
+    NameList asynchronous;
+    for (const auto& [name, topic] : primary.topics) {
+        if (!topic.of_this_link) continue;
+        const auto role = connect_role_of(name, topic, false);
+        if (role == "offset" && topic.is_synchronous) offsets.push_back(name);
+        if (!role && !topic.is_synchronous) asynchronous.push_back(name);
+    }
+    if (offsets.empty() || asynchronous.empty()) return;
+    checks.push_back(
+        {kDependencies,
+         Verdict::kWarning,
+         "Kafka Connect's " + names_text(offsets) +
+             " is synchronous, so a failover can make source connectors skip records of these "
+             "asynchronous topics: " +
+             names_text(asynchronous),
+         "if connectors write to them, add them to the pair's `synchronous`, or take the offset "
+         "topic out of it"}
+    );
+}
+
 }  // namespace
 
 std::vector<ReadinessCheck> judge_dependencies(
@@ -169,6 +193,7 @@ std::vector<ReadinessCheck> judge_dependencies(
     judge_streams(standby, primary, checks);
     judge_inputs(standby, primary, checks);
     judge_connect(standby, primary, checks);
+    judge_connect_order(primary, checks);
     if (checks.empty())
         checks.push_back(
             {kDependencies,

@@ -17,6 +17,7 @@ struct PrimaryTopic {
     bool at_standby = false;  // the standby has a topic of this name
     bool compacted = false;
     std::string first_key;  // empty if it was not read
+    bool is_synchronous = false;
 };
 
 struct PrimaryGroup {

@@ -45,6 +45,8 @@ std::vector<Frame> samples() {
         groups,
         Ping{3},
         rights,
+        Barrier{1, 2, {"connect-offsets"}, {{"log", {}, {Offset(2)}}}, "no leader"},
+        BarrierReached{1, 2},
         View{},
         Confirmed{},
         Changes{

@@ -87,6 +87,20 @@ TEST(Dependencies, ConnectTopicsAreKnownByTheirKeys) {
     EXPECT_EQ(judge_dependencies("tokyo", primary).at(0).verdict, Verdict::kOk);
 }
 
+TEST(Dependencies, SynchronousConnectOffsetsCanOvertakeAsynchronousTopics) {
+    PrimaryApplications primary = with_orders();
+    primary.topics["two"] = {true, true, true, true, R"(["source",null])", true};
+    EXPECT_EQ(
+        said(judge_dependencies("tokyo", primary)),
+        Said{"warning: Kafka Connect's two is synchronous, so a failover can make source "
+             "connectors skip records of these asynchronous topics: orders"}
+    );
+    primary.topics["orders"].is_synchronous = true;
+    EXPECT_EQ(judge_dependencies("tokyo", primary).at(0).verdict, Verdict::kOk);
+    primary.topics["orders"].is_synchronous = primary.topics["two"].is_synchronous = false;
+    EXPECT_EQ(judge_dependencies("tokyo", primary).at(0).verdict, Verdict::kOk);
+}
+
 AccessComparison korea_and_tokyo() {
     AccessComparison access;
     access.link.from.value = access.primary_domain = "korea";
