@@ -60,6 +60,10 @@ struct Services {
         [](const Image&, std::string_view) { return Status{}; };
     // Whether a link fills the topic: it holds what its source does, and nothing that begins here.
     std::function<bool(std::string_view topic)> is_replica = [](std::string_view) { return false; };
+    // Whether an aggregate link writes to the topic, whose announcements take offsets.
+    std::function<bool(std::string_view topic)> is_aggregate = [](std::string_view) {
+        return false;
+    };
     // Whether another cluster has taken the topic over, or is about to.
     std::function<bool(std::string_view topic)> is_fenced = [](std::string_view) { return false; };
     // Whether a topic of this name may be created: kPolicyViolation where another cluster is its

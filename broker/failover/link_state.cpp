@@ -360,6 +360,8 @@ LinkTable LinkTable::of(const Image& image) {
         const bool closed = link->kind == kafka::kReplicaLink && !kafka::has_opened(link->state);
         if (closed)
             for (const auto& topic : link->topics) table.read_only_[topic.target_topic] = name;
+        if (link->kind == kafka::kAggregateLink)
+            for (const auto& topic : link->topics) table.aggregates_.insert(topic.target_topic);
         table.links_.emplace(name, *std::move(link));
     }
     return table;

@@ -19,6 +19,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -137,10 +138,14 @@ class LinkTable {
     [[nodiscard]] const LinkState* owner_of(std::string_view target_topic) const;
     // Whether a replica link may still append to the topic: its log has the source's epochs only.
     [[nodiscard]] bool is_filled(std::string_view target_topic) const;
+    [[nodiscard]] bool is_aggregate(std::string_view target_topic) const {
+        return aggregates_.contains(target_topic);
+    }
 
  private:
     std::map<std::string, LinkState, std::less<>> links_;
     std::map<std::string, std::string, std::less<>> read_only_;  // target topic -> link
+    std::set<std::string, std::less<>> aggregates_;
 };
 
 // The table of the newest image seen, made again only when the image is another one. It

@@ -285,6 +285,9 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
     services.is_replica = [mirror](std::string_view topic) {
         return mirror->table().owner_of(topic) != nullptr;
     };
+    services.is_aggregate = [mirror](std::string_view topic) {
+        return mirror->table().is_aggregate(topic);
+    };
     services.is_fenced = [mirror](std::string_view topic) { return !check_fences(*mirror, topic); };
     const auto guard = std::make_shared<runtime::Locked<CreationGuard>>();
     services.may_create = [guard](const Image& image, std::string_view topic) {

@@ -4,5 +4,5 @@ sealane_handler_library(sealane_broker_api_groups
             describe_groups.cpp find_coordinator.cpp group_apis.cpp
             heartbeat.cpp image_catalog.cpp join_group.cpp leave_group.cpp list_groups.cpp
             offset_commit.cpp offset_delete.cpp offset_fetch.cpp sync_group.cpp
-            txn_offset_commit.cpp migrated_groups.cpp pair_offsets.cpp
+            txn_offset_commit.cpp migrated_groups.cpp pair_offsets.cpp finished_offsets.cpp
     DEPS sealane_broker_api sealane_broker_groups)

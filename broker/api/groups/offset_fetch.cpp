@@ -1,7 +1,9 @@
 // OffsetFetch: one group (to v7) or several (v8), some partitions or all, topics by name or by id
 // (v10). A partition without an offset is -1 without an error.
 
+#include "broker/api/groups/finished_offsets.hpp"
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/own_clients.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "common/kafka/messages/offsets.hpp"
 
@@ -21,6 +23,7 @@ using PartitionAnswer = OffsetFetchResponse::OffsetFetchResponsePartitions;
 constexpr std::int16_t kTopLevelError = 2;
 constexpr std::int16_t kSeveralGroups = 8;
 constexpr std::int16_t kTopicIds = 10;
+constexpr Duration kLeadersTimeout = 2s;
 
 // One group's question, in the form that v8 brought.
 struct Question {
@@ -32,6 +35,12 @@ struct Question {
 // Who does not say who it is (before v9, administrators) may read.
 groups::OffsetReader reader_of(const Question& question) {
     return {question.group.member_id.value_or(""), question.group.member_epoch};
+}
+
+// Consumers ask for stable offsets or name their member, and Sealane's programs count records.
+bool may_be_for_lag(const RequestContext& context, const Question& question) {
+    return !question.require_stable && reader_of(question).member_id.empty() &&
+           !has_own_client_id(context);
 }
 
 PartitionAnswer nothing(PartitionId partition, ErrorCode error = ErrorCode::kNone) {
@@ -150,6 +159,10 @@ Task<GroupAnswer> fetch_group(
     } else {
         done = co_await fetch_all(services, question, &answer);
     }
+    if (done && may_be_for_lag(context, question))
+        co_await advance_finished_offsets(
+            services->broker, answer, context.received + kLeadersTimeout
+        );
     if (done) co_return answer;
     answer.error_code = wire_code(done.error());
     if (question.version >= kTopLevelError) {
