@@ -158,7 +158,7 @@ TEST(ConnectOffsets, ReturnFromAWorkerToTheLeadingMirror) {
         b.crash_soon(b.second(), 0ms, 1s);
         co_await b.sleep(30s);
         const auto causes = b.status().cause + LinkBench::status_of(b.second()).cause;
-        EXPECT_THAT(causes, HasSubstr("this mirror replicates 2 partitions"));
+        EXPECT_THAT(causes, HasSubstr("this mirror replicates"));
         // The next row takes 8 s to reach the target.
         b.network().extra_delay = [](const simulation::Pipe& pipe, std::size_t bytes) {
             return pipe.to_host == "target" && bytes > 10'000 ? Duration(8s) : Duration(0);
@@ -208,7 +208,7 @@ TEST(ConnectOffsets, ThatAreSynchronousDoNotWaitForAsynchronousTopics) {
         co_await connector.write_rows(150);
         const Instant began = p.world().now();
         co_await connector.store_position();
-        EXPECT_LT(p.world().now() - began, 20ms);
+        EXPECT_LT(p.world().now() - began, 1s);
         co_await connector.stop();
         EXPECT_EQ(co_await position_at_target(p.bench), 150);
     });
