@@ -8,6 +8,7 @@
 #include "common/config/yaml.hpp"
 #include "mirror/app/config_file.hpp"
 #include "mirror/mirrormaker/java_patterns.hpp"
+#include "topology/model/file_values.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/rules/rules.hpp"
@@ -32,6 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     config::Problems found("fuzz");
     const topology::Topology topology = topology::parse_topology(text, found);
     (void)found.to_string();
+    if (found.empty()) (void)topology::file_values(text);
     if (topology.links.size() > kLinksMax) return 0;
     (void)topology::judge(topology);
     (void)topology::draw_ascii(topology);

@@ -239,6 +239,9 @@ DEFINE_string(
 DEFINE_string(
     readmit, "", "DOMAIN: trust the old CA and hosts of this removed domain again; repeatable"
 );
+DEFINE_string(
+    undo, "", "REVISION|certificates: deploy an older file, or older certificates; repeatable"
+);
 DEFINE_bool(diff, false, "show every step, file and changed line on a terminal too");
 DEFINE_bool(if_not_exists, false, "succeed without a change if the topic exists");
 DEFINE_string(
@@ -386,6 +389,7 @@ constexpr std::array kNames = {
     "address_map",
     "forget",
     "readmit",
+    "undo",
     "diff",
     "if_not_exists",
     "public_url",

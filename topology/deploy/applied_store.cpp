@@ -6,6 +6,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/deploy/cluster_revision.hpp"
+#include "topology/deploy/deployment_identity.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/retired_sites.hpp"
 #include "topology/links/cluster_pool.hpp"
@@ -148,23 +149,89 @@ Status check_enough_hosts(const HostAnswers& answers, std::size_t needed) {
     return refusal;
 }
 
-// Returns the copy's serial, which is 0 if it is missing or damaged.
-std::int64_t add_copy(AppliedCopies& copies, const std::string& holder, std::string_view text) {
-    if (text.empty()) return 0;
-    const auto applied = parse_applied(text);
-    if (!applied) {
-        copies.damaged.push_back(holder);
-        return 0;
+// Collects the copies that hosts and clusters return, and sorts out those of other deployments.
+class CopyCollector {
+ public:
+    explicit CopyCollector(const AppliedTopology& places) : places_(places) {}
+
+    void add_of_cluster(const std::string& cluster, std::string_view text) {
+        Copy* const copy = parse(cluster, text);
+        if (copy != nullptr) copy->is_own = true;
+        copies.clusters[cluster] = copy == nullptr ? 0 : copy->applied.serial;
     }
-    const auto age = [](const AppliedTopology& one) {
-        return std::pair(one.serial, one.applied_at_ms);
+
+    Status add_of_host(const std::string& host, std::string_view answer) {
+        const std::size_t begin = answer.find(kRecordAnswer);
+        if (begin == std::string_view::npos)
+            return fail(ErrorCode::kMalformed, "its shell gave no answer");
+        answer.remove_prefix(begin + kRecordAnswer.size());
+        const std::string_view machine = answer.substr(0, answer.find('\n'));
+        answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
+        answer = answer.substr(0, answer.find('\n'));
+        copies.hosts[host] = {
+            machine.empty() ? host : std::string(machine), identity::sha256_hex(answer)
+        };
+        parse(host, answer);
+        return {};
+    }
+
+    // A host that was down for long may have a copy that only its ID connects with the file.
+    void choose_newest() {
+        std::set<std::string> own_ids;
+        for (const auto& [digest, copy] : by_digest_)
+            if (copy.is_own) own_ids.insert(copy.applied.deployment);
+        own_ids.erase("");
+        const auto age = [](const AppliedTopology& one) {
+            return std::pair(one.serial, one.applied_at_ms);
+        };
+        for (auto& [digest, copy] : by_digest_) {
+            copy.is_own |= own_ids.contains(copy.applied.deployment);
+            if (copy.is_own && age(copy.applied) > age(copies.newest)) copies.newest = copy.applied;
+        }
+        for (auto& [host, record] : copies.hosts)
+            if (const auto found = by_digest_.find(record.digest); found != by_digest_.end())
+                describe(host, found->second, record);
+    }
+
+    AppliedCopies copies;
+
+ private:
+    struct Copy {
+        AppliedTopology applied;
+        bool is_own = false;
     };
-    if (age(*applied) > age(copies.newest)) copies.newest = *applied;
-    return applied->serial;
-}
+
+    // Returns null if the copy is missing or damaged.
+    Copy* parse(const std::string& holder, std::string_view text) {
+        if (text.empty()) return nullptr;
+        const std::string digest = identity::sha256_hex(text);
+        if (by_digest_.contains(digest)) return &by_digest_.at(digest);
+        auto applied = parse_applied(text);
+        if (!applied) {
+            copies.damaged.push_back(holder);
+            return nullptr;
+        }
+        const bool is_own = shares_a_cluster(places_, *applied);
+        return &(by_digest_[digest] = {*std::move(applied), is_own});
+    }
+
+    void describe(const std::string& host, const Copy& copy, HostRecord& record) const {
+        record = {record.machine, record.digest, copy.is_own ? copy.applied.serial : 0};
+        if (copy.is_own) return;
+        for (const AppliedProcess& one : copy.applied.processes) {
+            if (one.host != host || one.is_retired) continue;
+            record.foreign_units.insert(one.unit);
+            record.is_shared |=
+                std::ranges::count(places_.processes, one.key(), &AppliedProcess::key) == 0;
+        }
+    }
+
+    const AppliedTopology& places_;
+    std::map<std::string, Copy> by_digest_;
+};
 
 Task<void> add_cluster_copies(
-    runtime::World& world, const Topology& topology, AppliedCopies& copies
+    runtime::World& world, const Topology& topology, CopyCollector& collector
 ) {
     std::vector<std::string> names;
     for (const Cluster& cluster : topology.clusters)
@@ -175,10 +242,11 @@ Task<void> add_cluster_copies(
         if (!cluster) co_return;
         const auto text =
             co_await read_cluster_revision(**cluster, world.now() + kClusterCopyTimeout);
-        if (text) copies.clusters[name] = add_copy(copies, name, *text);
+        if (text) collector.add_of_cluster(name, *text);
     };
     co_await runtime::for_each_at_once<std::string>(world, std::move(names), read);
     co_await pool.stop();
+    collector.choose_newest();
 }
 
 Task<Status> write_cluster_copies(
@@ -194,30 +262,18 @@ Task<Status> write_cluster_copies(
     co_return Status{};
 }
 
-Status add_host_copy(AppliedCopies& copies, const std::string& host, std::string_view answer) {
-    const std::size_t begin = answer.find(kRecordAnswer);
-    if (begin == std::string_view::npos)
-        return fail(ErrorCode::kMalformed, "its shell gave no answer");
-    answer.remove_prefix(begin + kRecordAnswer.size());
-    const std::string_view machine = answer.substr(0, answer.find('\n'));
-    answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
-    answer = answer.substr(0, answer.find('\n'));
-    HostRecord& record = copies.hosts[host];
-    record = {machine.empty() ? host : std::string(machine), identity::sha256_hex(answer)};
-    record.serial = add_copy(copies, host, answer);
-    return {};
-}
-
 }  // namespace
 
 Task<AppliedCopies> read_applied(
     OperationContext context,
     const Topology& topology,
+    const AppliedTopology& places,
     std::set<std::string> hosts,
     std::set<std::string> forgotten
 ) {
-    AppliedCopies copies;
-    co_await add_cluster_copies(context.world, topology, copies);
+    CopyCollector collector(places);
+    AppliedCopies& copies = collector.copies;
+    co_await add_cluster_copies(context.world, topology, collector);
     const auto script = [](const std::string&) { return std::string(kReadRecord); };
     std::vector<std::string> unasked(hosts.begin(), hosts.end());
     while (!unasked.empty()) {
@@ -226,15 +282,16 @@ Task<AppliedCopies> read_applied(
         );
         for (const auto& [host, answer] : answers) {
             const Status read =
-                answer ? add_host_copy(copies, host, *answer) : fail(answer.error());
+                answer ? collector.add_of_host(host, *answer) : fail(answer.error());
             if (!read) copies.silent.emplace(host, read.error());
         }
+        collector.choose_newest();
         unasked.clear();
         for (const AppliedProcess& one : copies.newest.processes)
             if (!forgotten.contains(one.host) && hosts.insert(one.host).second)
                 unasked.push_back(one.host);
     }
-    co_return copies;
+    co_return std::move(copies);
 }
 
 DeploymentLock::DeploymentLock(
@@ -249,7 +306,8 @@ DeploymentLock::DeploymentLock(
       renewals_(context.world) {
     // Commands with different files agree on the hosts that have the newest record.
     for (const auto& [host, record] : seen.hosts)
-        if (record.serial == serial_ && grantors_.size() < kLockGrantors) grantors_.push_back(host);
+        if (record.serial == serial_ && !record.is_shared && grantors_.size() < kLockGrantors)
+            grantors_.push_back(host);
 }
 
 Task<Status> DeploymentLock::request_lease() {
@@ -304,10 +362,11 @@ Task<Status> DeploymentLock::store(AppliedTopology applied) {
     SEALANE_CO_CHECK(check());
     applied.serial = ++serial_;
     const std::string record = "record=" + shell_word(applied_json(applied)) + "\n";
-    const auto script = [&record, &applied](const std::string& host) {
+    const auto script = [this, &record, &applied](const std::string& host) {
         std::string rosters;
         for (const auto& [path, text] : rosters_of_host(applied, host))
             rosters += "roster " + shell_word(path) + " " + shell_word(text) + "\n";
+        if (seen_.hosts.at(host).is_shared) return concat(kWriteRoster, rosters);
         return concat(record, kOpenRecords, kWriteRoster, rosters, kWriteRecord);
     };
     std::vector<std::string> hosts;

@@ -12,6 +12,9 @@ struct HostRecord {
     std::string machine;  // equal for two names of one host
     std::string digest;   // of its copy
     std::int64_t serial = 0;
+    // The units that another deployment of the same name runs there, according to the host's copy.
+    std::set<std::string> foreign_units = {};
+    bool is_shared = false;  // that deployment keeps one of them, so its copy stays too
 };
 
 struct AppliedCopies {
@@ -23,9 +26,11 @@ struct AppliedCopies {
 };
 
 // Asks `hosts`, and then the other hosts that the newest copy names, except the `forgotten` ones.
+// `places` has the file's processes, sites and CAs. Copies of other deployments do not count.
 [[nodiscard]] runtime::Task<AppliedCopies> read_applied(
     OperationContext context,
     const Topology& topology,
+    const AppliedTopology& places,
     std::set<std::string> hosts,
     std::set<std::string> forgotten
 );

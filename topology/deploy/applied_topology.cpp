@@ -59,6 +59,21 @@ void stored_fields(AppliedAuthority& one, auto field) {
     field("domain", one.domain);
     field("digest", one.digest);
 }
+void stored_fields(Checkout& one, auto field) {
+    field("person", one.person);
+    field("folder", one.folder);
+    field("commit", one.commit);
+    field("commit_time_s", one.commit_time_s);
+    field("blob", one.blob);
+    field("committed", one.is_committed);
+}
+void stored_fields(PastRevision& one, auto field) {
+    field("revision", one.revision);
+    field("applied_at_ms", one.applied_at_ms);
+    field("checkout", one.checkout);
+    field("added", one.added);
+    field("replaced", one.replaced);
+}
 void stored_fields(AppliedTopology& one, auto field) {
     field("revision", one.revision);
     field("serial", one.serial);
@@ -73,12 +88,19 @@ void stored_fields(AppliedTopology& one, auto field) {
     field("shut_out", one.shut_out);
     field("authorities", one.authorities);
     field("retired_authorities", one.retired_authorities);
+    field("deployment", one.deployment);
+    field("topology", one.topology);
+    field("history", one.history);
 }
 
 template <class T>
 boost::json::value write_stored(T from) {
     if constexpr (std::is_same_v<T, std::string> || std::is_integral_v<T>) {
         return boost::json::value(from);
+    } else if constexpr (std::is_same_v<T, FileValues>) {
+        boost::json::object values;
+        for (const auto& [path, value] : from) values[path] = value;
+        return values;
     } else if constexpr (std::ranges::range<T>) {
         boost::json::array items;
         for (const auto& item : from) items.push_back(write_stored(item));
@@ -104,6 +126,10 @@ bool read_stored(const boost::json::value& from, T& to) {
     } else if constexpr (std::is_integral_v<T>) {
         if (from.is_int64()) to = from.get_int64();
         return from.is_int64();
+    } else if constexpr (std::is_same_v<T, FileValues>) {
+        return from.is_object() && std::ranges::all_of(from.get_object(), [&to](const auto& entry) {
+                   return read_stored(entry.value(), to[std::string(entry.key())]);
+               });
     } else if constexpr (std::ranges::range<T>) {
         return from.is_array() && std::ranges::all_of(from.get_array(), [&to](const auto& item) {
                    return read_stored(item, to.emplace_back());
@@ -242,30 +268,34 @@ Result<AppliedTopology> parse_applied(std::string_view text) {
     return applied;
 }
 
+AppliedTopology places_of_file(const Topology& topology, const std::vector<PlannedProcess>& all) {
+    AppliedTopology places;
+    for (const PlannedProcess& one : all)
+        if (!one.is_retired)
+            places.processes.push_back(
+                {one.name, one.process.host, one.process.unit, one.process.cluster}
+            );
+    for (const Cluster& cluster : topology.clusters)
+        if (cluster.kind == ClusterKind::kSealane)
+            places.sites.push_back(applied_site(topology, cluster));
+    return places;
+}
+
 AppliedTopology next_revision(
     const AppliedTopology& before, const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    AppliedTopology next{
-        before.revision,
-        before.serial,
-        before.applied_by,
-        before.applied_at_ms,
-        before.digests,
-        {},
-        {},
-        {},
-        {}
-    };
+    AppliedTopology next = places_of_file(topology, all);
+    next.revision = before.revision;
+    next.serial = before.serial;
+    next.applied_by = before.applied_by;
+    next.applied_at_ms = before.applied_at_ms;
+    next.digests = before.digests;
+    next.deployment = before.deployment;
+    next.history = before.history;
     std::string deployed = declared_access_text(topology);
-    for (const PlannedProcess& one : all) {
-        if (one.is_retired) continue;
-        next.processes.push_back({one.name, one.process.host, one.process.unit, one.process.cluster}
-        );
-        deployed += one.process.host + "\n" + one.wanted.front().content;
-    }
+    for (const PlannedProcess& one : all)
+        if (!one.is_retired) deployed += one.process.host + "\n" + one.wanted.front().content;
     for (const Cluster& cluster : topology.clusters) {
-        if (cluster.kind == ClusterKind::kSealane)
-            next.sites.push_back(applied_site(topology, cluster));
         if (kubernetes_of(topology, cluster) != nullptr)
             deployed += files_of_pods(topology, cluster);
         deployed += add_applied_contents(cluster, next.contents);

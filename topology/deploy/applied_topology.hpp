@@ -1,8 +1,9 @@
 #pragma once
 // What a deployment remembers of the files that were applied: enough to find and retire whatever
-// leaves the file. It holds names and addresses, and no option, command or credential.
+// leaves the file, and to notice an outdated file. It holds no command and no credential.
 
 #include "topology/deploy/host_plan.hpp"
+#include "topology/deploy/revision_history.hpp"
 
 namespace sealane::topology {
 
@@ -70,13 +71,22 @@ struct AppliedTopology {
     std::vector<std::string> shut_out = {};  // the mirrors of sites that were retired while down
     std::vector<AppliedAuthority> authorities = {};
     std::vector<std::string> retired_authorities = {};  // the digests of removed domains' CAs
+    // An `apply` of version 0.4.0 erases these three.
+    std::string deployment = {};  // a random ID
+    FileValues topology = {};
+    RevisionHistory history = {};
 };
 
 [[nodiscard]] std::string applied_json(const AppliedTopology& applied);
 // Unknown keys are ignored, and missing ones are empty. kMalformed: the text is no such record.
 [[nodiscard]] Result<AppliedTopology> parse_applied(std::string_view text);
 
+// The processes and sites of the file, without a revision.
+[[nodiscard]] AppliedTopology places_of_file(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+);
 // The file as the successor of `before`, which keeps its revision if the file deploys the same.
+// The caller adds the file's values, and its entry in the history.
 [[nodiscard]] AppliedTopology next_revision(
     const AppliedTopology& before, const Topology& topology, const std::vector<PlannedProcess>& all
 );

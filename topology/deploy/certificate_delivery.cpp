@@ -5,6 +5,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/older_certificates.hpp"
 
 #include <algorithm>
 
@@ -44,6 +45,12 @@ runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
     SEALANE_CO_TRY(const HostSurvey survey, co_await survey_hosts(context, topology, progress));
     SEALANE_CO_CHECK(check_renewable(survey));
     SEALANE_CO_CHECK(check_none_expired(survey.processes, context.world.wall()));
+    if (const Status newest = check_none_older(survey.processes, context.world.wall()); !newest)
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "no host was changed, because " + newest.error().detail() +
+                "; use the current secrets folder"
+        );
     std::vector<std::string> pending;
     DeploymentLock lock(context, topology, survey.copies);
     Status locked = co_await lock.acquire();

@@ -8,6 +8,7 @@
 #include "topology/deploy/dropped_disks.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/others_work.hpp"
 #include "topology/deploy/retired_authorities.hpp"
 #include "topology/deploy/retired_sites.hpp"
 #include "topology/deploy/skipped_sites.hpp"
@@ -396,6 +397,8 @@ Task<Result<DeploymentPlan>> plan_deployment(
     planned.work.needs_second_round |= is_interim;
     planned.pairs.refusals = planned.work.refusals;
     SEALANE_CO_CHECK(plan_authorities(planned, options.readmitted));
+    planned.hosts.file.topology = std::move(options.values);
+    SEALANE_CO_CHECK(co_await protect_others_work(context, planned, options.undone));
     planned.hosts.file.shut_out =
         mirrors_to_shut_out(planned.hosts.copies, planned.hosts.file, planned.work);
     co_await read_replaced_sources(context.world, planned);

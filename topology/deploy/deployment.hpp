@@ -15,6 +15,8 @@ struct DeploymentOptions {
     std::set<std::string> skipped;          // clusters and hosts that the operator knows to be off
     std::set<std::string> forgotten;        // retired hosts that will never answer again
     std::set<std::string> readmitted = {};  // removed domains that may return with their old CA
+    std::set<std::string> undone = {};      // the applied revision's number, and "certificates"
+    FileValues values = {};  // of the topology file; empty if it could not be read again
 };
 
 struct DeploymentPlan {
@@ -29,6 +31,7 @@ struct DeploymentPlan {
     // By link that is removed, or whose source is replaced: the records that its target lacks.
     // Empty if that is not known.
     std::map<std::string, std::optional<std::int64_t>> unshipped;
+    std::vector<std::string> warnings;
 };
 
 // Asks every host and cluster, and changes nothing.

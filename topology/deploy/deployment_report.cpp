@@ -205,8 +205,11 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
 }  // namespace
 
 std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
-    return revision_text(planned.hosts) + plan_section("Effects", effect_lines(planned)) +
-           decisions_text(planned, detail);
+    std::string warnings;
+    for (const std::string& warning : planned.warnings) warnings += "warning: " + warning + "\n";
+    if (!warnings.empty()) warnings += "\n";
+    return revision_text(planned.hosts) + warnings +
+           plan_section("Effects", effect_lines(planned)) + decisions_text(planned, detail);
 }
 
 std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned) {
@@ -248,6 +251,8 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
     return {
         {"applied_revision", planned.hosts.copies.newest.revision},
         {"revision", planned.hosts.file.revision},
+        {"refusals", array_of(planned.pairs.refusals)},
+        {"warnings", array_of(planned.warnings)},
         {"effects", array_of(effect_lines(planned))},
         {"steps", array_of(step_lines(planned))},
         {"pending", array_of(pending_lines(planned))},

@@ -101,7 +101,7 @@ class Application {
     [[nodiscard]] bool is_stored() const {
         const AppliedCopies& copies = planned_.hosts.copies;
         const auto has_newest = [&](const auto& host) {
-            return host.second.serial == copies.newest.serial;
+            return host.second.serial == copies.newest.serial || host.second.is_shared;
         };
         for (const auto& [cluster, serial] : copies.clusters)
             if (serial != copies.newest.serial) return false;
@@ -124,7 +124,9 @@ class Application {
         if (file.revision != planned_.hosts.copies.newest.revision) {
             file.applied_by = who_sits_here();
             file.applied_at_ms = context_.world.wall().ms;
+            if (!file.history.empty()) file.history.back().applied_at_ms = file.applied_at_ms;
         }
+        if (file.deployment.empty()) file.deployment = context_.world.random_uuid().to_string();
         if (!planned_.work.steps.empty())
             SEALANE_CO_CHECK(co_await lock_.store(record_before_steps(file)));
         if (!planned_.work.steps.empty() || !planned_.access.changes.empty() ||

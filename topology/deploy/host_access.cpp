@@ -164,4 +164,8 @@ Task<Result<std::string>> run_on_host(
     }
 }
 
+Task<Result<std::string>> run_here(OperationContext context, std::string script, Instant deadline) {
+    return run_on_host(std::move(context), {}, "", std::move(script), deadline);
+}
+
 }  // namespace sealane::topology

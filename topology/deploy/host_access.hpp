@@ -17,5 +17,9 @@ namespace sealane::topology {
     std::string script,
     Instant deadline
 );
+// The same on this machine.
+[[nodiscard]] runtime::Task<Result<std::string>> run_here(
+    OperationContext context, std::string script, Instant deadline
+);
 
 }  // namespace sealane::topology

@@ -1,6 +1,7 @@
 #include "topology/deploy/host_survey.hpp"
 
 #include "topology/deploy/access_survey.hpp"
+#include "topology/deploy/deployment_identity.hpp"
 #include "topology/deploy/host_facts.hpp"
 
 #include <algorithm>
@@ -39,6 +40,13 @@ void mark_silent_hosts(const AppliedCopies& copies, std::vector<PlannedProcess>&
             one.trouble = copies.silent.at(one.process.host);
 }
 
+void drop_foreign_retirements(HostSurvey& survey) {
+    std::erase_if(survey.processes, [&hosts = survey.copies.hosts](const PlannedProcess& one) {
+        return one.is_retired && hosts.contains(one.process.host) &&
+               hosts.at(one.process.host).foreign_units.contains(one.process.unit);
+    });
+}
+
 // Versions before 0.4.0 stored no revision, so the first edit must find the old hosts without one.
 runtime::Task<std::vector<AppliedProcess>> find_unrecorded(
     OperationContext context,
@@ -68,14 +76,17 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
     for (const PlannedProcess& one : all)
         if (!one.is_retired) hosts.insert(one.process.host);
     progress.update("reading the applied revision");
-    survey.copies = co_await read_applied(context, topology, hosts, forgotten);
+    AppliedTopology places = places_of_file(topology, all);
+    for (const Domain& domain : topology.domains)
+        std::ranges::move(authorities_in_file(domain), std::back_inserter(places.authorities));
+    survey.copies = co_await read_applied(context, topology, places, hosts, forgotten);
     if (survey.copies.newest.revision == 0) {
         auto former = co_await find_unrecorded(context, topology, all, survey.copies);
         std::set<std::string> asked = hosts;
         for (const AppliedProcess& one : former)
             if (!forgotten.contains(one.host)) asked.insert(one.host);
         if (asked != hosts)
-            survey.copies = co_await read_applied(context, topology, asked, forgotten);
+            survey.copies = co_await read_applied(context, topology, places, asked, forgotten);
         if (survey.copies.newest.revision == 0) survey.copies.newest.processes = std::move(former);
     }
     survey.file = next_revision(survey.copies.newest, topology, all);
@@ -91,6 +102,7 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
         std::erase_if(all, [&one](const auto& idle) { return is_same_process(idle, one); });
         all.push_back(retired_process(one.name, {one.host, one.unit, one.cluster}));
     }
+    drop_foreign_retirements(survey);
     mark_silent_hosts(survey.copies, all);
     co_await look_at_hosts(context, topology, all, progress);
     // An idle mirror that no revision names has probably never run.

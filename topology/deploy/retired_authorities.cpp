@@ -1,28 +1,19 @@
 #include "topology/deploy/retired_authorities.hpp"
 
 #include "topology/base/suggested_command.hpp"
-#include "topology/deploy/certificate_names.hpp"
-#include "topology/model/identity_files.hpp"
+#include "topology/deploy/deployment_identity.hpp"
 
 #include <algorithm>
 
 namespace sealane::topology {
 namespace {
 
-constexpr std::size_t kAuthorityDigestLength = 16;
-
 // A machine that lacks the domain's CA file goes by the applied revision.
 std::vector<AppliedAuthority> authorities_in_use(
     const Domain& domain, const AppliedTopology& before
 ) {
-    std::vector<AppliedAuthority> found;
-    if (const auto trusted = certificates_of_file(client_identity(domain).ca)) {
-        for (const identity::CertificateFacts& one : *trusted)
-            found.push_back(
-                {domain.name.value, one.key_fingerprint.substr(0, kAuthorityDigestLength)}
-            );
-        return found;
-    }
+    std::vector<AppliedAuthority> found = authorities_in_file(domain);
+    if (!found.empty()) return found;
     for (const AppliedAuthority& one : before.authorities)
         if (one.domain == domain.name.value) found.push_back(one);
     return found;

@@ -159,9 +159,9 @@ std::string look_script(
     if (!unit.contains('@') && !files.empty())
         script += "unread " + shell_word(unit) + " " + shell_word(files.front().path) + "\n";
     for (const WantedFile& file : files)
-        script += (!file.is_key || is_authority_file(file) ? "text "
-                   : file.is_secret                        ? "secret "
-                                                           : "key ") +
+        script += (!file.is_key || file.path.ends_with(".crt") ? "text "
+                   : file.is_secret                            ? "secret "
+                                                               : "key ") +
                   shell_word(file.path) + "\n";
     for (const std::string& path : others)
         script += (path.starts_with('/') ? "(d=; text " : "(text ") + shell_word(path) + ")\n";

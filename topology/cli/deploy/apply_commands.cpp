@@ -1,6 +1,7 @@
 // sealane topology plan and apply: the hosts become what the file says, one process after the
 // other.
 
+#include "common/config/yaml.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -16,6 +17,8 @@
 #include "topology/deploy/protection_wait.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/link_status.hpp"
+
+#include <filesystem>
 
 namespace sealane::topology {
 namespace {
@@ -40,7 +43,14 @@ DeploymentOptions deployment_options(const Invocation& invocation) {
         unique.erase("");
         return unique;
     };
-    return {names("skip"), names("forget"), names("readmit")};
+    return {names("skip"), names("forget"), names("readmit"), names("undo")};
+}
+
+// A pipe can be read only once.
+FileValues values_of_file(const std::string& file) {
+    std::error_code unknown;
+    if (!std::filesystem::is_regular_file(file, unknown)) return {};
+    return file_values(read_text_file(file, config::kYamlBytesMax).value_or(""));
 }
 
 // Scripts and the logs of pipelines always get the changed lines.
@@ -55,8 +65,10 @@ Task<Result<DeploymentPlan>> look(CommandContext context) {
     for (const std::string& warning : certificate_warnings(topology, context.world.wall()))
         note(warning);
     Progress progress(context.invocation.enabled("quiet"));
+    DeploymentOptions options = deployment_options(context.invocation);
+    options.values = values_of_file(topology.file);
     co_return co_await plan_deployment(
-        context.operation(), std::move(topology), progress, deployment_options(context.invocation)
+        context.operation(), std::move(topology), progress, std::move(options)
     );
 }
 
@@ -68,12 +80,13 @@ Task<ExitCode> plan(CommandContext context) {
     } else {
         print_deployment(context.invocation, *planned);
     }
-    if (any_pending(*planned) && !planned->work.needs_second_round)
-        co_return ExitCode::kUnreachable;
     if (!planned->pairs.refusals.empty()) {
         note("`sealane topology apply` refuses this file because of the lines marked with !.");
-        co_return ExitCode::kWouldChange;
+        if (context.invocation.enabled("exit-code")) co_return ExitCode::kUnhealthy;
     }
+    if (any_pending(*planned) && !planned->work.needs_second_round)
+        co_return ExitCode::kUnreachable;
+    if (!planned->pairs.refusals.empty()) co_return ExitCode::kWouldChange;
     if (!any_work(*planned)) co_return ExitCode::kOk;
     note("to do it: " + SuggestedCommand{"topology apply", {planned->topology.file}}.text());
     co_return ExitCode::kWouldChange;
@@ -142,7 +155,10 @@ Task<Status> run_rounds(CommandContext context, DeploymentPlan& planned, Duratio
             );
         ProgressSink quiet;
         const std::int64_t revision = planned.hosts.file.revision;
-        const DeploymentOptions options{deployment_options(context.invocation).skipped, {}};
+        const DeploymentOptions given = deployment_options(context.invocation);
+        const DeploymentOptions options{
+            given.skipped, {}, {}, given.undone, planned.hosts.file.topology
+        };
         SEALANE_CO_TRY(
             planned, co_await plan_deployment(context.operation(), planned.topology, quiet, options)
         );
@@ -210,8 +226,9 @@ std::vector<CommandSpec> apply_commands() {
              "`reach` command.\n"
              "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
              "something would\n"
-             "change, and 4 if something would stay pending, as on a host that does not answer.",
-         .flags = {"topology", "diff", "skip", "forget", "readmit"},
+             "change, and 4 if something would stay pending, as on a host that does not answer.\n"
+             "With --exit-code, it is 10 if `topology apply` would refuse the file.",
+         .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "exit-code"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = plan},
@@ -230,6 +247,8 @@ std::vector<CommandSpec> apply_commands() {
                     "that do not answer, stay pending, with exit code 4. Each wait for a broker "
                     "takes up to --timeout\n"
                     "(default 5m). The command stops at the first error; rerun it to resume.\n"
+                    "A file that lacks the changes of others is refused, and so are older "
+                    "certificates; see --undo.\n"
                     "The broker that the package has started is replaced if it has no topics.\n"
                     "At the end, the command waits up to --timeout (default 2m) until each pair is "
                     "protected, or says\n"
@@ -237,7 +256,7 @@ std::vector<CommandSpec> apply_commands() {
                     "by then.\n"
                     "Replicated topics are created and changed at the current primary of their "
                     "link.",
-         .flags = {"topology", "diff", "skip", "forget", "readmit", "yes"},
+         .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = apply},

@@ -1,0 +1,114 @@
+"""Several people, a pipeline and a second deployment use `sealane apply` on the same hosts."""
+import json
+
+import pytest
+from harness.checks import unmatched
+
+EAST = "127.0.0.11"
+
+
+class Team:
+    """Each checkout is a folder with a topology file and the keys."""
+
+    def __init__(self, reader):
+        self.reader = reader
+        reader.do("export SEALANE_TOPOLOGY=topology.yaml GIT_CONFIG_GLOBAL=/dev/null GIT_PAGER=cat EMAIL=a@example.com")
+        reader.do("export GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a")
+
+    def save(self, checkout, domains, clusters, **more):
+        for cluster in clusters:
+            for host in cluster.get("hosts", []):
+                self.reader.hosts.add(host)
+        paths = {"data": self.reader.hosts.local("/var/lib/sealane"), "run": self.reader.hosts.local("/run/sealane")}
+        (self.reader.work / checkout).mkdir(exist_ok=True)
+        file = {"version": 1, "name": "production", "paths": paths, "domains": domains, "clusters": clusters} | more
+        (self.reader.work / checkout / "topology.yaml").write_text(json.dumps(file))
+
+    def save_east(self, checkout, topics, domain=None, **cluster):
+        """`topics` maps names to their retention in milliseconds."""
+        declared = [{"name": name, "config": {"retention.ms": ms}} for name, ms in topics.items()]
+        east = {"name": "east", "domain": "east", "hosts": [EAST], "topics": declared} | cluster
+        self.save(checkout, [{"name": "east"} | (domain or {})], [east])
+
+    def run(self, checkout, command, *patterns, code=0):
+        ended, output = self.reader.terminal.type(f"(cd {checkout} && {command}) 2>&1 | cat; (exit ${{PIPESTATUS[0]}})")
+        assert (ended, unmatched(output, patterns)) == (code, []), output
+        return output
+
+    def apply(self, checkout, *patterns, code=0, flags=""):
+        return self.run(checkout, f"sealane apply --yes {flags}", *patterns, code=code)
+
+
+@pytest.fixture
+def team(sandboxed, reader):
+    return Team(reader)
+
+
+def test_an_older_checkout_undoes_nothing_unasked(team):
+    team.save_east("alice", {"invoices": 100_000}, {"admins": ["gone"]})
+    team.run("alice", "sealane domain init && sealane apply --yes && cp -a . ../bob")
+    team.save_east("alice", {"invoices": 900_000})
+    team.run("alice", "sealane domain issue east --days=200 && sealane apply --yes")
+    undoing = r"would undo revision 2, which \S+ applied from \S+/alice .*retention.ms from 900000 to 100000; add domains.east..admins.gone"
+    team.apply("bob", undoing, code=78)
+    team.save_east("bob", {"invoices": 100_000, "refunds": 100_000}, {"admins": ["gone"]})
+    team.apply("bob", undoing, "--undo=2", "would get an older pki/east/broker.crt", code=78)
+    team.run("bob", "sealane plan", undoing, code=2)
+    team.run("bob", "sealane plan --exit-code", undoing, code=10)
+    team.apply("bob", undoing, flags="--undo=1 --undo=certificates", code=78)
+    team.apply("bob", "neither the number", flags="--undo=all", code=78)
+    team.run("alice", "sealane plan --exit-code")
+
+    team.run("bob", "cp ../alice/topology.yaml . && sealane domain renew", "would get an older", code=78)
+    team.save_east("bob", {"invoices": 900_000, "refunds": 100_000})
+    assert "does not descend" not in team.apply("bob", "--undo=certificates", code=78)
+    team.apply("bob", "topic refunds.*: done", flags="--undo=certificates")
+    team.apply("alice", "would undo revision 3.*remove clusters.east..topics.refunds.\\)", code=78)
+    team.apply("alice", "warning: this file undoes revision 3", flags="--undo=3")
+
+
+def test_git_shows_what_a_file_descends_from(team):
+    def job(name, *patterns, clone="", code=0):
+        team.run(".", f"git clone -q {clone} file://$PWD/alice {name} && cp -a alice/pki {name}")
+        team.apply(name, *patterns, code=code)
+
+    team.save_east("alice", {"a": 100_000})
+    team.run("alice", "sealane domain init && git init -q && git add topology.yaml && git commit -qm a && git branch old")
+    job("first")
+    team.save_east("alice", {"a": 200_000})
+    team.apply("alice")
+    job("before-her-commit", "would undo revision 2", code=78)
+    team.run("alice", "git commit -qam longer")
+    # Only git shows that this file is not from before revision 2.
+    team.save_east("alice", {"a": 100_000, "b": 100_000})
+    team.run("alice", "git commit -qam 'shorter again'")
+    job("after-her-commit", "topic b.*: done")
+    job("rerun", "would undo revision 3", clone="--branch=old", code=78)
+    team.run("alice", "git revert --no-edit HEAD")
+    job("revert", "so it undoes revision 3", clone="--depth=1")
+
+
+def test_two_deployments_of_one_name_share_a_host(team):
+    shared = "127.0.0.50"
+
+    def save(checkout, sites, port):
+        source, target = sites
+        team.reader.hosts.add(shared)
+        team.save(
+            checkout,
+            [{"name": name} for name in sites],
+            [{"name": name, "domain": name, "hosts": [f"127.0.0.{number}"]} for name, number in sites.items()],
+            crossings=[{"from": source, "to": target, "topics": ["logs"], "why": "reports"}],
+            links=[{"from": source, "to": target, "kind": "aggregate", "topics": ["logs"]}],
+            mirrors=[{"domain": name, "host": shared, "admin": f"{shared}:{port + i}"} for i, name in enumerate(sites)],
+        )
+        team.run(checkout, "sealane domain init")
+
+    save("one", {"shop": 11, "hub": 12}, 9744)
+    team.apply("one")
+    save("staging", {"shop": 31, "hub": 32}, 9944)
+    team.apply("staging", f"sealane-mirror@shop on {shared} belongs to another deployment", code=78)
+    save("two", {"web": 21, "lake": 22}, 9844)
+    assert "retire" not in team.apply("two", f"{shared} also belongs to another deployment")
+    for checkout in ("one", "two"):
+        team.run(checkout, "sealane plan", "Revision 1 was applied", "0 of 4 processes to change")

@@ -1,0 +1,56 @@
+#include "topology/deploy/older_certificates.hpp"
+
+#include "common/base/text.hpp"
+#include "common/identity/certificate_facts.hpp"
+#include "topology/deploy/host_facts.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+// Returns the certificate of a process, or the newest one of a bundle of CAs.
+std::optional<identity::CertificateFacts> leading_certificate(std::string_view pem) {
+    const auto all = identity::read_certificates(pem);
+    if (!all) return std::nullopt;
+    if (!all->front().is_authority) return all->front();
+    return std::ranges::max(*all, {}, &identity::CertificateFacts::not_before);
+}
+
+// A move to another CA may bring certificates that were issued some time ago. A certificate that is
+// not valid yet comes from a wrong clock, and an expired one has a refusal of its own.
+bool is_superseded(
+    const identity::CertificateFacts& wanted, const identity::CertificateFacts& there, WallTime now
+) {
+    if (wanted.not_before >= there.not_before || now < there.not_before || wanted.not_after < now)
+        return false;
+    if (wanted.is_authority) return wanted.subject == there.subject;
+    return wanted.issuer == there.issuer || wanted.not_after < there.not_after;
+}
+
+}  // namespace
+
+Status check_none_older(const std::vector<PlannedProcess>& processes, WallTime now) {
+    for (const PlannedProcess& process : processes)
+        for (const WantedFile* file : renewed_certificates(process)) {
+            if (file->is_secret) continue;
+            const auto wanted = leading_certificate(file->content);
+            const auto there = leading_certificate(process.file_there(*file)->text);
+            if (!wanted || !there || !is_superseded(*wanted, *there, now)) continue;
+            return fail(
+                ErrorCode::kBadConfig,
+                concat(
+                    process.name,
+                    " would get an older ",
+                    file->path,
+                    ", which is valid from ",
+                    identity::to_utc_text(wanted->not_before),
+                    " instead of ",
+                    identity::to_utc_text(there->not_before)
+                )
+            );
+        }
+    return {};
+}
+
+}  // namespace sealane::topology
