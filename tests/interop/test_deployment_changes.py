@@ -301,7 +301,7 @@ def test_removed_settings_are_reset_on_hosts_and_in_pods(deployment):
     remove_settings(deployment)
     deployment.is_in_pods = True
     remove_settings(deployment)
-    assert "revision" not in deployment.sealane("topology drift")
+    assert "revision" not in deployment.sealane("topology drift", "^0 differences, 1 unknown", code=4)
     # Their revision needs two parts.
     deployment.contents = {"quotas": [{"user": f"{number:0500}", "limits": {"producer_byte_rate": 1000}} for number in range(30)]}
     deployment.apply()

@@ -112,3 +112,35 @@ def test_two_deployments_of_one_name_share_a_host(team):
     assert "retire" not in team.apply("two", f"{shared} also belongs to another deployment")
     for checkout in ("one", "two"):
         team.run(checkout, "sealane plan", "Revision 1 was applied", "0 of 4 processes to change")
+
+
+def test_every_restriction_takes_effect_or_is_reported(team):
+    acls = [{"deny": "billing", "operations": ["all"], "topics": ["orders", "later"]}]
+    team.save_east("alice", {"orders": 100_000}, access={"acls": acls})
+    team.run("alice", "sealane domain init && sealane domain issue east billing audit")
+    team.apply("alice", r"warning\[T081\]", "DENY for User:billing at east is not enforced", 'for pki/east/billing.crt, write "User:CN=billing,O=east"')
+    team.run("alice", "sealane plan", "DENY on 'orders' at east matches orders", "warning: the DENY on 'later' at east matches no topic now")
+
+    team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+
+    team.save_east("alice", {"orders": 100_000}, {"revoked": ["User:O=east,CN=billing", "audit"]})
+    team.apply("alice", "warning: the revocation of User:O=east,CN=billing matches no", "CN=audit,O=east matches pki/east/audit.crt")
+
+    team.run("alice", r"umask 077 && printf '\xef\xbb\xbfsecret\n' > marked && echo secret > plain")
+    team.save_east("alice", {}, access={"users": [{"name": "shop", "password_file": "marked"}]})
+    team.apply("alice", "marked begins with a byte order mark", code=4)
+    team.run("alice", "mv marked kept && mv plain marked && sealane apply --yes && mv kept marked", r"\+ user shop: done")
+    listeners = [{"name": "tls", "address": f"{EAST}:9093"},
+                 {"name": "sasl", "address": f"{EAST}:9094", "sasl": {"mechanisms": ["PLAIN"], "plain_users_file": "marked"}}]  # fmt: skip
+    team.save("alice", [{"name": "east"}], [{"name": "east", "domain": "east", "brokers": [{"id": 1, "host": EAST, "listeners": listeners}]}])
+    team.apply("alice", "marked begins with a byte order mark", code=78)
+
+
+def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
+    team.save_east("alice", {}, options={"log.retention.ms": 600_000})
+    team.run("alice", "sealane domain init && sealane apply --yes")
+    brokers = [{"id": 1, "listeners": [{"name": "tls", "address": f"{EAST}:9093"}]}]
+    for retention, differences in ((600_000, "^0 differences"), (900_000, "log.retention.ms of east is 600000 at broker 1; the file says 900000")):
+        east = {"name": "east", "domain": "east", "datacenter": "east", "brokers": brokers, "options": {"log.retention.ms": retention}}
+        team.save("alice", [{"name": "east"}], [east], datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}])
+        team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=4)

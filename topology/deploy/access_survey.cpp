@@ -5,6 +5,7 @@
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/resolver.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/deploy/byte_order_mark.hpp"
 #include "topology/deploy/former_users.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_identities.hpp"
@@ -140,7 +141,9 @@ class AccessSurveyor {
         }
         const DeclaredAccess& declared = pair == nullptr ? first.access : pair->access;
         for (const auto& [user, file] : declared.password_files) {
-            const auto password = read_password_file(file);
+            auto password = read_password_file(file);
+            if (const Status plain = check_no_byte_order_mark(file, password.value_or("")); !plain)
+                password = fail(plain.error());
             if (password) facts.passwords[user] = *password;
             if (!password) scope.unread_password = password.error();
         }

@@ -1,14 +1,17 @@
 #include "topology/deploy/deployment.hpp"
 
+#include "common/identity/sha256.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/byte_order_mark.hpp"
 #include "topology/deploy/dropped_disks.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/others_work.hpp"
+#include "topology/deploy/restriction_survey.hpp"
 #include "topology/deploy/retired_authorities.hpp"
 #include "topology/deploy/retired_sites.hpp"
 #include "topology/deploy/skipped_sites.hpp"
@@ -360,6 +363,47 @@ Result<bool> keep_single_voters(DeploymentPlan& planned) {
     return true;
 }
 
+// A secret that a host has already stays as it is, because all hashes would change without its
+// mark. OpenSSL skips the mark of a PEM file.
+void check_secret_files(DeploymentPlan& planned) {
+    std::map<std::string, std::string> marked;  // the contents by the path on the hosts
+    std::set<std::string> deployed;             // digests
+    for (const PlannedProcess& one : planned.hosts.processes)
+        for (const WantedFile& file : one.wanted) {
+            if (!file.is_secret || check_no_byte_order_mark("", file.content) ||
+                file.content.contains("-----BEGIN"))
+                continue;
+            marked[file.path] = file.content;
+            if (const FileThere* const there = one.file_there(file)) deployed.insert(there->digest);
+        }
+    if (marked.empty()) return;
+    std::map<std::string, std::string> sources;
+    for (const HostFolder& folder :
+         host_folders(planned.topology).value_or(std::vector<HostFolder>()))
+        for (const CopiedFile& key : folder.keys)
+            if (marked.contains(key.to)) sources[key.from.front()] = marked.at(key.to);
+    for (const auto& [source, content] : sources) {
+        if (deployed.contains(identity::sha256_hex(content))) {
+            planned.warnings.push_back(
+                source + " begins with a byte order mark, which is part of the deployed secret"
+            );
+        } else {
+            planned.pairs.refusals.push_back(
+                check_no_byte_order_mark(source, content).error().detail()
+            );
+        }
+    }
+}
+
+Task<Restrictions> look_at_restrictions(runtime::World& world, const DeploymentPlan& planned) {
+    std::set<std::string> silent = sealane_clusters(planned.topology);
+    for (const std::string& name : planned.pairs.clusters) silent.erase(name);
+    co_return resolve_restrictions(
+        planned.topology,
+        co_await read_restriction_facts(world, planned.topology, std::move(silent))
+    );
+}
+
 Status check_skipped(
     const DeploymentPlan& planned, const Topology& sites, const std::string& name
 ) {
@@ -405,6 +449,8 @@ Task<Result<DeploymentPlan>> plan_deployment(
     planned.resets = co_await look_at_resets(context.world, planned);
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_await plan_access(context.world, planned);
+    check_secret_files(planned);
+    planned.restrictions = co_await look_at_restrictions(context.world, planned);
     co_return planned;
 }
 

@@ -7,6 +7,7 @@
 #include "topology/deploy/content_resets.hpp"
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/restrictions.hpp"
 #include "topology/deploy/steps.hpp"
 
 namespace sealane::topology {
@@ -31,6 +32,7 @@ struct DeploymentPlan {
     // By link that is removed, or whose source is replaced: the records that its target lacks.
     // Empty if that is not known.
     std::map<std::string, std::optional<std::int64_t>> unshipped;
+    Restrictions restrictions;
     std::vector<std::string> warnings;
 };
 

@@ -177,6 +177,12 @@ PlanLines unretired_lines(const DeploymentPlan& planned) {
     return lines;
 }
 
+PlanLines warning_lines(const DeploymentPlan& planned) {
+    PlanLines lines = planned.warnings;
+    std::ranges::copy(planned.restrictions.warnings, std::back_inserter(lines));
+    return lines;
+}
+
 std::string refusals_text(const DeploymentPlan& planned) {
     PlanLines lines;
     for (const std::string& refusal : planned.pairs.refusals) lines.push_back("! " + refusal);
@@ -206,10 +212,13 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
 
 std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
     std::string warnings;
-    for (const std::string& warning : planned.warnings) warnings += "warning: " + warning + "\n";
+    for (const std::string& warning : warning_lines(planned))
+        warnings += "warning: " + warning + "\n";
     if (!warnings.empty()) warnings += "\n";
     return revision_text(planned.hosts) + warnings +
-           plan_section("Effects", effect_lines(planned)) + decisions_text(planned, detail);
+           plan_section("Effects", effect_lines(planned)) +
+           plan_section("Restrictions", planned.restrictions.matches) +
+           decisions_text(planned, detail);
 }
 
 std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned) {
@@ -252,7 +261,8 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
         {"applied_revision", planned.hosts.copies.newest.revision},
         {"revision", planned.hosts.file.revision},
         {"refusals", array_of(planned.pairs.refusals)},
-        {"warnings", array_of(planned.warnings)},
+        {"warnings", array_of(warning_lines(planned))},
+        {"restrictions", array_of(planned.restrictions.matches)},
         {"effects", array_of(effect_lines(planned))},
         {"steps", array_of(step_lines(planned))},
         {"pending", array_of(pending_lines(planned))},

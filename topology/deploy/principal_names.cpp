@@ -2,16 +2,14 @@
 
 #include "common/base/text.hpp"
 #include "common/identity/principal_rules.hpp"
-#include "topology/base/ascii_case.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
+#include "topology/model/principal.hpp"
 #include "topology/model/quorum.hpp"
 
 #include <algorithm>
 #include <filesystem>
-#include <ranges>
-#include <set>
 
 namespace sealane::topology {
 namespace {
@@ -57,27 +55,6 @@ Status check_mapping_rules(
     return {};
 }
 
-// Ignores the order, case and spacing, which differ between the tools that print subjects.
-std::set<std::string> subject_attributes(const std::string& principal) {
-    std::string plain = ascii_lowercase(principal.substr(principal.find(':') + 1));
-    std::erase(plain, ' ');
-    std::ranges::replace(plain, '/', ',');
-    std::set<std::string> attributes;
-    for (const auto part : std::views::split(plain, ','))
-        if (!part.empty()) attributes.emplace(part.begin(), part.end());
-    return attributes;
-}
-
-// The common name of a subject, or else the whole name.
-std::string person_named_by(const std::string& principal) {
-    std::string whole;
-    for (const std::string& attribute : subject_attributes(principal)) {
-        if (attribute.starts_with("cn=")) return attribute.substr(3);
-        whole += attribute;
-    }
-    return whole;
-}
-
 bool is_viewer_at(const Cluster& cluster, const Domain& domain, std::string principal) {
     for (const BrokerOption& option : cluster.options)
         if (option.key == "ssl.principal.mapping.rules")
@@ -112,9 +89,9 @@ Status check_viewer_spellings(const Topology& topology, const Domain& domain) {
         if (!chain) continue;
         const std::string principal = chain->front().principal();
         const auto similar = std::ranges::find_if(domain.viewers, [&](const std::string& viewer) {
-            const std::string person = person_named_by(viewer);
-            return person == person_named_by(principal) ||
-                   person == person_named_by(entry.path().stem());
+            const std::string person = Principal(viewer).person();
+            return person == Principal(principal).person() ||
+                   person == Principal(entry.path().stem().string()).person();
         });
         if (similar == domain.viewers.end() || has_personal_role(topology, domain, principal))
             continue;

@@ -1,6 +1,7 @@
 // Reads the key `access` of a cluster or a pair.
 
 #include "topology/model/parse_security.hpp"
+#include "topology/model/principal.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -59,7 +60,7 @@ void read_declared_acl(ObjectReader& r, std::set<AclEntry>& acls) {
         const auto operation = identity::acl_operation_named(name);
         if (!operation) return r.wrong("operations", "an operation " + operation.error().detail());
         for (AclEntry entry : resources) {
-            entry.principal = principal.starts_with("User:") ? principal : "User:" + principal;
+            entry.principal = Principal(principal).text();
             entry.host = host;
             entry.operation = *operation;
             entry.permission =

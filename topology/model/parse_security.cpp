@@ -4,6 +4,7 @@
 #include "common/identity/ip_address.hpp"
 #include "common/identity/kerberos_rules.hpp"
 #include "topology/model/pair.hpp"
+#include "topology/model/principal.hpp"
 #include "topology/model/text_codec.hpp"
 
 #include <algorithm>
@@ -170,8 +171,7 @@ void read_people(config::ObjectReader& r, Domain& domain) {
     r.optional("revoked", domain.revoked);
     for (auto* people : {&domain.admins, &domain.viewers, &domain.revoked})
         for (std::string& name : *people)
-            if (name.find_first_of(":=") == std::string::npos)
-                name = role_identity(domain, name).principal;
+            name = Principal::in_domain(name, domain.name.value).text();
     std::vector<std::string> others = domain.admins;
     for (const char* role : {"operator", "broker", "mirror", "links"})
         others.push_back(role_identity(domain, role).principal);

@@ -67,6 +67,11 @@ void judge_shared_authorities(Judgement& judgement);
 void judge_shared_keys(Judgement& judgement);
 void judge_reused_roles(Judgement& judgement);
 
+// access_rules.cpp
+void judge_unenforced_access(Judgement& judgement);
+void judge_misspelled_subjects(Judgement& judgement);
+void judge_regular_expressions(Judgement& judgement);
+
 // failover_rules.cpp
 void judge_automatic_failover(Judgement& judgement);
 void judge_synchronous_topics(Judgement& judgement);

@@ -685,6 +685,33 @@ constexpr std::array kRules{
         "Remove `renewal`, and run `sealane domain renew` from a timer.",
         judge_renewing_hosts
     },
+    Rule{
+        "T081",
+        kWarning,
+        "users or ACLs without effect",
+        "A cluster stores the ACLs under `access`, but enforces them only with an authorizer, and "
+        "a pair only with `acls: true`. Users need a listener that offers SCRAM.",
+        "Turn on the enforcement or the login, or remove the entries.",
+        judge_unenforced_access
+    },
+    Rule{
+        "T082",
+        kWarning,
+        "a subject in another spelling",
+        "Brokers compare a certificate's subject as exact text, in the form of RFC 2253. keytool "
+        "adds spaces, and openssl reverses the order by default.",
+        "Write what `openssl x509 -noout -subject -nameopt RFC2253` prints after `subject=`.",
+        judge_misspelled_subjects
+    },
+    Rule{
+        "T083",
+        kWarning,
+        "a regular expression in place of a glob",
+        "In a glob, a dot is an ordinary character. An exclusion such as MirrorMaker's `.*pii.*` "
+        "therefore excludes nothing.",
+        "Write `*` for any text.",
+        judge_regular_expressions
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.

@@ -10,11 +10,14 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/access_changes.hpp"
+#include "topology/deploy/broker_options.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/kubernetes.hpp"
+#include "topology/plan/render.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -37,11 +40,26 @@ struct Drift {
     }
 };
 
+void add_pods(const Topology& topology, std::vector<std::string>& unknown) {
+    const auto add = [&unknown](const std::string& name) {
+        unknown.push_back("the configuration of " + name + ", which runs on Kubernetes");
+    };
+    for (const Cluster& cluster : topology.clusters)
+        for (const Broker& broker : cluster.brokers)
+            if (kubernetes_of(topology, cluster) != nullptr)
+                add(cluster.name.value + "-" + std::to_string(broker.id));
+    for (const std::string& domain : mirror_domains(topology)) {
+        const auto mirrors = topology.mirrors_of(domain);
+        for (std::size_t i = 0; i < mirrors.size(); ++i)
+            if (kubernetes_of_mirror(topology, *mirrors[i]) != nullptr) add(mirror_name(domain, i));
+    }
+}
+
 Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
     Drift drift;
-    // Whoever starts brokers in another way names no hosts.
+    add_pods(topology, drift.unknown);
     if (const auto hosts = host_processes(topology); !hosts) {
-        note("hosts are not compared: " + hosts.error().detail());
+        drift.unknown.push_back("hosts are not compared: " + hosts.error().detail());
         co_return drift;
     }
     Progress progress(context.invocation.enabled("quiet"));
@@ -72,7 +90,9 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
     co_return drift;
 }
 
-Task<Status> compare_running(ClusterSession& session, const Cluster& cluster, Differences& found) {
+Task<Status> compare_running(
+    ClusterSession& session, const Topology& topology, const Cluster& cluster, Differences& found
+) {
     SEALANE_CO_TRY(
         const ClusterState state,
         co_await read_cluster_state(session.cluster, session.access, session.deadline)
@@ -82,6 +102,10 @@ Task<Status> compare_running(ClusterSession& session, const Cluster& cluster, Di
     std::vector<BrokerId> live;
     for (const ClusterBroker& broker : state.brokers)
         if (!broker.fenced) live.push_back(broker.id);
+    if (kubernetes_of(topology, cluster) != nullptr)
+        SEALANE_CO_CHECK(
+            co_await find_other_options(session.cluster, cluster, state, found, session.deadline)
+        );
     co_return co_await find_changed_settings(
         session.cluster, cluster, std::move(live), found, session.deadline
     );
@@ -100,7 +124,7 @@ Task<Drift> compare_cluster(
     have_little_patience(*options);
     client::ClusterClient client(context.world, *std::move(options));
     ClusterSession session{context, name, "--cluster=" + name, client, deadline};
-    const Status compared = co_await compare_running(session, cluster, drift.found);
+    const Status compared = co_await compare_running(session, topology, cluster, drift.found);
     if (!compared) drift.unknown.push_back(name + ": " + compared.error().to_string());
     co_await client.stop();
     co_return drift;
@@ -262,6 +286,7 @@ std::vector<CommandSpec> drift_commands() {
                     "not show: brokers and\n"
                     "links that are not in the file, brokers that are down, and settings that were "
                     "changed at run time.\n"
+                    "A process on Kubernetes, or without a host, counts as unknown.\n"
                     "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
                     "differs, 2 if\n"
                     "something does, and 4 if something could not be compared.",

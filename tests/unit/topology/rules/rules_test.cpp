@@ -3,6 +3,7 @@
 
 #include "topology/rules/rules.hpp"
 
+#include "tests/unit/topology/rules/access_cases.hpp"
 #include "tests/unit/topology/rules/backup_cases.hpp"
 #include "tests/unit/topology/rules/failover_cases.hpp"
 #include "tests/unit/topology/rules/masking_cases.hpp"
@@ -568,6 +569,7 @@ INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kN
 INSTANTIATE_TEST_SUITE_P(Schemas, BadTopology, testing::ValuesIn(schema_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Siblings, BadTopology, testing::ValuesIn(sibling_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Masks, BadTopology, testing::ValuesIn(masking_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(Access, BadTopology, testing::ValuesIn(access_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Reach, BadTopology, testing::ValuesIn(reach_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
@@ -666,6 +668,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           pair_listener_cases(),
           failover_cases(),
           far_cases(),
+          access_cases(),
           backup_cases(),
           reach_cases(),
           sibling_cases(),
@@ -682,10 +685,11 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
 }
 
 TEST(Rules, HaveIdsInOrderAndExplanations) {
-    int number = 0;
+    std::string_view previous;
     for (const Rule& rule : all_rules()) {
-        const std::string digits = std::to_string(++number);
-        EXPECT_EQ(rule.id, "T" + std::string(3 - digits.size(), '0') + digits);
+        EXPECT_TRUE(rule.id.size() == 4 && rule.id.starts_with('T')) << rule.id;
+        EXPECT_LT(previous, rule.id);
+        previous = rule.id;
         EXPECT_FALSE(rule.title.empty());
         EXPECT_TRUE(rule.explanation.ends_with('.'));
         EXPECT_TRUE(rule.mend.ends_with('.'));
