@@ -1,7 +1,10 @@
 """Several people, a pipeline and a second deployment use `sealane apply` on the same hosts."""
 import json
+import time
 
+import confluent_kafka
 import pytest
+import yaml
 from harness.checks import unmatched
 
 EAST = "127.0.0.11"
@@ -127,6 +130,7 @@ def test_every_restriction_takes_effect_or_is_reported(team):
     team.apply("alice", "warning: the revocation of User:O=east,CN=billing matches no", "CN=audit,O=east matches pki/east/audit.crt")
 
     team.run("alice", r"umask 077 && printf '\xef\xbb\xbfsecret\n' > marked && echo secret > plain")
+    team.run("alice", "sealane user set shop --cluster=east --password-file=marked", "marked begins with a byte order mark", code=78)
     team.save_east("alice", {}, access={"users": [{"name": "shop", "password_file": "marked"}]})
     team.apply("alice", "marked begins with a byte order mark", code=4)
     team.run("alice", "mv marked kept && mv plain marked && sealane apply --yes && mv kept marked", r"\+ user shop: done")
@@ -144,3 +148,46 @@ def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
         east = {"name": "east", "domain": "east", "datacenter": "east", "brokers": brokers, "options": {"log.retention.ms": retention}}
         team.save("alice", [{"name": "east"}], [east], datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}])
         team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=4)
+
+
+def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(team):
+    def save(*hosts):
+        team.save("alice", [{"name": "east"}], [{"name": name, "domain": "east", "hosts": [host]} for name, host in zip("ab", hosts)])
+
+    other = "127.0.0.12"
+    save(EAST, other)
+    team.run("alice", "sealane domain init && sealane apply --yes")
+    for host in (EAST, other):
+        file = team.reader.hosts.root / host / "etc/broker.yaml"
+        file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()), indent=4))
+        team.run(".", f"ssh root@{host} systemctl restart sealane-broker")
+    team.run("alice", "sealane plan", "0 of 2 processes to change")
+    save(other, EAST)
+    team.apply("alice", f"{other} runs broker b-1, and would run a-1", code=78)
+    save(EAST)
+    team.apply("alice", f"retire b-1 on {other}: done")
+
+
+def test_a_viewer_and_the_operator_see_the_harm_first(team):
+    team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 1})
+    team.run("alice", "sealane domain init && sealane domain issue east billing && sealane apply --yes")
+    team.run("alice", "mkdir ../review && cp -p --parents pki/east/*.crt pki/east/review.key ../review")
+    keys = team.reader.work / "alice/pki/east"
+    producer = confluent_kafka.Producer({
+        "bootstrap.servers": f"{EAST}:9093", "security.protocol": "ssl", "client.id": "invoicer", "ssl.ca.location": f"{keys}/ca.crt",
+        "ssl.certificate.location": f"{keys}/billing.crt", "ssl.key.location": f"{keys}/billing.key",
+    })  # fmt: skip
+    for age_s in [7200] * 7 + [0] * 3:
+        producer.produce("orders", "x", timestamp=int(time.time() - age_s) * 1000)
+    assert producer.flush(60) == 0
+    harm = ("^Effects\n +7 of the 10 records of topic orders at east expire", "1 client .* east is affected by a revocation: invoicer")
+    for checkout in ("alice", "review"):
+        team.save_east(checkout, {"orders": 3_600_000}, {"viewers": ["review"], "revoked": ["billing"]}, options={"num.partitions": 2})
+    team.run("alice", "sealane plan", *harm, code=2)
+    seen = ("retention.ms 9000000 -> 3600000", "num.partitions of east is 1 at broker 1; the file says 2", "a viewer cannot compare")
+    team.run("review", "sealane plan", *harm, *seen, "CN=billing,O=east matches pki/east/billing.crt", code=4)
+    team.run("review", "sealane topology drift", *seen, "^2 differences, 1 unknown", code=4)
+    team.apply("review", "broker.key", code=1)
+    team.apply("alice")
+    team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 2})
+    assert "expire" not in team.run("alice", "sealane plan", "CN=billing,O=east may connect to east again", code=2)

@@ -5,7 +5,7 @@ sealane_library(sealane_topology_history
     SOURCES revision_history.cpp
     DEPS sealane_topology_base)
 sealane_library(sealane_topology_access
-    SOURCES access_plan.cpp mirror_grants.cpp restrictions.cpp
+    SOURCES access_plan.cpp mirror_grants.cpp process_file.cpp restrictions.cpp
     DEPS sealane_topology_model sealane_config sealane_kafka sealane_sasl)
 sealane_client_library(sealane_topology_deploy
     SOURCES access_changes.cpp access_survey.cpp certificate_ends.cpp certificate_names.cpp cluster_contents.cpp deployment.cpp differences.cpp
@@ -14,4 +14,5 @@ sealane_client_library(sealane_topology_deploy
             certificate_delivery.cpp local_renewal.cpp cluster_revision.cpp content_resets.cpp retired_sites.cpp rule_changes.cpp skipped_sites.cpp dropped_disks.cpp git_ignore.cpp protection_wait.cpp
             applied_store.cpp applied_topology.cpp deployment_report.cpp deployment_run.cpp host_survey.cpp pair_offsets.cpp unfinished_mark.cpp
             retired_authorities.cpp deployment_identity.cpp local_file.cpp older_certificates.cpp others_work.cpp broker_options.cpp restriction_survey.cpp
+            harm.cpp viewer_plan.cpp
     DEPS sealane_topology_access sealane_topology_history sealane_topology_cluster_reader sealane_topology_links sealane_topology_parse sealane_topology_plan sealane_topology_steps)

@@ -8,6 +8,7 @@
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/former_users.hpp"
 #include "topology/links/pair_identities.hpp"
+#include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
 
 namespace sealane::topology {
@@ -63,6 +64,27 @@ void announce_end_of_certificate_logins(
     }
 }
 
+void announce_revocations(
+    const std::string& cluster, const SurveyedPolicy& policy, PlannedAccess& access
+) {
+    for (const std::string& principal : policy.next.revoked)
+        if (!policy.trouble && std::ranges::count(policy.current.revoked, principal) == 0)
+            access.lockouts.push_back(Lockout::of_revocation(cluster, principal));
+    for (const std::string& principal : policy.current.revoked)
+        if (std::ranges::count(policy.next.revoked, principal) == 0)
+            access.effects.push_back(principal + " may connect to " + cluster + " again");
+}
+
+void add_lockouts(const SurveyedScope& scope, std::vector<Lockout>& lockouts) {
+    if (scope.trouble) return;
+    const std::string pair = scope.pair == nullptr ? "" : scope.pair->name.value;
+    const std::string& primary = scope.clusters.front();
+    for (const std::string& user : scope.changes.removed_users)
+        lockouts.push_back({primary, pair, "User:" + user, "the removal of a user"});
+    for (const auto& [user, password] : scope.changes.new_passwords)
+        lockouts.push_back({primary, pair, "User:" + user, "a new password"});
+}
+
 // `starting`: the clusters, and "pair NAME", that need not answer before the steps.
 PlannedAccess describe_access(const AccessSurvey& survey, const std::set<std::string>& starting) {
     PlannedAccess access;
@@ -81,11 +103,13 @@ PlannedAccess describe_access(const AccessSurvey& survey, const std::set<std::st
         if (!is_reached(name, policy.trouble)) continue;
         access.pending.erase(policy_subject(name));
         announce_end_of_certificate_logins(name, policy, access.effects);
+        announce_revocations(name, policy, access);
         for (const std::string& line : policy_changes(policy.current, policy.next))
             access.changes.push_back(name + ": " + line);
     }
     for (const SurveyedScope& scope : survey.scopes) {
         if (!is_reached(scope.name(), scope.trouble)) continue;
+        add_lockouts(scope, access.lockouts);
         if (!scope.unread_password) access.pending.erase(entries_subject(scope.name()));
         for (const std::string& line : scope.changes.lines)
             access.changes.push_back(scope.name() + ": " + line);
@@ -132,10 +156,28 @@ AccessStage stage_after_steps(const DeploymentPlan& planned) {
     return stage;
 }
 
+// Entries that were made by hand are not considered.
+std::optional<Lockout> lockout_by_acls(
+    const Topology& topology,
+    const Cluster& cluster,
+    const std::string& pair,
+    const DeclaredAccess& declared
+) {
+    const Domain& domain = *topology.find_domain(cluster.domain.value);
+    Lockout lockout{cluster.name.value, pair, "", "the lack of an ALLOW entry in the file"};
+    lockout.spared.insert(domain.admins.begin(), domain.admins.end());
+    lockout.spared.insert(operator_identity(domain).principal);
+    for (const identity::AclEntry& acl : declared.acls)
+        if (acl.permission == identity::AclPermission::kAllow) lockout.spared.insert(acl.principal);
+    if (lockout.spared.contains("User:*")) return std::nullopt;
+    return lockout;
+}
+
 // What the steps begin or cease to enforce on listeners that have clients.
 struct Tightening {
     std::set<std::string> prerequisites;  // the subjects that must be changed first
     std::set<std::string> effects;
+    std::vector<Lockout> lockouts;
 
     void add(const Topology& topology, const PlannedProcess& broker) {
         const std::string& name = broker.process.cluster;
@@ -149,6 +191,8 @@ struct Tightening {
             if (was_on || !after.enforces_acls[pair]) continue;
             prerequisites.insert({policy_subject(name), entries_subject(scope)});
             const auto& declared = pair.empty() ? cluster.access : topology.find_pair(pair)->access;
+            if (auto lockout = lockout_by_acls(topology, cluster, pair, declared))
+                lockouts.push_back(*std::move(lockout));
             effects.insert(
                 "The clients of " + scope + " need ACLs from now on" +
                 (declared.acls.empty()
@@ -341,6 +385,7 @@ Task<void> plan_access(runtime::World& world, DeploymentPlan& planned) {
         co_await survey_access(world, planned.topology, planned.hosts.processes, std::move(stage));
     planned.access = describe_access(survey, started_by_steps(planned));
     const Tightening tightening = tightening_of(planned);
+    std::ranges::copy(tightening.lockouts, std::back_inserter(planned.access.lockouts));
     std::ranges::copy(tightening.effects, std::back_inserter(planned.access.effects));
     if (const Status safe = tightening.check(planned.access.pending); !safe)
         planned.pairs.refusals.push_back(safe.error().detail());

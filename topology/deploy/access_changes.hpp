@@ -11,7 +11,25 @@ namespace sealane::topology {
 
 struct DeploymentPlan;
 
+// Clients that a change takes access from.
+struct Lockout {
+    std::string cluster;
+    std::optional<std::string> pair;  // whose listener they use; "" for the others; none for any
+    std::string principal;            // empty for all but the spared
+    std::string reason;               // "a revocation"
+    std::set<std::string> spared = {};
+
+    [[nodiscard]] static Lockout of_revocation(std::string cluster, std::string principal) {
+        return {std::move(cluster), std::nullopt, std::move(principal), "a revocation"};
+    }
+    [[nodiscard]] bool covers(const std::string& at_pair, const std::string& client) const {
+        return pair.value_or(at_pair) == at_pair &&
+               (principal.empty() ? !spared.contains(client) : principal == client);
+    }
+};
+
 struct PlannedAccess {
+    std::vector<Lockout> lockouts;
     std::vector<std::string> changes;
     std::vector<std::string> effects;
     std::map<std::string, Error> pending;  // by what cannot be changed now

@@ -4,6 +4,7 @@
 #include "common/config/yaml.hpp"
 #include "common/identity/scram.hpp"
 #include "common/identity/sha256.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
 
@@ -187,16 +188,7 @@ ConfiguredAccess configured_access(std::string_view configuration) {
 }
 
 bool is_same_but_for_roles(std::string_view one, std::string_view other) {
-    const auto other_lines = [](std::string_view text) {
-        std::vector<std::string_view> lines;
-        for (const auto part : std::views::split(text, '\n')) {
-            const std::string_view line(part.begin(), part.end());
-            const std::string_view key = line.substr(0, line.find(':'));
-            if (key != kSuperUsersKey && key != kViewersKey) lines.push_back(line);
-        }
-        return lines;
-    };
-    return other_lines(one) == other_lines(other);
+    return ProcessFile(one).change_to(ProcessFile(other)) <= FileChange::kAccessPolicy;
 }
 
 std::vector<const Domain*> admitted_domains(const Topology& topology, const Cluster& cluster) {

@@ -5,8 +5,8 @@
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/resolver.hpp"
 #include "topology/base/response_timeout.hpp"
-#include "topology/deploy/byte_order_mark.hpp"
 #include "topology/deploy/former_users.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_identities.hpp"
 #include "topology/links/pair_status.hpp"
@@ -31,6 +31,12 @@ Task<Result<AccessPolicy>> read_newest_policy(
     };
     SEALANE_CO_CHECK(co_await with_access_client(world, topology, std::move(name), nullptr, read));
     co_return std::move(all.back());
+}
+
+// The heading must follow a new name of the topology or the cluster.
+bool has_same_heading(const PlannedProcess& one) {
+    const auto heading = ProcessFile(one.configuration_there()).heading();
+    return !heading || heading == ProcessFile(one.wanted.front().content).heading();
 }
 
 class AccessSurveyor {
@@ -141,9 +147,7 @@ class AccessSurveyor {
         }
         const DeclaredAccess& declared = pair == nullptr ? first.access : pair->access;
         for (const auto& [user, file] : declared.password_files) {
-            auto password = read_password_file(file);
-            if (const Status plain = check_no_byte_order_mark(file, password.value_or("")); !plain)
-                password = fail(plain.error());
+            const auto password = read_password_file(file);
             if (password) facts.passwords[user] = *password;
             if (!password) scope.unread_password = password.error();
         }
@@ -214,7 +218,7 @@ Task<void> spare_restarts_for_roles(
             continue;
         const std::string& wanted = one.wanted.front().content;
         if (wanted != one.configuration_there() &&
-            is_same_but_for_roles(wanted, one.configuration_there()))
+            is_same_but_for_roles(wanted, one.configuration_there()) && has_same_heading(one))
             spared[one.process.cluster].push_back(&one);
     }
     for (const auto& [cluster, brokers] : spared) {

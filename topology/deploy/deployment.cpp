@@ -6,8 +6,8 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cluster/cluster_reader.hpp"
-#include "topology/deploy/byte_order_mark.hpp"
 #include "topology/deploy/dropped_disks.hpp"
+#include "topology/deploy/harm.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/others_work.hpp"
@@ -21,6 +21,7 @@
 #include "topology/links/link_release.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/model/byte_order_mark.hpp"
 #include "topology/model/kubernetes.hpp"
 
 #include <algorithm>
@@ -404,6 +405,23 @@ Task<Restrictions> look_at_restrictions(runtime::World& world, const DeploymentP
     );
 }
 
+Task<std::vector<std::string>> look_for_harm(runtime::World& world, const DeploymentPlan& planned) {
+    std::vector<Lockout> lockouts = planned.access.lockouts;
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (!planned.pairs.removed.empty() && !one.is_retired &&
+            planned.pairs.clusters.contains(one.process.cluster))
+            for (const std::string& pair : dropped_pair_listeners(one))
+                lockouts.push_back({one.process.cluster, pair, "", "the removal of pair " + pair});
+    auto lines = co_await find_expiring_records(world, planned.topology, planned.contents);
+    for (std::string& line :
+         co_await find_refused_clients(world, planned.topology, std::move(lockouts)))
+        lines.push_back(std::move(line));
+    std::ranges::move(
+        ending_protection(planned.hosts.copies.newest, planned.topology), std::back_inserter(lines)
+    );
+    co_return lines;
+}
+
 Status check_skipped(
     const DeploymentPlan& planned, const Topology& sites, const std::string& name
 ) {
@@ -450,6 +468,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_await plan_access(context.world, planned);
     check_secret_files(planned);
+    planned.harm = co_await look_for_harm(context.world, planned);
     planned.restrictions = co_await look_at_restrictions(context.world, planned);
     co_return planned;
 }

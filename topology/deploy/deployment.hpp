@@ -32,6 +32,7 @@ struct DeploymentPlan {
     // By link that is removed, or whose source is replaced: the records that its target lacks.
     // Empty if that is not known.
     std::map<std::string, std::optional<std::int64_t>> unshipped;
+    std::vector<std::string> harm;
     Restrictions restrictions;
     std::vector<std::string> warnings;
 };

@@ -110,7 +110,8 @@ PlanLines reset_lines(const DeploymentPlan& planned) {
 }
 
 PlanLines effect_lines(const DeploymentPlan& planned) {
-    PlanLines lines = record_lines(planned);
+    PlanLines lines = planned.harm;
+    std::ranges::move(record_lines(planned), std::back_inserter(lines));
     for (const auto& [name, pair] : planned.pairs.removed)
         lines.push_back(
             "The clients of pair " + name + " fail until they use the primary's ordinary " +
@@ -183,6 +184,22 @@ PlanLines warning_lines(const DeploymentPlan& planned) {
     return lines;
 }
 
+std::string warnings_text(const PlanLines& warnings) {
+    std::string text;
+    for (const std::string& warning : warnings) text += "warning: " + warning + "\n";
+    return text.empty() ? text : text + "\n";
+}
+
+PlanLines broker_lines(const ViewerPlan& planned) {
+    PlanLines lines;
+    for (const Difference& one : planned.brokers) lines.push_back(one.what);
+    return lines;
+}
+
+boost::json::array array_of_lines(const PlanLines& lines) {
+    return boost::json::array(lines.begin(), lines.end());
+}
+
 std::string refusals_text(const DeploymentPlan& planned) {
     PlanLines lines;
     for (const std::string& refusal : planned.pairs.refusals) lines.push_back("! " + refusal);
@@ -211,14 +228,28 @@ std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
 }  // namespace
 
 std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
-    std::string warnings;
-    for (const std::string& warning : warning_lines(planned))
-        warnings += "warning: " + warning + "\n";
-    if (!warnings.empty()) warnings += "\n";
-    return revision_text(planned.hosts) + warnings +
-           plan_section("Effects", effect_lines(planned)) +
+    return revision_text(planned.hosts) + plan_section("Effects", effect_lines(planned)) +
+           warnings_text(warning_lines(planned)) +
            plan_section("Restrictions", planned.restrictions.matches) +
            decisions_text(planned, detail);
+}
+
+std::string planned_text(const ViewerPlan& planned) {
+    return plan_section("Effects", planned.harm) + warnings_text(planned.restrictions.warnings) +
+           plan_section("Restrictions", planned.restrictions.matches) +
+           plan_section("Brokers", broker_lines(planned)) +
+           plan_section("Not compared", planned.unknown) + contents_text(planned.contents);
+}
+
+boost::json::object planned_json(const ViewerPlan& planned) {
+    return {
+        {"effects", array_of_lines(planned.harm)},
+        {"warnings", array_of_lines(planned.restrictions.warnings)},
+        {"restrictions", array_of_lines(planned.restrictions.matches)},
+        {"differences", differences_json(planned.brokers)},
+        {"unknown", array_of_lines(planned.unknown)},
+        {"contents", contents_json(planned.contents)}
+    };
 }
 
 std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned) {
@@ -254,21 +285,18 @@ std::string pending_text(const DeploymentPlan& planned) {
 }
 
 boost::json::object planned_json(const DeploymentPlan& planned) {
-    const auto array_of = [](const PlanLines& lines) {
-        return boost::json::array(lines.begin(), lines.end());
-    };
     return {
         {"applied_revision", planned.hosts.copies.newest.revision},
         {"revision", planned.hosts.file.revision},
-        {"refusals", array_of(planned.pairs.refusals)},
-        {"warnings", array_of(warning_lines(planned))},
-        {"restrictions", array_of(planned.restrictions.matches)},
-        {"effects", array_of(effect_lines(planned))},
-        {"steps", array_of(step_lines(planned))},
-        {"pending", array_of(pending_lines(planned))},
-        {"skipped_sites", array_of(skipped_lines(planned))},
+        {"refusals", array_of_lines(planned.pairs.refusals)},
+        {"warnings", array_of_lines(warning_lines(planned))},
+        {"restrictions", array_of_lines(planned.restrictions.matches)},
+        {"effects", array_of_lines(effect_lines(planned))},
+        {"steps", array_of_lines(step_lines(planned))},
+        {"pending", array_of_lines(pending_lines(planned))},
+        {"skipped_sites", array_of_lines(skipped_lines(planned))},
         {"processes", plan_json(planned.hosts.processes)},
-        {"access", array_of(planned.access.changes)},
+        {"access", array_of_lines(planned.access.changes)},
         {"contents", contents_json(planned.contents)},
         {"pairs", pair_changes_json(planned.pairs)}
     };

@@ -2,6 +2,7 @@
 // A deployment's plan as text and as JSON.
 
 #include "topology/deploy/deployment.hpp"
+#include "topology/deploy/viewer_plan.hpp"
 
 namespace sealane::topology {
 
@@ -14,5 +15,8 @@ namespace sealane::topology {
 [[nodiscard]] bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now);
 // A sentence for each pair of which a broker's host leaves the file.
 [[nodiscard]] std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned);
+
+[[nodiscard]] std::string planned_text(const ViewerPlan& planned);
+[[nodiscard]] boost::json::object planned_json(const ViewerPlan& planned);
 
 }  // namespace sealane::topology

@@ -2,6 +2,7 @@
 
 #include "common/config/yaml.hpp"
 #include "topology/deploy/host_refusals.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/quorum.hpp"
 
@@ -177,14 +178,6 @@ std::optional<JointChange> dissolution_of(
     return change;
 }
 
-std::set<std::string> pair_listeners_in(std::string_view configuration) {
-    std::set<std::string> pairs;
-    for (const config::Node& listener : configured_list(configuration, "listeners"))
-        if (const config::Node* const pair = listener.find("pair"))
-            pairs.insert(configured_value(*pair, "name"));
-    return pairs;
-}
-
 }  // namespace
 
 Situation situation_of(
@@ -213,7 +206,10 @@ Situation situation_of(
             if (applied.cluster == name) cluster.applied.insert(id_of_broker(applied.name));
     }
     situation.conflicts = pairs.refusals;
-    std::ranges::move(host_refusals(survey.processes), std::back_inserter(situation.conflicts));
+    std::ranges::move(
+        host_refusals(survey.processes, survey.copies.newest),
+        std::back_inserter(situation.conflicts)
+    );
     situation.joint_changes = changes_of_terms(topology, survey);
     if (auto dissolution = dissolution_of(topology, survey, pairs))
         situation.joint_changes.push_back(*std::move(dissolution));
@@ -221,8 +217,10 @@ Situation situation_of(
 }
 
 std::set<std::string> dropped_pair_listeners(const PlannedProcess& one) {
-    std::set<std::string> pairs = pair_listeners_in(one.configuration_there());
-    for (const std::string& kept : pair_listeners_in(one.wanted.front().content)) pairs.erase(kept);
+    const auto kept = ProcessFile(one.wanted.front().content).pair_listeners();
+    std::set<std::string> pairs;
+    for (const auto& [pair, values] : ProcessFile(one.configuration_there()).pair_listeners())
+        if (!kept.contains(pair)) pairs.insert(pair);
     return pairs;
 }
 

@@ -1,6 +1,5 @@
 #include "topology/deploy/host_plan.hpp"
 
-#include "common/config/yaml.hpp"
 #include "common/identity/certificate_chain.hpp"
 #include "common/identity/sha256.hpp"
 #include "topology/base/response_timeout.hpp"
@@ -10,6 +9,7 @@
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -24,7 +24,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -47,11 +46,6 @@ std::string_view name_of(ServiceAction action) {
             return "stop";
     }
     return "";
-}
-
-// What a mirror's configuration says before its clusters and links: for that it has to restart.
-std::string_view mirror_head(std::string_view text) {
-    return text.substr(0, text.find("\nclusters:"));
 }
 
 std::string process_text(const PlannedProcess& one, PlanDetail detail) {
@@ -79,37 +73,39 @@ std::string process_text(const PlannedProcess& one, PlanDetail detail) {
            (is_empty ? ", with an empty data directory\n" : "\n");
 }
 
-// The lines of a broker's configuration with the pair's cluster ID and node ID offset.
-std::string_view pair_identity_in(std::string_view text, const Pair& pair) {
-    const std::size_t begin =
-        text.find("    pair:\n      name: " + config::yaml_quote(pair.name.value) + "\n");
-    if (begin == std::string_view::npos) return {};
-    return text.substr(begin, text.find("\n      links:", begin) - begin);
-}
-
-// The lines of a broker's configuration with the addresses of the pair's listener.
-std::string_view pair_addresses_in(std::string_view text, const Pair& pair) {
-    const std::string_view identity = pair_identity_in(text, pair);
-    if (identity.empty()) return {};
-    text = text.substr(0, static_cast<std::size_t>(identity.data() - text.data()));
-    text.remove_prefix(std::min(text.rfind("    address: "), text.size()));
-    return text.substr(0, std::min(text.find("    tls:"), text.find("    sasl:")));
-}
-
-using PairLines = std::string_view (*)(std::string_view, const Pair&);
-
+// Returns the pairs that a broker serves before and after its change, and for which `differs`
+// holds.
 std::set<std::string> pairs_with_other(
-    PairLines lines, const Topology& topology, const std::vector<PlannedProcess>& all
+    const Topology& topology, const std::vector<PlannedProcess>& all, auto differs
 ) {
     std::set<std::string> pairs;
     for (const PlannedProcess& one : all) {
-        for (const Pair& pair : topology.pairs) {
-            const std::string_view before = lines(one.configuration_there(), pair);
-            const std::string_view after = lines(one.wanted.front().content, pair);
-            if (!before.empty() && !after.empty() && before != after) pairs.insert(pair.name.value);
-        }
+        if (topology.pairs.empty() || one.process.cluster.empty() ||
+            one.configuration_there() == one.wanted.front().content)
+            continue;
+        const auto before = ProcessFile(one.configuration_there()).pair_listeners();
+        for (const auto& [pair, after] : ProcessFile(one.wanted.front().content).pair_listeners())
+            if (before.contains(pair) && differs(one, before.at(pair), after)) pairs.insert(pair);
     }
     return pairs;
+}
+
+// Another topology, or the package, may have configured the host since.
+bool is_configured_by(const Topology& topology, const PlannedProcess& one) {
+    const ProcessFile file(one.configuration_there());
+    if (file.heading()) return file.heading()->topology == topology.name.value;
+    return file.could_be_of(one.name);
+}
+
+// Rewriting such a file would restart a broker for nothing.
+void keep_equivalent_file(PlannedProcess& one) {
+    std::string& wanted = one.wanted.front().content;
+    if (one.is_retired || wanted == one.configuration_there()) return;
+    const ProcessFile before(one.configuration_there());
+    const ProcessFile after(wanted);
+    if (before.change_to(after) == FileChange::kNone &&
+        (!before.heading() || before.heading() == after.heading()))
+        wanted = one.configuration_there();
 }
 
 void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all) {
@@ -292,10 +288,10 @@ ServiceAction PlannedProcess::action() const {
     const auto files = changed();
     const auto found = std::ranges::find(files, false, &WantedFile::is_key);
     if (found == files.end()) return ServiceAction::kNone;
-    const FileThere* const before = file_there(**found);
-    const bool same_process = process.cluster.empty() && before != nullptr &&
-                              mirror_head(before->text) == mirror_head((*found)->content);
-    return same_process ? ServiceAction::kReload : ServiceAction::kRestart;
+    if (!process.cluster.empty()) return ServiceAction::kRestart;
+    const FileChange change =
+        ProcessFile(configuration_there()).change_to(ProcessFile((*found)->content));
+    return change == FileChange::kRestart ? ServiceAction::kRestart : ServiceAction::kReload;
 }
 
 Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
@@ -389,11 +385,11 @@ Task<void> look_at_hosts(
         } else {
             one.there = *std::move(state);
             plan_takeover(one);
+            keep_equivalent_file(one);
         }
     }
-    const std::string origin = ". Rendered from topology " + topology.name.value + ".\n";
-    std::erase_if(all, [&origin](const PlannedProcess& one) {
-        return one.is_retired && !one.trouble && !one.configuration_there().contains(origin);
+    std::erase_if(all, [&topology](const PlannedProcess& one) {
+        return one.is_retired && !one.trouble && !is_configured_by(topology, one);
     });
     progress.done("checked " + std::to_string(all.size()) + " processes");
 }
@@ -401,57 +397,50 @@ Task<void> look_at_hosts(
 std::set<std::string> dropped_links(
     const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    constexpr std::string_view kLinkKey = "  - link: ";
     std::set<std::string> links;
-    for (const PlannedProcess& one : all) {
-        if (!one.process.cluster.empty()) continue;
-        for (const auto part : std::views::split(one.configuration_there(), '\n')) {
-            std::string_view line(part.begin(), part.end());
-            if (!line.starts_with(kLinkKey)) continue;
-            line.remove_prefix(kLinkKey.size());
-            // No character of a link's name is escaped.
-            if (line.size() > 1 && line.starts_with('"')) line = line.substr(1, line.size() - 2);
-            if (topology.find_link(line) == nullptr) links.emplace(line);
-        }
-    }
+    for (const PlannedProcess& one : all)
+        if (one.process.cluster.empty())
+            links.merge(ProcessFile(one.configuration_there()).links());
+    std::erase_if(links, [&](const std::string& link) {
+        return topology.find_link(link) != nullptr;
+    });
     return links;
 }
 
 bool is_deployed(const Pair& pair, const std::vector<PlannedProcess>& all) {
     return std::ranges::any_of(all, [&pair](const PlannedProcess& one) {
-        return !pair_identity_in(one.configuration_there(), pair).empty();
+        return !one.process.cluster.empty() &&
+               ProcessFile(one.configuration_there()).pair_listeners().contains(pair.name.value);
     });
 }
 
 std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    return pairs_with_other(pair_identity_in, topology, all);
+    return pairs_with_other(topology, all, [](const auto&, const auto& before, const auto& after) {
+        return before.cluster_id != after.cluster_id ||
+               before.node_id_offset != after.node_id_offset;
+    });
 }
 
 std::set<std::string> readdressed_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    return pairs_with_other(pair_addresses_in, topology, all);
+    return pairs_with_other(topology, all, [](const auto&, const auto& before, const auto& after) {
+        return before.address != after.address || before.advertised != after.advertised;
+    });
 }
 
 std::set<std::string> reordered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    const auto is_first = [](std::string_view identity) {
-        return identity.ends_with("node.id.offset: 0");
-    };
-    std::set<std::string> pairs;
-    for (const PlannedProcess& one : all) {
-        for (const Pair& pair : topology.pairs) {
-            const std::string_view before = pair_identity_in(one.configuration_there(), pair);
-            const std::string_view after = pair_identity_in(one.wanted.front().content, pair);
-            if (one.there.active && !before.empty() && !after.empty() &&
-                is_first(before) != is_first(after))
-                pairs.insert(pair.name.value);
+    return pairs_with_other(
+        topology,
+        all,
+        [](const auto& one, const auto& before, const auto& after) {
+            return one.there.active && before.node_id_offset != after.node_id_offset;
         }
-    }
-    return pairs;
+    );
 }
 
 std::string plan_text(const std::vector<PlannedProcess>& all, PlanDetail detail) {

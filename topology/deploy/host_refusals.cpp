@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/certificate_facts.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/model/data_directories.hpp"
 
 #include <algorithm>
@@ -16,18 +17,28 @@ namespace {
 constexpr std::string_view kToStartEmpty =
     "To start an empty broker there, stop the old one and delete /etc/sealane/broker.yaml";
 
+// Returns the name of the broker that the host is configured as. It is empty if that is not known.
+std::string configured_broker(const PlannedProcess& one, const AppliedTopology& applied) {
+    if (one.process.cluster.empty()) return {};
+    const ProcessFile file(one.configuration_there());
+    if (file.heading()) return file.heading()->broker;
+    for (const AppliedProcess& before : applied.processes)
+        if (before.key() == std::tie(one.process.host, one.process.unit) &&
+            file.could_be_of(before.name))
+            return before.name;
+    return {};
+}
+
 // A cluster that the file no longer has was renamed, and its broker keeps the host.
-std::string other_broker(const PlannedProcess& one, const std::vector<PlannedProcess>& all) {
-    constexpr std::string_view kHeading = "# Cluster ";
-    constexpr std::string_view kBroker = ", broker ";
-    std::string_view text = one.configuration_there();
-    text = text.substr(0, text.find('\n'));
-    if (!text.starts_with(kHeading) || !text.contains(kBroker)) return {};
-    text.remove_prefix(kHeading.size());
-    const std::string_view cluster = text.substr(0, text.find(kBroker));
-    text.remove_prefix(cluster.size() + kBroker.size());
-    const std::string running = concat(cluster, "-", text.substr(0, text.find('.')));
-    const auto is_of_cluster = [cluster](const auto& any) {
+std::string other_broker(
+    const PlannedProcess& one,
+    const std::vector<PlannedProcess>& all,
+    const AppliedTopology& applied
+) {
+    const std::string running = configured_broker(one, applied);
+    if (running.empty()) return {};
+    const std::string cluster = running.substr(0, running.rfind('-'));
+    const auto is_of_cluster = [&cluster](const auto& any) {
         return any.process.cluster == cluster;
     };
     if (running == one.name || std::ranges::none_of(all, is_of_cluster)) return {};
@@ -301,11 +312,13 @@ void plan_takeover(PlannedProcess& one) {
     there.unread = false;
 }
 
-std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all) {
+std::vector<std::string> host_refusals(
+    const std::vector<PlannedProcess>& all, const AppliedTopology& applied
+) {
     std::vector<std::string> refusals;
     for (const PlannedProcess& one : all) {
         if (one.trouble || one.is_retired) continue;
-        std::string text = other_broker(one, all);
+        std::string text = other_broker(one, all, applied);
         if (text.empty()) text = ProcessChange(one).refusal();
         if (!text.empty()) refusals.push_back(std::move(text));
     }

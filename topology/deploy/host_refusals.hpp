@@ -1,7 +1,7 @@
 #pragma once
 // Changes that would separate a process from its data or from its clients. No I/O.
 
-#include "topology/deploy/host_plan.hpp"
+#include "topology/deploy/applied_topology.hpp"
 
 namespace sealane::topology {
 
@@ -18,6 +18,8 @@ namespace sealane::topology {
 void plan_takeover(PlannedProcess& one);
 
 // A sentence for each of these changes.
-[[nodiscard]] std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all);
+[[nodiscard]] std::vector<std::string> host_refusals(
+    const std::vector<PlannedProcess>& all, const AppliedTopology& applied = {}
+);
 
 }  // namespace sealane::topology

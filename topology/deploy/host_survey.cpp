@@ -3,6 +3,7 @@
 #include "topology/deploy/access_survey.hpp"
 #include "topology/deploy/deployment_identity.hpp"
 #include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/process_file.hpp"
 
 #include <algorithm>
 
@@ -105,10 +106,11 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
     drop_foreign_retirements(survey);
     mark_silent_hosts(survey.copies, all);
     co_await look_at_hosts(context, topology, all, progress);
-    // An idle mirror that no revision names has probably never run.
+    // An idle mirror that no revision names has probably never run, or was configured by hand.
     std::erase_if(all, [&survey](const PlannedProcess& one) {
         const auto is_it = [&one](const auto& applied) { return is_same_process(one, applied); };
-        return one.is_retired && one.trouble &&
+        return one.is_retired &&
+               (one.trouble || !ProcessFile(one.configuration_there()).heading()) &&
                std::ranges::none_of(survey.departed.processes, is_it);
     });
     co_await spare_restarts_for_roles(context.world, topology, all);

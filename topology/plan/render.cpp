@@ -737,8 +737,6 @@ Result<std::string> render_mirror(
             out += "  address: " + yaml_quote(process->address->to_string()) + "\n";
         out += tls_block(*owner, links_identity(*owner), "  ", options);
     }
-    // A new line here makes `apply` restart the mirror. On a reload, an earlier version would
-    // refuse the file, and continue without the rules.
     const auto applies_rules = [&](const Link& link) {
         const auto is_here = [&](const Text& one) {
             return topology.domain_of(one.value) == domain;

@@ -59,11 +59,15 @@ void print_deployment(const Invocation& invocation, const DeploymentPlan& planne
     print(planned_text(planned, is_brief ? PlanDetail::kSummary : PlanDetail::kDiff));
 }
 
-Task<Result<DeploymentPlan>> look(CommandContext context) {
+Task<Result<Topology>> checked_topology(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
     for (const std::string& warning : certificate_warnings(topology, context.world.wall()))
         note(warning);
+    co_return topology;
+}
+
+Task<Result<DeploymentPlan>> plan_with_hosts(CommandContext context, Topology topology) {
     Progress progress(context.invocation.enabled("quiet"));
     DeploymentOptions options = deployment_options(context.invocation);
     options.values = values_of_file(topology.file);
@@ -72,8 +76,26 @@ Task<Result<DeploymentPlan>> look(CommandContext context) {
     );
 }
 
+Task<Result<DeploymentPlan>> look(CommandContext context) {
+    SEALANE_CO_TRY(Topology topology, co_await checked_topology(context));
+    co_return co_await plan_with_hosts(context, std::move(topology));
+}
+
+Task<ExitCode> show_viewer_plan(CommandContext context, const Topology& topology) {
+    const ViewerPlan planned = co_await plan_as_viewer(context.operation(), topology);
+    if (context.invocation.json()) {
+        print_json(planned_json(planned));
+    } else {
+        print(planned_text(planned));
+    }
+    co_return ExitCode::kUnreachable;
+}
+
 Task<ExitCode> plan(CommandContext context) {
-    const auto planned = co_await look(context);
+    auto topology = co_await checked_topology(context);
+    if (!topology) co_return refused(topology.error());
+    if (has_only_viewer_keys(*topology)) co_return co_await show_viewer_plan(context, *topology);
+    const auto planned = co_await plan_with_hosts(context, *std::move(topology));
     if (!planned) co_return refused(planned.error());
     if (context.invocation.json()) {
         print_json(planned_json(*planned));
@@ -227,7 +249,9 @@ std::vector<CommandSpec> apply_commands() {
              "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
              "something would\n"
              "change, and 4 if something would stay pending, as on a host that does not answer.\n"
-             "With --exit-code, it is 10 if `topology apply` would refuse the file.",
+             "With --exit-code, it is 10 if `topology apply` would refuse the file.\n"
+             "With only a viewer's key, it compares what the clusters show to a viewer, and exits "
+             "with 4.",
          .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "exit-code"},
          .arguments_min = 0,
          .arguments_max = 1,

@@ -15,6 +15,7 @@
 #include "topology/deploy/differences.hpp"
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/viewer_plan.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/plan/render.hpp"
@@ -62,6 +63,10 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
         drift.unknown.push_back("hosts are not compared: " + hosts.error().detail());
         co_return drift;
     }
+    if (has_only_viewer_keys(topology)) {
+        drift.unknown.emplace_back(kHiddenFromViewers);
+        co_return drift;
+    }
     Progress progress(context.invocation.enabled("quiet"));
     const auto survey = co_await survey_hosts(context.operation(), topology, progress);
     if (!survey) {
@@ -102,7 +107,7 @@ Task<Status> compare_running(
     std::vector<BrokerId> live;
     for (const ClusterBroker& broker : state.brokers)
         if (!broker.fenced) live.push_back(broker.id);
-    if (kubernetes_of(topology, cluster) != nullptr)
+    if (kubernetes_of(topology, cluster) != nullptr || acts_as_viewer(topology, cluster))
         SEALANE_CO_CHECK(
             co_await find_other_options(session.cluster, cluster, state, found, session.deadline)
         );

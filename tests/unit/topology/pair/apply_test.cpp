@@ -107,7 +107,8 @@ TEST(Apply, KeepsABrokerWithItsData) {
 }
 
 TEST(Apply, TellsSwappedHostsFromARenamedCluster) {
-    const PlannedProcess east = running_broker("# Cluster west, broker 1. Rendered", "");
+    const PlannedProcess east =
+        running_broker("# Cluster west, broker 1. Rendered from topology t.", "");
     PlannedProcess west = running_broker("", "");
     west.process.cluster = "west";
     EXPECT_EQ(refusal_of(east), "");

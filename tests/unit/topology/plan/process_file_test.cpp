@@ -1,0 +1,101 @@
+// The layout of a host's file decides no restart.
+#include "topology/deploy/process_file.hpp"
+
+#include "common/config/yaml.hpp"
+#include "common/config/yaml_text.hpp"
+#include "topology/model/parse.hpp"
+#include "topology/plan/render.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+constexpr std::string_view kPairWithAggregate = R"(version: 1
+name: shop
+domains: [{name: east}, {name: west}, {name: hub}]
+clusters:
+  - {name: east, domain: east, hosts: [e1]}
+  - {name: west, domain: west, hosts: [w1]}
+  - {name: hub, domain: hub, hosts: [h1]}
+pairs: [{name: main, clusters: [east, west], topics: [orders], clients: {tls: none}}]
+links: [{from: east, to: hub, kind: aggregate, topics: [logs]}]
+)";
+
+Topology edited_shop(std::string_view part = "shop", std::string_view other = "shop") {
+    std::string text(kPairWithAggregate);
+    text.replace(text.find(part), part.size(), other);
+    return parse_topology(text, "t.yaml").value();
+}
+
+void reverse_keys(config::Node& node) {
+    std::ranges::reverse(node.entries);
+    for (config::NodeEntry& entry : node.entries) reverse_keys(entry.value);
+    for (config::Node& item : node.items) reverse_keys(item);
+}
+
+ProcessFile reformatted(const std::string& text) {
+    config::Problems problems("");
+    config::Node root = config::parse_yaml(text, problems);
+    reverse_keys(root);
+    return ProcessFile(config::to_yaml(root));
+}
+
+std::string east_broker(const Topology& topology) {
+    return render_broker(topology, "east", 1).value();
+}
+std::string east_mirror(const Topology& topology) {
+    return render_mirror(topology, "east").value();
+}
+
+TEST(ProcessFile, AnEditNeedsTheSameOfAReformattedFile) {
+    using enum FileChange;
+    struct Edit {
+        std::string part;
+        std::string other;
+        FileChange broker;
+        FileChange mirror;
+    };
+    for (const auto& [part, other, broker, mirror] : std::vector<Edit>{
+             {"shop", "shop", kNone, kNone},
+             {"{name: east}", "{name: east, admins: [alice]}", kAccessPolicy, kNone},
+             {"[e1]", "[e1], options: {log.retention.ms: 1}", kRestart, kNone},
+             {"[logs]", "[logs, more]", kNone, kReload},
+             {"[logs]", "[logs], records: [{key: drop}]", kNone, kRestart},
+             {"name: shop", "name: shop\npaths: {data: /disk}", kRestart, kRestart},
+         })
+        for (const auto& [render, change] :
+             {std::pair{&east_broker, broker}, {&east_mirror, mirror}}) {
+            const ProcessFile next(render(edited_shop(part, other)));
+            EXPECT_EQ(ProcessFile(render(edited_shop())).change_to(next), change) << other;
+            EXPECT_EQ(reformatted(render(edited_shop())).change_to(next), change) << other;
+        }
+}
+
+TEST(ProcessFile, FindsPairsAndLinksInAReformattedFile) {
+    const ProcessFile broker = reformatted(east_broker(edited_shop()));
+    EXPECT_EQ(broker.pair_listeners().at("main").node_id_offset, "0");
+    EXPECT_EQ(broker.pair_listeners().at("main").advertised, "e1:9095");
+    EXPECT_EQ(
+        reformatted(east_mirror(edited_shop())).links(),
+        (std::set<std::string>{"east->hub", "east->west", "west->east"})
+    );
+    EXPECT_FALSE(broker.heading());
+    EXPECT_TRUE(broker.could_be_of("east-1"));
+    EXPECT_FALSE(broker.could_be_of("east-11"));
+    EXPECT_FALSE(ProcessFile("node.id: 1\nlog.dir: /packaged").could_be_of("east-1"));
+}
+
+TEST(ProcessFile, ReadsTheHeadingAndDistrustsABrokenFile) {
+    const std::string text = east_broker(edited_shop());
+    EXPECT_EQ(ProcessFile(text).heading(), (FileHeading{"shop", "east-1"}));
+    EXPECT_EQ(ProcessFile(east_mirror(edited_shop())).heading(), (FileHeading{"shop", ""}));
+    EXPECT_EQ(
+        ProcessFile(text + "node.id: 1\n").change_to(ProcessFile(text)), FileChange::kRestart
+    );
+}
+
+}  // namespace
+}  // namespace sealane::topology

@@ -1,0 +1,258 @@
+#include "topology/deploy/harm.hpp"
+
+#include "common/base/text.hpp"
+#include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/runtime/at_once.hpp"
+#include "topology/base/response_timeout.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/cluster/connected_clients.hpp"
+#include "topology/deploy/short_list.hpp"
+#include "topology/links/cluster_pool.hpp"
+#include "topology/model/name_sets.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using HarmLines = std::vector<std::string>;
+using PartitionOffsets = std::map<TopicPartition, Offset>;
+
+constexpr ResponseTimeout kHarmQuestionTimeout{10s};
+
+struct CleanupRules {
+    bool compacts = false;
+    std::optional<std::int64_t> retention_ms;  // empty without a limit
+    std::optional<std::int64_t> retention_bytes;
+};
+
+CleanupRules cleanup_rules(std::map<std::string, std::string> settings) {
+    const std::string& policy = settings["cleanup.policy"];
+    const auto limit = [&](const char* key) -> std::optional<std::int64_t> {
+        const std::int64_t value = config::parse_int(settings[key]).value_or(-1);
+        if (value < 0 || !policy.contains("delete")) return std::nullopt;
+        return value;
+    };
+    return {policy.contains("compact"), limit("retention.ms"), limit("retention.bytes")};
+}
+
+bool is_lower_limit(std::optional<std::int64_t> after, std::optional<std::int64_t> before) {
+    return after && (!before || *after < *before);
+}
+
+Task<Result<PartitionOffsets>> offsets_at(
+    client::ClusterClient& cluster, const client::TopicInfo& topic, client::StartAt place
+) {
+    std::map<TopicPartition, client::StartAt> places;
+    for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i)
+        places.emplace(TopicPartition{topic.name, PartitionId(i)}, place);
+    const auto listed = co_await client::list_offsets(
+        cluster, std::move(places), false, cluster.world().now() + kHarmQuestionTimeout
+    );
+    PartitionOffsets offsets;
+    for (const auto& [partition, one] : listed) {
+        if (!one) co_return fail(one.error());
+        offsets[partition] = one->offset;
+    }
+    co_return offsets;
+}
+
+// A partition without an offset in `until` counts up to its end.
+std::int64_t count_between(
+    const PartitionOffsets& starts, const PartitionOffsets& until, const PartitionOffsets& ends
+) {
+    std::int64_t count = 0;
+    for (const auto& [partition, start] : starts) {
+        const Offset last =
+            until.at(partition) == kNoOffset ? ends.at(partition) : until.at(partition);
+        count += std::max<std::int64_t>(last.value - start.value, 0);
+    }
+    return count;
+}
+
+Task<Result<HarmLines>> harm_of_settings(
+    client::ClusterClient& cluster, const TopicSettings& change, std::string what
+) {
+    client::Admin admin(cluster);
+    const Instant deadline = cluster.world().now() + kHarmQuestionTimeout;
+    SEALANE_CO_TRY(
+        const auto described,
+        co_await admin.describe_configs(
+            {client::ConfigResource::Type::kTopic, change.topic}, deadline
+        )
+    );
+    std::map<std::string, std::string> settings;
+    for (const auto& [key, entry] : described) settings[key] = entry.value.value_or("");
+    const CleanupRules before = cleanup_rules(settings);
+    for (const auto& [key, value] : change.config) settings[key] = value;
+    const CleanupRules after = cleanup_rules(settings);
+    SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(change.topic, deadline));
+    SEALANE_CO_TRY(
+        const auto starts, co_await offsets_at(cluster, topic, client::StartAt::earliest())
+    );
+    SEALANE_CO_TRY(const auto ends, co_await offsets_at(cluster, topic, client::StartAt::latest()));
+    HarmLines lines;
+    const std::int64_t total = count_between(starts, ends, ends);
+    if (total == 0) co_return lines;
+    const std::string records = concat("the ", count_text(total), " records of ", what);
+    if (is_lower_limit(after.retention_ms, before.retention_ms)) {
+        const WallTime oldest{
+            std::max<std::int64_t>(cluster.world().wall().ms - *after.retention_ms, 0)
+        };
+        SEALANE_CO_TRY(
+            const auto kept, co_await offsets_at(cluster, topic, client::StartAt::time(oldest))
+        );
+        if (const std::int64_t expired = count_between(starts, kept, ends); expired > 0)
+            lines.push_back(concat(
+                count_text(expired),
+                " of ",
+                records,
+                " expire, because they are older than retention.ms=",
+                *after.retention_ms
+            ));
+    }
+    if (is_lower_limit(after.retention_bytes, before.retention_bytes))
+        lines.push_back(concat(
+            "The oldest of ",
+            records,
+            " are deleted where a partition exceeds retention.bytes=",
+            *after.retention_bytes
+        ));
+    if (after.compacts && !before.compacts)
+        lines.push_back(concat("Of ", records, ", compaction keeps only the latest of each key"));
+    co_return lines;
+}
+
+bool changes_cleanup(const TopicSettings& change) {
+    return change.config.contains("retention.ms") || change.config.contains("retention.bytes") ||
+           change.config.contains("cleanup.policy");
+}
+
+HarmLines refused_clients_text(
+    const std::string& cluster, const std::vector<Lockout>& lockouts, const ClusterClients& seen
+) {
+    std::map<std::string, std::set<std::string>> by_reason;
+    for (const Lockout& lockout : lockouts)
+        for (const SeenClient& client : seen.clients)
+            if (lockout.cluster == cluster && client.connections > 0 &&
+                lockout.covers(client.identity.pair, client.identity.principal))
+                by_reason[lockout.reason].insert(client.name());
+    HarmLines lines;
+    for (const auto& [reason, names] : by_reason)
+        lines.push_back(concat(
+            names.size(),
+            names.size() == 1 ? " client that is connected to " : " clients that are connected to ",
+            cluster,
+            names.size() == 1 ? " is affected by " : " are affected by ",
+            reason,
+            ": ",
+            short_list(names)
+        ));
+    if (!seen.unknown.empty())
+        lines.push_back(concat(
+            "It is not known which clients of ", cluster, " lose access: ", seen.unknown.front()
+        ));
+    return lines;
+}
+
+bool had_synchronous_topics(const FileValues& values, const std::string& pair) {
+    const std::string path = "pairs[" + pair + "].synchronous";
+    const auto first = values.lower_bound(path);
+    return first != values.end() && first->first.starts_with(path) && first->second != "false";
+}
+
+}  // namespace
+
+Task<HarmLines> find_expiring_records(
+    runtime::World& world, const Topology& topology, const std::vector<PlannedContents>& contents
+) {
+    std::map<std::string, HarmLines> by_cluster;
+    ClusterPool pool(world, topology);
+    const auto look = [&](const PlannedContents* planned) -> Task<void> {
+        for (const ContentChange& one : planned->plan.changes) {
+            const auto* const change = std::get_if<TopicSettings>(&one.change);
+            if (change == nullptr || !changes_cleanup(*change)) continue;
+            const std::string what = "topic " + change->topic + " at " + planned->cluster;
+            const auto cluster = pool.get(planned->cluster);
+            if (!cluster) co_return;
+            const auto found = co_await harm_of_settings(**cluster, *change, what);
+            HarmLines& lines = by_cluster[planned->cluster];
+            if (found) std::ranges::copy(*found, std::back_inserter(lines));
+            if (!found)
+                lines.push_back(concat(
+                    "It is not known how many records of ",
+                    what,
+                    " expire: ",
+                    found.error().detail()
+                ));
+        }
+    };
+    std::vector<const PlannedContents*> all;
+    for (const PlannedContents& one : contents) all.push_back(&one);
+    co_await runtime::for_each_at_once<const PlannedContents*>(world, std::move(all), look);
+    co_await pool.stop();
+    HarmLines lines;
+    for (auto& [cluster, own] : by_cluster) std::ranges::move(own, std::back_inserter(lines));
+    co_return lines;
+}
+
+Task<HarmLines> find_refused_clients(
+    runtime::World& world, const Topology& topology, std::vector<Lockout> lockouts
+) {
+    std::map<std::string, ClusterClients> seen;
+    std::vector<std::string> names;
+    for (const Lockout& one : lockouts)
+        if (seen.try_emplace(one.cluster).second) names.push_back(one.cluster);
+    ClusterPool pool(world, topology);
+    const auto read = [&](std::string name) -> Task<void> {
+        const auto cluster = pool.get(name);
+        if (!cluster) {
+            seen.at(name).unknown.push_back(cluster.error().detail());
+            co_return;
+        }
+        seen.at(name) = co_await read_clients(
+            **cluster, ClientKinds::kApplications, world.now() + kHarmQuestionTimeout
+        );
+    };
+    co_await runtime::for_each_at_once<std::string>(world, std::move(names), read);
+    co_await pool.stop();
+    HarmLines lines;
+    for (const auto& [cluster, clients] : seen)
+        std::ranges::move(
+            refused_clients_text(cluster, lockouts, clients), std::back_inserter(lines)
+        );
+    co_return lines;
+}
+
+HarmLines ending_protection(const AppliedTopology& before, const Topology& topology) {
+    HarmLines lines;
+    for (const Pair& pair : topology.pairs) {
+        const std::string& name = pair.name.value;
+        if (pair.synchronous.include.empty() && had_synchronous_topics(before.topology, name))
+            lines.push_back(
+                "Pair " + name +
+                " is no longer synchronous, so a failover can lose acknowledged records"
+            );
+        const auto failover = before.topology.find("pairs[" + name + "].failover");
+        if (!pair.automatic_failover && failover != before.topology.end() &&
+            failover->second == "automatic")
+            lines.push_back("Pair " + name + " no longer fails over by itself");
+    }
+    std::map<std::string, std::set<std::string>> links_by_topic;
+    for (const AppliedLink& old : before.links) {
+        const Link* const link = topology.find_link(old.name);
+        if (link == nullptr || !link->pair.empty()) continue;
+        const NameSet had{old.include, old.exclude};
+        if (const NameSet has = NameSet::of(link->topics); had != has)
+            if (const auto topic = find_name({had}, {has})) links_by_topic[*topic].insert(old.name);
+    }
+    for (const auto& [topic, links] : links_by_topic)
+        lines.push_back(
+            concat("Topics such as '", topic, "' are no longer replicated by ", short_list(links))
+        );
+    return lines;
+}
+
+}  // namespace sealane::topology

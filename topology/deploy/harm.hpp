@@ -1,0 +1,23 @@
+#pragma once
+// The harm that a deployment would do, in numbers and names. A plan begins with it.
+
+#include "topology/deploy/access_changes.hpp"
+#include "topology/deploy/applied_topology.hpp"
+#include "topology/deploy/cluster_contents.hpp"
+
+namespace sealane::topology {
+
+// The records that new topic settings would delete.
+[[nodiscard]] runtime::Task<std::vector<std::string>> find_expiring_records(
+    runtime::World& world, const Topology& topology, const std::vector<PlannedContents>& contents
+);
+// The clients that are connected now, and fall under one of the lockouts.
+[[nodiscard]] runtime::Task<std::vector<std::string>> find_refused_clients(
+    runtime::World& world, const Topology& topology, std::vector<Lockout> lockouts
+);
+// What the pairs and links that stay in the file would no longer protect.
+[[nodiscard]] std::vector<std::string> ending_protection(
+    const AppliedTopology& before, const Topology& topology
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,52 @@
+#pragma once
+// The configuration file of a broker or a mirror as values, so that its layout, its comments and
+// the order of its keys decide nothing.
+
+#include "common/config/node.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+
+namespace sealane::topology {
+
+// What a running process needs to take a change of its file. A later value includes the earlier.
+// kAccessPolicy: a broker also takes the change from its cluster's access policy.
+enum class FileChange : std::uint8_t { kNone, kAccessPolicy, kReload, kRestart };
+
+// What the clients of a pair know of one broker.
+struct PairListenerValues {
+    std::string cluster_id;
+    std::string node_id_offset;
+    std::string address;
+    std::string advertised;
+};
+
+// The first line that Sealane writes. No value of the file names its topology or its cluster.
+struct FileHeading {
+    std::string topology;
+    std::string broker;  // such as "east-1"; empty for a mirror
+    friend bool operator==(const FileHeading&, const FileHeading&) = default;
+};
+
+class ProcessFile {
+ public:
+    explicit ProcessFile(std::string_view text);
+
+    [[nodiscard]] FileChange change_to(const ProcessFile& next) const;
+    [[nodiscard]] std::map<std::string, PairListenerValues> pair_listeners() const;  // by pair
+    [[nodiscard]] std::set<std::string> links() const;
+    // Whether it has what Sealane renders for this broker, such as "east-1", or for a mirror.
+    [[nodiscard]] bool could_be_of(std::string_view process) const;
+    // Empty if the file was written by hand, or a tool has removed its comments.
+    [[nodiscard]] const std::optional<FileHeading>& heading() const { return heading_; }
+
+ private:
+    [[nodiscard]] bool applies_record_rules() const;
+
+    config::Node root_;
+    bool is_valid_ = false;
+    std::optional<FileHeading> heading_;
+};
+
+}  // namespace sealane::topology
