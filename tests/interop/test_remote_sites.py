@@ -3,6 +3,7 @@ import json
 import shutil
 import ssl
 import struct
+import time
 
 import pytest
 import yaml
@@ -171,7 +172,10 @@ def test_apply_hands_out_the_key_and_renew_leaves_such_a_site_alone(reader):
     reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
     key, = reader.hosts.root.rglob("ca.key")
     assert key.is_relative_to(reader.hosts.root / "ship") and key.stat().st_mode & 0o777 == 0o600
+    issued = (reader.work / "pki/ship/broker.crt").stat().st_mtime
+    wait_for("the next second, in which a certificate is newer", lambda: time.time() > issued + 1)
     reader.do(f"sealane domain renew-local {key.parents[2]} --within=91d")
     own = key.with_name("broker.key").read_text()
+    reader.do("sealane topology apply --yes")
     assert "hub-1 on hub has its new certificates" in reader.do("sealane domain renew --within=91d")
     assert key.with_name("broker.key").read_text() == own

@@ -7,18 +7,7 @@
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/older_certificates.hpp"
 
-#include <algorithm>
-
 namespace sealane::topology {
-namespace {
-
-bool renews_itself(const PlannedProcess& process) {
-    return std::ranges::any_of(process.wanted, [](const WantedFile& file) {
-        return file.path.ends_with("/ca.key");
-    });
-}
-
-}  // namespace
 
 Status check_renewable(const HostSurvey& survey) {
     const std::string advice =

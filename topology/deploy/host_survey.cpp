@@ -3,6 +3,7 @@
 #include "topology/deploy/access_survey.hpp"
 #include "topology/deploy/deployment_identity.hpp"
 #include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/older_certificates.hpp"
 #include "topology/deploy/process_file.hpp"
 
 #include <algorithm>
@@ -113,6 +114,7 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
                (one.trouble || !ProcessFile(one.configuration_there()).heading()) &&
                std::ranges::none_of(survey.departed.processes, is_it);
     });
+    for (PlannedProcess& one : all) keep_local_renewals(one, context.world.wall());
     co_await spare_restarts_for_roles(context.world, topology, all);
     co_return survey;
 }

@@ -5,6 +5,7 @@
 #include "topology/deploy/host_facts.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace sealane::topology {
 namespace {
@@ -29,6 +30,32 @@ bool is_superseded(
 }
 
 }  // namespace
+
+bool renews_itself(const PlannedProcess& process) {
+    return std::ranges::any_of(process.wanted, [](const WantedFile& file) {
+        return file.path.ends_with("/ca.key");
+    });
+}
+
+void keep_local_renewals(PlannedProcess& process, WallTime now) {
+    if (!renews_itself(process)) return;
+    std::set<std::string> kept;
+    for (const WantedFile* file : renewed_certificates(process)) {
+        // The new CAs might not accept the host's certificates.
+        if (is_authority_file(*file)) return;
+        if (file->is_secret) continue;
+        const auto wanted = leading_certificate(file->content);
+        const auto there = leading_certificate(process.file_there(*file)->text);
+        if (wanted && there && wanted->not_before < there->not_before && there->is_valid_at(now) &&
+            wanted->subject == there->subject && wanted->names == there->names)
+            kept.insert(
+                {file->path, std::filesystem::path(file->path).replace_extension(".key").string()}
+            );
+    }
+    std::erase_if(process.wanted, [&kept](const WantedFile& file) {
+        return kept.contains(file.path);
+    });
+}
 
 Status check_none_older(const std::vector<PlannedProcess>& processes, WallTime now) {
     for (const PlannedProcess& process : processes)
