@@ -23,6 +23,16 @@ constexpr auto config_names(RecordCondition::Part) {
         EnumName{RecordCondition::Part::kValue, "value"}
     };
 }
+constexpr auto config_names(Envelope) {
+    return std::array{EnumName{Envelope::kDebezium, "debezium"}};
+}
+constexpr auto config_names(Deletions) {
+    return std::array{
+        EnumName{Deletions::kWithhold, "withhold"},
+        EnumName{Deletions::kTombstones, "tombstones"},
+        EnumName{Deletions::kAllKeys, "all_keys"}
+    };
+}
 
 namespace {
 
@@ -121,6 +131,21 @@ void read_rule_masks(ObjectReader& reader, RecordRule& rule) {
         );
 }
 
+void read_rule_deletions(ObjectReader& reader, RecordRule& rule) {
+    reader.optional("envelope", rule.envelope);
+    if (!reader.optional("deletions", rule.deletions)) return;
+    if (rule.where.empty())
+        reader.wrong("deletions", "without where, all deletions cross", "remove the key");
+    if (rule.deletions == Deletions::kWithhold && rule.envelope != Envelope::kNone)
+        reader.wrong(
+            "deletions", "with an envelope, the deletions of crossed rows cross", "remove the key"
+        );
+    if (rule.deletions != Deletions::kWithhold && rule.key == KeyAction::kDrop)
+        reader.wrong(
+            "deletions", "a tombstone without a key deletes nothing", "use key: keep or key: hash"
+        );
+}
+
 struct RecordRuleReader {
     char separator;
     bool tests_fields = false;
@@ -133,6 +158,13 @@ struct RecordRuleReader {
     RecordCondition read_condition(ObjectReader& reader) {
         using enum RecordCondition::Test;
         RecordCondition one;
+        // The reader refuses any key beside a group's, because nothing takes it.
+        if (const bool is_any = reader.peek("any") != nullptr;
+            is_any || reader.peek("all") != nullptr) {
+            one.part = is_any ? RecordCondition::Part::kAny : RecordCondition::Part::kAll;
+            one.operands = read_conditions(reader, is_any ? "any" : "all");
+            return one;
+        }
         reader.optional("header", one.name, not_empty());
         reader.optional("part", one.part);
         if (reader.optional("field", one.name, not_empty())) {
@@ -159,9 +191,9 @@ struct RecordRuleReader {
         return one;
     }
 
-    std::vector<RecordCondition> read_where(ObjectReader& reader) {
+    std::vector<RecordCondition> read_conditions(ObjectReader& reader, std::string_view name) {
         std::vector<RecordCondition> all;
-        read_rule_entries(reader, "where", [&](ObjectReader& item) {
+        read_rule_entries(reader, name, [&](ObjectReader& item) {
             all.push_back(read_condition(item));
         });
         return all;
@@ -169,17 +201,20 @@ struct RecordRuleReader {
 
     RecordRule read(ObjectReader& reader, RecordRule rule) {
         read_rule_topics(reader, rule);
-        rule.where = read_where(reader);
+        rule.where = read_conditions(reader, "where");
         reader.optional("format", rule.format);
         read_rule_masks(reader, rule);
         read_rule_entries(reader, key("add headers"), [&](ObjectReader& item) {
             AddedHeader& header = rule.added_headers.emplace_back();
             item.required("name", header.name, not_empty());
             item.required("value", header.value);
-            header.where = read_where(item);
+            header.where = read_conditions(item, "where");
         });
         reader.optional(key("allow stale values"), rule.allows_stale_values);
-        if ((tests_fields || rule.keep || !rule.hash.empty()) && reader.peek("format") == nullptr)
+        read_rule_deletions(reader, rule);
+        const bool has_envelope = rule.envelope != Envelope::kNone;
+        if ((tests_fields || rule.keep || !rule.hash.empty() || has_envelope) &&
+            reader.peek("format") == nullptr)
             reader.wrong(
                 "format",
                 "a rule that names fields needs the format of the values",

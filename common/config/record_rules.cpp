@@ -30,6 +30,9 @@ std::string conditions_text(const std::vector<RecordCondition>& conditions, char
     return rule_list(conditions, [separator](const RecordCondition& one) {
         using enum RecordCondition::Part;
         using enum RecordCondition::Test;
+        if (one.is_group())
+            return (one.part == kAny ? "{any: " : "{all: ") +
+                   conditions_text(one.operands, separator) + "}";
         std::string out = one.part == kKey ? "{part: key" : "{part: value";
         if (one.part == kHeader) out = "{header: " + rule_scalar(one.name);
         if (one.part == kField) out = "{field: " + rule_scalar(one.name);
@@ -72,10 +75,32 @@ std::string rule_lines(const RecordRule& rule, char separator) {
     }
     if (!rule.added_headers.empty()) add("add headers", rule_list(rule.added_headers, header_text));
     if (rule.allows_stale_values) add("allow stale values", "true");
+    if (rule.envelope == Envelope::kDebezium) add("envelope", "debezium");
+    if (rule.deletions != Deletions::kUnstated)
+        add("deletions",
+            rule.deletions == Deletions::kWithhold     ? "withhold"
+            : rule.deletions == Deletions::kTombstones ? "tombstones"
+                                                       : "all_keys");
     return out;
 }
 
+// Such a filter treats all records of a key alike, including its tombstones.
+bool tests_only_keys(const std::vector<RecordCondition>& conditions) {
+    return std::ranges::all_of(tests_in(conditions), [](const RecordCondition* one) {
+        return one->part == RecordCondition::Part::kKey;
+    });
+}
+
 }  // namespace
+
+std::vector<const RecordCondition*> tests_in(const std::vector<RecordCondition>& conditions) {
+    std::vector<const RecordCondition*> tests;
+    for (const RecordCondition& one : conditions) {
+        if (!one.is_group()) tests.push_back(&one);
+        for (const RecordCondition* inner : tests_in(one.operands)) tests.push_back(inner);
+    }
+    return tests;
+}
 
 bool RecordRule::selects(std::string_view topic) const {
     const auto matches = [topic](const std::string& glob) { return glob_matches(glob, topic); };
@@ -83,16 +108,25 @@ bool RecordRule::selects(std::string_view topic) const {
 }
 
 bool RecordRule::masks() const {
-    return keep || !hash.empty() || key != KeyAction::kKeep ||
+    return keep || !hash.empty() || key != KeyAction::kKeep || envelope != Envelope::kNone ||
            std::ranges::count(headers, "*") == 0;
 }
 
+std::vector<std::string> RecordRule::tested_fields() const {
+    std::vector<std::string> paths;
+    for (const RecordCondition* one : tests_in(where))
+        if (one->part == RecordCondition::Part::kField) paths.push_back(one->name);
+    return paths;
+}
+
+bool RecordRule::lacks_choice_of_deletions() const {
+    return deletions == Deletions::kUnstated && envelope == Envelope::kNone &&
+           !allows_stale_values && !tests_only_keys(where);
+}
+
 bool RecordRule::suits_compaction() const {
-    const auto tests_key = [](const RecordCondition& one) {
-        return one.part == RecordCondition::Part::kKey;
-    };
-    return key != KeyAction::kDrop &&
-           (allows_stale_values || std::ranges::all_of(where, tests_key));
+    return key != KeyAction::kDrop && (allows_stale_values || envelope != Envelope::kNone ||
+                                       deletions == Deletions::kAllKeys || tests_only_keys(where));
 }
 
 RecordRules rules_of_topic(const RecordRules& rules, std::string_view topic) {
@@ -112,6 +146,16 @@ bool needs_hash_key(const RecordRules& rules) {
 
 bool needs_registry(const RecordRules& rules) {
     return std::ranges::count(rules, ValueFormat::kAvro, &RecordRule::format) > 0;
+}
+
+bool needs_table_rules(const RecordRules& rules) {
+    const auto has_group = [](const auto& owner) {
+        return std::ranges::any_of(owner.where, &RecordCondition::is_group);
+    };
+    return std::ranges::any_of(rules, [&has_group](const RecordRule& rule) {
+        return rule.envelope != Envelope::kNone || rule.deletions != Deletions::kUnstated ||
+               has_group(rule) || std::ranges::any_of(rule.added_headers, has_group);
+    });
 }
 
 bool filters_topic(const RecordRules& rules, std::string_view topic) {

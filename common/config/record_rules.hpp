@@ -11,15 +11,23 @@
 namespace sealane::config {
 
 struct RecordCondition {
-    enum class Part : std::uint8_t { kHeader, kField, kKey, kValue };
+    // kAny and kAll join the conditions in `operands`, and have no name and no test.
+    enum class Part : std::uint8_t { kHeader, kField, kKey, kValue, kAny, kAll };
     // A record without the part fails kIn and kNotIn. A repeated part must pass each time.
     enum class Test : std::uint8_t { kIn, kNotIn, kPresent, kAbsent };
     Part part = Part::kHeader;
     std::string name = {};  // the header's key, or the field's path
     Test test = Test::kPresent;
     std::vector<std::string> globs = {};
+    std::vector<RecordCondition> operands = {};
+    [[nodiscard]] bool is_group() const { return part == Part::kAny || part == Part::kAll; }
     friend bool operator==(const RecordCondition&, const RecordCondition&) = default;
 };
+
+// The conditions at any depth that test a part of the record.
+[[nodiscard]] std::vector<const RecordCondition*> tests_in(
+    const std::vector<RecordCondition>& conditions
+);
 
 struct AddedHeader {
     std::string name;
@@ -30,6 +38,15 @@ struct AddedHeader {
 
 enum class ValueFormat : std::uint8_t { kBytes, kJson, kAvro };
 enum class KeyAction : std::uint8_t { kKeep, kHash, kDrop };
+enum class Envelope : std::uint8_t { kNone, kDebezium };
+
+// How the target learns that a row was deleted, or has stopped meeting the filter.
+enum class Deletions : std::uint8_t {
+    kUnstated,    // as kWithhold, with a warning; with an envelope, by delete events
+    kWithhold,    // a tombstone is filtered like any other record
+    kTombstones,  // the source's tombstones cross; with an envelope, delete events become ones
+    kAllKeys,     // every record that fails the filter crosses as a tombstone
+};
 
 struct RecordRule {
     std::vector<std::string> topics = {};  // globs of names at the source
@@ -42,16 +59,28 @@ struct RecordRule {
     KeyAction key = KeyAction::kKeep;
     std::vector<std::string> headers = {"*"};  // globs of the headers that are kept
     std::vector<AddedHeader> added_headers = {};
-    bool allows_stale_values = false;  // a compacted topic may be filtered by more than its keys
+    bool allows_stale_values = false;     // a compacted topic may be filtered by more than its keys
+    Envelope envelope = Envelope::kNone;  // with one, the paths of fields name a row's columns
+    Deletions deletions = Deletions::kUnstated;
 
     [[nodiscard]] bool selects(std::string_view topic) const;
     [[nodiscard]] bool hashes() const { return !hash.empty() || key == KeyAction::kHash; }
     // Whether it removes or replaces parts of a record.
     [[nodiscard]] bool masks() const;
+    // The paths of the fields that `where` tests.
+    [[nodiscard]] std::vector<std::string> tested_fields() const;
+    // Whether the filter may withhold deletions, although the file has not chosen that.
+    [[nodiscard]] bool lacks_choice_of_deletions() const;
     // Whether each key at the target still ends with the source's latest value.
     [[nodiscard]] bool suits_compaction() const;
     friend bool operator==(const RecordRule&, const RecordRule&) = default;
 };
+
+// Why a compacted topic stops under a rule that does not suit it.
+inline constexpr const char* kStaleValuesText =
+    "the topic is compacted, so a filter that withholds a key's latest record would leave a stale "
+    "value at the target. Filter by key only, or give the rule an envelope, deletions: all_keys or "
+    "allow_stale_values, and do not drop keys";
 
 // Every rule that selects a topic applies to it, in this order.
 using RecordRules = std::vector<RecordRule>;
@@ -60,6 +89,8 @@ using RecordRules = std::vector<RecordRule>;
 [[nodiscard]] RecordRules rules_of_topic(const RecordRules& rules, std::string_view topic);
 [[nodiscard]] bool needs_hash_key(const RecordRules& rules);
 [[nodiscard]] bool needs_registry(const RecordRules& rules);
+// Whether they use a key that version 0.4.0 refuses.
+[[nodiscard]] bool needs_table_rules(const RecordRules& rules);
 [[nodiscard]] bool filters_topic(const RecordRules& rules, std::string_view topic);
 
 // The key `records` of a link or a half. `separator` joins the words of a key: '.' in the mirror's

@@ -11,6 +11,7 @@ using schemas::AvroType;
 // A value can take no bytes, so the size of the input alone does not bound the work.
 constexpr std::size_t kAvroStepsPerByte = 64;
 constexpr std::size_t kAvroFreeSteps = 10'000;
+constexpr std::size_t kMadeUpFieldsMax = 100;
 
 std::string avro_number(std::int64_t number) {
     std::array<std::byte, kMaxVarlongBytes> room{};
@@ -20,11 +21,15 @@ std::string avro_number(std::int64_t number) {
 class AvroRewriter : schemas::AvroInput {
  public:
     AvroRewriter(
-        const schemas::AvroSchema& schema, std::string_view value, const FieldVisitor& visit
+        const schemas::AvroSchema& schema,
+        std::string_view value,
+        const FieldVisitor& visit,
+        FieldPaths* made_up
     )
         : AvroInput(value),
           types_(schema.types),
           visit_(visit),
+          made_up_(made_up),
           steps_left_(kAvroFreeSteps + kAvroStepsPerByte * value.size()) {}
 
     Result<std::string> run(std::size_t root, const FieldTree& tree) {
@@ -47,6 +52,7 @@ class AvroRewriter : schemas::AvroInput {
     Status value(const AvroType& type, const FieldTree& field, std::size_t depth) {
         SEALANE_CHECK(step(depth));
         if (field.is_all(FieldAction::kMask)) return mask(type, depth);
+        if (field.action == FieldAction::kClear) return clear(type, depth);
         if (type.kind == kNull) return {};
         if (type.kind == kUnion) {
             SEALANE_TRY(const std::size_t branch, take_index(type.children.size()));
@@ -57,17 +63,21 @@ class AvroRewriter : schemas::AvroInput {
         if (field.action == FieldAction::kKeepScalar && (type.kind == kRecord || type.kind == kMap))
             return wrong_field_type(field);
         if (type.kind == kArray || type.kind == kMap) return blocks(type, field, depth + 1);
-        if (type.kind == kRecord) {
-            for (std::size_t i = 0; i < type.children.size(); ++i)
-                SEALANE_CHECK(
-                    value(types_[type.children[i]], field.child(type.labels[i]), depth + 1)
-                );
-            return {};
-        }
+        if (type.kind == kRecord) return members(type, field, depth + 1);
         if (field.action == FieldAction::kMask) return mask(type, depth);
         const char* const start = rest().data();
         SEALANE_CHECK(take_scalar(type));
         out_.append(start, rest().data());
+        return {};
+    }
+
+    Status members(const AvroType& type, const FieldTree& field, std::size_t depth) {
+        const std::size_t outer = path_.size();
+        for (std::size_t i = 0; i < type.children.size(); ++i) {
+            if (made_up_ != nullptr) path_.append(outer == 0 ? "" : ".").append(type.labels[i]);
+            SEALANE_CHECK(value(types_[type.children[i]], field.child(type.labels[i]), depth));
+            path_.resize(outer);
+        }
         return {};
     }
 
@@ -120,7 +130,26 @@ class AvroRewriter : schemas::AvroInput {
         const std::size_t before = out_.size();
         SEALANE_CHECK(value(type, FieldTree::all(FieldAction::kKeep), depth));
         out_.resize(before);
+        if (made_up_ != nullptr && !may_be_null(type) && !made_up_->contains(path_) &&
+            made_up_->size() < kMadeUpFieldsMax)
+            made_up_->insert(path_);
         return write_blank(type, depth);
+    }
+
+    Status clear(const AvroType& type, std::size_t depth) {
+        const char* const start = rest().data();
+        const std::size_t before = out_.size();
+        SEALANE_CHECK(mask(type, depth));
+        const bool was_null = may_be_null(type) && std::string_view(out_).substr(before) ==
+                                                       std::string_view(start, rest().data());
+        visit_(was_null ? std::nullopt : std::optional(std::string_view()));
+        return {};
+    }
+
+    [[nodiscard]] bool may_be_null(const AvroType& type) const {
+        const auto is_null = [this](std::size_t child) { return types_[child].kind == kNull; };
+        return type.kind == kNull ||
+               (type.kind == kUnion && std::ranges::any_of(type.children, is_null));
     }
 
     Status write_blank(const AvroType& type, std::size_t depth) {
@@ -185,6 +214,8 @@ class AvroRewriter : schemas::AvroInput {
 
     const std::vector<AvroType>& types_;
     const FieldVisitor& visit_;
+    FieldPaths* made_up_;
+    std::string path_;  // of the present field, if `made_up_` is set
     std::size_t steps_left_;
     std::size_t visits_ = 0;  // with text
     std::string digits_;
@@ -197,9 +228,10 @@ Result<std::string> rewrite_avro(
     const schemas::AvroSchema& schema,
     std::string_view value,
     const FieldTree& tree,
-    const FieldVisitor& visit
+    const FieldVisitor& visit,
+    FieldPaths* made_up
 ) {
-    return AvroRewriter(schema, value, visit).run(schema.root, tree);
+    return AvroRewriter(schema, value, visit, made_up).run(schema.root, tree);
 }
 
 }  // namespace sealane::masking

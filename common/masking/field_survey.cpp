@@ -8,12 +8,12 @@ FieldSurvey::FieldSurvey(runtime::World& world, LinkTransforms::Settings setting
     constexpr auto kField = config::RecordCondition::Part::kField;
     for (const config::RecordRule& rule : std::exchange(settings.rules, {})) {
         std::vector<std::string> paths = rule.hash;
-        for (const config::RecordCondition& condition : rule.where)
-            if (condition.part == kField) paths.push_back(condition.name);
+        for (std::string& path : rule.tested_fields()) paths.push_back(std::move(path));
+        const std::string row = rule.envelope == config::Envelope::kNone ? "" : "after.";
         for (const std::string& path : paths) {
             config::RecordRule& filter = settings.rules.emplace_back();
             filter.topics.push_back(std::to_string(fields_.size()));
-            filter.where.push_back({kField, path});
+            filter.where.push_back({kField, row + path});
             filter.format = rule.format;
             fields_.push_back({rule, path});
         }

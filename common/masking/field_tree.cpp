@@ -23,15 +23,15 @@ const FieldTree& FieldTree::child(std::string_view field) const {
     const std::size_t dot = field.find('.');
     const auto found = std::ranges::find(children, field.substr(0, dot), &FieldTree::name);
     if (found == children.end()) return all(action);
-    if (dot == std::string_view::npos) return *found;
+    if (dot == std::string_view::npos || found->action == FieldAction::kClear) return *found;
     // A rule that names "id" does not name a field "id.secret".
     return found->children.empty() ? all(action) : found->child(field.substr(dot + 1));
 }
 
 const FieldTree& FieldTree::all(FieldAction action) {
     using enum FieldAction;
-    static const std::array<FieldTree, 5> kLeaves{
-        {{kMask}, {kKeep}, {kKeepScalar}, {kHash}, {kRead}}
+    static const std::array<FieldTree, 6> kLeaves{
+        {{kMask}, {kKeep}, {kKeepScalar}, {kClear}, {kHash}, {kRead}}
     };
     return kLeaves.at(static_cast<std::size_t>(action));
 }

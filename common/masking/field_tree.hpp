@@ -5,14 +5,16 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 
 namespace sealane::masking {
 
 inline constexpr std::size_t kValueDepthMax = 128;
 inline constexpr std::size_t kValueBytesMax = 16U << 20U;  // before and after the rewriting
 
-// kKeep includes all fields inside. kKeepScalar refuses a value that has fields.
-enum class FieldAction : std::uint8_t { kMask, kKeep, kKeepScalar, kHash, kRead };
+// kKeep includes all fields inside. kKeepScalar refuses a value that has fields. kClear
+// replaces a value of any type with null, or masks it if its Avro type has no null.
+enum class FieldAction : std::uint8_t { kMask, kKeep, kKeepScalar, kClear, kHash, kRead };
 
 struct FieldTree {
     FieldAction action = FieldAction::kMask;  // also of the fields that `children` lacks
@@ -32,18 +34,23 @@ struct FieldTree {
 
 // It gets the text of each non-null field under kHash or kRead, and returns its replacement.
 // It is also called without text where one of several occurrences is null or missing.
+// Under kClear it gets an empty text, or none if the field was null, and its result is ignored.
 using FieldVisitor = std::function<std::string(std::optional<std::string_view>)>;
+
+using FieldPaths = std::set<std::string, std::less<>>;
 
 // Masked members are removed, because their names may be data too. Both fail with kMalformed.
 [[nodiscard]] Result<std::string> rewrite_json(
     std::string_view value, const FieldTree& tree, const FieldVisitor& visit
 );
-// Masked fields become null, empty or zero, so that the writer's schema still fits.
+// Masked fields become null, empty or zero, so that the writer's schema still fits. Those that
+// cannot be null are added to `made_up`.
 [[nodiscard]] Result<std::string> rewrite_avro(
     const schemas::AvroSchema& schema,
     std::string_view value,
     const FieldTree& tree,
-    const FieldVisitor& visit
+    const FieldVisitor& visit,
+    FieldPaths* made_up = nullptr
 );
 
 // The errors that both formats share.

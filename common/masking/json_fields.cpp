@@ -36,6 +36,7 @@ class JsonRewriter {
 
     Status value(const FieldTree& field, std::size_t depth) {
         SEALANE_CHECK(check_value_limits(depth, out_.size()));
+        if (field.action == FieldAction::kClear) return clear(depth);
         if (take_token("{")) return members(field, depth + 1);
         if (take("[")) return elements(field, depth + 1);
         const char* const start = rest_.data();
@@ -56,6 +57,16 @@ class JsonRewriter {
         } else {
             return wrong_field_type(field);
         }
+        return {};
+    }
+
+    Status clear(std::size_t depth) {
+        const std::size_t before = out_.size();
+        SEALANE_CHECK(value(FieldTree::all(FieldAction::kKeep), depth));
+        const bool was_null = std::string_view(out_).substr(before) == "null";
+        visit_(was_null ? std::nullopt : std::optional(std::string_view()));
+        out_.resize(before);
+        out_ += "null";
         return {};
     }
 

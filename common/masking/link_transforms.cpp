@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/identity/secret_file.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
 
 namespace sealane::masking {
 namespace {
@@ -108,6 +109,15 @@ runtime::Task<Result<TransformedBatch>> LinkTransforms::apply(
         if (!result || !result->missing_schema) co_return result;
         SEALANE_CO_CHECK(co_await fetch_schema(*result->missing_schema));
     }
+}
+
+runtime::Task<Result<TransformedBatch>> LinkTransforms::apply_to_record(
+    const RecordTransform& transform, kafka::Record record
+) {
+    kafka::RecordBatchBuilder builder({.base_offset = record.offset});
+    (void)builder.add(record);  // a builder always takes its first record
+    SEALANE_CO_TRY(auto batch, std::move(builder).build());
+    co_return co_await apply(transform, std::move(batch), record.offset);
 }
 
 }  // namespace sealane::masking

@@ -28,8 +28,14 @@ class LinkTransforms {
     [[nodiscard]] runtime::Task<Result<TransformedBatch>> apply(
         const RecordTransform& transform, kafka::RecordBatch batch, Offset from
     );
+    // The same for a single record.
+    [[nodiscard]] runtime::Task<Result<TransformedBatch>> apply_to_record(
+        const RecordTransform& transform, kafka::Record record
+    );
     // Whether the file now holds another key than the transforms use.
     [[nodiscard]] bool has_new_hash_key() const;
+    // The schemas that the last apply() has needed are among these.
+    [[nodiscard]] const AvroSchemas& schemas() const { return avro_; }
     void stop();
 
  private:

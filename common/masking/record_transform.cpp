@@ -1,11 +1,11 @@
 #include "common/masking/record_transform.hpp"
 
 #include "common/base/crc32c.hpp"
-#include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "common/masking/record_conditions.hpp"
 
 #include <openssl/hmac.h>
 
@@ -18,12 +18,6 @@ using config::KeyAction;
 using config::RecordCondition;
 
 constexpr std::size_t kRulesDigestLength = 32;
-
-bool matches_any_glob(const std::vector<std::string>& globs, std::string_view text) {
-    return std::ranges::any_of(globs, [text](const std::string& glob) {
-        return config::glob_matches(glob, text);
-    });
-}
 
 FieldTree field_allowlist_of(const config::RecordRule& rule) {
     if (!rule.keep && rule.hash.empty()) return FieldTree::all(FieldAction::kKeep);
@@ -39,24 +33,35 @@ FieldTree field_allowlist_of(const config::RecordRule& rule) {
     return fields;
 }
 
-// Judges a condition by all occurrences of its part.
-struct ConditionTally {
-    using enum RecordCondition::Test;
-    const RecordCondition& condition;
-    bool is_present = false;
-    bool all_pass = true;
+Result<FilterOutcome> filter_record(
+    const config::RecordRule& rule, const ValueFields& fields, kafka::Record& record
+) {
+    using enum FilterOutcome;
+    const bool has_envelope = rule.envelope != config::Envelope::kNone;
+    if (has_envelope && has_fields(record)) return filter_change_event(rule, fields, record);
+    SEALANE_TRY(const bool passes, (ConditionJudge{fields, record}.meets_all(rule.where)));
+    return passes ? kCrosses : kWithheld;
+}
 
-    // A header may be present without a value.
-    void add(std::optional<std::string_view> text) {
-        is_present = true;
-        all_pass =
-            all_pass && text && matches_any_glob(condition.globs, *text) == (condition.test == kIn);
-    }
-    [[nodiscard]] bool is_met() const {
-        if (condition.test == kAbsent) return !is_present;
-        return is_present && (all_pass || condition.test == kPresent);
-    }
-};
+// Whether a record that fails the filter crosses as a tombstone. A key that fails the conditions on
+// keys has never crossed, so it stays inside.
+bool reveals_withheld_key(
+    const config::RecordRule& rule, const ValueFields& fields, const kafka::Record& record
+) {
+    const bool is_chosen = rule.deletions == config::Deletions::kAllKeys ||
+                           (rule.deletions == config::Deletions::kTombstones && !record.value &&
+                            rule.envelope == config::Envelope::kNone);
+    const ConditionJudge judge{fields, record, {}, RecordCondition::Part::kKey};
+    return is_chosen && record.key && judge.meets_all(rule.where).value_or(false);
+}
+
+// Stating that deletions are withheld changes no record, so it must not count as a new rule.
+std::string text_for_digest(config::RecordRules rules) {
+    for (config::RecordRule& rule : rules)
+        if (rule.deletions == config::Deletions::kWithhold)
+            rule.deletions = config::Deletions::kUnstated;
+    return config::record_rules_lines(rules, '.');
+}
 
 }  // namespace
 
@@ -69,10 +74,14 @@ RecordTransform::RecordTransform(
     const auto digest_of = [](const std::string& text) {
         return identity::sha256_hex(text).substr(0, kRulesDigestLength);
     };
-    digest_ = digest_of(config::record_rules_lines(rules, '.') + fingerprint);
+    digest_ = digest_of(text_for_digest(rules) + fingerprint);
     for (const config::RecordRule& rule : rules) {
-        steps_.push_back({rule, field_allowlist_of(rule), rule.masks()});
-        if (rule.masks() || !rule.added_headers.empty()) only_filters_ = false;
+        FieldTree fields = field_allowlist_of(rule);
+        if (rule.envelope != config::Envelope::kNone) fields = change_event_fields(fields);
+        steps_.push_back({rule, std::move(fields), rule.masks()});
+        const bool writes_tombstones = rule.deletions == config::Deletions::kTombstones ||
+                                       rule.deletions == config::Deletions::kAllKeys;
+        if (rule.masks() || !rule.added_headers.empty() || writes_tombstones) only_filters_ = false;
         if (rule.key == KeyAction::kHash) key_digest_ = digest_of(key_digest_ + fingerprint);
     }
 }
@@ -97,68 +106,14 @@ std::string RecordTransform::hash(std::string_view text) const {
     return identity::hex_of(code);
 }
 
-Result<std::string> RecordTransform::rewrite(
-    config::ValueFormat format,
-    const kafka::Record& record,
-    const FieldTree& tree,
-    const FieldVisitor& visit
-) const {
-    const auto id = schemas::schema_id_of(record, false);
-    const std::string prefix(record.value->text().substr(0, id ? 1 + sizeof(*id) : 0));
-    const std::string_view payload = record.value->text().substr(prefix.size());
-    const auto with_prefix = [&prefix](Result<std::string> text) {
-        if (text) text->insert(0, prefix);
-        return text;
-    };
-    if (format == config::ValueFormat::kJson)
-        return with_prefix(rewrite_json(payload, tree, visit));
-    if (!id) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
-    const auto schema = avro_.find(*id);
-    if (schema == avro_.end()) return fail(ErrorCode::kNotFound);
-    if (!schema->second) return fail(ErrorCode::kMalformed, schema->second.error().detail());
-    return with_prefix(rewrite_avro(*schema->second, payload, tree, visit));
-}
-
-Result<bool> RecordTransform::meets(
-    const std::vector<RecordCondition>& conditions,
-    config::ValueFormat format,
-    const kafka::Record& record
-) const {
-    using enum RecordCondition::Part;
-    for (const RecordCondition& condition : conditions) {
-        ConditionTally tally{condition};
-        if (condition.part == kHeader) {
-            for (const kafka::RecordHeader& header : record.headers)
-                if (header.key == condition.name)
-                    tally.add(header.value.transform(&BufferSlice::text));
-        } else if (condition.part != kField) {
-            if (const auto& part = condition.part == kKey ? record.key : record.value)
-                tally.add(part->text());
-        } else if (record.value && !record.value->empty()) {
-            FieldTree tree;
-            tree.set(condition.name, FieldAction::kRead);
-            const auto read = [&tally](std::optional<std::string_view> text) {
-                if (text) {
-                    tally.add(text);
-                } else {
-                    tally.all_pass = false;
-                }
-                return std::string();
-            };
-            SEALANE_CHECK(rewrite(format, record, tree, read));
-        }
-        if (!tally.is_met()) return false;
-    }
-    return true;
-}
-
-Status RecordTransform::mask(const Step& step, kafka::Record& record) const {
+Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths& made_up) const {
     const config::RecordRule& rule = step.rule;
-    if (record.value && !record.value->empty() && !step.fields.is_all(FieldAction::kKeep)) {
+    if (has_fields(record) && !step.fields.is_all(FieldAction::kKeep)) {
         const auto hashed = [this](std::optional<std::string_view> text) {
             return text ? hash(*text) : std::string();
         };
-        SEALANE_TRY(const std::string value, rewrite(rule.format, record, step.fields, hashed));
+        const ValueFields fields{rule.format, avro_};
+        SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &made_up));
         record.value = BufferSlice::copy_of(value);
     }
     if (rule.key == KeyAction::kDrop) record.key.reset();
@@ -170,13 +125,25 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record) const {
     return {};
 }
 
-Result<bool> RecordTransform::transform(kafka::Record& record) const {
+Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch& batch) const {
+    using enum FilterOutcome;
     for (const Step& step : steps_) {
-        SEALANE_TRY(const bool passes, meets(step.rule.where, step.rule.format, record));
-        if (!passes) return false;
-        if (step.masks) SEALANE_CHECK(mask(step, record));
+        const ValueFields fields{step.rule.format, avro_};
+        SEALANE_TRY(const FilterOutcome outcome, filter_record(step.rule, fields, record));
+        if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record)) {
+            if (!record.value && record.key && step.rule.lacks_choice_of_deletions())
+                batch.withholds_tombstones = true;
+            return false;
+        }
+        if (outcome != kCrosses) {
+            record.value.reset();
+            record.headers.clear();
+        }
+        if (step.masks) SEALANE_CHECK(mask(step, record, batch.made_up_fields));
+        const bool has_envelope = step.rule.envelope != config::Envelope::kNone;
+        const ConditionJudge judge{fields, record, has_envelope ? "after." : ""};
         for (const config::AddedHeader& header : step.rule.added_headers) {
-            SEALANE_TRY(const bool is_due, meets(header.where, step.rule.format, record));
+            SEALANE_TRY(const bool is_due, judge.meets_all(header.where));
             if (is_due) record.headers.push_back({header.name, BufferSlice::copy_of(header.value)});
         }
     }
@@ -197,7 +164,7 @@ Result<TransformedBatch> RecordTransform::apply(const kafka::RecordBatch& batch,
             return fail(ErrorCode::kCorruptMessage, "the offsets of the batch do not ascend");
         previous = record->offset;
         if (record->offset < from) continue;
-        const Result<bool> passes = transform(*record);
+        const Result<bool> passes = transform(*record, result);
         if (passes) {
             if (*passes) result.records.push_back(*std::move(record));
         } else if (passes.error().code() == ErrorCode::kNotFound) {

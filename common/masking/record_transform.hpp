@@ -1,14 +1,9 @@
 #pragma once
 // RecordTransform: the record rules of one topic, applied to its batches.
 
-#include "common/config/record_rules.hpp"
-#include "common/masking/field_tree.hpp"
-#include "common/schemas/schema_ids.hpp"
+#include "common/masking/change_events.hpp"
 
 namespace sealane::masking {
-
-// The records of an ID that maps to an error are undecodable.
-using AvroSchemas = std::map<schemas::SchemaId, Result<schemas::AvroSchema>>;
 
 struct UndecodableRecord {
     Offset offset;
@@ -19,6 +14,8 @@ struct TransformedBatch {
     std::vector<kafka::Record> records;  // those that may leave
     std::vector<UndecodableRecord> undecodable;
     bool is_unchanged = true;
+    bool withholds_tombstones = false;  // by a rule that has not chosen to
+    FieldPaths made_up_fields;          // as in rewrite_avro()
     // If it is set, the result is incomplete. Add that schema, and apply the rules again.
     std::optional<schemas::SchemaId> missing_schema;
 };
@@ -48,19 +45,8 @@ class RecordTransform {
         bool masks = false;
     };
     // Returns whether the record may leave. kNotFound: `avro_` lacks its schema.
-    [[nodiscard]] Result<bool> transform(kafka::Record& record) const;
-    [[nodiscard]] Status mask(const Step& step, kafka::Record& record) const;
-    [[nodiscard]] Result<bool> meets(
-        const std::vector<config::RecordCondition>& conditions,
-        config::ValueFormat format,
-        const kafka::Record& record
-    ) const;
-    [[nodiscard]] Result<std::string> rewrite(
-        config::ValueFormat format,
-        const kafka::Record& record,
-        const FieldTree& tree,
-        const FieldVisitor& visit
-    ) const;
+    [[nodiscard]] Result<bool> transform(kafka::Record& record, TransformedBatch& batch) const;
+    [[nodiscard]] Status mask(const Step& step, kafka::Record& record, FieldPaths& made_up) const;
     [[nodiscard]] std::string hash(std::string_view text) const;
 
     std::vector<Step> steps_;

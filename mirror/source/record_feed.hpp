@@ -9,6 +9,7 @@
 #include "common/link/range_reader.hpp"
 #include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
+#include "common/masking/rule_warnings.hpp"
 #include "mirror/link/fair_queue.hpp"
 #include "mirror/link/leader_session.hpp"
 #include "mirror/link/rate_limiter.hpp"
@@ -81,6 +82,7 @@ class RecordFeed {
     [[nodiscard]] std::set<std::string> missing_fields() const {
         return survey_ ? survey_->missing_fields() : std::set<std::string>{};
     }
+    [[nodiscard]] const masking::RuleWarnings& rule_warnings() const { return rule_warnings_; }
 
  private:
     struct Assigned {
@@ -224,6 +226,7 @@ class RecordFeed {
     std::optional<SchemaSender> schemas_;                // if the link translates schema IDs
     std::optional<masking::LinkTransforms> transforms_;  // if it has record rules
     std::optional<masking::FieldSurvey> survey_;         // of the batches that they have applied to
+    masking::RuleWarnings rule_warnings_;
     Instant next_rewriting_pause_;
     // What was fetched for slow target brokers. Their partitions are paused until it has been sent.
     std::map<BrokerId, std::deque<Fetched>> parked_;

@@ -73,6 +73,9 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     std::set<std::string> missing;
     for (const RecordFeed& feed : feeds_) missing.merge(feed.missing_fields());
     ping.missing_fields.assign(missing.begin(), missing.end());
+    for (const RecordFeed& feed : feeds_)
+        for (std::string& text : feed.rule_warnings().texts())
+            ping.rule_warnings.push_back(std::move(text));
     stream_->send(ping);
 }
 

@@ -33,8 +33,7 @@ std::optional<Stopped> stop_at_undecodable(
             "the record rules cannot decode the value at offset ",
             first->offset.value,
             ": ",
-            first->why,
-            ". Correct the rules, or set on_gap: ledger to skip such records"
+            first->why
         ),
         first->offset,
         end
@@ -109,6 +108,7 @@ Task<std::size_t> RecordFeed::apply_rules(Fetched& fetched, std::size_t end) {
         stop = kept ? stop_at_undecodable(*kept, assigned->what.skips_undecodable_to)
                     : stop_at_batch(kept.error(), batch->base_offset());
         if (stop) break;
+        rule_warnings_.add(topic, *kept);
         if (const Status passed = assigned->gate->pass(batch, from, *kept, out); !passed) {
             stop_assignment(
                 fetched.assignment, stop_at_batch(passed.error(), batch->base_offset())

@@ -504,6 +504,7 @@ Status ProducerHalf::take(const Frame& frame) {
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
         missing_fields_ = ping->missing_fields;
+        rule_warnings_ = ping->rule_warnings;
         confirmer_.on_primary_state(ping->sync);
         if (targets_) targets_->on_ping(*ping);
         if (ping->lease.round > 0) hear_lease_question(ping->lease.round);

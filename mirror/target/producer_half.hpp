@@ -174,6 +174,7 @@ class ProducerHalf {
     Instant source_told_;
     std::vector<std::string> unreadable_;      // as in Ping
     std::vector<std::string> missing_fields_;  // as in Ping
+    std::vector<std::string> rule_warnings_;   // as in Ping
     LastingError fence_error_;                 // of a Kafka standby with fence: acls
     bool is_withheld_ = false;            // `notice_` is about something that this side asks for
     std::optional<Bandwidth> bandwidth_;  // as the source side reported it in this session

@@ -360,6 +360,7 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
             "no record since the mirrors connected has the field " + field +
             ", which the record rules hash or test; check its spelling"
         );
+    status.warnings.insert(status.warnings.end(), rule_warnings_.begin(), rule_warnings_.end());
     groups_.add_warnings(status.warnings);
     const LinkKind kind = board_.context.half.kind;
     for (const GroupStatus& group : status.groups) {

@@ -8,11 +8,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr const char* kStaleValuesText =
-    "the topic is compacted, so a filter that withholds a key's latest record would leave a stale "
-    "value at the target. Filter by key only, or set allow_stale_values in the rule, and do not "
-    "drop keys";
-
 std::string rules_subject_of(const CarriedPartition& carried) {
     return kafka::rules_subject(
         {carried.origin.topic_name, carried.origin.partition_index}, carried.target_topic
@@ -57,7 +52,7 @@ Task<Result<std::string>> RuleWatch::admit(Started& started) {
     if (!compacts && (changes_keys || !started.rules.suits_compaction)) {
         SEALANE_CO_TRY(compacts, co_await may_compact(board_.context.cluster, topic));
     }
-    if (compacts && !started.rules.suits_compaction) co_return kStaleValuesText;
+    if (compacts && !started.rules.suits_compaction) co_return config::kStaleValuesText;
     if (compacts && changes_keys)
         co_return "the hashing of keys has changed after records were replicated" +
             changed_keys_text(topic);
@@ -92,7 +87,9 @@ std::optional<Stopped> RuleWatch::check(const Data& data) const {
     if (carried == nullptr || !carried->copy.compacts() ||
         carried->copy.record_rules().suits_compaction)
         return std::nullopt;
-    return Stopped{data.assignment, static_cast<std::int8_t>(Cause::kRules), kStaleValuesText};
+    return Stopped{
+        data.assignment, static_cast<std::int8_t>(Cause::kRules), config::kStaleValuesText
+    };
 }
 
 }  // namespace sealane::mirror

@@ -506,6 +506,7 @@ struct Ping {
     std::vector<std::string> unreadable = {
     };  // what the source side cannot read, each with its fix
     std::vector<std::string> missing_fields = {};  // as in masking::FieldSurvey
+    std::vector<std::string> rule_warnings = {};   // how record rules change the meaning of records
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -521,6 +522,7 @@ struct Ping {
         io.field("RepeatsAuthority", m.repeats_authority, kafka::Since{0}, kafka::Tagged{80});
         io.field("Unreadable", m.unreadable, kafka::Since{0}, kafka::Tagged{565});
         io.field("MissingFields", m.missing_fields, kafka::Since{0}, kafka::Tagged{566});
+        io.field("RuleWarnings", m.rule_warnings, kafka::Since{0}, kafka::Tagged{597});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

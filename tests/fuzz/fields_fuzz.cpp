@@ -20,6 +20,7 @@ void check_masks(std::string_view value, const auto& rewrite) {
     FieldTree tree;
     tree.set("a", FieldAction::kKeep);
     tree.set("b.c", FieldAction::kKeepScalar);
+    tree.set("b.n", FieldAction::kClear);
     tree.set("b.h", FieldAction::kHash);
     const auto once = rewrite(value, tree);
     if (!once) return;

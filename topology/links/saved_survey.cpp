@@ -7,12 +7,22 @@
 namespace sealane::config {
 BOOST_DESCRIBE_STRUCT(RenameRule, (), (from, to))
 BOOST_DESCRIBE_STRUCT(TopicPolicy, (), (sync, exclude, overrides))
-BOOST_DESCRIBE_STRUCT(RecordCondition, (), (part, name, test, globs))
+BOOST_DESCRIBE_STRUCT(RecordCondition, (), (part, name, test, globs, operands))
 BOOST_DESCRIBE_STRUCT(AddedHeader, (), (name, value, where))
 BOOST_DESCRIBE_STRUCT(
     RecordRule,
     (),
-    (topics, excluded_topics, where, format, keep, hash, key, headers, added_headers)
+    (topics,
+     excluded_topics,
+     where,
+     format,
+     keep,
+     hash,
+     key,
+     headers,
+     added_headers,
+     envelope,
+     deletions)
 )
 }  // namespace sealane::config
 
@@ -183,8 +193,9 @@ Topology without_rule_values(Topology topology) {
     const auto hide = [&numbers](std::string& value) {
         value = std::to_string(numbers.try_emplace(value, numbers.size()).first->second);
     };
-    const auto hide_tested = [&hide](config::RecordCondition& condition) {
+    const std::function<void(config::RecordCondition&)> hide_tested = [&](auto& condition) {
         std::ranges::for_each(condition.globs, hide);
+        std::ranges::for_each(condition.operands, hide_tested);
     };
     for (Link& link : topology.links) {
         for (config::RecordRule& rule : link.records) {

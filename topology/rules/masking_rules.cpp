@@ -110,9 +110,9 @@ void judge_overlaps_of_rules(Judgement& judgement, const Crossing& crossing) {
 
 // A crossing names only what may cross, so that a name that matches nothing allows nothing.
 void judge_exceptions_in_rules(Judgement& judgement, const Crossing& crossing) {
-    const auto is_denylist = [](const config::RecordCondition& one) {
+    const auto is_denylist = [](const config::RecordCondition* one) {
         using enum config::RecordCondition::Test;
-        return one.test == kNotIn || (one.test == kAbsent && !one.name.empty());
+        return one->test == kNotIn || (one->test == kAbsent && !one->name.empty());
     };
     for (const config::RecordRule& rule : crossing.records) {
         if (topics_of_rule(rule) != NameSet::of(crossing.topics))
@@ -122,7 +122,7 @@ void judge_exceptions_in_rules(Judgement& judgement, const Crossing& crossing) {
                 "a record rule has its own topics, so a topic that it misses would bypass it",
                 "remove the rule's topics, and write one crossing for each set of rules"
             );
-        if (std::ranges::any_of(rule.where, is_denylist))
+        if (std::ranges::any_of(config::tests_in(rule.where), is_denylist))
             judgement.find(
                 crossing.mark,
                 crossing_label(crossing),
@@ -132,7 +132,81 @@ void judge_exceptions_in_rules(Judgement& judgement, const Crossing& crossing) {
     }
 }
 
+bool is_rule_of_crossing(
+    const Topology& topology, const Link& link, const config::RecordRule& rule
+) {
+    return std::ranges::any_of(topology.crossings, [&](const Crossing& crossing) {
+        return crossing.from.value == topology.domain_of(link.from.value) &&
+               crossing.to.value == topology.domain_of(link.to.value) &&
+               std::ranges::count(crossing.records, rule) > 0;
+    });
+}
+
+// A pattern that the link's own rule covers only in part admits new topics that bypass the rule. A
+// pattern that no rule touches is meant to have none.
+void judge_reach_of_rule(Judgement& judgement, const Link& link, const config::RecordRule& rule) {
+    std::vector<NameSet> covered;
+    for (const config::RecordRule& other : link.records) {
+        // A crossing's filter is no substitute for the link's mask, and the other way round.
+        const bool is_alike =
+            (rule.masks() && other.masks()) || (!rule.where.empty() && !other.where.empty());
+        const bool is_own = !is_rule_of_crossing(judgement.topology(), link, other);
+        if (is_alike || (is_own && (other.masks() || !other.where.empty())))
+            covered.push_back(topics_of_rule(other));
+    }
+    for (const Text& glob : link.topics.include) {
+        const NameSet pattern = NameSet::just(glob.value);
+        if (!find_name({source_topics(link), pattern, topics_of_rule(rule)})) continue;
+        // The rule's own exclusions are deliberate.
+        std::vector<NameSet> known = covered;
+        if (!rule.excluded_topics.empty()) known.push_back({rule.excluded_topics, {}});
+        if (const auto topic = find_name({source_topics(link), pattern}, known))
+            return judgement.find(
+                link.topics.mark,
+                "link " + link.name.value,
+                "a new topic such as '" + *topic + "' would match '" + glob.value +
+                    "', and bypass the record rule for '" + rule.topics.front() + "'",
+                "remove the rule's topics, or write them as {include: [\"*\"], exclude: [...]} to "
+                "name the exceptions"
+            );
+    }
+}
+
 }  // namespace
+
+void judge_withheld_deletions(Judgement& judgement) {
+    const auto judge_rule = [&](Mark mark, const std::string& where, const config::RecordRule& rule
+                            ) {
+        const std::vector<std::string> fields = rule.tested_fields();
+        if (fields.empty() || !rule.lacks_choice_of_deletions() ||
+            rule.key == config::KeyAction::kDrop)
+            return;
+        judgement.find(
+            mark,
+            where,
+            "a tombstone has no field " + fields.front() +
+                ", so the filter withholds deletions, and the target keeps deleted rows",
+            "add envelope: debezium for change events, deletions: tombstones or all_keys for "
+            "other tables, or deletions: withhold if nothing is deleted"
+        );
+    };
+    const Topology& topology = judgement.topology();
+    for (const Crossing& crossing : topology.crossings)
+        for (const config::RecordRule& rule : crossing.records)
+            judge_rule(crossing.mark, crossing_label(crossing), rule);
+    for (const Link& link : topology.links)
+        for (const config::RecordRule& rule : link.records)
+            if (!is_rule_of_crossing(topology, link, rule))
+                judge_rule(link.mark, "link " + link.name.value, rule);
+}
+
+void judge_open_record_rules(Judgement& judgement) {
+    for (const Link& link : judgement.topology().links)
+        for (const config::RecordRule& rule : link.records)
+            if ((rule.masks() || !rule.where.empty()) &&
+                !is_rule_of_crossing(judgement.topology(), link, rule))
+                judge_reach_of_rule(judgement, link, rule);
+}
 
 void judge_unusable_record_rules(Judgement& judgement) {
     for (const Link& link : judgement.topology().links) {

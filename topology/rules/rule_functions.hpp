@@ -108,6 +108,8 @@ void judge_pod_names_of_pairs(Judgement& judgement);
 // masking_rules.cpp
 void judge_unusable_record_rules(Judgement& judgement);
 void judge_bypassed_record_rules(Judgement& judgement);
+void judge_withheld_deletions(Judgement& judgement);
+void judge_open_record_rules(Judgement& judgement);
 
 // schema_rules.cpp
 void judge_schema_translations(Judgement& judgement);

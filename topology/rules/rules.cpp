@@ -686,6 +686,24 @@ constexpr std::array kRules{
         judge_renewing_hosts
     },
     Rule{
+        "T078",
+        kWarning,
+        "a filter that withholds deletions",
+        "A tombstone has no fields, so a filter on a field withholds it. The target then keeps "
+        "rows that the source has deleted.",
+        "Add `envelope: debezium` or `deletions` to the rule.",
+        judge_withheld_deletions
+    },
+    Rule{
+        "T079",
+        kWarning,
+        "new topics would bypass a link's record rule",
+        "A link replicates every topic that its patterns match. If its own rule covers only a part "
+        "of a pattern, a new topic can cross unfiltered and unmasked.",
+        "Let the rule cover the whole pattern, and `exclude` the topics that need no rule.",
+        judge_open_record_rules
+    },
+    Rule{
         "T081",
         kWarning,
         "users or ACLs without effect",

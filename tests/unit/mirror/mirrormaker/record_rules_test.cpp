@@ -41,8 +41,11 @@ class RecordRulesTest : public testing::Test {
     std::string outcome(const kafka::Record& record) {
         const auto result = transform->apply(batch_of({record}), Offset(0)).value();
         if (!result.undecodable.empty()) return result.undecodable.front().why;
-        return result.records.empty() ? "filtered"
-                                      : std::string(result.records.front().value->text());
+        if (result.records.empty()) return "filtered";
+        const kafka::Record& kept = result.records.front();
+        if (kept.value) return std::string(kept.value->text());
+        EXPECT_TRUE(kept.headers.empty());
+        return "tombstone of " + std::string(kept.key->text());
     }
     std::string outcome(const std::string& value) {
         return outcome(kafka::text_record("k", value));
@@ -69,6 +72,13 @@ TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
           "[{format: json, keep: [a.*], hash: [a.emial], key: keep}]",
           "[{format: json, keep: [a.b], hash: [a], key: keep}]",
           "[{format: json, keep: [a], hash: [a], key: keep}]",
+          "[{where: {any: []}}]",
+          "[{where: {any: [{header: a, in: [b]}], header: c, in: [d]}}]",
+          "[{where: {any: [{field: a, in: [b]}]}}]",
+          "[{envelope: debezium}]",
+          "[{key: hash, deletions: all_keys}]",
+          "[{where: {header: a, in: [b]}, key: drop, deletions: tombstones}]",
+          "[{where: {header: a, in: [b]}, format: json, envelope: debezium, deletions: withhold}]",
           "[{topics: ['regex:a'], key: drop}]"})
         EXPECT_FALSE(parse_record_rules("records: "s + rules)) << rules;
 }
@@ -172,6 +182,115 @@ TEST_F(RecordRulesTest, AvroKeepsItsSchema) {
     EXPECT_EQ(outcome("\0\0\0\0\1\16"s + rest + "x"), "it is longer than its schema allows");
     EXPECT_EQ(outcome("\0\0\0\0\2\376\377\377\377\177\0"s), "it has too many empty values");
     EXPECT_EQ(outcome("plain"), "it does not begin with a schema ID");
+}
+
+TEST_F(RecordRulesTest, ConditionsAreJoinedWithAnyAndAll) {
+    use("format: json, where: {any: [{field: a, in: [1]}, {all: [{field: b, in: [1]}, {field: c, "
+        "in: [1]}]}]}");
+    for (const char* good : {R"({"a":1})", R"({"a":0,"b":1,"c":1})"})
+        EXPECT_EQ(outcome(good), good);
+    for (const char* bad : {"{}", R"({"b":1})", R"({"a":0,"b":0,"c":1})"})
+        EXPECT_EQ(outcome(bad), "filtered") << bad;
+}
+
+TEST_F(RecordRulesTest, TheRuleChoosesWhichKeysCrossForDeletions) {
+    const std::string filter = "format: json, where: [{field: c, in: [KR]}, {part: key, in: [k]}]";
+    kafka::Record moved = kafka::text_record("k", R"({"c":"EU"})");
+    moved.headers.push_back({"token", BufferSlice::copy_of("secret")});
+    const kafka::Record tombstone = kafka::text_record("k", std::nullopt);
+    use(filter);
+    const std::string digest = transform->digest();
+    EXPECT_TRUE(transform->apply(batch_of({tombstone}), Offset(0))->withholds_tombstones);
+    use(filter + ", deletions: withhold");
+    EXPECT_EQ(outcome(tombstone), "filtered");
+    EXPECT_FALSE(transform->apply(batch_of({tombstone}), Offset(0))->withholds_tombstones);
+    EXPECT_EQ(transform->digest(), digest);
+    use(filter + ", deletions: tombstones");
+    EXPECT_EQ(outcome(tombstone), "tombstone of k");
+    EXPECT_EQ(outcome(moved), "filtered");
+    EXPECT_FALSE(transform->suits_compaction());
+    use(filter + ", deletions: all_keys");
+    EXPECT_EQ(outcome(tombstone), "tombstone of k");
+    EXPECT_EQ(outcome(moved), "tombstone of k");
+    EXPECT_FALSE(transform->apply(batch_of({moved}), Offset(0))->is_unchanged);
+    EXPECT_EQ(outcome(kafka::text_record("other", std::nullopt)), "filtered");
+    EXPECT_EQ(outcome(kafka::text_record(std::nullopt, "{}")), "filtered");
+    EXPECT_TRUE(transform->suits_compaction());
+}
+
+// An empty country stands for no row.
+std::string change_event(
+    const std::string& op, const std::string& before, const std::string& after
+) {
+    const auto row = [](const std::string& country) {
+        return country.empty() ? "null" : R"({"c":")" + country + R"("})";
+    };
+    return R"({"before":)" + row(before) + R"(,"after":)" + row(after) + R"(,"op":")" + op +
+           R"("})";
+}
+
+TEST_F(RecordRulesTest, AChangeEventCrossesOnlyWithTheRowsThatMatch) {
+    use("format: json, envelope: debezium, where: {field: c, in: [K*]}");
+    for (const std::string& same :
+         {change_event("r", "", "KR"),
+          change_event("u", "KR", "KP"),
+          change_event("d", "KR", ""),
+          change_event("t", "", "")})
+        EXPECT_EQ(outcome(same), same);
+    for (const std::string& other :
+         {change_event("c", "", "EU"), change_event("u", "EU", "US"), change_event("d", "EU", "")})
+        EXPECT_EQ(outcome(other), "filtered");
+    EXPECT_EQ(outcome(change_event("u", "EU", "KR")), change_event("c", "", "KR"));
+    EXPECT_EQ(outcome(change_event("u", "KR", "EU")), change_event("d", "KR", ""));
+    EXPECT_EQ(outcome(kafka::text_record("k", std::nullopt)), "filtered");
+    EXPECT_EQ(
+        outcome(R"({"after":{"c":"KR"},"source":{"lsn":1,"query":"x"},"op":"c","x":1})"),
+        R"({"after":{"c":"KR"},"source":{"lsn":1},"op":"c"})"
+    );
+    EXPECT_TRUE(outcome(R"({"schema":{},"payload":{"op":"c"}})").contains("schemas.enable=false"));
+}
+
+TEST_F(RecordRulesTest, AChangeEventWithoutItsOldRowNeedsAllKeys) {
+    const std::string rule = "format: json, envelope: debezium, where: {field: c, in: [KR]}";
+    const std::string only_key = R"({"before":{"id":1},"after":null,"op":"d"})";
+    use(rule + ", deletions: tombstones");
+    EXPECT_EQ(outcome(change_event("u", "KR", "EU")), "tombstone of k");
+    EXPECT_EQ(outcome(change_event("d", "KR", "")), "tombstone of k");
+    EXPECT_EQ(outcome(change_event("d", "EU", "")), "filtered");
+    EXPECT_EQ(outcome(kafka::text_record("k", std::nullopt)), "filtered");
+    EXPECT_EQ(outcome(R"({"before":{"c":null},"after":null,"op":"d"})"), "filtered");
+    EXPECT_EQ(outcome(R"({"before":{"id":1},"after":{"id":1},"op":"u"})"), "filtered");
+    for (const std::string& event : {change_event("u", "", "EU"), only_key})
+        EXPECT_TRUE(outcome(event).contains("REPLICA IDENTITY FULL")) << event;
+    use(rule + ", deletions: all_keys");
+    EXPECT_EQ(outcome(change_event("u", "", "KR")), change_event("u", "", "KR"));
+    EXPECT_EQ(outcome(change_event("u", "", "EU")), "tombstone of k");
+    EXPECT_EQ(outcome(only_key), "tombstone of k");
+}
+
+TEST_F(RecordRulesTest, AnAvroChangeEventIsReducedAndItsMadeUpFieldsAreNamed) {
+    using std::string_literals::operator""s;
+    avro.emplace(
+        1, schemas::parse_avro_schema({R"({"type": "record", "name": "Envelope", "fields": [
+        {"name": "before", "type": ["null", {"type": "record", "name": "Value", "fields": [
+            {"name": "c", "type": "string"}, {"name": "n", "type": "int"},
+            {"name": "m", "type": ["null", "int"]}]}]},
+        {"name": "after", "type": ["null", "Value"]}, {"name": "op", "type": "string"}]})"})
+    );
+    use("format: avro, envelope: debezium, where: {field: c, in: [KR]}, keep: [c], key: keep");
+    const std::string id = "\0\0\0\0\1"s;
+    const std::string inside = "\2\4KR\6\2\6";
+    const std::string outside = "\2\4EU\6\2\6";
+    const std::string masked = "\2\4KR\0\0"s;
+    EXPECT_EQ(outcome(id + inside + outside + "\2u"), id + masked + "\0\2d"s);
+    EXPECT_EQ(outcome(id + outside + inside + "\2u"), id + "\0"s + masked + "\2c");
+    EXPECT_EQ(outcome(id + outside + "\0\2d"s), "filtered");
+    EXPECT_TRUE(outcome(id + "\0"s + inside + "\2u").contains("REPLICA IDENTITY FULL"));
+    const auto batch = batch_of({kafka::text_record("k", id + inside + inside + "\2u")});
+    EXPECT_EQ(
+        transform->apply(batch, Offset(0))->made_up_fields,
+        (masking::FieldPaths{"after.n", "before.n"})
+    );
 }
 
 TEST_F(RecordRulesTest, AGrownBatchIsSplitAndCoversTheSameOffsets) {

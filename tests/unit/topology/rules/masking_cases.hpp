@@ -29,17 +29,53 @@ links:
   - {topics: ["o*"], from: b, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
   - {topics: ["o*"], from: a, to: c, kind: aggregate, records: {topics: ["ox*"], key: drop}}
 )";
+    const auto bypass =
+        [](const std::string& place, const std::string& link, const std::string& topic) {
+            return "t.yaml:" + place + ": warning[T079]: link " + link + ": a new topic such as '" +
+                   topic +
+                   "' would match 'o*', and bypass the record rule for 'ox*'; remove the rule's "
+                   "topics, or write them as {include: [\"*\"], exclude: [...]} to name the "
+                   "exceptions\n";
+        };
+    const std::string own = with(
+        with(good, ", records: [{key: hash}]", ""),
+        "[orders], from: a, to: b, kind: aggregate",
+        R"(["o*s"], from: a, to: b, kind: aggregate, records: {topics: [orders], key: drop})"
+    );
+    const std::string by_field =
+        with(good, "key: hash", "format: json, where: {field: f, in: [x]}");
     const std::string negated =
         "t.yaml:10:5: error[T065]: crossing a->b: with not_in or exists: false, a misspelling "
         "would let every record cross; list what may cross with in, or move the rule to the link "
         "if it protects nothing\n";
     return {
         {"UsableRules", good, ""},
-        {"EqualRulesOnTwoPaths", paths, ""},
+        {"EqualRulesOnTwoPaths", paths, bypass("10:14", "b->c", "o") + bypass("11:14", "a->c", "o")
+        },
         {"UnequalRulesOnTwoPaths",
          with(paths, R"("ox*")", R"("ox*", oy)"),
-         "t.yaml:11:14: error[T057]: link a->c: topics such as 'oy' have other record rules over a "
-         "-> c than over a -> b -> c; give both paths the same records and the same hash_key\n"},
+         bypass("10:14", "b->c", "o") +
+             "t.yaml:11:14: error[T057]: link a->c: topics such as 'oy' have other record rules "
+             "over a "
+             "-> c than over a -> b -> c; give both paths the same records and the same "
+             "hash_key\n" +
+             bypass("11:14", "a->c", "o")},
+        {"RuleWithNamedExceptions",
+         with(own, "[orders]", R"({include: ["*"], exclude: [offers]})"),
+         ""},
+        {"RuleForOneOfTwoPatterns", with(own, R"(["o*s"])", R"([orders, "s*s"])"), ""},
+        {"FilterWithoutDeletions",
+         by_field,
+         "t.yaml:10:5: warning[T078]: crossing a->b: a tombstone has no field f, so the filter "
+         "withholds "
+         "deletions, and the target keeps deleted rows; add envelope: debezium for change events, "
+         "deletions: tombstones or all_keys for other tables, or deletions: withhold if nothing is "
+         "deleted\n"},
+        {"FilterWithAChoice", with(by_field, "json", "json, deletions: withhold"), ""},
+        {"FilterOfChangeEvents", with(by_field, "json", "json, envelope: debezium"), ""},
+        {"DeniedValuesInAGroup",
+         with(good, "key: hash", "where: {any: [{header: h, in: [x]}, {header: h, not_in: [x]}]}"),
+         negated},
         {"NoHashKey",
          with(good, ", hash_key: a.key", ""),
          "t.yaml:8:5: error[T064]: link a->b: its record rules hash, but domain a has no hash_key; "

@@ -1,0 +1,45 @@
+#include "common/masking/rule_warnings.hpp"
+
+namespace sealane::masking {
+namespace {
+
+// The texts travel in every ping.
+constexpr std::size_t kWarnedTopicsMax = 10;
+constexpr std::size_t kWarnedFieldsMax = 30;
+constexpr std::size_t kWarnedPathBytesMax = 100;
+
+}  // namespace
+
+void RuleWarnings::add(const std::string& topic, const TransformedBatch& batch) {
+    if (!batch.withholds_tombstones && batch.made_up_fields.empty()) return;
+    if (topics_.size() == kWarnedTopicsMax && !topics_.contains(topic)) return;
+    Topic& known = topics_[topic];
+    known.withholds_tombstones = known.withholds_tombstones || batch.withholds_tombstones;
+    for (const std::string& path : batch.made_up_fields)
+        if (known.made_up_fields.size() < kWarnedFieldsMax)
+            known.made_up_fields.insert(path.substr(0, kWarnedPathBytesMax));
+}
+
+std::vector<std::string> RuleWarnings::texts() const {
+    std::vector<std::string> texts;
+    for (const auto& [name, topic] : topics_) {
+        if (topic.withholds_tombstones)
+            texts.push_back(
+                "the record rules withhold tombstones of " + name +
+                ", so the target may keep deleted rows; add envelope: debezium to the rule, or "
+                "deletions with tombstones, all_keys or withhold"
+            );
+        std::string fields;
+        for (const std::string& path : topic.made_up_fields)
+            fields += (fields.empty() ? "" : ", ") + path;
+        if (!fields.empty())
+            texts.push_back(
+                "the record rules write made-up values (zero, empty or an enum's first symbol) "
+                "into these fields of " +
+                name + ": " + fields + "; list them in keep, or let the Avro schema allow null"
+            );
+    }
+    return texts;
+}
+
+}  // namespace sealane::masking
