@@ -271,3 +271,24 @@ def test_a_record_that_another_path_delivered_does_not_count_as_trimmed(workspac
     assert "has deleted" not in regions.status()
     regions.must("topic", "trim", "trips", "--offset=end", "--cluster=global", "--yes")
     assert "global has deleted unexpired records that japan has" in regions.status()
+
+
+def test_verify_knows_that_two_paths_have_changed_their_rules_at_different_offsets(workspace):
+    regions = Regions(workspace, behind=("world",))
+    regions.write("seoul", *REGIONS, "world")
+    regions.must("link", "pause", "seoul->japan")
+    late = regions.write("seoul", "korea", "world")
+    file = json.loads(regions.topology.read_text())
+    for link in file["links"]:
+        if link["from"] == "seoul":
+            link["records"] = {"add_headers": {"name": "site", "value": "seoul"}}
+    regions.topology.write_text(json.dumps(file))
+    regions.daemons["mirror"].stop()
+    regions.must("topology", "render", f"--to={workspace.path('hosts')}")
+    regions.daemons["mirror"].start()
+    regions.must("link", "resume", "seoul->japan")
+    regions.wait_arrived("japan", late)
+    regions.must("link", "pause", "korea->world")
+    regions.write("seoul", *REGIONS, "world")
+    partition = json.loads(regions.must("link", "verify", "japan->world", "--output=json", "--quiet"))["links"][0]["partitions"][0]
+    assert partition["different"] == 0 and partition["under_earlier_rules"] >= 10 and partition["equal"] >= 10

@@ -45,6 +45,9 @@ struct ComparedSides {
     Offset rules_from{0};  // the source's records before it were replicated under other rules
     // If the source returns digests, this turns the target's records into digests.
     BatchFilter digest_filter = nullptr;
+    // For a first origin: its records before this offset may have left it under different rules on
+    // different paths.
+    std::function<Offset(const kafka::MirrorOrigin&)> mixed_rules_end = nullptr;
     // The offsets of the window that both sides have. If there are none, it does not end above its
     // start.
     [[nodiscard]] LogExtent common_extent() const { return source_window().overlap(target_extent); }

@@ -121,7 +121,12 @@ class OtherPathComparison {
           roots_(std::move(roots)),
           verdict_(verdict),
           stored_(roots_.size()),
-          summed_(roots_.size()) {}
+          summed_(roots_.size()) {
+        for (const kafka::RootState& root : roots_)
+            mixed_ends_.push_back(
+                sides_.mixed_rules_end ? sides_.mixed_rules_end(root.origin) : Offset(0)
+            );
+    }
 
     Task<Result<std::vector<LogExtent>>> run(
         kafka::MirrorOrigin source, std::vector<LogExtent> passed
@@ -238,6 +243,8 @@ class OtherPathComparison {
                 lost_.emplace(hash_of(offset, record), record.offset);
             else
                 ++verdict_.not_compared;
+        } else if (offset < mixed_ends_[piece.root]) {
+            ++verdict_.under_earlier_rules;
         } else if (range_holding(stored, offset) != nullptr) {
             Block& block = block_of(piece, offset);
             if (block.source.records == 0) block.source_offsets.start = record.offset;
@@ -311,6 +318,7 @@ class OtherPathComparison {
     // For each root: its offsets that the target maps, and those of the source's summed records.
     std::vector<std::vector<LogExtent>> stored_;
     std::vector<std::vector<LogExtent>> summed_;
+    std::vector<Offset> mixed_ends_;  // for each root, as in ComparedSides
     std::map<std::pair<std::size_t, std::int64_t>, Block> blocks_;
     std::multimap<std::uint64_t, Offset> lost_;  // source offsets by hash_of()
     std::vector<LogExtent> judged_;

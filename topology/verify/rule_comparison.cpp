@@ -1,10 +1,12 @@
 #include "topology/verify/rule_comparison.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/records/record_reader.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/restore_signs.hpp"
 #include "common/masking/record_digests.hpp"
+#include "topology/links/link_topics.hpp"
 
 #include <deque>
 #include <set>
@@ -16,12 +18,6 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kWithheldPrintsMax = 200'000;
-
-masking::LinkTransforms::Settings transform_settings(const Topology& topology, const Link& link) {
-    const Cluster* const source = topology.find_cluster(link.from.value);
-    if (source == nullptr) return {link.records, {}, {}, {}};
-    return {link.records, source->hash_key_file, source->schema_registry, link.schemas.deleted_ids};
-}
 
 Task<Result<kafka::RecordBatch>> run_both_filters(
     BatchFilter first, BatchFilter second, kafka::RecordBatch batch
@@ -36,6 +32,12 @@ Task<Result<kafka::RecordBatch>> digest_target_batch(kafka::RecordBatch batch) {
 }
 
 }  // namespace
+
+masking::LinkTransforms::Settings transform_settings(const Topology& topology, const Link& link) {
+    const Cluster* const source = topology.find_cluster(link.from.value);
+    if (source == nullptr) return {link.records, {}, {}, {}};
+    return {link.records, source->hash_key_file, source->schema_registry, link.schemas.deleted_ids};
+}
 
 // Counts the withheld records. In a compacted topic, or at a target without an offset map, a record
 // that only the target has is no difference, so there they are recognized by their contents.
@@ -113,6 +115,58 @@ Task<Status> RuleComparison::load(client::ClusterClient& target, Instant deadlin
     co_return link_.records.empty() ? Status{} : read;
 }
 
+Task<bool> RuleComparison::load_other_paths(ClusterPool& pool, Duration timeout) {
+    const auto is_aggregate = [](const Link& one) { return one.kind == LinkKind::kAggregate; };
+    std::set<std::string> on_the_way{link_.to.value};
+    for (const Link& one : pool.topology().links)
+        if (is_aggregate(one) && one.to.value == link_.to.value) on_the_way.insert(one.from.value);
+    const auto is_last_hop = [this](const Link* one) { return one->to.value == link_.to.value; };
+    std::vector<const Link*> links;
+    for (const Link& one : pool.topology().links)
+        if (is_aggregate(one) && on_the_way.contains(one.to.value)) links.push_back(&one);
+    // Without a middle tier, each record has only one path.
+    if (std::ranges::all_of(links, is_last_hop)) co_return false;
+    for (const Link* one : links) {
+        if (one->name.value == link_.name.value || !on_the_way.contains(one->to.value)) continue;
+        const auto target = pool.get(one->to.value);
+        if (!target || !co_await load_changes(**target, *one, pool.world().now() + timeout))
+            on_the_way.erase(one->to.value);
+    }
+    co_return !changed_links_.empty();
+}
+
+Task<Status> RuleComparison::load_changes(
+    client::ClusterClient& target, const Link& link, Instant deadline
+) {
+    client::LinkNotebook notebook(target, link.name.value);
+    SEALANE_CO_CHECK(co_await target.refresh({kafka::positions_topic_of(link.name.value)}, deadline)
+    );
+    if (notebook.is_listed()) SEALANE_CO_CHECK(co_await notebook.read(deadline));
+    ChangedLink changed{&link, {}, notebook.notes().rules};
+    std::erase_if(changed.noted, [](const auto& note) { return note.second.from == Offset(0); });
+    if (changed.noted.empty()) co_return Status{};
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    SEALANE_CO_TRY(const auto response, co_await target.send_any(std::move(request), deadline));
+    for (const auto& known : response.links)
+        for (const kafka::MirrorLinkTopic& topic : known.topics)
+            changed.topic_ids.insert(topic.source_topic_id);
+    changed_links_.push_back(std::move(changed));
+    co_return Status{};
+}
+
+Offset RuleComparison::mixed_rules_end(const kafka::MirrorOrigin& root) const {
+    Offset end{0};
+    for (const ChangedLink& changed : changed_links_) {
+        if (!changed.topic_ids.contains(root.topic_id)) continue;
+        const auto note = changed.noted.find(kafka::rules_subject(
+            {root.topic_name, root.partition_index}, target_topic_of(*changed.link, root.topic_name)
+        ));
+        if (note != changed.noted.end()) end = std::max(end, note->second.from);
+    }
+    return end;
+}
+
 Task<Result<kafka::RecordBatch>> RuleComparison::transformed(
     const masking::RecordTransform& transform,
     Offset from,
@@ -164,6 +218,7 @@ Status RuleComparison::prepare(
     verdict.under_earlier_rules =
         sides.window.overlap({std::exchange(extent.start, from), from}).count();
     sides.rules_from = rules.from;
+    sides.mixed_rules_end = std::bind_front(&RuleComparison::mixed_rules_end, this);
     sides.rule_filter = rules.filter;
     if (form_ == SourceForm::kDigests) {
         sides.digest_filter = digest_target_batch;

@@ -7,9 +7,14 @@
 #include "common/masking/field_survey.hpp"
 #include "common/masking/link_transforms.hpp"
 #include "topology/links/link_source.hpp"
+#include "topology/links/link_status.hpp"
 #include "topology/verify/compare_replica.hpp"
 
 namespace sealane::topology {
+
+[[nodiscard]] masking::LinkTransforms::Settings transform_settings(
+    const Topology& topology, const Link& link
+);
 
 class RuleComparison {
  public:
@@ -22,6 +27,10 @@ class RuleComparison {
 
     // Reads which rules the mirror applies. Call it first.
     [[nodiscard]] runtime::Task<Status> load(client::ClusterClient& target, Instant deadline);
+
+    // Reads from which offsets the links on all paths into the target have their present rules, and
+    // returns whether any has had others. It leaves out the clusters that do not respond.
+    [[nodiscard]] runtime::Task<bool> load_other_paths(ClusterPool& pool, Duration timeout);
 
     struct PartitionRules {
         BatchFilter filter = nullptr;  // null if the topic has no rules
@@ -41,6 +50,15 @@ class RuleComparison {
 
  private:
     struct Tally;
+    struct ChangedLink {
+        const Link* link;
+        std::set<Uuid> topic_ids;  // at its source
+        std::map<std::string, kafka::LinkRules> noted;
+    };
+    [[nodiscard]] runtime::Task<Status> load_changes(
+        client::ClusterClient& target, const Link& link, Instant deadline
+    );
+    [[nodiscard]] Offset mixed_rules_end(const kafka::MirrorOrigin& root) const;
     [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> transformed(
         const masking::RecordTransform& transform,
         Offset from,
@@ -52,6 +70,7 @@ class RuleComparison {
     SourceForm form_;
     masking::LinkTransforms transforms_;
     std::map<std::string, kafka::LinkRules> noted_;
+    std::vector<ChangedLink> changed_links_;
     masking::FieldSurvey fields_;
 };
 

@@ -175,18 +175,24 @@ runtime::Task<Result<LinkVerdict>> verify_from(
         meter.update(compared, world.now());
     };
     const auto is_idle = [&] { return is_idle_link(pool, task.asked, world.now() + timeout); };
-    auto verdict = co_await verify_link(
-        *source,
-        *target,
-        read,
-        told,
-        world.now() + timeout,
-        task.method,
-        is_idle,
-        schemas.get(),
-        &rules,
-        task.times
-    );
+    const auto compare = [&] {
+        return verify_link(
+            *source,
+            *target,
+            read,
+            told,
+            world.now() + timeout,
+            task.method,
+            is_idle,
+            schemas.get(),
+            &rules,
+            task.times
+        );
+    };
+    auto verdict = co_await compare();
+    // Only a difference is worth the requests to the other paths' clusters.
+    if (verdict && verdict->different() > 0 && co_await rules.load_other_paths(pool, timeout))
+        verdict = co_await compare();
     if (!verdict) co_return fail(verdict.error().in("verifying " + name));
     if (read.pair.empty() && task.times.is_everything())
         SEALANE_CO_CHECK(co_await note_verified_copies(
