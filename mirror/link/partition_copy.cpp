@@ -436,6 +436,16 @@ void PartitionCopy::resume_after_gap() {
     forgive();
 }
 
+bool PartitionCopy::is_at_undecodable() const {
+    return state_ == State::kStopped && cause_ && cause_->cause == Cause::kUndecodable;
+}
+
+void PartitionCopy::skip_undecodable(Offset end) {
+    SEALANE_ASSERT(is_at_undecodable());
+    skips_undecodable_to_ = end;
+    forgive();
+}
+
 Offset PartitionCopy::known_place(Offset source) const {
     const bool passed = carried_end_ != kNoOffset && source > carried_end_;
     return passed && source <= lag_.position() ? carried_end_ : source;

@@ -128,6 +128,10 @@ class PartitionCopy {
     [[nodiscard]] bool gap_to_ledger() const;
     // A copy that follows the source's log start stays stopped until its own has been moved.
     void resume_after_gap();
+    // Whether it has stopped at a record that the record rules cannot decode.
+    [[nodiscard]] bool is_at_undecodable() const;
+    // Continues without the undecodable records below `end`, which the gap ledger must have.
+    void skip_undecodable(Offset end);
     [[nodiscard]] Offset accepted_purges() const { return accepted_purges_; }  // as in Assign
     [[nodiscard]] Offset skips_undecodable_to() const { return skips_undecodable_to_; }
     [[nodiscard]] const AppliedRules& record_rules() const { return record_rules_; }

@@ -13,6 +13,7 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kExchangeGapsEvery = 2s;
+constexpr Duration kReadSkipOrdersEvery = 700ms;
 
 std::string subject_of_gap(const GapEntry& gap) {
     return concat(
@@ -40,22 +41,40 @@ bool GapExchange::has_new_gaps() const {
     );
 }
 
+std::vector<LinkBoard::Key> GapExchange::stopped_at_undecodable() const {
+    std::vector<LinkBoard::Key> keys;
+    if (board_.context.half.on_gap == OnGap::kLedger) return keys;  // PositionKeeper skips them
+    for (const auto& [key, carried] : board_.copies)
+        if (carried.copy.is_at_undecodable()) keys.push_back(key);
+    return keys;
+}
+
+Task<void> GapExchange::wait_for_work(runtime::TaskGroup& tasks) {
+    while (!tasks.stopping() && !has_new_gaps()) {
+        written_ = ledger_.entries().size();
+        if (board_.context.half.on_gap == OnGap::kLedger) {
+            co_await board_.changed.wait_until(board_.world().now() + kExchangeGapsEvery);
+        } else if (co_await tasks.sleep(kReadSkipOrdersEvery) &&
+                   !stopped_at_undecodable().empty()) {
+            co_return;
+        }
+    }
+}
+
 Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
     const HalfConfig& half = board_.context.half;
-    if (half.on_gap != OnGap::kLedger && !has_new_gaps()) co_return;
+    if (half.on_gap != OnGap::kLedger && half.records.empty() && !has_new_gaps()) co_return;
     bool has_failed = false;
     for (bool is_first = true; !tasks.stopping(); is_first = false) {
         // A single mirror reads the gaps of its predecessors once, and then waits for its own.
         if (half.standby || has_failed || is_first) {
             co_await tasks.sleep(kExchangeGapsEvery);
         } else {
-            while (!tasks.stopping() && !has_new_gaps()) {
-                written_ = ledger_.entries().size();
-                co_await board_.changed.wait_until(board_.world().now() + kExchangeGapsEvery);
-            }
+            co_await wait_for_work(tasks);
         }
         if (tasks.stopping()) co_return;
         Status done = co_await read_notes();
+        if (done) done = co_await follow_skip_orders();
         if (done) done = co_await write_notes();
         if (std::exchange(has_failed, !done) || done || tasks.stopping()) continue;
         board_.world()
@@ -78,11 +97,16 @@ Task<Status> GapExchange::read_notes() {
     if (std::exchange(notes_id_, topic->id) != topic->id) {
         next_ = Offset(0);
         noted_.clear();
+        skip_orders_.clear();
         written_ = 0;
     }
     std::vector<GapEntry> gaps;
-    const auto take = [&gaps](const kafka::Record& note) -> Status {
+    const auto take = [this, &gaps](const kafka::Record& note) -> Status {
         SEALANE_TRY(const auto key, kafka::read_versioned<kafka::LinkNoteKey>(note.key));
+        if (key.kind == kafka::LinkNoteKey::kSkipOrder) {
+            skip_orders_.erase(key.subject);
+            if (note.value) skip_orders_.emplace(key.subject, note.value->text());
+        }
         if (key.kind != kafka::LinkNoteKey::kGap || !note.value) return {};
         SEALANE_TRY(GapEntry gap, parse_line(note.value->text()));
         gaps.push_back(std::move(gap));
@@ -96,6 +120,48 @@ Task<Status> GapExchange::read_notes() {
     }
     next_ = next;
     co_return Status{};
+}
+
+Task<Status> GapExchange::follow_skip_orders() {
+    std::vector<GapEntry> ordered;
+    for (const LinkBoard::Key& key : stopped_at_undecodable()) {
+        const CarriedPartition& carried = board_.copies.at(key);
+        const StopCause& stop = *carried.copy.cause();
+        const auto order =
+            skip_orders_.find(kafka::skip_order_subject({key.first, key.second}, stop.from));
+        if (order == skip_orders_.end()) continue;
+        ordered.push_back(
+            {.link = board_.context.half.link,
+             .source_topic = key.first,
+             .source_topic_id = carried.origin.topic_id,
+             .partition = key.second,
+             .from = stop.from,
+             .to = stop.from + 1,
+             .cause = std::string(name_of(stop.cause)),
+             .detail = stop.detail + "; skipped by " + order->second,
+             .noted = board_.world().wall()}
+        );
+    }
+    for (GapEntry& gap : ordered) SEALANE_CO_CHECK(co_await ledger_.add(std::move(gap)));
+    pass_ledgered_records();
+    co_return Status{};
+}
+
+// After a restart, the link can meet a skipped record again, and needs no second order.
+void GapExchange::pass_ledgered_records() {
+    for (const LinkBoard::Key& key : stopped_at_undecodable()) {
+        CarriedPartition& carried = board_.copies.at(key);
+        const Offset at = carried.copy.cause()->from;
+        const auto gap = std::ranges::find_if(ledger_.entries(), [&](const GapEntry& one) {
+            return one.link == board_.context.half.link && one.source_topic == key.first &&
+                   one.source_topic_id == carried.origin.topic_id && one.partition == key.second &&
+                   one.cause == name_of(Cause::kUndecodable) && one.from <= at && at < one.to;
+        });
+        if (gap == ledger_.entries().end()) continue;
+        carried.copy.skip_undecodable(gap->to);
+        ++board_.gaps;
+        board_.stir(carried);
+    }
 }
 
 Task<Status> GapExchange::write_notes() {

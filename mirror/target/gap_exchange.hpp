@@ -1,7 +1,8 @@
 #pragma once
 // GapExchange: gives every mirror of a link the gaps that any of them has recorded as the leader.
 // They pass through the link's notes at the target, each as its line of the ledger.
-// `sealane link verify` reads them there.
+// `sealane link verify` reads them there. The orders of `sealane link skip` arrive in the same way,
+// and become entries of the ledger.
 
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/target/link_board.hpp"
@@ -19,7 +20,11 @@ class GapExchange {
  private:
     // Whether the ledger has entries of this link that may lack a note.
     [[nodiscard]] bool has_new_gaps() const;
+    [[nodiscard]] std::vector<LinkBoard::Key> stopped_at_undecodable() const;
+    [[nodiscard]] runtime::Task<void> wait_for_work(runtime::TaskGroup& tasks);
     [[nodiscard]] runtime::Task<Status> read_notes();
+    [[nodiscard]] runtime::Task<Status> follow_skip_orders();
+    void pass_ledgered_records();
     [[nodiscard]] runtime::Task<Status> write_notes();
 
     LinkBoard& board_;
@@ -27,8 +32,9 @@ class GapExchange {
     TopicPartition notes_;
     Uuid notes_id_;
     Offset next_{0};
-    std::set<std::string> noted_;  // the subjects of the notes before `next_`
-    std::size_t written_ = 0;      // so many of the ledger's first entries need no note
+    std::set<std::string> noted_;                     // the subjects of the notes before `next_`
+    std::map<std::string, std::string> skip_orders_;  // who has ordered it, by subject
+    std::size_t written_ = 0;  // so many of the ledger's first entries need no note
 };
 
 }  // namespace sealane::mirror

@@ -48,6 +48,20 @@ StopCause with_advice(StopCause stop, const HalfConfig& half) {
     return stop;
 }
 
+std::string undecodable_advice(const std::string& link, const PartitionStatus& partition) {
+    const std::string record = concat(
+        shell_word(link),
+        " ",
+        partition.source_topic,
+        " --partition=",
+        partition.partition.value,
+        " --offset=",
+        partition.cause.from.value
+    );
+    return "; to see it in the source's domain, run: sealane link preview " + record +
+           "; then correct the rules, or skip only this record with: sealane link skip " + record;
+}
+
 void warn_of_deleted_records(LinkStatus& status) {
     if (kafka::has_opened(status.link_state)) return;
     std::map<std::string, std::int64_t> missing;
@@ -450,6 +464,8 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         // Such a backlog may be of any age.
         if (one.verdict == Verdict::kOk && !copy.lag().is_dated()) one.verdict = Verdict::kLagging;
         one.cause = with_advice(copy.cause().value_or(StopCause{}), board_.context.half);
+        if (one.cause.cause == Cause::kUndecodable)
+            one.cause.detail += undecodable_advice(board_.context.half.link, one);
         one.trouble = copy.trouble();
         one.position = copy.lag().position();
         one.source_end = copy.lag().source_end();

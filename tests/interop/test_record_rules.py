@@ -2,14 +2,18 @@
 import contextlib
 import hmac
 import json
+import pathlib
+import random
 import re
 import select
+import shlex
 import shutil
 import socket
 import socketserver
 import threading
 
 import pytest
+import yaml
 from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.certificates import Authority
 from harness.clouds import WebServer
@@ -51,7 +55,7 @@ class Crossing(Estate):
     def __init__(self, space, target):
         super().__init__(space)
         self.site, self.hub = self.start_broker("site", "sealane"), self.start_broker("hub", target)
-        self.tap, self.mirrors, self.site_keys = Tap(space.path("tap")), [], {}
+        self.tap, self.mirrors, self.site_keys, self.hub_kind = Tap(space.path("tap")), [], {}, target
         self.secret("hash.key", HASH_KEY + "\n")
 
     def start_broker(self, name, kind):
@@ -109,6 +113,14 @@ class Crossing(Estate):
         assert producer.flush(30) == 0
         if commits is not None:
             (producer.commit_transaction if commits else producer.abort_transaction)(30)
+
+    def write(self, *pairs):
+        """Sends one batch of keys and values. A value is None, bytes, or anything that JSON can hold."""
+        producer = Producer({"bootstrap.servers": self.site.address(), "linger.ms": 1000})
+        producer.list_topics("orders", 30)
+        for key, value in pairs:
+            producer.produce("orders", value if value is None or isinstance(value, bytes) else json.dumps(value), str(key), partition=0)
+        assert producer.flush(30) == 0
 
     def arrived(self, offset=0):
         with contextlib.closing(self.consumer(self.hub)) as consumer:
@@ -268,3 +280,126 @@ def test_avro_waits_for_its_registry_even_with_a_ledger(crossing, workspace):
     registry.is_up = True
     crossing.wait_verified(1)
     assert [one.value() for one in crossing.arrived()] == [start + b"\x80\1" + hashed(SECRET).encode() + b"\0"]
+    assert f'value={{"id":1,"email":"{hashed(SECRET)}","card":null}}' in crossing.sealane("link", "preview", "site->hub", "orders")[1]
+    crossing.produce(("KR", start + text + b"\0"))
+    crossing.apply(RULE | {"format": "avro", "keep": []})
+    crossing.wait_status("made-up values", "orders: id;")
+
+
+def debezium_recipe():
+    page = (pathlib.Path(__file__).parents[2] / "ops/docs/replication/links.md").read_text()
+    return yaml.safe_load(re.search(r"### Filter a table.*?```yaml(.*?)```", page, re.DOTALL)[1])["records"][0]
+
+
+def drawn_changes(count):
+    """Returns Debezium's records for random changes of a table, and the table at the end. Rows from ID 100 on never match."""
+    draw, table, records = random.Random(1), {}, []
+    for number in range(count):
+        key = draw.choice([*range(12), 100, 101, 102])
+        before = table.pop(key, None)
+        after = {"id": key, "country": draw.choice(["KR", "JP", SECRET]) if key < 100 else SECRET, "email": f"m{number}", "card": SECRET}
+        if before and draw.random() < 0.3:
+            records += [(key, {"before": before, "after": None, "op": "d"}), (key, None)]
+        else:
+            table[key] = after
+            source = {"lsn": number, "query": SECRET}
+            records.append((key, {"before": before, "after": after, "source": source, "op": "u" if before else "c"}))
+    return records, table
+
+
+@pytest.mark.parametrize("more", [{}, {"deletions": "tombstones"}], ids=["events", "tombstones"])
+def test_the_recipe_for_debezium_keeps_a_table_right(crossing, more):
+    crossing.at(crossing.site.address(), "topic", "create", "orders", "--partitions=1", "--config=cleanup.policy=compact")
+    records, table = drawn_changes(300)
+    crossing.write(*records)
+    crossing.apply(debezium_recipe() | more)
+    assert "T078" not in crossing.sealane("topology", "validate")[1]
+    preview = json.loads(crossing.sealane("link", "preview", "site->hub", "orders", "--last=1000", "--output=json")[1])
+    expected = [(one["key"], one["value"]) for one in preview["records"] if one["outcome"] == "crosses"]
+    crossing.wait_verified(len(expected))
+    arrived = [(one.key().decode(), one.value() and one.value().decode()) for one in crossing.arrived()]
+    assert arrived == expected
+    copy = {}
+    for key, value in arrived:
+        event = json.loads(value) if value else {"op": "d", "after": None}
+        old = copy.pop(int(key), None)
+        assert (old is None) == (event["op"] == "c") and event.get("before", old) == old
+        assert (value is None) == (event["op"] == "d" and bool(more))
+        if event["after"]:
+            copy[int(key)] = event["after"]
+    assert copy == {key: {"id": key, "country": row["country"], "email": hashed(row["email"])}
+                    for key, row in table.items() if row["country"] != SECRET}
+    assert SECRET.encode() not in b"".join(crossing.tap.streams)
+
+
+def test_withheld_deletions_are_reported_until_the_rule_chooses(crossing):
+    rule = {"format": "json", "where": {"field": "country", "in": ["KR"]}}
+    crossing.write((1, {"country": "KR"}), (1, None), (2, {"country": "KR"}))
+    crossing.apply(rule)
+    assert "T078" in crossing.sealane("topology", "validate")[1]
+    crossing.wait_status("warning", "withhold tombstones of orders")
+    crossing.wait_verified(2)
+    crossing.apply(rule | {"deletions": "all_keys"})
+    crossing.write((2, {"country": SECRET}))
+    crossing.wait_verified(1)
+    assert [(one.key(), one.value()) for one in crossing.arrived()][2:] == [(b"2", None)]
+    assert "tombstones" not in crossing.sealane("link", "status")[1]
+
+
+SALES_RULE = {"format": "json", "keep": ["id", "amount"], "key": "keep"}
+
+
+def test_one_bad_record_costs_one_record(crossing):
+    crossing.write((0, {"id": 0, "card": SECRET}), (1, SECRET.encode()), (2, {"id": 2, "amount": {"value": 5}}), (3, {"id": 3}))
+    crossing.declare(SALES_RULE)
+    code, out = crossing.sealane("link", "preview", "site->hub", "orders")
+    assert code == 65 and 'offset 0 crosses: key=0 value={"id":0}' in out and "stop the link: 2" in out, out
+    crossing.apply(SALES_RULE)
+    line = crossing.wait_status("STALLED", "value at offset 1")
+    assert "on_gap" not in line
+    look, skip = (shlex.split(words) for words in re.findall(r"sealane (link .*?--offset=\d+)", line))
+    assert f"at the source: key=1 value={SECRET}" in crossing.sealane(*look)[1]
+    code, out = crossing.sealane(*skip[:-1], "--offset=0", "--yes", "--timeout=3s")
+    assert code != 0 and "the order is withdrawn" in out, out
+    code, out = crossing.sealane(*skip, "--yes")
+    assert code == 0 and "skipped by" in out and SECRET not in out, out
+    crossing.wait_status("STALLED", "value at offset 2")
+    crossing.apply(SALES_RULE | {"keep": ["id", "amount.*"]})
+    crossing.wait_verified(3)
+    assert crossing.ids() == [0, 2, 3]
+    gaps = json.loads(crossing.sealane("link", "verify", "--output=json")[1])["links"][0]["gaps"]
+    assert [(gap["from"], gap["to"]) for gap in gaps] == [(1, 2)]
+
+
+def test_skipped_records_are_sent_again_once_and_never_over_newer_ones(crossing):
+    def resend(*flags):
+        code, out = crossing.sealane("link", "resend", "site->hub", "--yes", "--output=json", "--quiet", *flags)
+        counts = json.JSONDecoder().raw_decode(out[out.index("{"):])[0]["partitions"][0]
+        return code, counts["sent"], counts["superseded"], counts["undecodable"]
+
+    new = {"amount": {"value": 5}, "card": SECRET}
+    crossing.write(("a", {"id": 0}), ("b", {"id": 1} | new), ("c", {"id": 2} | new),
+                   ("d", b"stray"), ("b", {"id": 4} | new), ("e", {"id": 5}))
+    crossing.write(("c", {"id": 6}))
+    crossing.apply(SALES_RULE, on_gap="ledger")
+    crossing.wait_verified(3)
+    wait_for("the ledger is stored", lambda: "offsets 1 to 4" in crossing.sealane("link", "verify")[1])
+    corrected = SALES_RULE | {"keep": ["id", "amount.*"]}
+    crossing.declare(corrected)
+    code, out = crossing.sealane("link", "resend", "site->hub", "--yes")
+    if "keeps no origin map" in out:
+        assert code != 0 and crossing.hub_kind == "kafka"
+        return
+    assert code != 0 and "others than the mirror" in out, out
+    crossing.apply(corrected)
+    crossing.write(("f", {"id": 7}))
+    crossing.wait_verified(1)
+    assert resend() == (3, 2, 1, 1)
+    assert resend() == (3, 0, 1, 1)
+    assert crossing.ids() == [0, 5, 6, 7, 1, 4]
+    assert resend("--overwrite") == (3, 1, 0, 1)
+    crossing.write(("g", {"id": 8}))
+    crossing.wait_verified(2)
+    assert crossing.ids() == [0, 5, 6, 7, 1, 4, 2, 8]
+    assert not any(SECRET.encode() in one.value() for one in crossing.arrived())
+    assert "of which 3 were sent again" in crossing.sealane("link", "verify")[1]

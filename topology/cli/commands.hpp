@@ -38,6 +38,8 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<CommandSpec> drill_commands();   // run
 [[nodiscard]] std::vector<CommandSpec> shell_commands();   // completion, reference, version
 
+[[nodiscard]] std::vector<CommandSpec> record_rule_commands();  // link preview, skip, resend
+
 [[nodiscard]] CommandSpec group_config_command();
 [[nodiscard]] CommandSpec group_delete_command();
 

@@ -183,7 +183,7 @@ DEFINE_string(until, "", "end|NUMBER|TIME: stop before this offset or time");
 DEFINE_string(
     isolation, "read_uncommitted", "LEVEL: read_committed omits aborted and open transactions"
 );
-DEFINE_bool(overwrite, false, "in compacted topics, write old values over newer ones");
+DEFINE_bool(overwrite, false, "write old values over newer ones of the same key");
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
 DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
 DEFINE_string(file, "", "FILE: read this file, with one record per line or a saved status");

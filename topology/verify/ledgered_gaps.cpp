@@ -21,13 +21,24 @@ Result<LedgeredGap> parse_ledgered_gap(std::string_view line) {
         !std::ranges::all_of(std::array{"partition", "from", "to", "noted_ms"}, is_number))
         return fail(ErrorCode::kMalformed, "a note of the link is not a ledger entry");
     const PartitionId partition(static_cast<std::int32_t>(entry["partition"].get_int64()));
+    const auto text = [&entry](const char* key) {
+        return entry[key].is_string() ? std::string(entry[key].get_string()) : std::string();
+    };
     return LedgeredGap{
         {std::string(entry["topic"].get_string()), partition},
         Offset(entry["from"].get_int64()),
         Offset(entry["to"].get_int64()),
         std::string(entry["cause"].get_string()),
-        WallTime{entry["noted_ms"].get_int64()}
+        WallTime{entry["noted_ms"].get_int64()},
+        Uuid::parse(text("topic_id")).value_or(Uuid{}),
+        text("detail")
     };
+}
+
+void add_resent_range(const kafka::LinkResent& resent, std::vector<LedgeredGap>& gaps) {
+    for (LedgeredGap& gap : gaps)
+        if (gap.topic_id == resent.topic_id && gap.source.partition == resent.partition)
+            gap.resent.add(std::max(gap.from, resent.from), std::min(gap.to, resent.to));
 }
 
 }  // namespace
@@ -44,8 +55,14 @@ runtime::Task<Result<std::vector<LedgeredGap>>> read_ledgered_gaps(
     SEALANE_CO_TRY(const client::TopicInfo topic, co_await target.topic(notes.topic, deadline));
     if (std::ssize(topic.partitions) <= notes.partition.value) co_return gaps;
     std::set<std::string> subjects;  // several mirrors may have written the same note
+    std::vector<kafka::LinkResent> resent;
     const auto take = [&](const kafka::Record& note) -> Status {
         SEALANE_TRY(const auto key, kafka::read_versioned<kafka::LinkNoteKey>(note.key));
+        if (key.kind == kafka::LinkNoteKey::kResent && note.value) {
+            SEALANE_TRY(
+                resent.emplace_back(), kafka::read_versioned<kafka::LinkResent>(note.value)
+            );
+        }
         if (key.kind != kafka::LinkNoteKey::kGap || !note.value ||
             !subjects.insert(key.subject).second)
             return {};
@@ -55,6 +72,7 @@ runtime::Task<Result<std::vector<LedgeredGap>>> read_ledgered_gaps(
     };
     Offset next{0};
     SEALANE_CO_CHECK(co_await client::read_on(target, notes, next, take, deadline));
+    for (const kafka::LinkResent& range : resent) add_resent_range(range, gaps);
     std::ranges::sort(gaps, {}, &LedgeredGap::noted);
     co_return gaps;
 }

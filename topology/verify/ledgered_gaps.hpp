@@ -3,6 +3,7 @@
 // The comparison cannot find these losses, because neither cluster has the records.
 
 #include "common/client/cluster_client.hpp"
+#include "topology/verify/offset_set.hpp"
 
 #include <string>
 #include <vector>
@@ -15,6 +16,12 @@ struct LedgeredGap {
     Offset to;  // exclusive
     std::string cause;
     WallTime noted;
+    Uuid topic_id = {};
+    std::string detail = {};
+    OffsetSet resent = {};  // by `sealane link resend`
+
+    // Whether the link has skipped records that its rules could not decode.
+    [[nodiscard]] bool is_undecodable() const { return cause == "RECORD_UNDECODABLE"; }
 };
 
 // The gaps are ordered by time.

@@ -6,6 +6,7 @@
 #include "common/config/name_scope.hpp"
 #include "common/config/retention.hpp"
 #include "topology/base/progress_meter.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/hidden_topics.hpp"
 #include "topology/links/kafka_standby.hpp"
@@ -236,7 +237,9 @@ boost::json::value ledgered_gaps_json(const LinkVerdict& verdict) {
             {"from", gap.from.value},
             {"to", gap.to.value},
             {"cause", gap.cause},
-            {"noted_ms", gap.noted.ms}
+            {"noted_ms", gap.noted.ms},
+            {"detail", gap.detail},
+            {"resent", gap.resent.count()}
         });
     return gaps;
 }
@@ -309,8 +312,19 @@ std::string ledgered_gaps_text(const LinkVerdict& verdict) {
             gap.cause,
             ", ",
             utc_text(gap.noted),
-            ")\n"
+            ")",
+            gap.resent.count() == 0
+                ? ""
+                : ", of which " + count_text(gap.resent.count()) + " were sent again",
+            "\n"
         );
+    const auto is_open = [](const LedgeredGap& gap) {
+        return gap.is_undecodable() && gap.resent.count() < gap.to - gap.from;
+    };
+    if (std::ranges::any_of(*verdict.gaps, is_open))
+        text += verdict.link +
+                ": to send the skipped records that the rules can decode now, run: " +
+                SuggestedCommand{"link resend", {verdict.link}}.text() + "\n";
     return text;
 }
 

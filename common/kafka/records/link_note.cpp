@@ -13,6 +13,7 @@ template struct MessageCodec<LinkReport>;
 template struct MessageCodec<LinkUsedSchema>;
 template struct MessageCodec<LinkCatchUp>;
 template struct MessageCodec<LinkRules>;
+template struct MessageCodec<LinkResent>;
 
 namespace {
 
@@ -86,6 +87,27 @@ std::string rules_subject(const TopicPartition& source, const std::string& targe
 
 Result<Record> note_of(const std::string& subject, const LinkRules& rules, WallTime at) {
     return record_of({LinkNoteKey::kRules, {}, subject}, rules, at);
+}
+
+std::string skip_order_subject(const TopicPartition& source, Offset offset) {
+    return source.to_string() + "/" + std::to_string(offset.value);
+}
+
+Result<Record> skip_order_note(
+    const std::string& subject, const std::optional<std::string>& by, WallTime at
+) {
+    Record record;
+    record.timestamp = at;
+    SEALANE_TRY(record.key, versioned(LinkNoteKey{LinkNoteKey::kSkipOrder, {}, subject}));
+    if (by) record.value = BufferSlice::copy_of(*by);
+    return record;
+}
+
+Result<Record> note_of(const LinkResent& resent, WallTime at) {
+    const std::string subject = resent.topic_id.to_string() + "/" +
+                                std::to_string(resent.partition.value) + "/" +
+                                std::to_string(resent.from.value);
+    return record_of({LinkNoteKey::kResent, {}, subject}, resent, at);
 }
 
 Result<Record> note_of(const LinkRight& right, bool set, WallTime at) {

@@ -50,6 +50,8 @@ struct LinkNoteKey {
         kUsedSchema = 5,
         kCatchUp = 6,
         kRules = 16,
+        kSkipOrder = 24,  // its value names the operator, without a version
+        kResent = 25,
         // These three are in common/link/copy_notes.hpp.
         kUnaskedCompaction = 7,
         kKeyTranslation = 8,
@@ -212,6 +214,32 @@ struct LinkRules {
 [[nodiscard]] std::string rules_subject(
     const TopicPartition& source, const std::string& target_topic
 );
+
+// An operator's order to skip one source record that the record rules cannot decode. The mirror
+// responds with an entry in the gap ledger, and the operator's command then removes the order.
+[[nodiscard]] std::string skip_order_subject(const TopicPartition& source, Offset offset);
+// Without `by`, the note removes the order.
+[[nodiscard]] Result<Record> skip_order_note(
+    const std::string& subject, const std::optional<std::string>& by, WallTime at
+);
+
+// Skipped source records that an operator has written to the target, in this note's transaction.
+struct LinkResent {
+    static constexpr MessageSchema kSchema{"LinkResent", MessageKind::kData, 0x5EC8, {0, 0}, 0};
+    Uuid topic_id;
+    PartitionId partition{};
+    Offset from{};
+    Offset to{};  // exclusive
+    std::string by;
+    static void fields(auto& io, auto& m) {
+        io.field("TopicId", m.topic_id, Since{0});
+        io.field("Partition", m.partition, Since{0});
+        io.field("From", m.from, Since{0});
+        io.field("To", m.to, Since{0});
+        io.field("By", m.by, Since{0});
+    }
+};
+[[nodiscard]] Result<Record> note_of(const LinkResent& resent, WallTime at);
 
 // As the records tell it, in their order.
 struct LinkNotes {

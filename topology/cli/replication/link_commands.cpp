@@ -298,7 +298,7 @@ CommandSpec link_verify_command() {
 }  // namespace
 
 std::vector<CommandSpec> link_commands() {
-    return {
+    std::vector<CommandSpec> commands{
         {.words = "link list",
          .arguments = "",
          .summary = "List the links of the topology",
@@ -350,6 +350,8 @@ std::vector<CommandSpec> link_commands() {
          .body = renew_command},
         promotion_spec(),
     };
+    for (CommandSpec& command : record_rule_commands()) commands.push_back(std::move(command));
+    return commands;
 }
 
 }  // namespace sealane::topology

@@ -1,0 +1,404 @@
+#include "topology/verify/record_resend.hpp"
+
+#include "common/client/list_offsets.hpp"
+#include "common/client/transactional_producer.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/origin_runs.hpp"
+#include "topology/base/suggested_command.hpp"
+#include "topology/links/link_lag.hpp"
+#include "topology/links/link_topics.hpp"
+#include "topology/links/who_asks.hpp"
+#include "topology/verify/rule_comparison.hpp"
+
+#include <span>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::size_t kResendHeldBytesMax = 256U << 20U;  // for one partition
+constexpr std::size_t kResendBatchBytes = 256U << 10U;
+constexpr std::size_t kResendBytesPerRecord = 256;  // for its fixed parts, and its note
+constexpr Duration kResendTransactionTimeout = 60s;
+
+std::size_t resend_size_of(const kafka::Record& record) {
+    const auto size = [](const std::optional<BufferSlice>& part) {
+        return part ? part->size() : 0;
+    };
+    std::size_t bytes = kResendBytesPerRecord + size(record.key) + size(record.value);
+    for (const kafka::RecordHeader& header : record.headers)
+        bytes += header.key.size() + size(header.value);
+    return bytes;
+}
+
+Result<BufferSlice> resend_batch_of(std::span<const kafka::Record> records) {
+    kafka::RecordBatchBuilder builder({.codec = kafka::Codec::kLz4});
+    for (const kafka::Record& record : records)
+        if (!builder.add(record)) return fail(ErrorCode::kOutOfBounds, "the batch is too large");
+    SEALANE_TRY(const auto batch, std::move(builder).build());
+    return batch.bytes();
+}
+
+// Why a producer's records would be wrong at this link's target. It is empty if they are right.
+std::string obstacle_to_resend(const Topology& topology, const Link& link) {
+    if (!link.schemas.empty()) return "it translates schema IDs";
+    const auto feeds_source = [&link](const Link& other) {
+        return other.kind == LinkKind::kAggregate && other.to.value == link.from.value;
+    };
+    if (std::ranges::any_of(topology.links, feeds_source))
+        return "its source aggregates other clusters, so a record may also arrive over another "
+               "path";
+    return "";
+}
+
+// The skipped records of one source partition.
+struct SkippedPartition {
+    TopicPartition source;
+    Uuid topic_id;
+    OffsetSet skipped;
+    OffsetSet at_target;  // they were sent again, or the link has read them again under new rules
+    TopicPartition target;
+    kafka::MirrorOrigin origin;
+    Offset position = kNoOffset;  // of the link
+
+    std::vector<kafka::Record> records;                 // transformed, with their source offsets
+    std::vector<std::optional<std::string>> keys;       // of `records`, as at the source
+    std::map<std::string, Offset, std::less<>> newest;  // each key's last record that is not sent
+    std::size_t bytes = 0;
+    ResendCounts counts;
+
+    [[nodiscard]] bool is_due(Offset offset) const {
+        return skipped.contains(offset) && !at_target.contains(offset);
+    }
+    [[nodiscard]] std::int64_t count_due(Offset from, Offset to) const {
+        std::int64_t count = 0;
+        for (const auto& [first, end] : skipped.ranges())
+            for (Offset at = std::max(first, from); at < std::min(end, to); at = at + 1)
+                count += at_target.contains(at) ? 0 : 1;
+        return count;
+    }
+};
+
+class Resender {
+ public:
+    Resender(
+        ClusterPool& pool,
+        const Link& link,
+        ResendOptions options,
+        client::ClusterClient& source,
+        client::ClusterClient& target
+    )
+        : link_(link),
+          options_(options),
+          source_(source),
+          target_(target),
+          by_(who_asks(pool.topology(), link.to.value)),
+          rules_(pool.world(), pool.topology(), link),
+          transforms_(pool.world(), transform_settings(pool.topology(), link)) {}
+
+    // Without this call, run() only counts. It fences other runs, and ends their transactions.
+    Task<Status> begin_writing() {
+        producer_.emplace(target_, "sealane-resend." + link_.name.value, kResendTransactionTimeout);
+        return producer_->begin_anew(deadline());
+    }
+
+    Task<Result<ResendReport>> run() {
+        SEALANE_CO_CHECK(co_await rules_.load(target_, deadline()));
+        SEALANE_CO_TRY(
+            const auto gaps, co_await read_ledgered_gaps(target_, link_.name.value, deadline())
+        );
+        std::map<std::pair<TopicPartition, Uuid>, SkippedPartition> partitions;
+        for (const LedgeredGap& gap : gaps) {
+            if (!gap.is_undecodable() || !link_.topics.selects(gap.source.topic)) continue;
+            SkippedPartition& one = partitions[{gap.source, gap.topic_id}];
+            one.source = gap.source;
+            one.topic_id = gap.topic_id;
+            one.skipped.add(gap.from, gap.to);
+            for (const auto& [from, to] : gap.resent.ranges()) one.at_target.add(from, to);
+        }
+        ResendReport report;
+        for (auto& [key, stored] : partitions) {
+            SkippedPartition one = std::move(stored);
+            if (one.count_due(Offset(0), Offset(INT64_MAX)) == 0) continue;
+            one.counts = report[one.source];
+            const Status done = co_await resend(one);
+            if (!done) co_return fail(done.error().in(one.source.to_string()));
+            report[one.source] = one.counts;
+        }
+        std::erase_if(report, [](const auto& row) {
+            return row.second.is_complete() && row.second.sent + row.second.filtered == 0;
+        });
+        co_return report;
+    }
+
+ private:
+    [[nodiscard]] Instant deadline() const { return target_.world().now() + options_.timeout; }
+
+    Task<Status> resend(SkippedPartition& one) {
+        const auto topic = co_await source_.topic(one.source.topic, deadline());
+        if (!topic && topic.error().code() != ErrorCode::kUnknownTopicOrPartition)
+            co_return fail(topic.error());
+        if (!topic || topic->id != one.topic_id) {
+            one.counts.missing += one.count_due(Offset(0), Offset(INT64_MAX));
+            co_return Status{};
+        }
+        SEALANE_CO_TRY(
+            const auto rules, rules_.of(one.source, target_topic_of(link_, one.source.topic))
+        );
+        if (!rules.is_applied || !rules.filter)
+            co_return fail(
+                ErrorCode::kBadConfig,
+                "the topology has no record rules for it, or others than the mirror; run " +
+                    SuggestedCommand{"topology apply"}.text() + ", and let the link start"
+            );
+        SEALANE_CO_CHECK(co_await read_position(one));
+        one.counts.unpassed += one.count_due(one.position, Offset(INT64_MAX));
+        if (one.position == kNoOffset) co_return Status{};
+        SEALANE_CO_CHECK(co_await find_delivered(one));
+        SEALANE_CO_CHECK(co_await read_source(one));
+        hold_back_superseded(one);
+        one.counts.sent += std::ssize(one.records);
+        if (!producer_ || one.records.empty()) co_return Status{};
+        // A broker learns of the pause a moment after the controller.
+        const Offset scanned_to = one.position;
+        SEALANE_CO_CHECK(co_await read_position(one));
+        if (one.position != scanned_to)
+            co_return fail(ErrorCode::kBusy, "the link has not come to rest; rerun the command");
+        co_return co_await write_all(one);
+    }
+
+    Task<Status> read_position(SkippedPartition& one) {
+        const std::set<std::string> topics{target_topic_of(link_, one.source.topic)};
+        SEALANE_CO_TRY(
+            const auto logs, co_await read_target_positions(target_, link_, topics, deadline())
+        );
+        for (const auto& [partition, log] : logs)
+            for (const auto& known : log.origins) {
+                if (known.origin.topic_id != one.topic_id ||
+                    known.origin.topic_name != one.source.topic ||
+                    known.origin.partition_index != one.source.partition)
+                    continue;
+                one.target = partition;
+                one.origin = known.origin;
+                one.position = known.next_source_offset;
+            }
+        co_return Status{};
+    }
+
+    // A run keeps the distances between offsets, so a skipped record leaves its target offset
+    // unused.
+    Task<Status> find_delivered(SkippedPartition& one) {
+        SEALANE_CO_TRY(
+            const auto start,
+            co_await client::list_offset(
+                target_, one.target, client::StartAt::earliest(), deadline()
+            )
+        );
+        for (const auto& [from, to] : one.skipped.ranges()) {
+            for (Offset next = from; next < to;) {
+                const kafka::MirrorRunsRequest request{
+                    one.target.topic, one.target.partition, one.origin, next, 16
+                };
+                SEALANE_CO_TRY(
+                    const auto found, co_await client::request_runs(target_, request, deadline())
+                );
+                if (found.runs.empty() || found.runs.back().source_end_offset <= next) break;
+                for (const auto& run : found.runs) {
+                    const std::int64_t shift = run.target_base_offset - run.source_base_offset;
+                    const LogExtent part =
+                        LogExtent{from, to}.overlap({run.source_base_offset, run.source_end_offset}
+                        );
+                    const LogExtent stored{
+                        std::max(start.offset, part.start + shift), part.end + shift
+                    };
+                    if (stored.count() > 0)
+                        SEALANE_CO_CHECK(co_await note_stored(one, stored, shift));
+                }
+                next = found.runs.back().source_end_offset;
+            }
+        }
+        co_return Status{};
+    }
+
+    Task<Status> note_stored(SkippedPartition& one, LogExtent extent, std::int64_t shift) {
+        RecordCursor cursor(target_, one.target, extent.start, extent.end, options_.timeout);
+        Status read;
+        while ((read = co_await cursor.fill()) && cursor.front() != nullptr) {
+            const Offset offset = cursor.front()->offset - shift;
+            one.at_target.add(offset, offset + 1);
+            cursor.pop();
+        }
+        co_await cursor.stop();
+        co_return read;
+    }
+
+    // The link delivers the records from its position on after those of this run.
+    Task<Status> read_source(SkippedPartition& one) {
+        SEALANE_CO_TRY(const auto* const transform, transforms_.of(one.source.topic));
+        SEALANE_CO_TRY(
+            const auto start,
+            co_await client::list_offset(
+                source_, one.source, client::StartAt::earliest(), deadline()
+            )
+        );
+        one.counts.missing += one.count_due(Offset(0), one.position);
+        RecordCursor cursor(
+            source_,
+            one.source,
+            std::max(start.offset, one.skipped.ranges().begin()->first),
+            one.position,
+            options_.timeout,
+            client::Isolation::kReadCommitted
+        );
+        Status read;
+        while (read && (read = co_await cursor.fill()) && cursor.front() != nullptr) {
+            const kafka::Record& record = *cursor.front();
+            if (one.is_due(record.offset)) {
+                read = co_await take_skipped(one, *transform, record);
+            } else if (record.key) {
+                const auto known = one.newest.find(record.key->text());
+                if (known != one.newest.end()) known->second = record.offset;
+            }
+            cursor.pop();
+        }
+        co_await cursor.stop();
+        co_return read;
+    }
+
+    Task<Status> take_skipped(
+        SkippedPartition& one, const masking::RecordTransform& transform, kafka::Record record
+    ) {
+        --one.counts.missing;
+        if (one.bytes > kResendHeldBytesMax) {
+            ++one.counts.deferred;
+            co_return Status{};
+        }
+        SEALANE_CO_TRY(auto result, co_await transforms_.apply_to_record(transform, record));
+        if (result.records.empty()) {
+            ++(result.undecodable.empty() ? one.counts.filtered : one.counts.undecodable);
+            co_return Status{};
+        }
+        const kafka::Record& kept = one.records.emplace_back(std::move(result.records.front()));
+        one.bytes += resend_size_of(record) + resend_size_of(kept);
+        // Without a key at the target, a record replaces nothing.
+        std::optional<std::string>& key = one.keys.emplace_back();
+        if (kept.key) one.newest.try_emplace(key.emplace(record.key->text()), kNoOffset);
+        co_return Status{};
+    }
+
+    void hold_back_superseded(SkippedPartition& one) const {
+        if (options_.overwrites) return;
+        std::vector<kafka::Record> current;
+        for (std::size_t i = 0; i < one.records.size(); ++i) {
+            if (one.keys[i] && one.newest.at(*one.keys[i]) > one.records[i].offset) {
+                ++one.counts.superseded;
+            } else {
+                current.push_back(std::move(one.records[i]));
+            }
+        }
+        one.records = std::move(current);
+        one.keys.clear();
+    }
+
+    Task<Status> write_all(const SkippedPartition& one) {
+        std::span<const kafka::Record> rest(one.records);
+        while (!rest.empty()) {
+            std::size_t count = 1;
+            for (std::size_t bytes = resend_size_of(rest.front()); count < rest.size(); ++count) {
+                bytes += resend_size_of(rest[count]);
+                if (bytes > kResendBatchBytes) break;
+            }
+            const Status written = co_await write_transaction(one, rest.first(count));
+            if (!written) {
+                // An open transaction would block the target's consumers until its timeout.
+                (void)co_await producer_->begin_anew(deadline());
+                co_return fail(written.error().in("writing to " + one.target.to_string()));
+            }
+            rest = rest.subspan(count);
+        }
+        co_return Status{};
+    }
+
+    Task<Status> write_transaction(
+        const SkippedPartition& one, std::span<const kafka::Record> records
+    ) {
+        OffsetSet offsets;
+        for (const kafka::Record& record : records) offsets.add(record.offset, record.offset + 1);
+        std::vector<kafka::Record> notes;
+        for (const auto& [from, to] : offsets.ranges()) {
+            const kafka::LinkResent resent{one.topic_id, one.source.partition, from, to, by_};
+            SEALANE_CO_TRY(notes.emplace_back(), kafka::note_of(resent, target_.world().wall()));
+        }
+        std::vector<client::TransactionalProducer::Batches> parts(2);
+        parts[0].partition = one.target;
+        SEALANE_CO_TRY(parts[0].batches.emplace_back(), resend_batch_of(records));
+        parts[1].partition = {kafka::positions_topic_of(link_.name.value), kafka::kLinkNotes};
+        SEALANE_CO_TRY(parts[1].batches.emplace_back(), resend_batch_of(notes));
+        SEALANE_CO_TRY(const auto written, co_await producer_->write(std::move(parts), deadline()));
+        for (const auto& part : written)
+            if (part.error) co_return fail(*part.error);
+        co_return co_await producer_->commit(deadline());
+    }
+
+    const Link& link_;
+    ResendOptions options_;
+    client::ClusterClient& source_;
+    client::ClusterClient& target_;
+    std::string by_;
+    RuleComparison rules_;
+    masking::LinkTransforms transforms_;
+    std::optional<client::TransactionalProducer> producer_;
+};
+
+enum class ResendMode : std::uint8_t { kCount, kWrite };
+
+Task<Result<ResendReport>> run_resender(
+    ClusterPool& pool, const Link& link, ResendOptions options, ResendMode mode
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SEALANE_CO_TRY(
+        const auto kept,
+        co_await positions_kept_by(*target, link, pool.world().now() + options.timeout)
+    );
+    const std::string obstacle =
+        kept ? "its target keeps no origin map" : obstacle_to_resend(pool.topology(), link);
+    if (!obstacle.empty())
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "the records of link " + link.name.value + " cannot be sent again, because " +
+                obstacle + "; produce them again at the source"
+        );
+    Resender resender(pool, link, options, *source, *target);
+    if (mode == ResendMode::kWrite) SEALANE_CO_CHECK(co_await resender.begin_writing());
+    co_return co_await resender.run();
+}
+
+}  // namespace
+
+Task<Result<ResendReport>> plan_resend(ClusterPool& pool, const Link& link, ResendOptions options) {
+    return run_resender(pool, link, options, ResendMode::kCount);
+}
+
+Task<Result<ResendReport>> resend_records(
+    ClusterPool& pool, const Link& link, ResendOptions options
+) {
+    const auto deadline = [&] { return pool.world().now() + options.timeout; };
+    SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline()));
+    const bool pauses = before.state == LinkState::kRunning;
+    if (pauses) SEALANE_CO_CHECK(co_await order_link(pool, link, kafka::kLinkPause, deadline()));
+    auto report = co_await run_resender(pool, link, options, ResendMode::kWrite);
+    if (!pauses) co_return report;
+    const auto resumed = co_await order_link(pool, link, kafka::kLinkResume, deadline());
+    if (resumed) co_return report;
+    co_return fail(
+        resumed.error().code(),
+        (report ? "the records were sent" : report.error().to_string()) +
+            ", and the link is still paused: " + resumed.error().to_string() + "; run " +
+            SuggestedCommand{"link resume", {link.name.value}}.text()
+    );
+}
+
+}  // namespace sealane::topology
