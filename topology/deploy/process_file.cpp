@@ -1,6 +1,8 @@
 #include "topology/deploy/process_file.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/object_reader.hpp"
+#include "common/config/record_rules.hpp"
 #include "common/config/yaml.hpp"
 
 #include <algorithm>
@@ -50,6 +52,14 @@ std::span<const Node> items_under(const Node& mapping, std::string_view key) {
     return list == nullptr ? std::span<const Node>() : list->items;
 }
 
+bool has_table_rules(const Node& root) {
+    return std::ranges::any_of(items_under(root, "halves"), [](const Node& half) {
+        config::Problems ignored("");
+        config::ObjectReader reader(half, ignored);
+        return config::needs_table_rules(config::read_record_rules(reader, '.'));
+    });
+}
+
 // Reads "# Cluster east, broker 1. Rendered from topology shop.", or the same line of a mirror.
 std::optional<FileHeading> parse_heading(std::string_view text) {
     constexpr std::string_view kCluster = "# Cluster ";
@@ -84,6 +94,8 @@ FileChange ProcessFile::change_to(const ProcessFile& next) const {
     // On a reload, a mirror before version 0.4.0 would refuse record rules and continue without.
     if (!is_valid_ || !next.is_valid_ || applies_record_rules() != next.applies_record_rules())
         return FileChange::kRestart;
+    // Version 0.4.0 would likewise continue with its earlier rules.
+    if (!has_table_rules(root_) && has_table_rules(next.root_)) return FileChange::kRestart;
     FileChange change = FileChange::kNone;
     for (const Node* root : {&root_, &next.root_})
         for (const config::NodeEntry& entry : root->entries)

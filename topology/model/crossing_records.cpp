@@ -20,22 +20,6 @@ config::RecordRules crossing_rules_of(
     return rules;
 }
 
-std::string rule_version_comments(const Topology& topology, std::string_view domain) {
-    const auto is_here = [&](const Text& one) { return topology.domain_of(one.value) == domain; };
-    bool has_rules = false;
-    bool has_table_rules = false;
-    for (const Link& link : topology.links) {
-        if (link.records.empty() || std::ranges::none_of(link.sources(), is_here)) continue;
-        has_rules = true;
-        has_table_rules = has_table_rules || config::needs_table_rules(link.records);
-    }
-    std::string lines;
-    if (has_rules) lines += "# The record rules in this file need version 0.4.0 or later.\n";
-    if (has_table_rules)
-        lines += "# Their keys any, all, envelope and deletions need a version after 0.4.0.\n";
-    return lines;
-}
-
 void attach_record_rules(Topology& topology) {
     const bool has_rules = std::ranges::any_of(topology.crossings, [](const Crossing& one) {
         return !one.records.empty();

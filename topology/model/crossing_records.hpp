@@ -14,11 +14,6 @@ namespace sealane::topology {
     const Topology& topology, const Link& link, const Text& from, const Text& to
 );
 
-// The lines of a mirror's file that say which version its record rules need. A new line makes
-// `apply` restart the mirror. On a reload, an earlier version would refuse the file, and continue
-// without the rules.
-[[nodiscard]] std::string rule_version_comments(const Topology& topology, std::string_view domain);
-
 // Completes Link::records and Cluster::hash_key_file. Call it once, after all links were read.
 void attach_record_rules(Topology& topology);
 

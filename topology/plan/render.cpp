@@ -3,7 +3,6 @@
 #include "common/config/link_option_table.hpp"
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
-#include "topology/model/crossing_records.hpp"
 #include "topology/model/data_directories.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/far_standby.hpp"
@@ -738,7 +737,14 @@ Result<std::string> render_mirror(
             out += "  address: " + yaml_quote(process->address->to_string()) + "\n";
         out += tls_block(*owner, links_identity(*owner), "  ", options);
     }
-    out += rule_version_comments(topology, domain);
+    const auto applies_rules = [&](const Link& link) {
+        const auto is_here = [&](const Text& one) {
+            return topology.domain_of(one.value) == domain;
+        };
+        return !link.records.empty() && std::ranges::any_of(link.sources(), is_here);
+    };
+    if (std::ranges::any_of(topology.links, applies_rules))
+        out += "# The record rules in this file need version 0.4.0 or later.\n";
     out += "clusters:\n";
     for (const Cluster* cluster : halves.clusters) {
         SEALANE_TRY(const std::string block, cluster_block(*owner, *cluster, options));
