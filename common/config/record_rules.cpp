@@ -124,9 +124,11 @@ bool RecordRule::lacks_choice_of_deletions() const {
            !allows_stale_values && !tests_only_keys(where);
 }
 
+// An envelope does not suffice: compaction can remove the event in which a row has stopped matching
+// before the link has read it.
 bool RecordRule::suits_compaction() const {
-    return key != KeyAction::kDrop && (allows_stale_values || envelope != Envelope::kNone ||
-                                       deletions == Deletions::kAllKeys || tests_only_keys(where));
+    return key != KeyAction::kDrop &&
+           (allows_stale_values || deletions == Deletions::kAllKeys || tests_only_keys(where));
 }
 
 RecordRules rules_of_topic(const RecordRules& rules, std::string_view topic) {

@@ -79,8 +79,8 @@ struct RecordRule {
 // Why a compacted topic stops under a rule that does not suit it.
 inline constexpr const char* kStaleValuesText =
     "the topic is compacted, so a filter that withholds a key's latest record would leave a stale "
-    "value at the target. Filter by key only, or give the rule an envelope, deletions: all_keys or "
-    "allow_stale_values, and do not drop keys";
+    "value at the target. Filter by key only, or set deletions: all_keys or allow_stale_values in "
+    "the rule, and do not drop keys";
 
 // Every rule that selects a topic applies to it, in this order.
 using RecordRules = std::vector<RecordRule>;

@@ -307,9 +307,10 @@ def drawn_changes(count):
     return records, table
 
 
-@pytest.mark.parametrize("more", [{}, {"deletions": "tombstones"}], ids=["events", "tombstones"])
+@pytest.mark.parametrize("more", [{}, {"deletions": "tombstones", "allow_stale_values": True}], ids=["events", "tombstones"])
 def test_the_recipe_for_debezium_keeps_a_table_right(crossing, more):
-    crossing.at(crossing.site.address(), "topic", "create", "orders", "--partitions=1", "--config=cleanup.policy=compact")
+    policy = "compact" if more else "delete"
+    crossing.at(crossing.site.address(), "topic", "create", "orders", "--partitions=1", f"--config=cleanup.policy={policy}")
     records, table = drawn_changes(300)
     crossing.write(*records)
     crossing.apply(debezium_recipe() | more)

@@ -254,6 +254,7 @@ TEST_F(RecordRulesTest, AChangeEventWithoutItsOldRowNeedsAllKeys) {
     const std::string rule = "format: json, envelope: debezium, where: {field: c, in: [KR]}";
     const std::string only_key = R"({"before":{"id":1},"after":null,"op":"d"})";
     use(rule + ", deletions: tombstones");
+    EXPECT_FALSE(transform->suits_compaction());
     EXPECT_EQ(outcome(change_event("u", "KR", "EU")), "tombstone of k");
     EXPECT_EQ(outcome(change_event("d", "KR", "")), "tombstone of k");
     EXPECT_EQ(outcome(change_event("d", "EU", "")), "filtered");

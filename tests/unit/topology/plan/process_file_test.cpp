@@ -74,6 +74,18 @@ TEST(ProcessFile, AnEditNeedsTheSameOfAReformattedFile) {
         }
 }
 
+TEST(ProcessFile, AMirrorRestartsForRulesThatAnEarlierVersionRefuses) {
+    const auto with_rule = [](const std::string& rule) {
+        return ProcessFile(east_mirror(edited_shop("[logs]", "[logs], records: [{" + rule + "}]")));
+    };
+    const ProcessFile before = with_rule("where: {header: h, in: [a]}");
+    EXPECT_EQ(before.change_to(with_rule("where: {header: h, in: [b]}")), FileChange::kReload);
+    EXPECT_EQ(
+        before.change_to(with_rule("where: {header: h, in: [a]}, deletions: all_keys")),
+        FileChange::kRestart
+    );
+}
+
 TEST(ProcessFile, FindsPairsAndLinksInAReformattedFile) {
     const ProcessFile broker = reformatted(east_broker(edited_shop()));
     EXPECT_EQ(broker.pair_listeners().at("main").node_id_offset, "0");

@@ -56,8 +56,7 @@ links:
          with(paths, R"("ox*")", R"("ox*", oy)"),
          bypass("10:14", "b->c", "o") +
              "t.yaml:11:14: error[T057]: link a->c: topics such as 'oy' have other record rules "
-             "over a "
-             "-> c than over a -> b -> c; give both paths the same records and the same "
+             "over a -> c than over a -> b -> c; give both paths the same records and the same "
              "hash_key\n" +
              bypass("11:14", "a->c", "o")},
         {"RuleWithNamedExceptions",
@@ -67,10 +66,9 @@ links:
         {"FilterWithoutDeletions",
          by_field,
          "t.yaml:10:5: warning[T078]: crossing a->b: a tombstone has no field f, so the filter "
-         "withholds "
-         "deletions, and the target keeps deleted rows; add envelope: debezium for change events, "
-         "deletions: tombstones or all_keys for other tables, or deletions: withhold if nothing is "
-         "deleted\n"},
+         "withholds deletions, and the target keeps deleted rows; add envelope: debezium for "
+         "change events, deletions: tombstones or all_keys for other tables, or deletions: "
+         "withhold if nothing is deleted\n"},
         {"FilterWithAChoice", with(by_field, "json", "json, deletions: withhold"), ""},
         {"FilterOfChangeEvents", with(by_field, "json", "json, envelope: debezium"), ""},
         {"DeniedValuesInAGroup",
