@@ -1,5 +1,6 @@
 #include "topology/judge/flows.hpp"
 
+#include "topology/judge/link_findings.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/model/tiers.hpp"
@@ -138,6 +139,17 @@ class FlowFinder {
              pair_read_by(link),
              link.records}
         );
+        discount_held_records(status, flows_.back().answer);
+    }
+
+    // An aggregate link copies only committed records, so later ones wait behind a transaction.
+    void discount_held_records(const LinkStatus& link, StatusAnswer& answer) const {
+        const auto further = facts_.further.find(link.link);
+        if (further == facts_.further.end() || answer.protection > Protected::kAtRisk ||
+            first_finding(further->second, FindingKind::kOpenTransaction) == nullptr)
+            return;
+        answer.protection = Protected::kNo;
+        answer.protection_text = "records wait behind an open transaction at " + link.from;
     }
 
     // While its pair has a problem, the faults of a link that is not in use are only symptoms.
@@ -169,6 +181,10 @@ class FlowFinder {
             topics
         };
         if (primary == status.to) std::swap(flow.from, flow.to);
+        if (!is_far_link(link) && flow.answer.next.command == suggested_rejoin(link) &&
+            reverse_link(topology_, link) == nullptr)
+            flow.answer.next.advice =
+                "Add a replica link from " + status.to + " to " + status.from + ", apply, and run";
         if (is_known || flow.answer.writes != Writes::kYes) return flow;
         flow.answer.primary.clear();
         flow.answer.writes = Writes::kUnknown;

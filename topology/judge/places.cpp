@@ -312,6 +312,13 @@ class PlaceJudge {
             };
         if (others.empty() && !worst.has_roles())
             return {grade, down_text(down) + ", so new records have no second copy"};
+        // The text of one link would suggest that the others work.
+        const bool has_stopped = std::ranges::any_of(worst.answer.causes, [](const auto& one) {
+            return one.finding.is_fault();
+        });
+        if (grade == Protected::kNo && has_stopped && !worst.has_roles() &&
+            down.size() + others.size() > 1)
+            return {grade, "no link copies all that is written to " + written.cluster};
         return {grade, worst.answer.protection_text};
     }
 

@@ -186,6 +186,36 @@ TEST(Places, ARelayWithTopicsOfItsOwnIsASite) {
     EXPECT_EQ(by_topic.judge().places.size(), 2U);
 }
 
+TEST(Places, RecordsBehindAnOpenTransactionAreNotProtected) {
+    JudgedEstate estate = two_regions(1);
+    for (const char* link : {"s0->korea", "s0->tokyo"})
+        estate.given.further[link] = {{FindingKind::kOpenTransaction, "s0", "text"}};
+    EXPECT_EQ(protection_line(estate.judge()), "NO, records wait behind an open transaction at s0");
+}
+
+TEST(Places, ASiteWhoseLinksHaveAllFailedNamesNoSingleTarget) {
+    JudgedEstate estate = two_regions(1);
+    const std::string expected = "NO, no link copies all that is written to s0";
+    estate.faults["s0->tokyo"] = {{FindingKind::kLinkBroken}};
+    estate.down = {"korea"};
+    EXPECT_EQ(protection_line(estate.judge()), expected);
+    estate.down.clear();
+    estate.faults["s0->korea"] = {{FindingKind::kLinkBroken}};
+    EXPECT_EQ(protection_line(estate.judge()), expected);
+}
+
+TEST(Places, ARejoinNeedsAReverseLinkFirst) {
+    JudgedEstate estate;
+    estate.add_link("a", "b").kind = LinkKind::kReplica;
+    estate.given.primaries["a->b"] = "b";
+    estate.faults["a->b"] = {
+        {FindingKind::kSourceFenced, "", "a is fenced", SuggestedCommand{"link rejoin", {"a->b"}}}
+    };
+    EXPECT_THAT(
+        estate.lines(), HasSubstr("Add a replica link from b to a, apply, and run: sealane rejoin")
+    );
+}
+
 // Counts the copies of one site by the shape of two_regions().
 void expect_counted_copies(const JudgedEstate& estate, const Place& site) {
     const auto works = [&estate](const std::string& from, const std::string& to) {
