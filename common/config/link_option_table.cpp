@@ -17,6 +17,7 @@ using Options = DeclaredLinkOptions;
 constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::acls, "acls", "acls", kLinks, kBoth},
     {&Options::schemas, "schemas", "schemas", kLinks, kBoth},
+    {&Options::shares_schemas, "", "share.schemas", kDerived, kSource},
     {&Options::records, "records", "records", kLinks, kBoth},
     {&Options::pair, "", "pair", kDerived, kBoth, kUnlessDefault, not_empty()},
     {&Options::lease, "lease", "lease.ms", kLinksAndPairs, kBoth, kUnlessDefault,

@@ -29,6 +29,9 @@ inline constexpr std::uint64_t kQueueBytesMin = 1ULL << 20U;
 struct LinkOptions {
     bool acls = false;  // the ACLs of replicated topics and groups follow, if both sides say so
     SchemaTopics schemas = {};
+    // The source side may send schemas that it does not translate, so that the target side can
+    // check their IDs. Otherwise it sends digests.
+    bool shares_schemas = false;
     RecordRules records = {};  // in a topology, those of the crossings come first
     std::string pair = {};     // the pair that the link belongs to, and whose view it relays
     bool automatic_failover = false;

@@ -25,9 +25,12 @@ std::string flow_list(const std::vector<std::string>& values) {
 
 SchemaFraming SchemaTopics::framing_of(std::string_view topic) const {
     const auto matches = [topic](const std::string& glob) { return glob_matches(glob, topic); };
-    return {
+    SchemaFraming framing{
         std::ranges::any_of(keys, matches), std::ranges::any_of(values, matches), copies_unframed
     };
+    if (detects && !framing.has_ids() && std::ranges::none_of(excluded, matches))
+        framing.keys = framing.values = framing.is_detected = true;
+    return framing;
 }
 
 bool protects_secrets(std::string_view url) {
@@ -68,9 +71,16 @@ std::string token_entries(const TokenAccess& access, char separator) {
 }
 
 std::string registry_line(const RegistryAccess& access) {
-    return "    schema.registry: {url: " + yaml_quote(access.url) +
+    std::vector<std::string> urls = access.other_urls;
+    urls.insert(urls.begin(), access.url);
+    const std::string identity =
+        flow_entry("certificate", access.certificate_file) + flow_entry("key", access.key_file);
+    return "    schema.registry: {url: " +
+           (urls.size() == 1 ? yaml_quote(access.url) : flow_list(urls)) +
            flow_entry("user", access.user) + flow_entry("secret_file", access.secret_file) +
-           flow_entry("ca", access.ca_file) + "}\n";
+           flow_entry("ca", access.ca_file) +
+           (identity.empty() ? "" : ", tls: {" + identity.substr(2) + "}") +
+           token_entries(access.tokens, '.') + "}\n";
 }
 
 std::string schemas_line(const SchemaTopics& topics) {
@@ -82,6 +92,9 @@ std::string schemas_line(const SchemaTopics& topics) {
            ", values: " + flow_list(topics.values) +
            flow_entry("subject_prefix", topics.subject_prefix) +
            (deleted.empty() ? "" : ", deleted.ids: [" + deleted + "]") +
+           (topics.allows_split_keys ? ", allow.split.keys: true" : "") +
+           (topics.detects ? ", detect: true" : "") +
+           (topics.excluded.empty() ? "" : ", exclude: " + flow_list(topics.excluded)) +
            (topics.copies_unframed ? ", copy.unframed: true" : "") + "}\n";
 }
 

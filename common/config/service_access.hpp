@@ -4,6 +4,7 @@
 
 #include "common/config/backup_settings.hpp"
 
+#include <array>
 #include <map>
 #include <string>
 #include <string_view>
@@ -29,18 +30,28 @@ struct TokenAccess {
 };
 
 struct RegistryAccess {
-    std::string url;        // without a final slash
-    std::string user = {};  // empty: no login
-    std::string secret_file = {};
-    std::string ca_file = {};  // empty: the system's
+    std::string url;                           // without a final slash
+    std::string user = {};                     // empty: no basic authentication
+    std::string secret_file = {};              // the user's password, or the OAuth client's secret
+    std::string ca_file = {};                  // empty: the system's
+    std::vector<std::string> other_urls = {};  // further instances of the same registry
+    std::string certificate_file = {};         // for mutual TLS, with `key_file`
+    std::string key_file = {};
+    TokenAccess tokens = {};
     friend bool operator==(const RegistryAccess&, const RegistryAccess&) = default;
 };
+
+// Where registries store their schemas by default: Confluent Schema Registry and Karapace in the
+// first topic, and Apicurio Registry in the second.
+inline constexpr std::array kRegistryTopics{"_schemas", "kafkasql-journal"};
 
 // Which parts of a topic's records begin with a schema ID.
 struct SchemaFraming {
     bool keys = false;
     bool values = false;
     bool copies_unframed = false;  // a part without an ID is no error
+    // The parts may have IDs, and the source's registry decides whether they do.
+    bool is_detected = false;
     [[nodiscard]] bool has_ids() const { return keys || values; }
 };
 
@@ -51,7 +62,12 @@ struct SchemaTopics {
     bool copies_unframed = false;
     std::string subject_prefix = {};
     std::vector<std::int32_t> deleted_ids = {};  // that the source's registry may lack
-    [[nodiscard]] bool empty() const { return keys.empty() && values.empty(); }
+    // Whether the link detects IDs in the topics that match none of the three lists.
+    bool detects = false;
+    std::vector<std::string> excluded = {};
+    // Whether equal keys of several links may end up in different partitions of a compacted topic.
+    bool allows_split_keys = false;
+    [[nodiscard]] bool empty() const { return keys.empty() && values.empty() && !detects; }
     [[nodiscard]] SchemaFraming framing_of(std::string_view topic) const;
     friend bool operator==(const SchemaTopics&, const SchemaTopics&) = default;
 };

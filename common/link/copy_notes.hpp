@@ -4,6 +4,7 @@
 
 #include "common/client/cluster_client.hpp"
 
+#include <algorithm>
 #include <map>
 #include <variant>
 
@@ -44,18 +45,27 @@ struct TranslatedId {
     std::int32_t source = 0;
     std::int32_t first = 0;
     std::int32_t latest = 0;
+    // Where records had the ID. Neither is set in the notes of version 0.4.0.
+    bool is_in_keys = false;
+    bool is_in_values = false;
     static void fields(auto& io, auto& m) {
         io.field("TopicId", m.topic_id, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0});
         io.field("First", m.first, kafka::Since{0});
         io.field("Latest", m.latest, kafka::Since{0});
+        io.field("IsInKeys", m.is_in_keys, kafka::Since{0}, kafka::Tagged{0});
+        io.field("IsInValues", m.is_in_values, kafka::Since{0}, kafka::Tagged{1});
     }
+    friend bool operator==(const TranslatedId&, const TranslatedId&) = default;
 };
 
 struct CopyNotes {
     bool may_be_compacted = false;
     bool translates_keys = false;
     std::map<std::int32_t, TranslatedId> ids;  // by the source's ID
+    [[nodiscard]] bool has_ids_in(bool TranslatedId::* part) const {
+        return std::ranges::any_of(ids, [part](const auto& id) { return id.second.*part; });
+    }
 };
 // By topic name. It has only topics that exist in the client's metadata.
 using NotesOfCopies = std::map<std::string, CopyNotes>;

@@ -30,6 +30,9 @@ struct HttpCall {
     std::string proxy = {};
     bool follows_redirects = false;  // for a GET; never from https to http
     std::string unix_path = {};      // if set, the server is at this socket
+    // The client's certificate and private key for mutual TLS, as PEM files.
+    std::string certificate_file = {};
+    std::string key_file = {};
 };
 
 struct HttpReply {

@@ -156,6 +156,10 @@ class CurlTransfer {
         set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
         set(CURLOPT_CAINFO,
             call_.ca_file.empty() ? identity::system_ca_file() : call_.ca_file.c_str());
+        if (!call_.certificate_file.empty()) {
+            set(CURLOPT_SSLCERT, call_.certificate_file.c_str());
+            set(CURLOPT_SSLKEY, call_.key_file.c_str());
+        }
         set(CURLOPT_PROXY_CAINFO, identity::system_ca_file());
         set<const char*>(CURLOPT_CAPATH, nullptr);
         set<const char*>(CURLOPT_PROXY_CAPATH, nullptr);

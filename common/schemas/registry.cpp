@@ -3,8 +3,8 @@
 #include "common/base/base64.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
-#include "common/client/sasl.hpp"
 #include "common/config/scalar.hpp"
+#include "common/login/managed_login.hpp"
 #include "common/store/web_formats.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -25,33 +25,92 @@ Result<std::int32_t> positive_number(const boost::json::value& response, const s
     return fail(ErrorCode::kMalformed, "the schema registry's response has no valid " + name);
 }
 
+Result<std::string> request_body(const Schema& schema, const Registrations& known) {
+    boost::json::array references;
+    for (const Schema::Reference& reference : schema.references) {
+        const auto found = known.find(reference.id);
+        if (found == known.end())
+            return fail(
+                ErrorCode::kMalformed, concat("its reference ", reference.id, " is not known")
+            );
+        references.push_back(boost::json::object{
+            {"name", reference.name},
+            {"subject", found->second.subject},
+            {"version", found->second.version}
+        });
+    }
+    return boost::json::serialize(boost::json::object{
+        {"schema", schema.text}, {"schemaType", schema.type}, {"references", std::move(references)}
+    });
+}
+
+// Status 404 stands for an empty list.
+Result<boost::json::array> list_in(const Result<BufferSlice>& body) {
+    if (!body && body.error().code() == ErrorCode::kNotFound) return boost::json::array();
+    if (!body) return fail(body.error());
+    const boost::json::value response = store::parse_json(body->text());
+    if (response.is_array()) return response.get_array();
+    return fail(ErrorCode::kMalformed, "the schema registry's response is not a list");
+}
+
 }  // namespace
+
+Registry::Registry(runtime::World& world, config::RegistryAccess access)
+    : world_(world), access_(std::move(access)), http_(runtime::open_http_client(world)) {
+    client::SaslOptions client;
+    client.secret_file = access_.secret_file;
+    tokens_ = login::with_tokens(std::move(client), access_.tokens).tokens;
+}
+
+Task<Status> Registry::add_login(runtime::HttpHeaders& headers) {
+    if (tokens_) {
+        SEALANE_CO_TRY(const std::string token, co_await tokens_->token(world_));
+        headers["authorization"] = "Bearer " + token;
+        // Confluent Cloud expects the SASL extensions of its brokers in these headers.
+        for (const auto& [name, value] : access_.tokens.extensions)
+            headers[name == "logicalCluster" ? "target-sr-cluster" : "confluent-identity-pool-id"] =
+                value;
+    } else if (!access_.user.empty()) {
+        const auto secret = client::read_secret(access_.secret_file);
+        if (!secret) co_return fail(ErrorCode::kBadConfig, secret.error().detail());
+        headers["authorization"] = "Basic " + base64(access_.user + ":" + *secret);
+    }
+    co_return Status{};
+}
+
+Task<Result<runtime::HttpReply>> Registry::send(runtime::HttpCall request, std::string path) {
+    for (std::size_t others = access_.other_urls.size();; --others) {
+        request.url = url() + path;
+        request.deadline = world_.now() + kRegistryTimeout;
+        auto reply = co_await http_->send(request);
+        if ((reply && reply->status < 500) || others == 0) co_return reply;
+        instance_ = (instance_ + 1) % (access_.other_urls.size() + 1);
+    }
+}
 
 Task<Result<BufferSlice>> Registry::call(std::string method, std::string path, std::string body) {
     const Instant began = world_.now();
     if (outage_ && began < down_until_) co_return fail(*outage_);
-    const std::string what = concat(method, " ", access_.url, path);
     runtime::HttpCall request{
-        .method = std::move(method),
-        .url = access_.url + path,
+        .method = method,
+        .url = {},
         .headers = {{"accept", "application/vnd.schemaregistry.v1+json, application/json"}},
         .body = BufferSlice::copy_of(body),
         .body_limit = kLargestResponse,
-        .deadline = began + kRegistryTimeout,
-        .ca_file = access_.ca_file
+        .ca_file = access_.ca_file,
+        .certificate_file = access_.certificate_file,
+        .key_file = access_.key_file
     };
     if (!body.empty()) request.headers["content-type"] = "application/vnd.schemaregistry.v1+json";
-    if (!access_.user.empty()) {
-        const auto secret = client::read_secret(access_.secret_file);
-        if (!secret) co_return fail(ErrorCode::kBadConfig, secret.error().detail());
-        request.headers["authorization"] = "Basic " + base64(access_.user + ":" + *secret);
-    }
-    const auto reply = co_await http_->send(std::move(request));
+    SEALANE_CO_CHECK(co_await add_login(request.headers));
+    const auto reply = co_await send(std::move(request), path);
+    const std::string what = concat(method, " ", url(), path);
     if (!reply) {
         outage_ = Error(ErrorCode::kNetworkException, concat(what, ": ", reply.error().detail()));
         down_until_ = world_.now() + 3 * (world_.now() - began);
         co_return fail(*outage_);
     }
+    if (reply->status == 401 && tokens_) tokens_->on_refused();
     if (reply->status == 200) co_return reply->body;
     const std::string message =
         json_text(store::parse_json(reply->body.text()), "/message").substr(0, 300);
@@ -77,8 +136,7 @@ Task<Result<SchemaId>> Registry::fetch_into(Fetch& all, std::string path, Schema
     schema.text = json_text(response, "/schema");
     if (schema.text.empty())
         co_return fail(
-            ErrorCode::kMalformed,
-            concat(access_.url, path, " is not a schema; check the registry's URL")
+            ErrorCode::kMalformed, concat(url(), path, " is not a schema; check the registry's URL")
         );
     schema.type = json_text(response, "/schemaType");
     if (schema.type.empty()) schema.type = "AVRO";
@@ -95,6 +153,7 @@ Task<Result<SchemaId>> Registry::fetch_into(Fetch& all, std::string path, Schema
             store::url_encoded(json_text(reference, "/version")),
             "?deleted=true"
         );
+        other.version = positive_number(reference, "version").value_or(0);
         SEALANE_CO_TRY(
             const SchemaId id, co_await fetch_into(all, std::move(place), std::move(other))
         );
@@ -113,39 +172,63 @@ Task<Result<std::vector<Schema>>> Registry::fetch(SchemaId id) {
     co_return std::move(all.schemas);
 }
 
-Task<Result<Registration>> Registry::add(
-    const Schema& schema, std::string subject, const std::map<SchemaId, Registration>& known
+Task<Result<std::vector<Schema>>> Registry::fetch_version(
+    std::string subject, std::int32_t version
 ) {
-    boost::json::array references;
-    for (const Schema::Reference& reference : schema.references) {
-        const auto found = known.find(reference.id);
-        if (found == known.end())
-            co_return fail(
-                ErrorCode::kMalformed, concat("its reference ", reference.id, " is not known")
-            );
-        references.push_back(boost::json::object{
-            {"name", reference.name},
-            {"subject", found->second.subject},
-            {"version", found->second.version}
-        });
+    Fetch all;
+    SEALANE_CO_CHECK(co_await fetch_into(
+        all, concat("/subjects/", store::url_encoded(subject), "/versions/", version), Schema()
+    ));
+    co_return std::move(all.schemas);
+}
+
+Task<Result<std::vector<Registration>>> Registry::subjects_of(SchemaId id) {
+    const auto body = co_await call("GET", concat("/schemas/ids/", id, "/versions?deleted=true"));
+    SEALANE_CO_TRY(const boost::json::array items, list_in(body));
+    std::vector<Registration> all;
+    for (const boost::json::value& item : items) {
+        SEALANE_CO_TRY(const std::int32_t version, positive_number(item, "version"));
+        all.push_back({id, json_text(item, "/subject"), version});
     }
-    const std::string body = boost::json::serialize(boost::json::object{
-        {"schema", schema.text}, {"schemaType", schema.type}, {"references", std::move(references)}
-    });
-    const std::string name = store::url_encoded(subject);
-    auto added = co_await call("POST", "/subjects/" + name + "/versions", body);
-    // The source has accepted the schema, and versions arrive in the order of their first use.
-    if (!added && added.error().code() == ErrorCode::kAlreadyExists) {
-        SEALANE_CO_CHECK(co_await call("PUT", "/config/" + name, R"({"compatibility":"NONE"})"));
-        added = co_await call("POST", "/subjects/" + name + "/versions", body);
-    }
-    if (!added) co_return fail(added.error());
-    SEALANE_CO_TRY(const SchemaId id, positive_number(store::parse_json(added->text()), "id"));
-    SEALANE_CO_TRY(const BufferSlice found, co_await call("POST", "/subjects/" + name, body));
+    co_return all;
+}
+
+Task<Result<std::vector<std::int32_t>>> Registry::versions_of(std::string subject) {
+    const auto body =
+        co_await call("GET", "/subjects/" + store::url_encoded(subject) + "/versions");
+    SEALANE_CO_TRY(const boost::json::array items, list_in(body));
+    std::vector<std::int32_t> versions;
+    for (const boost::json::value& item : items)
+        if (item.is_int64() && item.get_int64() > 0 && item.get_int64() <= INT32_MAX)
+            versions.push_back(static_cast<std::int32_t>(item.get_int64()));
+    std::ranges::sort(versions);
+    co_return versions;
+}
+
+Task<Result<Registration>> Registry::find(
+    const Schema& schema, std::string subject, const Registrations& known
+) {
+    SEALANE_CO_TRY(std::string body, request_body(schema, known));
     SEALANE_CO_TRY(
-        const std::int32_t version, positive_number(store::parse_json(found.text()), "version")
+        const BufferSlice found,
+        co_await call("POST", "/subjects/" + store::url_encoded(subject), std::move(body))
     );
+    const boost::json::value response = store::parse_json(found.text());
+    SEALANE_CO_TRY(const SchemaId id, positive_number(response, "id"));
+    SEALANE_CO_TRY(const std::int32_t version, positive_number(response, "version"));
     co_return Registration{id, std::move(subject), version};
+}
+
+Task<Result<Registration>> Registry::add(
+    const Schema& schema, std::string subject, const Registrations& known
+) {
+    SEALANE_CO_TRY(std::string body, request_body(schema, known));
+    const std::string path = "/subjects/" + store::url_encoded(subject) + "/versions";
+    SEALANE_CO_TRY(const BufferSlice added, co_await call("POST", path, std::move(body)));
+    SEALANE_CO_TRY(const SchemaId id, positive_number(store::parse_json(added.text()), "id"));
+    SEALANE_CO_TRY(Registration found, co_await find(schema, std::move(subject), known));
+    found.id = id;
+    co_return found;
 }
 
 }  // namespace sealane::schemas

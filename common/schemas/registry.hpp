@@ -1,6 +1,7 @@
 #pragma once
 // Registry: a client of Confluent's Schema Registry API, for one task at a time.
 
+#include "common/client/sasl.hpp"
 #include "common/config/service_access.hpp"
 #include "common/runtime/http_client.hpp"
 #include "common/runtime/world.hpp"
@@ -22,23 +23,37 @@ struct Registration {
     std::int32_t version = 0;
 };
 
-// A registry may be replaced or restored, so each of the schemas in use is read again after this
-// long. That makes at most 10 lookups a second.
+using Registrations = std::map<SchemaId, Registration>;
+
+// A source's registry may be replaced or restored, so a schema is read again if a record uses it
+// after this long. That makes at most 10 lookups a second.
 [[nodiscard]] inline Duration recheck_interval(std::int64_t schemas_in_use) {
     return std::max<Duration>(1s, 100ms * schemas_in_use);
 }
 
 class Registry {
  public:
-    Registry(runtime::World& world, config::RegistryAccess access)
-        : world_(world), access_(std::move(access)), http_(runtime::open_http_client(world)) {}
+    Registry(runtime::World& world, config::RegistryAccess access);
 
     // The schemas that `id` refers to, each after its own references, and then itself without a
     // subject. kNotFound: the registry lacks one of them.
     [[nodiscard]] runtime::Task<Result<std::vector<Schema>>> fetch(SchemaId id);
-    // Registers a schema of another registry. `known` has its references, by their IDs there.
+    // The same for a version of a subject.
+    [[nodiscard]] runtime::Task<Result<std::vector<Schema>>> fetch_version(
+        std::string subject, std::int32_t version
+    );
+    // Includes versions that are deleted, but not for good. Empty if the ID is not known.
+    [[nodiscard]] runtime::Task<Result<std::vector<Registration>>> subjects_of(SchemaId id);
+    // In ascending order. Empty if the subject is not known.
+    [[nodiscard]] runtime::Task<Result<std::vector<std::int32_t>>> versions_of(std::string subject);
+    // Looks a schema of another registry up. `known` has its references, by their IDs there.
+    // kNotFound: the subject does not have it.
+    [[nodiscard]] runtime::Task<Result<Registration>> find(
+        const Schema& schema, std::string subject, const Registrations& known
+    );
+    // Registers it. kAlreadyExists: the subject's compatibility level refuses it.
     [[nodiscard]] runtime::Task<Result<Registration>> add(
-        const Schema& schema, std::string subject, const std::map<SchemaId, Registration>& known
+        const Schema& schema, std::string subject, const Registrations& known
     );
     void stop() { http_->stop(); }
 
@@ -54,10 +69,20 @@ class Registry {
     [[nodiscard]] runtime::Task<Result<BufferSlice>> call(
         std::string method, std::string path, std::string body = {}
     );
+    [[nodiscard]] runtime::Task<Status> add_login(runtime::HttpHeaders& headers);
+    // Tries each instance of the registry, beginning with the one that responded last.
+    [[nodiscard]] runtime::Task<Result<runtime::HttpReply>> send(
+        runtime::HttpCall request, std::string path
+    );
+    [[nodiscard]] const std::string& url() const {
+        return instance_ == 0 ? access_.url : access_.other_urls[instance_ - 1];
+    }
 
     runtime::World& world_;
     config::RegistryAccess access_;
     std::unique_ptr<runtime::HttpClient> http_;
+    std::shared_ptr<client::TokenSource> tokens_;  // null without OAuth
+    std::size_t instance_ = 0;
     // Calls fail at once until then, so that many partitions do not each wait for a timeout.
     Instant down_until_;
     std::optional<Error> outage_;

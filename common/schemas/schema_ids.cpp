@@ -43,7 +43,7 @@ Status for_each_id(
                 continue;
             if (schema_id_of(*record, is_key)) {
                 SEALANE_CHECK(visit(IdUse{record->offset, is_key}, part->data() + 1));
-            } else if (!framing.copies_unframed) {
+            } else if (!framing.copies_unframed && !framing.is_detected) {
                 return fail(
                     ErrorCode::kInvalidRecord,
                     concat(
@@ -95,6 +95,26 @@ Result<std::map<SchemaId, IdUse>> ids_in(
     };
     SEALANE_CHECK(for_each_id(batch, framing, from, add));
     return ids;
+}
+
+Result<IdCandidates> id_candidates(const kafka::RecordBatch& batch, Offset from) {
+    IdCandidates found;
+    if (batch->is_control()) return found;
+    SEALANE_TRY(auto reader, kafka::RecordReader::open(batch));
+    while (true) {
+        SEALANE_TRY(const auto record, reader.next());
+        if (!record) return found;
+        for (const bool is_key : {true, false}) {
+            const auto& part = is_key ? record->key : record->value;
+            if (!part || record->offset < from) continue;
+            const auto id = has_id_header(*record, is_key) ? std::optional<SchemaId>(0)
+                                                           : schema_id_of(*record, is_key);
+            if (!id) continue;
+            auto& ids = is_key ? found.keys : found.values;
+            IdUse& use = ids.try_emplace(*id, IdUse{record->offset, is_key, true}).first->second;
+            use.may_be_number = use.may_be_number && part->size() == sizeof(std::int64_t);
+        }
+    }
 }
 
 Result<kafka::RecordBatch> with_ids(

@@ -17,12 +17,25 @@ namespace sealane::schemas {
 struct IdUse {
     Offset offset;
     bool is_key = false;
+    // Every such part has 8 bytes. A 64-bit number from 2^24 on looks as if it began with an ID.
+    bool may_be_number = false;
 };
 // The first use of each ID from offset `from` on. kInvalidRecord: a record lacks the ID that
 // `framing` demands.
 [[nodiscard]] Result<std::map<SchemaId, IdUse>> ids_in(
     const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from
 );
+
+// Registries count their IDs up from 1 or 100001, so a larger number is part of a payload.
+inline constexpr SchemaId kLargestPlausibleId = 1 << 24;
+
+// What looks like an ID in the keys or in the values from offset `from` on, each with its first
+// use. The ID 0 stands for the records that have their ID in a header.
+struct IdCandidates {
+    std::map<SchemaId, IdUse> keys;
+    std::map<SchemaId, IdUse> values;
+};
+[[nodiscard]] Result<IdCandidates> id_candidates(const kafka::RecordBatch& batch, Offset from);
 
 using IdMap = std::map<SchemaId, SchemaId>;
 // The batch with its IDs replaced, in `codec`. Offsets, timestamps and producer fields stay, and a

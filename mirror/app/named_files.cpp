@@ -14,7 +14,7 @@ Status check_cluster(const ClusterAccess& cluster) {
     if (cluster.tls) {
         SEALANE_CHECK(asio_runtime::load_tls_context(*cluster.tls, asio_runtime::TlsRole::kClient));
     }
-    if (cluster.schema_registry && !cluster.schema_registry->user.empty()) {
+    if (cluster.schema_registry && !cluster.schema_registry->secret_file.empty()) {
         SEALANE_CHECK(client::read_secret(cluster.schema_registry->secret_file));
     }
     if (!cluster.hash_key_file.empty())

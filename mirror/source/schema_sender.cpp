@@ -1,26 +1,141 @@
 #include "mirror/source/schema_sender.hpp"
 
 #include "common/base/text.hpp"
+#include "common/schemas/subjects.hpp"
+#include "mirror/link/schema_intervals.hpp"
 
 namespace sealane::mirror {
+namespace {
 
-runtime::Task<Status> SchemaSender::refresh(schemas::SchemaId id) {
+using runtime::Task;
+using schemas::Schema;
+
+constexpr std::size_t kMostEarlierVersions = 20;
+constexpr std::size_t kMostEarlierBytes = 256U << 10U;
+constexpr std::size_t kMissesOfNumbers = 64;  // after so many, a part has plain 64-bit numbers
+constexpr std::size_t kMostMisses = 1024;
+
+// `all` is as Registry::fetch() returns it.
+std::vector<Schema> with_roles(std::vector<Schema> all, Schema::Role role) {
+    for (Schema& schema : all) schema.role = Schema::kReference;
+    all.back().role = role;
+    return all;
+}
+
+std::string part_at(const schemas::IdUse& use) {
+    return concat(use.is_key ? "the key" : "the value", " at offset ", use.offset.value);
+}
+
+}  // namespace
+
+Task<Result<std::vector<Schema>>> SchemaSender::new_schemas(
+    std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::SchemaId>& sent
+) {
+    SEALANE_CO_TRY(const auto ids, co_await ids_to_translate(topic, std::move(batch), from));
+    for (const Uses* const uses : {&ids.keys, &ids.values}) {
+        for (const auto& [id, use] : *uses) {
+            const schemas::UsedId used{topic, use.is_key, id};
+            Status found = co_await refresh(id);
+            if (found && !packages_.contains(used)) found = co_await make_package(used, use);
+            if (!found) co_return fail(unreadable(found.error(), id, use.offset));
+        }
+    }
+    std::vector<Schema> unsent;
+    for (const Uses* const uses : {&ids.keys, &ids.values})
+        for (const auto& [id, use] : *uses)
+            if (sent.insert(use.is_key ? -id : id).second)
+                std::ranges::copy(
+                    packages_.at({topic, use.is_key, id}), std::back_inserter(unsent)
+                );
+    co_return unsent;
+}
+
+Task<Result<schemas::IdCandidates>> SchemaSender::ids_to_translate(
+    std::string topic, kafka::RecordBatch batch, Offset from
+) {
+    const config::SchemaFraming framing = context_.half.schemas.framing_of(topic);
+    schemas::IdCandidates ids;
+    if (framing.is_detected) {
+        SEALANE_CO_TRY(ids, schemas::id_candidates(batch, from));
+    }
+    for (const bool is_key : {true, false}) {
+        Uses& uses = is_key ? ids.keys : ids.values;
+        if (!(is_key ? framing.keys : framing.values)) continue;
+        if (!framing.is_detected) {
+            const config::SchemaFraming part{is_key, !is_key, framing.copies_unframed};
+            SEALANE_CO_TRY(uses, schemas::ids_in(batch, part, from));
+            continue;
+        }
+        if (const auto in_header = uses.extract(0); in_header && !framing.copies_unframed)
+            co_return fail(
+                ErrorCode::kInvalidRecord,
+                part_at(in_header.mapped()) +
+                    " has its schema ID in a header, which the link cannot translate; set "
+                    "schemas.copy_unframed to replicate such records unchanged"
+            );
+        if (uses.empty()) continue;
+        SEALANE_CO_TRY(const bool has_ids, co_await detect(topic, is_key, uses));
+        if (!has_ids) uses.clear();
+    }
+    co_return ids;
+}
+
+Task<Result<bool>> SchemaSender::detect(std::string topic, bool is_key, Uses uses) {
+    using enum schemas::Identified::Evidence;
+    Detection& part = detections_[{topic, is_key}];
+    std::optional<schemas::IdUse> doubtful;
+    for (const auto& [id, use] : uses) {
+        if (part.has_ids || id > schemas::kLargestPlausibleId) break;
+        const bool is_expected_miss = part.misses.contains(id) ||
+                                      (use.may_be_number && part.misses.size() >= kMissesOfNumbers);
+        if (is_expected_miss && context_.world.now() < part.next_lookup) continue;
+        const auto found = co_await schemas::identify(registry_, topic, id, use);
+        part.next_lookup = context_.world.now() + schema_check_interval(context_.config);
+        if (!found && is_expected_miss) continue;
+        if (!found) co_return fail(unreadable(found.error(), id, use.offset));
+        if (part.misses.size() >= kMostMisses) part.misses.erase(part.misses.begin());
+        part.misses.erase(id);
+        if (found->evidence == kNoId) part.misses.insert(id);
+        if (found->evidence == kDoubtful) doubtful = use;
+        if (found->evidence == kId) part.has_ids = true;
+    }
+    if (part.has_ids || !doubtful) co_return part.has_ids;
+    co_return fail(
+        ErrorCode::kInvalidRecord,
+        concat(
+            part_at(*doubtful),
+            " may begin with a schema ID, but the source's registry has no subject ",
+            schemas::topic_subject(topic, is_key),
+            "; list the topic under schemas.keys and schemas.values where it has IDs, or else "
+            "under schemas.exclude"
+        )
+    );
+}
+
+Task<Status> SchemaSender::refresh(schemas::SchemaId id) {
     const auto cached = fetched_.find(id);
     if (cached != fetched_.end() && context_.world.now() < cached->second.next_check)
         co_return Status{};
     auto found = co_await registry_.fetch(id);
-    if (!found && found.error().code() == ErrorCode::kNotFound) {
-        // Producers also keep using a schema that the registry has lost.
-        if (cached != fetched_.end()) {
-            found = cached->second.all;
-        } else if (std::ranges::count(context_.half.schemas.deleted_ids, id) > 0) {
-            found = std::vector<schemas::Schema>(1);
-            found->front().id = id;
-        }
+    // Producers also keep using a schema while the registry is down, or after it has lost it.
+    if (!found && cached != fetched_.end()) found = cached->second.all;
+    if (!found && found.error().code() == ErrorCode::kNotFound &&
+        std::ranges::count(context_.half.schemas.deleted_ids, id) > 0) {
+        found = std::vector<Schema>(1);
+        found->front().id = id;
     }
     if (!found) co_return fail(found.error());
-    for (schemas::Schema schema : *found) {
+    SEALANE_CO_CHECK(check_unchanged(*found));
+    fetched_[id] = {
+        *std::move(found), context_.world.now() + schemas::recheck_interval(std::ssize(seen_))
+    };
+    co_return Status{};
+}
+
+Status SchemaSender::check_unchanged(const std::vector<Schema>& found) {
+    for (Schema schema : found) {
         schema.subject.clear();
+        schema.version = 0;
         if (seen_.try_emplace(schema.id, schema).first->second == schema) continue;
         context_.world.log("mirror.schemas")
             .warning(
@@ -28,51 +143,80 @@ runtime::Task<Status> SchemaSender::refresh(schemas::SchemaId id) {
                 {{"link", context_.half.link}, {"id", schema.id}}
             );
         is_outdated_ = true;
-        co_return fail(Error::stopped());
+        return fail(Error::stopped());
     }
-    fetched_[id] = {
-        *std::move(found), context_.world.now() + schemas::recheck_interval(std::ssize(seen_))
-    };
+    return {};
+}
+
+Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use) {
+    const auto found = co_await schemas::identify(registry_, used.topic, used.id, use);
+    // A listed topic can do without subjects, which the mirror may have no permission to read.
+    if (!found && (found.error().code() == ErrorCode::kNetworkException ||
+                   context_.half.schemas.framing_of(used.topic).is_detected))
+        co_return fail(found.error());
+    std::vector<Schema> own =
+        with_roles(fetched_.at(used.id).all, used.is_key ? Schema::kOfKeys : Schema::kOfValues);
+    Schema& schema = own.back();
+    schema.subject = schemas::topic_subject(used.topic, used.is_key);
+    std::vector<Schema> package;
+    if (found && !found->schemas.empty() && found->schemas.back().version > 0) {
+        schema.subject = found->schemas.back().subject;
+        schema.version = found->schemas.back().version;
+    }
+    // Earlier versions would show fields that no record brings to the target.
+    if (schema.version > 1 &&
+        std::ranges::none_of(
+            config::rules_of_topic(context_.half.records, used.topic), &config::RecordRule::masks
+        )) {
+        SEALANE_CO_TRY(package, co_await earlier_versions(schema.subject, schema.version));
+    }
+    std::ranges::move(own, std::back_inserter(package));
+    packages_[used] = std::move(package);
     co_return Status{};
 }
 
-runtime::Task<Result<std::vector<schemas::Schema>>> SchemaSender::new_schemas(
-    std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::SchemaId>& sent
+Task<Result<std::vector<Schema>>> SchemaSender::earlier_versions(
+    std::string subject, std::int32_t version
 ) {
-    SEALANE_CO_TRY(
-        const auto ids, schemas::ids_in(batch, context_.half.schemas.framing_of(topic), from)
-    );
-    for (const auto& [id, use] : ids) {
-        const Status found = co_await refresh(id);
-        if (!found)
-            co_return fail(
-                found.error().code(),
-                concat(
-                    "cannot read schema ",
-                    id,
-                    " of offset ",
-                    use.offset.value,
-                    ": ",
-                    found.error().detail(),
-                    "; the partition continues once the registry of ",
-                    context_.half.cluster,
-                    " returns it",
-                    found.error().code() == ErrorCode::kNotFound
-                        ? ", or the link lists the ID under schemas.deleted_ids"
-                        : ""
-                )
-            );
+    SEALANE_CO_TRY(auto versions, co_await registry_.versions_of(subject));
+    std::erase_if(versions, [version](std::int32_t one) { return one >= version; });
+    std::ranges::reverse(versions);
+    versions.resize(std::min(versions.size(), kMostEarlierVersions));
+    std::vector<Schema> earlier;
+    std::size_t bytes = 0;
+    for (const std::int32_t number : versions) {
+        auto found = co_await registry_.fetch_version(subject, number);
+        if (!found && found.error().code() == ErrorCode::kNotFound) continue;
+        if (!found) co_return fail(found.error());
+        for (const Schema& schema : *found) bytes += schema.text.size();
+        if (bytes > kMostEarlierBytes) break;
+        SEALANE_CO_CHECK(check_unchanged(*found));
+        found->back().subject = subject;
+        found->back().version = number;
+        const std::vector<Schema> all = with_roles(*std::move(found), Schema::kEarlierVersion);
+        earlier.insert(earlier.begin(), all.begin(), all.end());
     }
-    std::vector<schemas::Schema> unsent;
-    for (const auto& [id, use] : ids) {
-        for (const schemas::Schema& schema : fetched_.at(id).all) {
-            if (!sent.insert(schema.id).second) continue;
-            unsent.push_back(schema);
-            if (schema.subject.empty())
-                unsent.back().subject = topic + (use.is_key ? "-key" : "-value");
-        }
-    }
-    co_return unsent;
+    co_return earlier;
+}
+
+Error SchemaSender::unreadable(const Error& why, schemas::SchemaId id, Offset offset) const {
+    return {
+        why.code(),
+        concat(
+            "cannot read schema ",
+            id,
+            " of offset ",
+            offset.value,
+            ": ",
+            why.detail(),
+            "; the partition continues once the registry of ",
+            context_.half.cluster,
+            " returns it",
+            why.code() == ErrorCode::kNotFound
+                ? ", or the link lists the ID under schemas.deleted_ids"
+                : ""
+        )
+    };
 }
 
 }  // namespace sealane::mirror

@@ -18,7 +18,8 @@ class SchemaSender {
           registry_(context.world, *context.config.registry_of(context.half.cluster)) {}
 
     // The schemas of the records from offset `from` on, except those in `sent`, to which it adds
-    // them.
+    // them. Each follows its references and its earlier versions. `sent` has the IDs of keys
+    // negated, because keys and values need a subject each.
     [[nodiscard]] runtime::Task<Result<std::vector<schemas::Schema>>> new_schemas(
         std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::SchemaId>& sent
     );
@@ -31,12 +32,34 @@ class SchemaSender {
         std::vector<schemas::Schema> all;  // as Registry::fetch() returns them
         Instant next_check;
     };
+    // The keys or the values of a topic whose IDs are detected.
+    struct Detection {
+        bool has_ids = false;
+        std::set<schemas::SchemaId> misses;  // numbers that were no IDs
+        Instant next_lookup;                 // of what is probably no ID either
+    };
+    using Uses = std::map<schemas::SchemaId, schemas::IdUse>;
+
+    [[nodiscard]] runtime::Task<Result<schemas::IdCandidates>> ids_to_translate(
+        std::string topic, kafka::RecordBatch batch, Offset from
+    );
+    // Whether this part of the topic has IDs. Once it has, all that looks like one must be one.
+    [[nodiscard]] runtime::Task<Result<bool>> detect(std::string topic, bool is_key, Uses uses);
     [[nodiscard]] runtime::Task<Status> refresh(schemas::SchemaId id);
+    [[nodiscard]] Status check_unchanged(const std::vector<schemas::Schema>& found);
+    // Fills the entry of `packages_`.
+    [[nodiscard]] runtime::Task<Status> make_package(schemas::UsedId used, schemas::IdUse use);
+    [[nodiscard]] runtime::Task<Result<std::vector<schemas::Schema>>> earlier_versions(
+        std::string subject, std::int32_t version
+    );
+    [[nodiscard]] Error unreadable(const Error& why, schemas::SchemaId id, Offset offset) const;
 
     const HalfContext& context_;
     schemas::Registry registry_;
     std::map<schemas::SchemaId, Cached> fetched_;
     std::map<schemas::SchemaId, schemas::Schema> seen_;  // also references, without subjects
+    std::map<schemas::UsedId, std::vector<schemas::Schema>> packages_;  // as they are sent
+    std::map<std::pair<std::string, bool>, Detection> detections_;
     bool is_outdated_ = false;
 };
 

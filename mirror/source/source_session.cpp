@@ -102,6 +102,7 @@ void SourceSession::start_leader_tasks() {
         for (RecordFeed& feed : feeds_) feed.start();
         tasks_.spawn([this] { return topic_loop(); });
         tasks_.spawn([this] { return ends_loop(); });
+        tasks_.spawn([this] { return schema_survey_.loop(tasks_, told_topics_); });
         changes_.start(
             confirms_changes_,
             {[this] { return report_changed_topics(); },

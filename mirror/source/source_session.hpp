@@ -12,6 +12,7 @@
 #include "mirror/source/record_feed.hpp"
 #include "mirror/source/reverse_offsets.hpp"
 #include "mirror/source/root_positions.hpp"
+#include "mirror/source/schema_survey.hpp"
 #include "mirror/source/source_changes.hpp"
 #include "mirror/source/source_fence.hpp"
 #include "mirror/source/source_hold.hpp"
@@ -133,6 +134,7 @@ class SourceSession {
     kafka::TopicScope scope_;  // of a replica link, from the greeting on
     SourceFence fence_;
     SourcePermissions permissions_{context_};
+    SchemaSurvey schema_survey_{context_};
     SourceRights rights_;
     bool tells_rights_ = false;
     SourceRejoin rejoin_{context_, topics_, *stream_, tasks_};

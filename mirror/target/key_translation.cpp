@@ -4,6 +4,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/link/copy_notes.hpp"
 #include "common/link/link_advice.hpp"
+#include "mirror/link/name_filter.hpp"
 #include "mirror/target/target_leaders.hpp"
 
 namespace sealane::mirror {
@@ -31,7 +32,58 @@ Task<Result<bool>> has_replicated(
     co_return false;
 }
 
+// Returns another link that would write a source topic of this name to `topic`, or an empty name.
+std::string other_writing_link(
+    const HalfContext& context, const std::string& source_topic, const std::string& topic
+) {
+    for (const HalfConfig& half : context.config.halves)
+        if (half.role == HalfRole::kProducer && half.kind == LinkKind::kAggregate &&
+            half.cluster == context.half.cluster && half.link != context.half.link &&
+            NameFilter(half.topics_include, half.topics_exclude).takes(source_topic) &&
+            half.target_topic_of(source_topic) == topic)
+            return half.link;
+    return "";
+}
+
 }  // namespace
+
+Task<Status> check_changed_keys(
+    const HalfContext& context, std::string source_topic, std::string topic, client::CopyNotes notes
+) {
+    const config::SchemaTopics& settings = context.half.schemas;
+    const bool is_late = !notes.translates_keys && settings.framing_of(source_topic).is_detected;
+    // A link that has translated keys before continues. Version 0.4.0 did not note the part.
+    const bool has_begun = std::ranges::any_of(notes.ids, [](const auto& entry) {
+        return entry.second.is_in_keys || !entry.second.is_in_values;
+    });
+    const std::string other = has_begun || settings.allows_split_keys
+                                  ? ""
+                                  : other_writing_link(context, source_topic, topic);
+    if (!is_late && other.empty()) co_return Status{};
+    SEALANE_CO_TRY(const bool compacts, co_await may_compact(context.cluster, topic));
+    if (!compacts) co_return Status{};
+    if (is_late)
+        co_return fail(
+            ErrorCode::kInvalidRecord,
+            "the link has detected schema IDs in keys after it replicated keys unchanged" +
+                changed_keys_text(topic)
+        );
+    SEALANE_CO_TRY(
+        const auto target, co_await context.cluster.topic(topic, context.world.now() + kPatience)
+    );
+    if (target.partitions.size() == 1) co_return Status{};
+    co_return fail(
+        ErrorCode::kInvalidRecord,
+        concat(
+            "the keys of the compacted topic ",
+            topic,
+            " get other schema IDs and keep their partitions, so they may not replace equal keys "
+            "of the link ",
+            other,
+            "; set schemas.allow_split_keys if the sites have no key in common"
+        )
+    );
+}
 
 Task<Result<bool>> may_compact(client::ClusterClient& cluster, std::string topic) {
     const std::string key = "cleanup.policy";
@@ -79,7 +131,12 @@ Task<Result<std::string>> check_key_translation(
     // A pair's new primary has the link's records, but not its notes.
     const bool may_lack_notes =
         !half.target_pair.empty() && translates && notes[target.name].ids.empty();
-    if (!has_begun || may_lack_notes) {
+    const auto& ids = notes[target.name].ids;
+    const bool had_plain_keys =
+        !translates && !ids.empty() && std::ranges::all_of(ids, [](const auto& entry) {
+            return entry.second.is_in_values && !entry.second.is_in_keys;
+        });
+    if (!has_begun || may_lack_notes || (had_plain_keys && obstacle.empty())) {
         SEALANE_CO_CHECK(co_await client::write_copy_note(
             cluster,
             half.link,
@@ -89,6 +146,8 @@ Task<Result<std::string>> check_key_translation(
         ));
         co_return "";
     }
+    // The translator stops the topic if it detects IDs in the keys.
+    if (had_plain_keys || half.schemas.framing_of(source.name).is_detected) co_return obstacle;
     SEALANE_CO_TRY(const bool compacts, co_await may_compact(cluster, target.name));
     if (!compacts) co_return obstacle;
     co_return concat(

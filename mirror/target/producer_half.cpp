@@ -503,6 +503,7 @@ Status ProducerHalf::take(const Frame& frame) {
         if (shares_ && source_) shares_->on_source_silence(source_->silence);
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
+        intake_->take_schema_ids(ping->schema_ids);
         missing_fields_ = ping->missing_fields;
         rule_warnings_ = ping->rule_warnings;
         confirmer_.on_primary_state(ping->sync);

@@ -168,7 +168,7 @@ void add_slowness(LinkStatus& status) {
     std::set<std::string> explained;
     for (const LinkFinding& one : status.findings)
         if (one.code != report_code::kGroupNotReplicated &&
-            one.code != report_code::kAclsNotReplicated)
+            one.code != report_code::kAclsNotReplicated && one.code != report_code::kSchemaMismatch)
             explained.insert(one.topic);
     if (explained.contains("") || is_settled(status)) return;
     for (const PartitionStatus& one : status.partitions)
@@ -190,6 +190,12 @@ void add_omission(
 ) {
     status.add({Verdict::kStalled, text, code, topic});
     if (text != status.cause) status.warnings.push_back(text);
+}
+
+void add_schema_findings(LinkStatus& status, const SchemaWatch& watch) {
+    for (const auto& [topic, text] : watch.faults())
+        add_omission(status, report_code::kSchemaMismatch, text, topic);
+    std::ranges::copy(watch.warnings(), std::back_inserter(status.warnings));
 }
 
 std::string unreplicated_acls_text(const RightsStatus& acls, const std::string& target) {
@@ -321,6 +327,8 @@ LinkStatus ProducerHalf::status() const {
     warn_of_deleted_records(status);
     if (board_.link_state == kafka::kLinkRunning) {
         add_omissions(status, now);
+        if (intake_ && intake_->schema_watch())
+            add_schema_findings(status, *intake_->schema_watch());
         const std::string& notice = board_.direction.notice;
         status.add(
             board_.direction.awaits_rejoin

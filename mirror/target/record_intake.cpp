@@ -58,6 +58,8 @@ void RecordIntake::start() {
             open_connections(channels_.emplace_back(number, StripeReceiver(credit)), 1);
     }
     if (!board_.context.half.schemas.empty()) translator_.emplace(board_.context);
+    if (!board_.is_worker && board_.context.config.registry_of(board_.context.half.cluster))
+        schema_watch_.emplace(board_).start(session_);
     session_.on_stop([this] {
         if (translator_) translator_->stop();
         for (FrameStream* stream : streams_) stream->close();
@@ -176,8 +178,9 @@ Task<void> RecordIntake::deferred_loop() {
         } else if (framing_of(assignment).has_ids()) {
             std::vector<schemas::Schema> sent;
             if (data != nullptr) sent = data->schemas;
+            const CarriedPartition& carried = *board_.by_id(assignment);
             const Status ready = co_await translator_->prepare(
-                board_.by_id(assignment)->target_topic, std::move(sent)
+                carried.origin.topic_name, carried.target_topic, std::move(sent)
             );
             if (session_.stopping()) co_return;
             if (!ready) stop_untranslated(assignment, ready.error().detail());

@@ -6,6 +6,7 @@
 #include "mirror/target/restore_check.hpp"
 #include "mirror/target/rule_watch.hpp"
 #include "mirror/target/schema_translator.hpp"
+#include "mirror/target/schema_watch.hpp"
 #include "mirror/target/tombstone_watch.hpp"
 #include "mirror/transport/report_changes.hpp"
 #include "mirror/transport/stripes.hpp"
@@ -42,6 +43,10 @@ class RecordIntake {
     // The next frame of the control connection that is not about records or log ends. A Topics
     // frame is returned whole. It also fails when a data connection does.
     [[nodiscard]] runtime::Task<Result<Frame>> read();
+    void take_schema_ids(const std::vector<schemas::IdMeaning>& changes) {
+        if (schema_watch_) schema_watch_->take(changes);
+    }
+    [[nodiscard]] const std::optional<SchemaWatch>& schema_watch() const { return schema_watch_; }
 
  private:
     struct Channel {
@@ -86,6 +91,7 @@ class RecordIntake {
     RuleWatch rules_{board_};
     std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
+    std::optional<SchemaWatch> schema_watch_;             // if the target declares a registry
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them
 };
 

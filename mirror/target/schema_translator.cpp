@@ -6,6 +6,7 @@
 #include "common/link/link_advice.hpp"
 #include "common/link/link_topic.hpp"
 #include "mirror/link/link_types.hpp"
+#include "mirror/link/schema_intervals.hpp"
 #include "mirror/target/key_translation.hpp"
 
 #include <algorithm>
@@ -18,6 +19,7 @@ bool SchemaTranslator::is_ready(const std::string& topic, const std::vector<sche
     const {
     const auto found = topics_.find(topic);
     return sent.empty() && found != topics_.end() &&
+           (found->second.notes || !context_.half.schemas.detects) &&
            context_.world.now() < found->second.next_check;
 }
 
@@ -42,6 +44,7 @@ Task<Result<std::int64_t>> SchemaTranslator::checksum_of(schemas::SchemaId id) {
 
 Task<Status> SchemaTranslator::check_used(const std::string& topic) {
     const HalfConfig& half = context_.half;
+    Topic& state = topics_.at(topic);
     const Instant deadline = context_.world.now() + kPatience;
     SEALANE_CO_CHECK(co_await client::make_link_topic(
         context_.cluster, kafka::positions_topic_of(half.link), deadline
@@ -50,8 +53,12 @@ Task<Status> SchemaTranslator::check_used(const std::string& topic) {
     for (const kafka::LinkUsedSchema& used : used_in(topic)) {
         const auto checksum = co_await checksum_of(used.id);
         if (checksum && *checksum == used.checksum) continue;
-        if (!checksum && checksum.error().code() != ErrorCode::kNotFound)
+        const bool is_down = !checksum && checksum.error().code() != ErrorCode::kNotFound;
+        if (is_down && state.is_checked) break;  // known IDs continue through an outage
+        if (is_down)
             co_return fail(checksum.error().in("cannot read the registry of " + half.cluster));
+        state.is_checked = false;
+        state.next_check = {};
         co_return fail(
             ErrorCode::kNotFound,
             concat(
@@ -68,23 +75,44 @@ Task<Status> SchemaTranslator::check_used(const std::string& topic) {
             )
         );
     }
-    std::int64_t in_use = 0;
-    for (const auto& [name, ids] : notebook_.notes().schemas) in_use += std::ssize(ids);
-    topics_.at(topic).next_check = context_.world.now() + schemas::recheck_interval(in_use);
+    state.is_checked = true;
+    state.next_check = context_.world.now() + schema_check_interval(context_.config);
     co_return Status{};
 }
 
-Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Schema& schema) {
-    Topic& state = topics_.at(topic);
-    if (!state.notes) {
-        SEALANE_CO_TRY(
-            auto all,
-            co_await client::read_copy_notes(
-                context_.cluster, context_.half.link, context_.world.now() + kPatience
-            )
-        );
-        state.notes = std::move(all[topic]);
+Task<Status> SchemaTranslator::load_notes(const std::string& topic) {
+    SEALANE_CO_TRY(
+        auto all,
+        co_await client::read_copy_notes(
+            context_.cluster, context_.half.link, context_.world.now() + kPatience
+        )
+    );
+    topics_.at(topic).notes = std::move(all[topic]);
+    co_return Status{};
+}
+
+// The source's IDs ascend as its versions do. The status reports a subject that is still missing.
+Task<void> SchemaTranslator::add_topic_subjects(
+    const std::string& topic, schemas::SubjectCopier& copier
+) {
+    for (const auto& [source, note] : topics_.at(topic).notes->ids) {
+        if (note.is_in_keys || note.is_in_values || note.latest <= 0) continue;
+        if (const Status added = co_await copier.add_topic_subjects(note.latest); !added)
+            context_.world.log("mirror.schemas")
+                .warning(
+                    "cannot add a schema to its topic's subject",
+                    {{"link", context_.half.link}, {"id", note.latest}, {"error", added.error()}}
+                );
     }
+}
+
+Task<Result<schemas::SchemaId>> SchemaTranslator::add(
+    const std::string& topic,
+    schemas::SubjectCopier& copier,
+    const schemas::Schema& schema,
+    std::vector<schemas::Schema> earlier
+) {
+    const Topic& state = topics_.at(topic);
     if (schema.text.empty() && schema.id > 0) {
         const auto before = state.notes->ids.find(schema.id);
         const bool is_registered =
@@ -93,17 +121,12 @@ Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Sche
                 0;
         // No registry assigns a negative ID, so no consumer decodes its records with a wrong
         // schema.
-        co_return co_await use_id(
-            topic, schema.id, is_registered ? before->second.latest : -schema.id
-        );
+        co_return is_registered ? before->second.latest : -schema.id;
     }
-    const std::string& prefix = context_.half.schemas.subject_prefix;
-    SEALANE_CO_TRY(
-        const auto added, co_await registry_.add(schema, prefix + schema.subject, state.registered)
-    );
-    if (std::ranges::count(used_in(topic), added.id, &kafka::LinkUsedSchema::id) == 0) {
-        kafka::LinkUsedSchema used{topic, state.id, prefix, added.id};
-        SEALANE_CO_TRY(used.checksum, co_await checksum_of(added.id));
+    SEALANE_CO_TRY(const schemas::SchemaId id, co_await copier.copy(schema, std::move(earlier)));
+    if (std::ranges::count(used_in(topic), id, &kafka::LinkUsedSchema::id) == 0) {
+        kafka::LinkUsedSchema used{topic, state.id, context_.half.schemas.subject_prefix, id};
+        SEALANE_CO_TRY(used.checksum, co_await checksum_of(id));
         std::vector<kafka::Record> notes(1);
         SEALANE_CO_TRY(notes.front(), kafka::note_of(used, context_.world.wall()));
         SEALANE_CO_CHECK(
@@ -114,19 +137,21 @@ Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Sche
         .info(
             "schema registered",
             {{"link", context_.half.link},
-             {"subject", added.subject},
+             {"subject", schema.subject},
              {"source_id", schema.id},
-             {"target_id", added.id}}
+             {"target_id", id}}
         );
-    state.registered.emplace(schema.id, added);
-    co_return co_await use_id(topic, schema.id, added.id);
+    co_return id;
 }
 
 Task<Status> SchemaTranslator::use_id(
-    const std::string& topic, schemas::SchemaId source, schemas::SchemaId target
+    const std::string& topic, schemas::UsedId used, schemas::SchemaId target
 ) {
     Topic& state = topics_.at(topic);
-    if (state.ids.contains(source)) co_return Status{};
+    const schemas::SchemaId source = used.id;
+    if (state.ids.contains(source)) target = state.ids.at(source);
+    if (used.is_key && source != target)
+        SEALANE_CO_CHECK(co_await check_changed_keys(context_, used.topic, topic, *state.notes));
     auto& noted = state.notes->ids;
     client::TranslatedId note{state.id, source, target};
     if (noted.contains(source)) {
@@ -136,7 +161,9 @@ Task<Status> SchemaTranslator::use_id(
                })) {
         note.first = 0;  // two keys of the source would become one
     }
-    if (std::exchange(note.latest, target) != target) {
+    note.latest = target;
+    (used.is_key ? note.is_in_keys : note.is_in_values) = true;
+    if (!noted.contains(source) || noted.at(source) != note) {
         SEALANE_CO_CHECK(co_await client::write_copy_note(
             context_.cluster, context_.half.link, topic, note, context_.world.now() + kPatience
         ));
@@ -147,6 +174,7 @@ Task<Status> SchemaTranslator::use_id(
         if (compacts) state.unfit_for_keys.insert(source);
     }
     state.ids.emplace(source, target);
+    state.registered.insert(std::move(used));
     co_return Status{};
 }
 
@@ -172,17 +200,37 @@ Status SchemaTranslator::check_keys(const std::string& topic, const kafka::Recor
     return {};
 }
 
-Task<Status> SchemaTranslator::prepare(std::string topic, std::vector<schemas::Schema> sent) {
+Task<Status> SchemaTranslator::prepare(
+    std::string source_topic, std::string topic, std::vector<schemas::Schema> sent
+) {
+    using schemas::Schema;
     SEALANE_CO_TRY(
         const auto target, co_await context_.cluster.topic(topic, context_.world.now() + kPatience)
     );
     Topic& state = topics_[topic];
     if (state.id != target.id) state = {};
     state.id = target.id;
-    if (!is_ready(topic, {})) SEALANE_CO_CHECK(co_await check_used(topic));
-    for (const schemas::Schema& schema : sent) {
-        if (state.subjects.contains({schema.id, schema.subject})) continue;
-        if (const Status added = co_await add(topic, schema); !added)
+    bool is_just_checked = !is_ready(topic, {});
+    if (is_just_checked) SEALANE_CO_CHECK(co_await check_used(topic));
+    if (!state.notes && (!sent.empty() || context_.half.schemas.detects || !used_in(topic).empty()))
+        SEALANE_CO_CHECK(co_await load_notes(topic));
+    schemas::SubjectCopier::Names names{source_topic, topic, context_.half.schemas.subject_prefix};
+    const auto entry = state.copiers.try_emplace(source_topic, registry_, std::move(names));
+    schemas::SubjectCopier& copier = entry.first->second;
+    if (entry.second && state.notes) co_await add_topic_subjects(topic, copier);
+    std::vector<Schema> earlier;
+    for (const Schema& schema : sent) {
+        copier.remember(schema);
+        const Schema::Role role = copier.role_of(schema);
+        if (role == Schema::kEarlierVersion) earlier.push_back(schema);
+        if (role == Schema::kEarlierVersion || schema.role == Schema::kReference) continue;
+        std::vector<Schema> its_earlier = std::exchange(earlier, {});
+        const schemas::UsedId used{source_topic, role == Schema::kOfKeys, schema.id};
+        if (state.registered.contains(used)) continue;
+        // A registry that has lost the topic's schemas would assign their IDs again.
+        if (!std::exchange(is_just_checked, true)) SEALANE_CO_CHECK(co_await check_used(topic));
+        const auto added = co_await add(topic, copier, schema, std::move(its_earlier));
+        if (!added)
             co_return fail(
                 added.error().code(),
                 concat(
@@ -195,7 +243,7 @@ Task<Status> SchemaTranslator::prepare(std::string topic, std::vector<schemas::S
                     " accepts it"
                 )
             );
-        state.subjects.emplace(schema.id, schema.subject);
+        SEALANE_CO_CHECK(co_await use_id(topic, used, *added));
     }
     co_return Status{};
 }
@@ -203,6 +251,12 @@ Task<Status> SchemaTranslator::prepare(std::string topic, std::vector<schemas::S
 Result<BufferSlice> SchemaTranslator::translate(
     const std::string& topic, const BufferSlice& batches, config::SchemaFraming framing
 ) const {
+    if (framing.is_detected) {
+        const auto& notes = topics_.at(topic).notes;
+        framing.keys = notes && notes->has_ids_in(&client::TranslatedId::is_in_keys);
+        framing.values = notes && notes->has_ids_in(&client::TranslatedId::is_in_values);
+        if (!framing.has_ids()) return batches;
+    }
     BufferChain all;
     kafka::BatchCursor cursor(batches, kafka::Truncation::kIsError);
     while (true) {
@@ -214,7 +268,9 @@ Result<BufferSlice> SchemaTranslator::translate(
         if (!translated && translated.error().code() == ErrorCode::kNotFound)
             return fail(
                 ErrorCode::kNotFound,
-                translated.error().detail() + "; give the source's mirror the same schemas setting"
+                translated.error().detail() +
+                    (framing.is_detected ? "; restore it at the source's registry, or " : "; ") +
+                    "give the source's mirror the same schemas setting"
             );
         if (!translated) return fail(translated.error());
         all.append(translated->bytes());

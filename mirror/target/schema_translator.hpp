@@ -7,6 +7,7 @@
 #include "common/link/link_notebook.hpp"
 #include "common/schemas/registry.hpp"
 #include "common/schemas/schema_ids.hpp"
+#include "common/schemas/subject_copier.hpp"
 #include "mirror/link/half_context.hpp"
 
 #include <map>
@@ -26,7 +27,7 @@ class SchemaTranslator {
     [[nodiscard]] bool is_ready(const std::string& topic, const std::vector<schemas::Schema>& sent)
         const;
     [[nodiscard]] runtime::Task<Status> prepare(
-        std::string topic, std::vector<schemas::Schema> sent
+        std::string source_topic, std::string topic, std::vector<schemas::Schema> sent
     );
     [[nodiscard]] Result<BufferSlice> translate(
         const std::string& topic, const BufferSlice& batches, config::SchemaFraming framing
@@ -37,9 +38,10 @@ class SchemaTranslator {
     struct Topic {
         Uuid id;
         Instant next_check;
-        // All three go by the source's IDs.
-        std::set<std::pair<schemas::SchemaId, std::string>> subjects;
-        std::map<schemas::SchemaId, schemas::Registration> registered;
+        bool is_checked = false;  // the registry had its schemas when it last responded
+        std::map<std::string, schemas::SubjectCopier> copiers;  // by source topic
+        // These two go by the source's IDs.
+        std::set<schemas::UsedId> registered;
         schemas::IdMap ids;
         std::optional<client::CopyNotes> notes;
         // Source IDs that would change the identity of a key in a compacted topic.
@@ -48,11 +50,20 @@ class SchemaTranslator {
     [[nodiscard]] std::vector<kafka::LinkUsedSchema> used_in(const std::string& topic) const;
     [[nodiscard]] runtime::Task<Result<std::int64_t>> checksum_of(schemas::SchemaId id);
     [[nodiscard]] runtime::Task<Status> check_used(const std::string& topic);
-    [[nodiscard]] runtime::Task<Status> add(
-        const std::string& topic, const schemas::Schema& schema
+    [[nodiscard]] runtime::Task<Status> load_notes(const std::string& topic);
+    // For the schemas that version 0.4.0 has registered.
+    [[nodiscard]] runtime::Task<void> add_topic_subjects(
+        const std::string& topic, schemas::SubjectCopier& copier
+    );
+    // Returns the ID at the target.
+    [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> add(
+        const std::string& topic,
+        schemas::SubjectCopier& copier,
+        const schemas::Schema& schema,
+        std::vector<schemas::Schema> earlier
     );
     [[nodiscard]] runtime::Task<Status> use_id(
-        const std::string& topic, schemas::SchemaId source, schemas::SchemaId target
+        const std::string& topic, schemas::UsedId used, schemas::SchemaId target
     );
     [[nodiscard]] Status check_keys(const std::string& topic, const kafka::RecordBatch& batch)
         const;

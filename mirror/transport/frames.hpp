@@ -507,6 +507,7 @@ struct Ping {
     };  // what the source side cannot read, each with its fix
     std::vector<std::string> missing_fields = {};  // as in masking::FieldSurvey
     std::vector<std::string> rule_warnings = {};   // how record rules change the meaning of records
+    std::vector<schemas::IdMeaning> schema_ids = {};  // those that changed since the last ping
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -523,6 +524,7 @@ struct Ping {
         io.field("Unreadable", m.unreadable, kafka::Since{0}, kafka::Tagged{565});
         io.field("MissingFields", m.missing_fields, kafka::Since{0}, kafka::Tagged{566});
         io.field("RuleWarnings", m.rule_warnings, kafka::Since{0}, kafka::Tagged{597});
+        io.field("SchemaIds", m.schema_ids, kafka::Since{0}, kafka::Tagged{960});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

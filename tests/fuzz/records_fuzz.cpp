@@ -56,8 +56,11 @@ void translate_there_and_back(const RecordBatch& batch) {
     constexpr config::SchemaFraming kFraming{true, true, true};
     const auto ids = schemas::ids_in(batch, kFraming, batch->base_offset());
     SEALANE_ASSERT(ids.has_value());
+    const auto candidates = schemas::id_candidates(batch, batch->base_offset());
+    SEALANE_ASSERT(candidates.has_value());
     schemas::IdMap swapped;
     for (const auto& [id, use] : *ids) {
+        SEALANE_ASSERT((use.is_key ? candidates->keys : candidates->values).contains(id));
         swapped[id] = INT32_MAX - id + 1;
         swapped[INT32_MAX - id + 1] = id;
     }

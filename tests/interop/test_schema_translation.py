@@ -2,79 +2,20 @@
 import functools
 import json
 import os
+import ssl
 import struct
 import subprocess
 import urllib.request
 
 import pytest
-from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.clouds import WebServer
 from harness.kafka_jars import java
 from harness.processes import Daemon, free_ports
+from harness.s3 import self_signed
 from harness.setting_up import CLIENTS, apicurio, python
 from harness.waiting import wait_for
 from support.estate import Estate
-
-
-class MockRegistry(WebServer):
-    """Refuses a second version of a subject until its compatibility is NONE."""
-
-    def __init__(self):
-        self.schemas, self.subjects, self.unchecked = [], {}, set()
-        super().__init__()
-
-    def add(self, subject, text, references=()):
-        schema, versions = {"schema": text, "references": list(references)}, self.subjects.setdefault(subject, [])
-        if schema not in self.schemas:
-            self.schemas.append(schema)
-        if (number := self.schemas.index(schema) + 1) not in versions:
-            versions.append(number)
-        return number
-
-    def respond(self, request):
-        body = json.loads(request.body or "{}")
-        match request.method, *request.path.split("/")[1:]:
-            case "GET", "schemas", "ids", number if int(number) <= len(self.schemas):
-                return 200, self.schemas[int(number) - 1]
-            case "GET", "subjects", subject, "versions", version:
-                number = self.subjects[subject][int(version) - 1]
-                return 200, self.schemas[number - 1] | {"id": number}
-            case "PUT", "config", subject:
-                self.unchecked.add(subject)
-                return 200, body
-            case "POST", "subjects", subject, *_:
-                texts = [self.schemas[number - 1]["schema"] for number in self.subjects.get(subject, [])]
-                if texts and body["schema"] not in texts and subject not in self.unchecked:
-                    return 409, {"message": "incompatible"}
-                number = self.add(subject, body["schema"], body["references"])
-                return 200, {"id": number, "version": self.subjects[subject].index(number) + 1}
-        return 404, {"message": "Schema not found"}
-
-    def decode(self, data):
-        """Returns the schema's text and the payload, or else the data."""
-        return (self.schemas[int.from_bytes(data[1:5], "big") - 1]["schema"], data[5:]) if data and data[:2] == bytes(2) else data
-
-
-def framed(number, payload=b"payload"):
-    return struct.pack(">bi", 0, number) + payload
-
-
-def produce(address, *values, codec="none", key=None):
-    producer = Producer({"bootstrap.servers": address, "compression.type": codec})
-    for value in values:
-        producer.produce("orders", value, key, partition=0)
-    assert producer.flush(30) == 0
-
-
-def decoded(address, registry):
-    consumer = Consumer({"bootstrap.servers": address, "group.id": "none", "enable.partition.eof": True, "enable.auto.commit": False,
-                         "fetch.wait.max.ms": 10, "check.crcs": True})
-    consumer.assign([TopicPartition("orders", 0, 0)])
-    records = []
-    while not (message := consumer.poll(30)).error():
-        records.append((registry.decode(message.key()), registry.decode(message.value())))
-    consumer.close()
-    return records
+from support.schema_registry import MockRegistry, clusters_with_registries, decoded, framed, produce, stored
 
 
 @pytest.mark.parametrize("target", ["sealane", "kafka"])
@@ -93,7 +34,7 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
         produce(site, framed(first, b"a" * 500), framed(second), None, codec=codec, key=framed(key))
     estate.deploy(clusters, [link])
     estate.wait_verified(15)
-    assert sorted(theirs.subjects) == ["orders-value", "site.money", "site.orders-key", "site.orders-value"]
+    assert sorted(theirs.subjects) == ["orders-key", "orders-value", "site.money"]
     assert [{"name": "Money", "subject": "site.money", "version": 1}] in [schema["references"] for schema in theirs.schemas]
     assert {request.headers["authorization"] for request in ours.requests} == {None}
     assert {request.headers["authorization"] for request in theirs.requests} == {"Basic bWlycm9yOnBlbmNpbA=="}
@@ -133,16 +74,22 @@ def test_compaction_does_not_excuse_untranslated_records(workspace, part):
     for name in ("site", "hub"):
         registry = workspace.add(MockRegistry())
         registry.add("orders-value", name)
+        registry.add("orders-key", name)
         clusters[name] = {"bootstrap": estate.broker(name).address(), "schema_registry": {"url": registry.endpoint}}
     site, link = clusters["site"]["bootstrap"], {"from": "site", "to": "hub"}
     estate.at(site, "topic", "create", "orders", "--config=cleanup.policy=compact")
     produce(site, framed(1), key=framed(1))
     estate.deploy(clusters, [link])
-    estate.wait_verified(1)
+    estate.wait_status("STALLED", "is a different schema")
+    wait_for("the record is replicated", lambda: stored(clusters["hub"]["bootstrap"]), 60)
     estate.deploy(clusters, [link | {"schemas": {part: ["orders"]}}])
-    assert estate.sealane("link", "verify")[0] == 65
+    code, out = estate.sealane("link", "verify")
+    assert code == 65 and ("lacks its key" if part == "keys" else "or its schema differs") in out, out
     if part == "keys":
         estate.wait_status("STALLED", "added to the link's schemas.keys")
+        estate.deploy(clusters, [link | {"schemas": True}])
+        produce(site, None, key=framed(1))
+        estate.wait_status("STALLED", "detected schema IDs in keys after it replicated keys unchanged")
 
 
 @pytest.mark.parametrize("target", ["sealane", pytest.param("kafka", marks=pytest.mark.long)])
@@ -212,6 +159,152 @@ def test_replaced_registries_and_a_deleted_schema(workspace):
     wait_for("the source's new schema 1 arrives", is_translated_anew, 60, pause=1)
 
 
+def avro_record(name):
+    return json.dumps({"type": "record", "name": name, "namespace": "shop", "fields": []})
+
+
+def test_subjects_follow_their_topics_in_the_order_of_the_source(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
+    theirs.add("other", "the hub's own")
+    old, new = ours.add("orders-value", "old"), ours.add("orders-value", "new")
+    paid, sent = ours.add("shop.Paid", avro_record("Paid")), ours.add("orders.events-shop.Sent", avro_record("Sent"))
+    produce(site, framed(new))
+    produce(site, framed(paid), framed(sent), topic="orders.events")
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True, "target_topic": "all.{topic}"}])
+    estate.wait_verified(3)
+    produce(site, framed(old))
+    estate.wait_verified(4)
+    assert sorted(theirs.subjects) == ["all.orders-value", "all.orders.events-shop.Sent", "other", "shop.Paid"]
+    assert theirs.texts("all.orders-value") == ["old", "new"]
+    for topic in "orders", "orders.events":
+        assert decoded(hub, theirs, f"all.{topic}") == decoded(site, ours, topic)
+
+    theirs.frozen.add("all.orders-value")
+    produce(site, framed(ours.add("orders-value", "incompatible")))
+    estate.wait_status("STALLED", "version 3 of the source's subject orders-value is incompatible with the target's subject all.orders-value")
+    produce(site, framed(paid), topic="orders.events")
+    wait_for("the other topic continues", lambda: len(stored(hub, "all.orders.events")) == 3, 60)
+    assert {request.method for request in theirs.requests} == {"GET", "POST"}
+    theirs.frozen.clear()
+    estate.wait_verified(6)
+
+    del theirs.subjects["all.orders-value"]
+    code, out = estate.sealane("link", "verify")
+    assert code == 65 and "is missing from the subject all.orders-value" in out, out
+    estate.wait_status("STALLED", "is missing from the subject all.orders-value")
+
+
+def test_detection_translates_only_what_the_registry_vouches_for(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
+    theirs.add("other", "the hub's own")
+    order, money = ours.add("orders-value", "order"), ours.add("shop.Money", avro_record("Money"))
+    timestamp, like_an_order = struct.pack(">q", 1798934400000), struct.pack(">q", order << 24)
+    produce(site, framed(order), b"plain", None, key=like_an_order)
+    produce(site, like_an_order, key=framed(ours.add("orders.counts-key", "key")), topic="orders.counts")
+    produce(site, b"{}", key=timestamp, topic="orders.json")
+    link = {"from": "site", "to": "hub", "schemas": True}
+    estate.deploy(clusters, [link])
+    estate.wait_verified(5)
+    assert stored(hub) == [(like_an_order, value) for value in (framed(theirs.subjects["orders-value"][0]), b"plain", None)]
+    assert stored(hub, "orders.counts") == [(framed(theirs.subjects["orders.counts-key"][0]), like_an_order)]
+    assert stored(hub, "orders.json") == [(timestamp, b"{}")]
+
+    produce(site, struct.pack(">q", money << 24), topic="orders.json")
+    estate.wait_status("STALLED", "the value at offset 1 may begin with a schema ID", "schemas.exclude")
+    link["schemas"] = {"detect": True, "exclude": ["orders.json"]}
+    estate.deploy(clusters, [link])
+    estate.wait_verified(6)
+    assert stored(hub, "orders.json") == stored(site, "orders.json")
+
+    produce(site, b"payload", headers=[("__value_schema_id", b"\1" + bytes(16))], topic="orders.counts")
+    estate.wait_status("STALLED", "has its schema ID in a header")
+    link["schemas"]["copy_unframed"] = True
+    estate.deploy(clusters, [link])
+    estate.wait_verified(7)
+    assert "a schema ID in the values of orders.counts was not checked: it is in a record header" in estate.sealane("link", "verify")[1]
+
+    # The target remembers that the values have IDs.
+    ours.schemas, ours.subjects = [], {}
+    estate.deploy(clusters, [link])
+    produce(site, framed(order))
+    estate.wait_status("STALLED", "schema 1 of offset 3 is not known")
+    assert len(stored(hub)) == 3
+
+
+def test_known_ids_continue_while_the_registries_are_down(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
+    theirs.add("other", "the hub's own")
+    produce(site, framed(ours.add("orders-value", "first")))
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True}])
+    estate.wait_verified(1)
+    ours.hook = theirs.hook = lambda request: (503, "")
+    wait_for("the status has noticed", lambda: "the registry of hub fails" in estate.sealane("link", "status")[1], 60, pause=1)
+    produce(site, framed(1))
+    wait_for("a known ID is translated", lambda: len(stored(hub)) == 2, 60)
+    produce(site, framed(ours.add("orders-value", "second")))
+    estate.wait_status("STALLED", "cannot read schema 2", "503")
+    ours.hook = theirs.hook = lambda request: None
+    estate.wait_verified(3)
+    assert decoded(hub, theirs) == decoded(site, ours)
+
+
+def test_translated_keys_of_two_sites_in_a_compacted_topic_need_consent(workspace):
+    estate = Estate(workspace)
+    clusters, (seoul, ours), _, (_, theirs) = clusters_with_registries(estate, "seoul", "busan", "hub")
+    theirs.add("other", "the hub's own")
+    estate.at(seoul, "topic", "create", "orders", "--partitions=2", "--config=cleanup.policy=compact")
+    produce(seoul, b"value", key=framed(ours.add("orders-key", "key")))
+    links = [{"from": site, "to": "hub", "schemas": {"detect": True}} for site in ("seoul", "busan")]
+    estate.at(clusters["busan"]["bootstrap"], "topic", "create", "orders", "--partitions=2", "--config=cleanup.policy=compact")
+    estate.deploy(clusters, links)
+    estate.wait_status("STALLED", "may not replace equal keys of the link busan->hub")
+    links[0]["schemas"]["allow_split_keys"] = True
+    estate.deploy(clusters, links)
+    estate.wait_verified(1)
+    estate.wait_status("the keys of orders get other schema IDs")
+
+
+def test_registries_with_several_urls_mutual_tls_and_oauth(workspace):
+    estate, certificate = Estate(workspace), self_signed(workspace.path("provider"))
+    self_signed(workspace.path("client"))
+    ours, theirs, issuer = (workspace.add(kind(certificate)) for kind in (MockRegistry, MockRegistry, WebServer))
+    failing, valid = workspace.add(WebServer(certificate)), set()
+    ours.server.socket.context.verify_mode = ssl.CERT_REQUIRED
+    ours.server.socket.context.load_verify_locations(workspace.path("client/public.crt"))
+
+    def issue(request):
+        valid.add(f"Bearer token-{len(issuer.requests)}")
+        return 200, {"access_token": f"token-{len(issuer.requests)}", "expires_in": 3600}
+
+    issuer.hook, failing.hook = issue, lambda request: (503, "")
+    theirs.hook = lambda request: None if request.headers["authorization"] in valid else (401, "")
+    workspace.path("client/private.key").chmod(0o600)
+    tls, urls = {"ca": "provider/public.crt"}, [f"https://127.0.0.1:{free_ports(1)[0]}", failing.endpoint, theirs.endpoint]
+    access = {"site": {"url": ours.endpoint, "tls": tls | {"certificate": "client/public.crt", "key": "client/private.key"}},
+              "hub": {"url": urls, "tls": tls, "oauth": tls | {"token_url": issuer.endpoint, "client_id": "mirror"},
+                      "extensions": {"logicalCluster": "lsrc-1"}, "secret_file": estate.secret("secret", "pencil")}}
+    clusters = {name: {"bootstrap": estate.broker(name).address(), "schema_registry": keys} for name, keys in access.items()}
+    site, hub = clusters["site"]["bootstrap"], clusters["hub"]["bootstrap"]
+    theirs.add("other", "the hub's own")
+    produce(site, framed(ours.add("orders-value", "first")))
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True}])
+    estate.wait_verified(1)
+    valid.clear()
+    produce(site, framed(ours.add("orders-value", "second")))
+    estate.wait_verified(2)
+    assert decoded(hub, theirs) == decoded(site, ours)
+    assert {request.headers["target-sr-cluster"] for request in theirs.requests} == {"lsrc-1"}
+    assert {request.headers["authorization"] for request in ours.requests} == {None}
+
+    topology = json.loads(workspace.path("topology.yaml").read_text())
+    topology["clusters"][1]["schema_registry"]["url"].append("http://registry.example")
+    workspace.write("topology.yaml", json.dumps(topology))
+    assert "the secret would cross the network without TLS" in estate.sealane("topology", "validate")[1]
+
+
 def start_apicurio(stage, name):
     port = free_ports(1)[0]
     env = os.environ | {"QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port)}
@@ -241,7 +334,7 @@ def test_a_stock_deserializer_reads_both_sites_with_real_registries(stage, works
     avro("write", "seoul", [account, amount], orders[:50])
     avro("write", "busan", [amount, account], orders[50:100])
     estate.deploy({name: {"bootstrap": at[name], "schema_registry": {"url": url}} for name, url in registries.items()},
-                  [{"from": "seoul", "to": "hub", "schemas": {"values": ["orders"]}}, {"from": "busan", "to": "hub"}])
+                  [{"from": "seoul", "to": "hub", "schemas": True}, {"from": "busan", "to": "hub"}])
     estate.wait_verified(100)
     estate.mirror.kill()
     avro("write", "seoul", [note, account, amount], orders[100:])

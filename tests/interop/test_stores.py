@@ -17,6 +17,7 @@ from harness.kafka_jars import KafkaBroker, set_up_broker
 from harness.processes import free_ports
 from harness.s3 import S3Server, self_signed
 from harness.waiting import wait_for
+from support.schema_registry import MockRegistry, framed, produce
 
 URLS = {"s3": "s3://vault/live", "gcs": "gs://vault/live", "azure": "az://tester/vault/live"}
 DOWNLOADS = [pytest.mark.long, pytest.mark.online]
@@ -281,6 +282,24 @@ def test_a_damaged_generation_does_not_replace_an_intact_one(workspace):
     max(workspace.path("backups/vault/data/00000002").iterdir(), key=lambda pack: pack.stat().st_size).unlink()
     assert "nothing was deleted" in backup("expire", "--keep=10s", "--yes", exits=65)
     assert list(workspace.path("backups/vault/data/00000001").iterdir())
+
+
+def test_a_drill_fails_if_the_backup_lacks_the_schemas(workspace):
+    live, registry = workspace.broker("live").start().address(), workspace.add(MockRegistry())
+    produce(live, framed(registry.add("orders-value", "order")))
+    backup = Backup(workspace, {}, live)
+    topology = json.loads(backup.topology.read_text())
+    topology["clusters"][0]["schema_registry"] = {"url": registry.endpoint}
+    backup.topology.write_text(json.dumps(topology))
+    mirror = backup.start()
+    assert "warning: records of orders have schema IDs, but the backup lacks their schemas" in backup("drill")
+    produce(live, b"{}", key=b"{}", topic="_schemas")
+    assert "add the registry's topic _schemas to the backup" in backup("drill", exits=3)
+    mirror.stop()
+    topology["links"][0]["topics"].append("_schemas")
+    backup.topology.write_text(json.dumps(topology))
+    backup.start()
+    assert "schema" not in backup("drill")
 
 
 def test_a_link_is_not_ok_without_its_key_file_and_a_drill_names_leftovers(workspace):

@@ -168,6 +168,7 @@ Task<RehearsalFacts> read_rehearsal_facts(
     }
     facts.disks = co_await read_disk_facts(pool, link, deadline);
     facts.applications = co_await read_application_facts(pool, link, deadline);
+    facts.schemas = co_await read_schema_facts(pool, link, deadline);
     facts.clients = co_await read_link_clients(pool, link);
     facts.host = read_rehearsal_host(topology, link);
     co_return facts;

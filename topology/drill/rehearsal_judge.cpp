@@ -224,6 +224,7 @@ std::vector<ReadinessCheck> judge_rehearsal(
     add(judge_group_kinds(link, facts.group_kinds));
     checks.push_back(judge_standby_disks(link, facts.disks));
     add(judge_applications(facts.applications));
+    add(judge_schemas(link, facts.schemas));
     add(judge_link_clients(topology, link, facts.clients));
     check_way_back(topology, link, checks);
     add(judge_offsite_copies(topology, link, facts.host));

@@ -8,6 +8,7 @@
 #include "topology/drill/group_kinds_check.hpp"
 #include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/pair_readiness.hpp"
+#include "topology/drill/schema_readiness.hpp"
 #include "topology/recovery/failover_cost.hpp"
 
 namespace sealane::topology {
@@ -38,6 +39,7 @@ struct RehearsalFacts {
     GroupFacts group_kinds;
     DiskFacts disks;
     Result<ApplicationFacts> applications;
+    SchemaFacts schemas;
     LinkClients clients;
     RehearsalHost host;
 };

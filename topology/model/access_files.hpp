@@ -27,6 +27,9 @@ void for_each_access_file(auto& cluster, auto visit) {
     if (cluster.schema_registry) {
         take(cluster.schema_registry->secret_file, ".registry-password", true);
         take(cluster.schema_registry->ca_file, ".registry-ca", false);
+        take(cluster.schema_registry->certificate_file, ".registry-certificate", false);
+        take(cluster.schema_registry->key_file, ".registry-key", true);
+        take(cluster.schema_registry->tokens.ca_file, ".registry-oauth-ca", false);
     }
 }
 

@@ -15,6 +15,7 @@
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/model/schema_sharing.hpp"
 #include "topology/model/tiers.hpp"
 #include "topology/rules/shared_paths.hpp"
 
@@ -262,13 +263,12 @@ Result<std::vector<std::string>> bootstrap_of(const Cluster& cluster) {
         const Listener* listener = mirror_listener(broker);
         if (listener == nullptr) continue;
         const auto& address = listener->advertised ? listener->advertised : listener->address;
-        if (!address || address->port == 0) {
+        if (!address || address->port == 0)
             return fail(
                 ErrorCode::kBadConfig,
                 "the address of broker " + std::to_string(broker.id) + " of cluster " +
                     cluster.name.value + " is not known yet; start it first, or give it a port"
             );
-        }
         addresses.push_back(address->to_string());
     }
     return addresses;
@@ -381,12 +381,12 @@ config::LinkOptionLines half_options(
     const Topology& topology, const Link& link, Role role, bool has_two_mirrors
 ) {
     const bool producer = role == Role::kProducer;
-    const config::DeclaredLinkOptions& declared = link;
-    config::DeclaredLinkOptions options = declared;
+    auto options = static_cast<const config::DeclaredLinkOptions&>(link);
     if (!is_dialed_by_source(topology, link)) options.dial = config::Dial::kTarget;
     options.standby = has_two_mirrors || (producer && link.standby);
     if (link.synchronous.include.empty()) options.degrade_after.reset();
     if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
+    options.shares_schemas = !producer && shares_schemas(topology, link);
     if (producer) options.topic_policy = policy_at_target(topology, link);
     return {std::move(options), producer ? config::LinkSide::kTarget : config::LinkSide::kSource};
 }

@@ -161,6 +161,7 @@ void judge_schemas_between_domains(Judgement& judgement) {
         if (link.schemas.empty() || !passage) continue;
         NameSet translated{link.schemas.values, {}};
         std::ranges::copy(link.schemas.keys, std::back_inserter(translated.include));
+        if (link.schemas.detects) translated.alternatives.push_back({{"*"}, link.schemas.excluded});
         if (const auto slipping = find_name({source_topics(link), translated}, permitted[*passage]))
             judgement.find(
                 link.schemas_mark,

@@ -17,8 +17,7 @@ namespace {
 
 constexpr std::size_t kStepsMax = 20'000;  // of the search for circles, over all starts
 
-// Confluent Schema Registry and Karapace use the first by default, Apicurio Registry the second.
-constexpr std::array kRegistryTopics{"_schemas", "kafkasql-journal"};
+using config::kRegistryTopics;
 
 // The name of `topic` at the link's target; nothing if the link does not replicate it.
 std::optional<std::string> name_at_target(const Link& link, const std::string& topic) {

@@ -532,7 +532,7 @@ constexpr std::array kRules{
         "schema IDs of different registries meet in one cluster",
         "Each registry numbers its schemas by itself. A consumer that looks an ID up in another "
         "registry fails, or decodes wrong values without an error.",
-        "List the topics that use the registry under `schemas` of the link.",
+        "Add `schemas: true` to the link.",
         judge_untranslated_schemas
     },
     Rule{

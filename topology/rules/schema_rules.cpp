@@ -67,7 +67,7 @@ void judge_untranslated_schemas(Judgement& judgement) {
                 link.from.value + " and " + other->value +
                     " have different schema registries, so consumers at " + link.to.value +
                     " may decode its records with a wrong schema",
-                "add schemas: {values: [TOPICS]} to the link"
+                "add schemas: true to the link"
             );
     }
 }

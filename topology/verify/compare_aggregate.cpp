@@ -131,8 +131,7 @@ Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vec
         sides.target_extent.end = own.front().target_base_offset;
     }
     SEALANE_CO_TRY(
-        const auto common,
-        co_await find_common_records(sides, earlier, sides.source_filter != nullptr)
+        const auto common, co_await find_common_records(sides, earlier, sides.changes_records())
     );
     if (!common.last) co_return Status{};
     const TopicPartition partition = earlier.target();
@@ -267,7 +266,7 @@ class SideBySide {
         } else {
             verdict_.differs(
                 "source offset " + std::to_string(theirs.offset.value) + ": " + std::string(what) +
-                (sides_.source_filter && (what == "key" || what == "value")
+                (sides_.changes_records() && (what == "key" || what == "value")
                      ? " or its schema differs"
                      : " differs")
             );

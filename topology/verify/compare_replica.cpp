@@ -134,6 +134,7 @@ Task<Status> read_replica_range(
     const Offset target_end = sides.compacted ? sides.target_extent.end : range.end;
     RecordCursor source(sides.source, verdict.source, range.start, source_end, sides.timeout);
     RecordCursor target(sides.target, verdict.target, range.start, target_end, sides.timeout);
+    source.set_filter(sides.source_filter);
     source.include_markers();
     target.include_markers();
     Status status;

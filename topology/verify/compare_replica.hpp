@@ -37,9 +37,11 @@ struct ComparedSides {
     // The target may lack the source's records below this offset at the start of its log. It is
     // kNoOffset if the target has deleted nothing, and the link began at the source's start.
     Offset first_required = kNoOffset;
-    // They make records comparable whose schema IDs or fields the link changes.
+    // They make records comparable whose schema IDs or fields the link changes. The source's also
+    // collects schema IDs.
     BatchFilter source_filter = nullptr;
     BatchFilter target_filter = nullptr;
+    [[nodiscard]] bool changes_records() const { return source_filter && target_filter; }
     // It applies the link's record rules to the source, which `source_filter` then does too.
     BatchFilter rule_filter = nullptr;
     Offset rules_from{0};  // the source's records before it were replicated under other rules

@@ -165,14 +165,13 @@ class LinkVerification {
             jobs_.clear();
             SEALANE_CO_CHECK(co_await list_partitions(topics));
         }
-        if (schemas_ != nullptr)
-            SEALANE_CO_CHECK(co_await schemas_->learn_deleted(target_, link_.name.value, deadline())
-            );
         if (link_.kind == LinkKind::kAggregate && !kept_)
             SEALANE_CO_CHECK(co_await read_positions(topics));
         SEALANE_CO_CHECK(co_await set_windows(times));
         // After the positions, because the mirror notes its rules before it appends.
         if (rules_ != nullptr) SEALANE_CO_CHECK(co_await rules_->load(target_, deadline()));
+        if (schemas_ != nullptr)
+            SEALANE_CO_CHECK(co_await schemas_->load(source_, target_, deadline()));
         std::vector<Job*> all;
         for (Job& job : jobs_) all.push_back(&job);
         SEALANE_CO_CHECK(co_await look_up_extents(std::move(all)));
@@ -281,7 +280,7 @@ class LinkVerification {
                 since = std::max(*since, expiry.end(topic.name, *at_target.of(name)));
             sides.compacted = at_source.compacts(topic.name) ||
                               retention["cleanup.policy"].value.contains("compact");
-            if (schemas_ != nullptr) schemas_->prepare(sides, link_.schemas.framing_of(topic.name));
+            if (schemas_ != nullptr) schemas_->prepare(sides, topic.name);
             // Earlier versions copied that setting, so older records may have been stamped again.
             sides.stamps_times = kept_ && (at_target.has_append_times(name) ||
                                            at_source.has_append_times(topic.name));

@@ -59,7 +59,8 @@ struct LinkVerdict {
     std::vector<PartitionVerdict> partitions;
     Result<std::vector<LedgeredGap>> gaps = {};
     VerifiedTimes times = {};
-    std::set<std::string> missing_fields = {};  // see FieldSurvey
+    std::set<std::string> missing_fields = {};      // see FieldSurvey
+    std::vector<std::string> unknown_schemas = {};  // the IDs that could not be checked, and why
     // The link's verdict and cause if it is BROKEN, and that leaves the comparison without a
     // result.
     std::optional<std::string> not_verified = std::nullopt;

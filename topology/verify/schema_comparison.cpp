@@ -1,7 +1,7 @@
 #include "topology/verify/schema_comparison.hpp"
 
-#include "common/link/copy_notes.hpp"
-#include "common/store/web_formats.hpp"
+#include "common/schemas/id_check.hpp"
+#include "topology/links/link_topics.hpp"
 
 #include <algorithm>
 
@@ -15,54 +15,138 @@ constexpr const char* kUnknownAtTarget = "unknown at the target";
 Result<std::unique_ptr<SchemaComparison>> SchemaComparison::open(
     runtime::World& world, const Topology& topology, const Link& link
 ) {
-    if (link.schemas.empty()) return nullptr;
     const Cluster* const source = topology.find_cluster(link.from.value);
     const Cluster* const target = topology.find_cluster(link.to.value);
     if (source == nullptr || target == nullptr || !source->schema_registry ||
-        !target->schema_registry)
+        !target->schema_registry) {
+        if (link.schemas.empty()) return nullptr;
         return fail(
             ErrorCode::kBadConfig,
             "link " + link.name.value +
                 " translates schema IDs, so both clusters need schema_registry"
         );
+    }
     return std::make_unique<SchemaComparison>(
-        world, *source->schema_registry, *target->schema_registry
+        world, link, *source->schema_registry, *target->schema_registry
     );
 }
 
-runtime::Task<Status> SchemaComparison::learn_deleted(
-    client::ClusterClient& target, std::string link, Instant deadline
+runtime::Task<Status> SchemaComparison::load(
+    client::ClusterClient& source, client::ClusterClient& target, Instant deadline
 ) {
-    SEALANE_CO_TRY(
-        const auto notes, co_await client::read_copy_notes(target, std::move(link), deadline)
-    );
-    for (const auto& [topic, copy] : notes) {
-        for (const auto& [id, used] : copy.ids) {
-            SEALANE_CO_CHECK(co_await learn(source_, id));
-            if (source_.numbers.at(id) > 0 || used.latest < 0) continue;
-            SEALANE_CO_CHECK(co_await learn(target_, used.latest));
-            const schemas::SchemaId number = target_.numbers.at(used.latest);
-            if (number != number_of(kUnknownAtTarget))
-                source_.numbers[id] = deleted_.emplace(number, -id).first->second;
-        }
-    }
+    if (link_.schemas.empty()) co_return Status{};
+    SEALANE_CO_TRY(notes_, co_await client::read_copy_notes(target, link_.name.value, deadline));
+    for (const auto& [topic, copy] : notes_)
+        for (const auto& [id, used] : copy.ids)
+            SEALANE_CO_CHECK(co_await learn_translation(topic, used));
+    if (!link_.schemas.detects) co_return Status{};
+    // A pair's new primary has the records without the notes. The comparison reports read errors.
+    schemas::IdsInUse sample;
+    (void
+    )co_await sample.sample(source, topics_, schemas::IdsInUse::Sample::kOldestAndNewest, deadline);
+    const auto meanings = co_await sample.resolve(&source_.registry);
+    for (const schemas::IdMeaning& one : meanings)
+        if (one.doubt.empty()) detected_.emplace(one.used.topic, one.used.is_key);
     co_return Status{};
 }
 
-void SchemaComparison::prepare(ComparedSides& sides, config::SchemaFraming framing) {
-    if (!framing.has_ids()) return;
+// The notes decide only for a schema that the source has deleted.
+runtime::Task<Status> SchemaComparison::learn_translation(
+    std::string topic, client::TranslatedId used
+) {
+    const schemas::SchemaId id = used.source;
+    SEALANE_CO_CHECK(co_await learn(source_, id));
+    if (used.latest < 0) co_return Status{};
+    SEALANE_CO_CHECK(co_await learn(target_, used.latest));
+    const schemas::SchemaId number = target_.numbers.at(used.latest);
+    if (number == number_of(kUnknownAtTarget) || number == source_.numbers.at(id))
+        co_return Status{};
+    if (source_.numbers.at(id) < 0) {
+        source_.numbers[id] = deleted_.emplace(number, -id).first->second;
+        co_return Status{};
+    }
+    // The target's registry may have rewritten the text.
+    schemas::IdMeaning meaning;
+    SEALANE_CO_TRY(meaning.schemas, co_await source_.registry.fetch(id));
+    meaning.digest = schemas::digests_of(meaning.schemas).at(id);
+    const schemas::IdAtTarget at{link_.to.value, topic, used.latest};
+    const auto verdict = co_await schemas::check_id(&target_.registry, std::move(meaning), at);
+    if (verdict.is_target_silent) co_return fail(ErrorCode::kNetworkException, verdict.text);
+    if (verdict.match == schemas::IdMatch::kSame) source_.numbers[id] = number;
+    co_return Status{};
+}
+
+config::SchemaFraming SchemaComparison::framing_of(const std::string& topic) const {
+    config::SchemaFraming framing = link_.schemas.framing_of(topic);
     framing.copies_unframed = true;  // such records are compared as they are
-    sides.source_filter = [this, framing](kafka::RecordBatch batch) {
-        return renumber(source_, framing, std::move(batch));
+    if (!framing.is_detected) return framing;
+    const auto copy = notes_.find(target_topic_of(link_, topic));
+    const auto has_ids = [&](bool is_key, bool client::TranslatedId::* part) {
+        return detected_.contains({topic, is_key}) ||
+               (copy != notes_.end() && copy->second.has_ids_in(part));
     };
-    sides.target_filter = [this, framing](kafka::RecordBatch batch) {
-        return renumber(target_, framing, std::move(batch));
+    framing.keys = has_ids(true, &client::TranslatedId::is_in_keys);
+    framing.values = has_ids(false, &client::TranslatedId::is_in_values);
+    return framing;
+}
+
+void SchemaComparison::prepare(ComparedSides& sides, const std::string& topic) {
+    if (topic.starts_with("__")) return;
+    topics_.insert(topic);
+    sides.source_filter = [this, topic](kafka::RecordBatch batch) {
+        // The comparison reports a batch that cannot be read.
+        (void)ids_.add({topic, PartitionId(0)}, batch);
+        return renumber(source_, topic, std::move(batch));
+    };
+    if (!link_.schemas.framing_of(topic).has_ids()) return;
+    sides.target_filter = [this, topic](kafka::RecordBatch batch) {
+        return renumber(target_, topic, std::move(batch));
     };
 }
 
-runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
-    Side& side, config::SchemaFraming framing, kafka::RecordBatch batch
+runtime::Task<void> SchemaComparison::check_ids(
+    client::ClusterClient& source, LinkVerdict& verdict, Instant deadline
 ) {
+    auto meanings = co_await ids_.resolve(&source_.registry);
+    if (verdict.by_digest() > 0) {
+        schemas::IdsInUse sample;
+        const Status sampled = co_await sample.sample(
+            source, topics_, schemas::IdsInUse::Sample::kOldestAndNewest, deadline
+        );
+        if (!sampled)
+            verdict.unknown_schemas.push_back(
+                "the sample of schema IDs is incomplete: " + sampled.error().to_string()
+            );
+        const auto is_new = [this](const schemas::UsedId& id) { return !ids_.contains(id); };
+        auto more = co_await sample.resolve(&source_.registry, is_new);
+        std::ranges::move(more, std::back_inserter(meanings));
+    }
+    for (const schemas::IdMeaning& meaning : meanings) {
+        const schemas::UsedId& used = meaning.used;
+        schemas::IdAtTarget at{link_.to.value, target_topic_of(link_, used.topic), used.id};
+        const config::SchemaFraming framing = framing_of(used.topic);
+        const bool is_translated = used.id != 0 && (used.is_key ? framing.keys : framing.values);
+        if (is_translated) {
+            const auto& translated = notes_[at.topic].ids;
+            if (!translated.contains(used.id) || translated.at(used.id).latest <= 0) continue;
+            at.id = translated.at(used.id).latest;
+        }
+        const auto found = co_await schemas::check_id(&target_.registry, meaning, at);
+        // The records with a translated ID of another schema differ themselves.
+        if (found.is_wrong() && (!is_translated || found.lacks_subject))
+            std::ranges::find_if(verdict.partitions, [&used](const PartitionVerdict& one) {
+                return one.source.topic == used.topic;
+            })->differs(found.text);
+        if (found.match == schemas::IdMatch::kUnknown)
+            verdict.unknown_schemas.push_back(found.text);
+    }
+}
+
+runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
+    Side& side, std::string topic, kafka::RecordBatch batch
+) {
+    const config::SchemaFraming framing = framing_of(topic);
+    if (!framing.has_ids()) co_return batch;
     const auto apply = [&] {
         if (deleted_.empty())
             return schemas::with_ids(batch, framing, side.numbers, kafka::Codec::kNone);
@@ -89,29 +173,14 @@ runtime::Task<Status> SchemaComparison::learn(Side& side, schemas::SchemaId id) 
         side.numbers[id] = &side == &source_ ? -id : number_of(kUnknownAtTarget);
         co_return Status{};
     }
-    for (const schemas::Schema& schema : *fetched) {
-        // Registries differ in blanks and in the order of JSON keys.
-        boost::json::value text = store::parse_json(schema.text);
-        if (!text.is_structured()) text = schema.text;
-        boost::json::object references;
-        for (const auto& reference : schema.references)
-            references[reference.name] = side.numbers.at(reference.id);
-        side.numbers.emplace(
-            schema.id,
-            number_of(boost::json::object{
-                {"type", schema.type},
-                {"text", std::move(text)},
-                {"references", std::move(references)}
-            })
-        );
-    }
+    for (const auto& [one, digest] : schemas::digests_of(*fetched))
+        side.numbers.emplace(one, number_of(digest));
     co_return Status{};
 }
 
-schemas::SchemaId SchemaComparison::number_of(boost::json::value content) {
-    const auto index = std::ranges::find(contents_, content) - contents_.begin();
-    if (index == std::ssize(contents_)) contents_.push_back(std::move(content));
-    return static_cast<schemas::SchemaId>(index + 1);
+schemas::SchemaId SchemaComparison::number_of(const std::string& digest) {
+    return numbers_.try_emplace(digest, static_cast<schemas::SchemaId>(numbers_.size() + 1))
+        .first->second;
 }
 
 }  // namespace sealane::topology

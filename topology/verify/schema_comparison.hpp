@@ -1,14 +1,12 @@
 #pragma once
-// SchemaComparison: replaces the schema IDs of both sides with numbers that are equal exactly if
-// the registries have equal schemas under them. It relies on the mirror's notes only for schemas
-// that the source has deleted.
+// SchemaComparison: checks that the schema IDs of the records that are read mean the same at both
+// ends. Where the link translates IDs, it replaces those of both sides with numbers that are equal
+// exactly if the registries have equal schemas under them.
 
+#include "common/link/copy_notes.hpp"
 #include "common/runtime/turn_lock.hpp"
-#include "common/schemas/registry.hpp"
-#include "common/schemas/schema_ids.hpp"
+#include "common/schemas/ids_in_use.hpp"
 #include "topology/verify/compare_replica.hpp"
-
-#include <boost/json/value.hpp>
 
 #include <memory>
 #include <vector>
@@ -17,41 +15,57 @@ namespace sealane::topology {
 
 class SchemaComparison {
  public:
-    // Null for a link that translates no IDs.
+    // Null unless both clusters declare a registry.
     [[nodiscard]] static Result<std::unique_ptr<SchemaComparison>> open(
         runtime::World& world, const Topology& topology, const Link& link
     );
     SchemaComparison(
         runtime::World& world,
+        Link link,
         const config::RegistryAccess& source,
         const config::RegistryAccess& target
     )
-        : source_{{world, source}, {}},
+        : link_(std::move(link)),
+          source_{{world, source}, {}},
           target_{{world, target}, {}},
           lock_(std::make_shared<runtime::TurnLock>(world.waits())) {}
 
     // Call it before any record is filtered.
-    [[nodiscard]] runtime::Task<Status> learn_deleted(
-        client::ClusterClient& target, std::string link, Instant deadline
+    [[nodiscard]] runtime::Task<Status> load(
+        client::ClusterClient& source, client::ClusterClient& target, Instant deadline
     );
     // Sets the filters of a topic. This object must outlive them.
-    void prepare(ComparedSides& sides, config::SchemaFraming framing);
+    void prepare(ComparedSides& sides, const std::string& topic);
+    // Call it after the comparison. It samples the records that only digests have covered.
+    [[nodiscard]] runtime::Task<void> check_ids(
+        client::ClusterClient& source, LinkVerdict& verdict, Instant deadline
+    );
 
  private:
     struct Side {
         schemas::Registry registry;
         schemas::IdMap numbers;
     };
+    // The parts of the source topic whose IDs the link translates.
+    [[nodiscard]] config::SchemaFraming framing_of(const std::string& topic) const;
+    [[nodiscard]] runtime::Task<Status> learn_translation(
+        std::string topic, client::TranslatedId used
+    );
     [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> renumber(
-        Side& side, config::SchemaFraming framing, kafka::RecordBatch batch
+        Side& side, std::string topic, kafka::RecordBatch batch
     );
     [[nodiscard]] runtime::Task<Status> learn(Side& side, schemas::SchemaId id);
-    [[nodiscard]] schemas::SchemaId number_of(boost::json::value content);
+    [[nodiscard]] schemas::SchemaId number_of(const std::string& digest);
 
+    Link link_;
     Side source_;
     Side target_;
-    std::shared_ptr<runtime::TurnLock> lock_;  // a task shares the lock that it holds
-    std::vector<boost::json::value> contents_;
+    std::shared_ptr<runtime::TurnLock> lock_;           // a task shares the lock that it holds
+    std::map<std::string, schemas::SchemaId> numbers_;  // by digest
+    std::set<std::string> topics_;
+    client::NotesOfCopies notes_;
+    std::set<std::pair<std::string, bool>> detected_;  // a topic, and whether it is its keys
+    schemas::IdsInUse ids_;
     // Replaces the numbers of schemas that the source has deleted with their negated IDs.
     schemas::IdMap deleted_;
 };

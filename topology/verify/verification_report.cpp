@@ -16,6 +16,7 @@
 #include "topology/links/written_side.hpp"
 #include "topology/model/declared_settings.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/model/schema_sharing.hpp"
 #include "topology/verify/rule_comparison.hpp"
 #include "topology/verify/schema_comparison.hpp"
 
@@ -200,6 +201,16 @@ runtime::Task<Result<LinkVerdict>> verify_from(
             *target, name, equal_topics(*verdict), world.now() + timeout
         ));
     SEALANE_CO_CHECK(co_await check_nothing_is_hidden(pool, *source, read, *verdict, timeout));
+    const std::string registry_topic = schemas::registry_topic_in(source->metadata());
+    if (schemas && link_source.form() == SourceForm::kDigests) {
+        // A digest does not show whether a part is a number that only looks like an ID.
+        verdict->unknown_schemas.emplace_back(
+            "subjects and untranslated schema IDs were not checked through the site's mirror; "
+            "sealane status checks them"
+        );
+    } else if (schemas && !replicates_registry(pool.topology(), task.asked, registry_topic)) {
+        co_await schemas->check_ids(*source, *verdict, world.now() + timeout);
+    }
     co_await note_broken_link(pool, task.asked, *verdict, world.now() + timeout);
     progress.done(
         verdict->not_verified
@@ -292,6 +303,13 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     co_return verdicts;
 }
 
+std::string unknown_schemas_text(const LinkVerdict& verdict) {
+    std::string text;
+    for (const std::string& what : verdict.unknown_schemas)
+        text += concat("warning: ", verdict.link, ": ", what, "\n");
+    return text;
+}
+
 std::string ledgered_gaps_text(const LinkVerdict& verdict) {
     if (!verdict.gaps)
         return verdict.link + ": the gap ledger cannot be read, so earlier losses are unknown: " +
@@ -358,7 +376,7 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                          " records were checked only for trims and compaction: the link no longer "
                          "knows their target offsets\n";
         }
-        notes += ledgered_gaps_text(verdict);
+        notes += ledgered_gaps_text(verdict) + unknown_schemas_text(verdict);
         for (const std::string& field : verdict.missing_fields)
             notes += concat(
                 "warning: no record that was read has the field ",
@@ -413,6 +431,9 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
              boost::json::array(verdict.missing_fields.begin(), verdict.missing_fields.end())},
             {"partitions", std::move(partitions)}
         });
+        if (const auto& unknown = verdict.unknown_schemas; !unknown.empty())
+            rows.back().as_object()["unknown_schemas"] =
+                boost::json::array(unknown.begin(), unknown.end());
         if (verdict.not_verified) rows.back().as_object()["not_verified"] = *verdict.not_verified;
         if (verdict.times.since) rows.back().as_object()["since_ms"] = verdict.times.since->ms;
         if (verdict.times.until) rows.back().as_object()["until_ms"] = verdict.times.until->ms;

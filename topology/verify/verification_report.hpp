@@ -28,6 +28,7 @@ namespace sealane::topology {
     VerifyBy method = VerifyBy::kSize,
     VerifiedTimes times = {}
 );
+[[nodiscard]] std::string unknown_schemas_text(const LinkVerdict& verdict);
 [[nodiscard]] std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts);
 // The lines of that text about the gap ledger.
 [[nodiscard]] std::string ledgered_gaps_text(const LinkVerdict& verdict);

@@ -26,6 +26,7 @@ inline constexpr std::string_view kSettingNotApplied = "SETTING_NOT_APPLIED";
 inline constexpr std::string_view kNoProgress = "NO_PROGRESS";
 inline constexpr std::string_view kGroupNotReplicated = "GROUP_NOT_REPLICATED";
 inline constexpr std::string_view kAclsNotReplicated = "ACLS_NOT_REPLICATED";
+inline constexpr std::string_view kSchemaMismatch = "SCHEMA_MISMATCH";
 inline constexpr std::string_view kSourceWithholds = "SOURCE_WITHHOLDS";
 inline constexpr std::string_view kStandbyNotFenced = "STANDBY_NOT_FENCED";
 inline constexpr std::string_view kAwaitsRejoin = "AWAITS_REJOIN";

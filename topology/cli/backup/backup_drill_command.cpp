@@ -4,9 +4,12 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
+#include "common/schemas/ids_in_use.hpp"
 #include "topology/backup/backup_drill.hpp"
+#include "topology/backup/schema_coverage.hpp"
 #include "topology/cli/backup/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
+#include "topology/cli/link_choice.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -71,6 +74,26 @@ Task<Status> find_omitted_topics(
     co_return Status{};
 }
 
+Task<Status> check_schemas_of_backup(
+    ClusterSession& session, BackupDrillReport& report, std::vector<std::string>& warnings
+) {
+    std::optional<config::RegistryAccess> registry;
+    if (has_topology(session.context.invocation)) {
+        SEALANE_CO_TRY(const Topology topology, command_topology(session.context));
+        if (const Cluster* const cluster = topology.find_cluster(session.name))
+            registry = cluster->schema_registry;
+        // Another backup of the cluster may have the registry's topic.
+        const std::string topic = schemas::registry_topic_in(session.cluster.metadata());
+        for (const BackupLink& link : topology.backups)
+            if (!topic.empty() && link.from.value == session.name && link.topics.selects(topic))
+                co_return Status{};
+    }
+    const auto verdict = co_await check_backed_up_schemas(session.cluster, registry, report);
+    if (verdict.match != schemas::IdMatch::kSame)
+        (verdict.is_wrong() ? report.findings : warnings).push_back(verdict.text);
+    co_return Status{};
+}
+
 std::string drill_summary_text(const BackupDrillReport& report, const std::string& store) {
     const SampleReport& sample = report.sample;
     return concat(
@@ -123,6 +146,7 @@ Task<Result<ExitCode>> drill_at(
         const auto others, co_await backup_drill_warnings(*chosen->archive, report, keep)
     );
     rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
+    SEALANE_CO_CHECK(co_await check_schemas_of_backup(session, report, rules.warnings));
     const SampleReport& sample = report.sample;
     if (sample.topics_in_point == 0 && ++drills.without_topics == 2)
         report.findings.emplace_back(kNeitherHasTopics);

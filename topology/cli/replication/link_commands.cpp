@@ -133,7 +133,8 @@ std::string verification_summary(std::vector<LinkVerdict> verdicts) {
                            one.undecodable + one.under_earlier_rules ==
                        0;
         });
-        if (verdict.partitions.empty()) notes += ledgered_gaps_text(verdict);
+        if (verdict.partitions.empty())
+            notes += ledgered_gaps_text(verdict) + unknown_schemas_text(verdict);
     }
     std::erase_if(verdicts, [](const LinkVerdict& verdict) { return verdict.partitions.empty(); });
     return table.text() + notes + (verdicts.empty() ? "" : "\n" + link_verdicts_text(verdicts));

@@ -33,10 +33,12 @@ Result<config::RegistryAccess> chosen_registry(const ClusterSession& session) {
             ErrorCode::kBadConfig, "--registry-user and --registry-secret-file need each other"
         );
     if (!invocation.has("registry-user")) return access;
-    if (!config::protects_secrets(access.url))
+    if (!config::protects_secrets(access.url) ||
+        !std::ranges::all_of(access.other_urls, config::protects_secrets))
         return fail(
             ErrorCode::kBadConfig, "a password needs a registry with https, or one on this host"
         );
+    access.tokens = {};
     access.user = invocation.text("registry-user");
     access.secret_file = invocation.text("registry-secret-file");
     return access;

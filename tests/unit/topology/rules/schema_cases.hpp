@@ -24,12 +24,17 @@ links:
         {"NoRegistryAtTheTarget",
          sites + link("from: a, to: c") + link("from: b, to: c", translated),
          "t.yaml:10:47: warning[T056]: link a->c: a and b have different schema registries, so "
-         "consumers at c may decode its records with a wrong schema; add schemas: {values: "
-         "[TOPICS]} to the link\n"
+         "consumers at c may decode its records with a wrong schema; add schemas: true to the "
+         "link\n"
          "t.yaml:11:66: error[T054]: link b->c: cluster c has no schema_registry; add it to the "
          "cluster\n"},
         {"SchemasWithoutCrossing",
          sites + link("from: a, to: b", translated),
+         "t.yaml:10:66: error[T055]: link a->b: schemas of topics such as 'orders' would be "
+         "replicated from domain a to b, which no crossing allows; add schemas: true to the "
+         "crossing\n"},
+        {"DetectedSchemasWithoutCrossing",
+         sites + link("from: a, to: b", ", schemas: true"),
          "t.yaml:10:66: error[T055]: link a->b: schemas of topics such as 'orders' would be "
          "replicated from domain a to b, which no crossing allows; add schemas: true to the "
          "crossing\n"},

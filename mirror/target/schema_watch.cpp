@@ -1,0 +1,142 @@
+#include "mirror/target/schema_watch.hpp"
+
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+#include "mirror/link/link_types.hpp"
+#include "mirror/link/name_filter.hpp"
+#include "mirror/link/schema_intervals.hpp"
+
+namespace sealane::mirror {
+namespace {
+
+constexpr std::size_t kMostWatchedIds = 100'000;
+constexpr std::size_t kMostSchemaWarnings = 5;
+
+}  // namespace
+
+void SchemaWatch::take(const std::vector<schemas::IdMeaning>& changes) {
+    if (changes.empty()) return;
+    for (const schemas::IdMeaning& meaning : changes) {
+        if (meaning.digest.empty() && meaning.doubt.empty()) {
+            watched_.erase(meaning.used);
+        } else if (watched_.size() < kMostWatchedIds || watched_.contains(meaning.used)) {
+            Watched& one = watched_[meaning.used];
+            one.meaning = meaning;
+            one.next_check = {};
+        }
+    }
+    has_changes_ = true;
+    woken_.notify_all();
+}
+
+runtime::Task<void> SchemaWatch::loop(runtime::TaskGroup& session) {
+    session.on_stop([this] {
+        registry_.stop();
+        woken_.notify_all();
+    });
+    while (!session.stopping()) {
+        has_changes_ = false;
+        std::vector<schemas::UsedId> due;
+        for (const auto& [id, one] : watched_)
+            if (board_.world().now() >= one.next_check) due.push_back(id);
+        std::optional<client::NotesOfCopies> notes;
+        for (const schemas::UsedId& id : due)
+            if (!session.stopping() && watched_.contains(id))
+                co_await check(watched_.at(id).meaning, notes);
+        const Instant next = board_.world().now() + schema_sample_interval(board_.context.config);
+        if (!has_changes_ && !session.stopping()) co_await woken_.wait_until(next);
+    }
+}
+
+bool SchemaWatch::is_replicated(const std::string& registry_topic) const {
+    const HalfConfig& own = board_.context.half;
+    return !registry_topic.empty() &&
+           std::ranges::any_of(board_.context.config.halves, [&](const HalfConfig& half) {
+               return half.role == HalfRole::kProducer && half.kind == LinkKind::kReplica &&
+                      half.cluster == own.cluster && half.source == own.source &&
+                      NameFilter(half.topics_include, half.topics_exclude).takes(registry_topic);
+           });
+}
+
+runtime::Task<void> SchemaWatch::check(
+    schemas::IdMeaning meaning, std::optional<client::NotesOfCopies>& notes
+) {
+    const HalfConfig& half = board_.context.half;
+    const schemas::UsedId& used = meaning.used;
+    const auto topic = board_.topics.find(used.topic);
+    if (topic == board_.topics.end() || !topic->second.ready) co_return;
+    // The standby's registry may be stopped, and reads its topic when it starts.
+    if (is_replicated(meaning.registry_topic)) co_return note(meaning, used.id, {});
+    schemas::IdAtTarget target{half.cluster, topic->second.target, used.id};
+    const config::SchemaFraming framing = half.schemas.framing_of(used.topic);
+    if (used.id != 0 && (used.is_key ? framing.keys : framing.values)) {
+        if (!notes) {
+            auto read = co_await client::read_copy_notes(
+                board_.context.cluster, half.link, board_.world().now() + kPatience
+            );
+            notes = std::move(read).value_or(client::NotesOfCopies{});
+        }
+        const auto& translated = (*notes)[target.topic].ids;
+        // No record with this ID has arrived yet, or the link has given it up as deleted.
+        if (!translated.contains(used.id) || translated.at(used.id).latest <= 0) co_return;
+        target.id = translated.at(used.id).latest;
+    }
+    note(meaning, target.id, co_await schemas::check_id(&registry_, meaning, target));
+}
+
+void SchemaWatch::note(
+    const schemas::IdMeaning& meaning, schemas::SchemaId id, schemas::IdVerdict verdict
+) {
+    const auto found = watched_.find(meaning.used);
+    if (found == watched_.end() || found->second.meaning != meaning) return;
+    Watched& one = found->second;
+    one.changes_keys = meaning.used.is_key && id != meaning.used.id;
+    if (verdict.match == schemas::IdMatch::kSame)
+        one.next_check = board_.world().now() + schema_check_interval(board_.context.config);
+    // An outage of the registry repairs nothing.
+    if (!verdict.is_target_silent || !one.verdict.is_wrong()) one.verdict = std::move(verdict);
+}
+
+std::map<std::string, std::string> SchemaWatch::faults() const {
+    const HalfConfig& half = board_.context.half;
+    std::map<std::string, std::string> by_topic;
+    for (const auto& [id, one] : watched_) {
+        if (!one.verdict.is_wrong() || by_topic.contains(id.topic)) continue;
+        const config::SchemaFraming framing = half.schemas.framing_of(id.topic);
+        std::string_view fix = "add schemas: true to the link";
+        if (half.kind == LinkKind::kReplica)
+            fix = "replicate the registry's topic, or import the schemas with their IDs";
+        if (id.is_key ? framing.keys : framing.values) fix = "restore the registry";
+        if (one.verdict.lacks_subject) fix = "register the schema under that subject";
+        by_topic[id.topic] = concat(one.verdict.text, ". Records are still replicated; ", fix);
+    }
+    return by_topic;
+}
+
+std::vector<std::string> SchemaWatch::warnings() const {
+    std::map<std::string, std::string> by_topic;
+    for (const auto& [id, one] : watched_) {
+        const auto topic = board_.topics.find(id.topic);
+        if (one.verdict.match == schemas::IdMatch::kUnknown) {
+            by_topic[id.topic] = printable(one.verdict.text);
+        } else if (one.changes_keys && topic != board_.topics.end() &&
+                   topic->second.partition_count > 1) {
+            by_topic.try_emplace(
+                id.topic,
+                "the keys of " + topic->second.target +
+                    " get other schema IDs and keep their partitions, so joins and compaction miss "
+                    "equal keys of other writers"
+            );
+        }
+    }
+    std::vector<std::string> texts;
+    for (const auto& [topic, text] : by_topic)
+        if (texts.size() < kMostSchemaWarnings) texts.push_back(text);
+    if (by_topic.size() > texts.size())
+        texts.push_back(
+            concat(by_topic.size() - texts.size(), " more topics have warnings about schema IDs")
+        );
+    return texts;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,104 @@
+"""Whether a schema ID that a link leaves alone means the same at both ends."""
+import json
+
+from harness.waiting import wait_for
+from support.estate import Estate
+from support.schema_registry import clusters_with_registries, framed, produce, stored
+
+MONEY = {"name": "Money", "subject": "money", "version": 1}
+REPLICAS = [{"from": one, "to": other, "kind": "replica", "topics": ["orders*", "drill.*", "_schemas"], "groups": ["*"]}
+            for one, other in (("east", "west"), ("west", "east"))]
+
+
+def expect_difference(estate, text):
+    code, out = estate.sealane("link", "verify")
+    assert code == 65 and text in out, out
+    estate.wait_status("STALLED", text)
+
+
+def test_the_status_and_verify_check_untranslated_ids(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
+    theirs.rewrite = str.upper
+    for registry in ours, theirs:
+        registry.add("money", "money")
+        order, key = registry.add("orders-value", "order", [MONEY]), registry.add("orders-key", "key")
+    produce(site, framed(order), key=framed(key), codec="lz4")
+    estate.deploy(clusters, [{"from": "site", "to": "hub"}])
+    wait_for("the mirror looks the rewritten texts up", lambda: [one for one in theirs.requests if one.path == "/subjects/money"], 60)
+    estate.wait_verified(1)
+    assert "warning" not in estate.sealane("link", "verify")[1]
+
+    theirs.schemas[0]["schema"] = "OTHER MONEY"
+    expect_difference(estate, "schema ID 2 in the values of orders is a different schema in the registry of hub")
+    produce(site, framed(order), key=framed(key))
+    wait_for("records are still replicated", lambda: len(stored(hub)) == 2, 60)
+    theirs.schemas[0]["schema"] = "MONEY"
+    estate.wait_verified(2)
+
+    produce(site, framed(order), key=framed(ours.add("orders-key", "new key")))
+    expect_difference(estate, "schema ID 4 in the keys of orders is missing from the registry of hub")
+    theirs.add("orders-key", "new key")
+    estate.wait_verified(3)
+
+    theirs.hook = lambda request: (503, "")
+    code, out = estate.sealane("link", "verify", "--output=json")
+    assert code == 0 and "the registry of hub fails" in json.loads(out)["links"][0]["unknown_schemas"][0], out
+
+
+def test_only_digests_cross_without_permission(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (_, theirs) = clusters_with_registries(estate, "site", "hub")
+    theirs.add("orders-value", "the hub's own")
+    produce(site, framed(ours.add("orders-value", "confidential")))
+    estate.deploy(clusters, [{"from": "site", "to": "hub"}])
+    estate.mirror.stop()
+    estate.mirror.config.write_text(estate.mirror.config.read_text().replace("    share.schemas: true\n", ""))
+    theirs.requests.clear()
+    estate.mirror.start()
+    estate.wait_status("schema ID 1 in the values of orders has another text in the registry of hub")
+    assert {request.method for request in theirs.requests} == {"GET"}
+
+    def shares(crossings):
+        topology = json.loads(workspace.path("topology.yaml").read_text())
+        topology |= {"domains": [{"name": "site"}, {"name": "hub"}], "mirrors": [{"domain": "site"}, {"domain": "hub"}],
+                     "crossings": [{"from": "site", "to": "hub", "why": "reports"} | one for one in crossings]}
+        for cluster in topology["clusters"]:
+            cluster["domain"] = cluster["name"]
+        file = workspace.write("domains.yaml", json.dumps(topology))
+        workspace.must("topology", "render", file, f"--to={workspace.path('domains')}")
+        return "share.schemas" in workspace.path("domains/mirror-site/mirror/site.yaml").read_text()
+
+    assert shares([{"topics": ["orders*"], "schemas": True}])
+    assert not shares([{"topics": ["orders*"]}, {"topics": ["orders"], "schemas": True}])
+
+
+def test_a_rehearsal_checks_the_ids_in_use(workspace):
+    estate = Estate(workspace)
+    clusters, (east, ours), (west, theirs) = clusters_with_registries(estate, "east", "west")
+    theirs.add("orders-value", "amount, id")
+    produce(east, framed(ours.add("orders-value", "id, amount")))
+
+    def rehearse(expected_code, *parts):
+        code, out = estate.sealane("drill", "run", "--rehearse", "--link=east->west")
+        assert code == expected_code and any(all(part in line for part in ("schemas", *parts)) for line in out.splitlines()), out
+
+    estate.deploy({name: {"bootstrap": keys["bootstrap"]} for name, keys in clusters.items()}, REPLICAS)
+    estate.wait_verified(1)
+    rehearse(0, "unknown", "declares no schema_registry")
+
+    estate.deploy(clusters, REPLICAS)
+    estate.wait_status("STALLED", "is a different schema")
+    rehearse(3, "FAILED", "schema ID 1 in the values of orders is a different schema in the registry of west")
+    theirs.schemas[0]["schema"] = "id, amount"
+    estate.wait_verified(1)
+    rehearse(0, "mean the same at west")
+    theirs.hook = lambda request: (503, "")
+    rehearse(3, "FAILED", "the registry of west fails")
+
+    theirs.hook, theirs.schemas = lambda request: None, []
+    produce(east, b"{}", key=b"{}", topic="_schemas")
+    estate.deploy(clusters, REPLICAS)
+    estate.wait_verified(2)
+    rehearse(0, "the registry's topic _schemas is replicated")
+    assert stored(west) == stored(east)
