@@ -59,7 +59,6 @@ runtime::Task<SchemaFacts> read_schema_facts(
 }
 
 std::vector<ReadinessCheck> judge_schemas(const Link& link, const SchemaFacts& facts) {
-    using Verdict = ReadinessCheck::Verdict;
     const std::string& standby = link.to.value;
     std::vector<std::string> wrong;
     std::vector<std::string> unknown;
@@ -74,22 +73,22 @@ std::vector<ReadinessCheck> judge_schemas(const Link& link, const SchemaFacts& f
         checks.push_back({"schemas", verdict, std::move(what), std::move(fix)});
     };
     if (!wrong.empty())
-        add(Verdict::kFailed,
+        add(ReadinessCheck::Verdict::kFailed,
             first_and_count(wrong),
             "replicate the registry's topic, or run a registry with the same IDs at " + standby);
     if (!unknown.empty())
-        add(Verdict::kUnknown,
+        add(ReadinessCheck::Verdict::kUnknown,
             first_and_count(unknown),
             "replicate the registry's topic, or give both clusters a schema_registry that responds"
         );
     if (checks.empty() && !facts.verdicts.empty())
-        add(Verdict::kOk,
+        add(ReadinessCheck::Verdict::kOk,
             concat(
                 "the sampled schema IDs (", facts.verdicts.size(), ") mean the same at ", standby
             ),
             "");
     if (!facts.replicated_registry_topic.empty())
-        add(Verdict::kOk,
+        add(ReadinessCheck::Verdict::kOk,
             "the registry's topic " + facts.replicated_registry_topic + " is replicated",
             "");
     return checks;

@@ -2,6 +2,7 @@
 // Which salvaged records a command is about, and which of them were produced before. Pure.
 
 #include "common/kafka/records/record.hpp"
+#include "topology/base/offset_set.hpp"
 
 #include <map>
 #include <optional>
@@ -23,19 +24,6 @@ struct SalvageFilter {
     [[nodiscard]] bool selects_topic(const std::string& topic) const;
     [[nodiscard]] bool selects(const TopicPartition& partition) const;
     [[nodiscard]] bool selects(const kafka::Record& record) const;
-};
-
-// A set of offsets, kept as disjoint half-open ranges.
-class OffsetSet {
- public:
-    void add(Offset from, Offset to);
-    void add(const OffsetSet& other);
-    [[nodiscard]] bool contains(Offset offset) const;
-    // Each range's first offset and its end. Adjacent ranges are merged.
-    [[nodiscard]] const std::map<Offset, Offset>& ranges() const { return ranges_; }
-
- private:
-    std::map<Offset, Offset> ranges_;
 };
 
 }  // namespace sealane::topology

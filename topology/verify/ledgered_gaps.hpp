@@ -3,7 +3,7 @@
 // The comparison cannot find these losses, because neither cluster has the records.
 
 #include "common/client/cluster_client.hpp"
-#include "topology/verify/offset_set.hpp"
+#include "topology/base/offset_set.hpp"
 
 #include <string>
 #include <vector>

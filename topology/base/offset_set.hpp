@@ -21,6 +21,9 @@ class OffsetSet {
         }
         ranges_.emplace(from, to);
     }
+    void add(const OffsetSet& other) {
+        for (const auto& [from, to] : other.ranges_) add(from, to);
+    }
     [[nodiscard]] bool contains(Offset offset) const {
         const auto next = ranges_.upper_bound(offset);
         return next != ranges_.begin() && offset < std::prev(next)->second;
