@@ -209,17 +209,19 @@ Task<Status> place_partitions(LinkBoard& board, const Topics::Topic& topic, std:
     PlacementNote note = before;
     const bool rotates = spreads && !compacts(topic.configs);
     if (rotates) note.rotation = rotation_of(half, before.rotation, count);
-    if (rotates && note.rotation.count > count)
-        co_return fail(
-            ErrorCode::kInvalidPartitions,
-            concat(target, " has only ", count, " partitions; add more, or lower spread_over")
-        );
     add_places(
         note.placed,
         stored_places(held, board.source_cluster_id, topic),
         rotates ? note.rotation : Rotation{},
         topic.partition_count
     );
+    if (std::ranges::any_of(note.placed, [count](auto one) {
+            return one.second.value >= count && one.second.value != one.first;
+        }))
+        co_return fail(
+            ErrorCode::kInvalidPartitions,
+            concat(target, " has only ", count, " partitions; add more, or lower spread_over")
+        );
     // The first rotation stays, so that a warning can name it.
     if (before.rotation.count > 0) note.rotation = before.rotation;
     const auto has_moved = [](const auto& one) { return one.second.value != one.first; };
@@ -265,12 +267,15 @@ std::string describe_misplacement(const LinkBoard& board, const Topics::Topic& t
         "its partitions stay where the link first placed them, but a rebuilt " + half.cluster +
         " would place them elsewhere, which duplicates records in later tiers and makes moved "
         "groups skip; ";
-    if (fits(0)) return problem + "set `partitions: same` on the link, without `spread_over`";
     const std::int32_t first =
         find_placement_note(board.notebook.notes(), topic.name, half.link, *target).rotation.count;
-    for (std::int32_t i = 0; i <= std::ssize(target->partitions); ++i)
-        if (const std::int32_t count = i == 0 ? first : i; fits(count))
-            return concat(problem, "set `partitions: spread` and `spread_over: ", count, "`");
+    // Several counts may fit one site, but only the first one also fits the rest of its fleet.
+    for (std::int32_t i = -1; i <= std::ssize(target->partitions); ++i) {
+        const std::int32_t count = i < 0 ? first : i;
+        if (!fits(count)) continue;
+        if (count == 0) return problem + "set `partitions: same`, without `spread_over`";
+        return concat(problem, "set `partitions: spread` and `spread_over: ", count, "`");
+    }
     return problem + "give the site's first link its earlier name, or refill " + half.cluster +
            " from a region without this warning";
 }

@@ -6,13 +6,19 @@
 namespace sealane::mirror {
 namespace {
 
-// Whether the link has delivered all that its source had at some time, or the source lacks the
-// topic. The target stores this, so it holds for all mirrors and after a restart.
-bool has_caught_up(const kafka::LinkProgress& progress, const std::string& target) {
-    if (progress.routes.empty()) return false;
+enum class RefillState : std::uint8_t { kPending, kCaughtUp, kNoSuchTopic };
+
+// A link has caught up once it has delivered all that its source had at some time. The target
+// stores this, so it holds for all mirrors and after a restart.
+RefillState refill_state_of(const kafka::LinkProgress& progress, const std::string& target) {
+    if (progress.routes.empty()) return RefillState::kPending;
     const kafka::RouteProgress& own = progress.routes.front();
     const auto topic = std::ranges::find(own.topics, target, &kafka::TopicProgress::target_topic);
-    return (topic == own.topics.end() ? own.listed_ms : topic->until_ms) != kafka::kNeverComplete;
+    if (topic == own.topics.end())
+        return own.listed_ms == kafka::kNeverComplete ? RefillState::kPending
+                                                      : RefillState::kNoSuchTopic;
+    return topic->until_ms == kafka::kNeverComplete ? RefillState::kPending
+                                                    : RefillState::kCaughtUp;
 }
 
 }  // namespace
@@ -20,15 +26,19 @@ bool has_caught_up(const kafka::LinkProgress& progress, const std::string& targe
 runtime::Task<Result<std::string>> find_pending_refill(LinkBoard& board, std::string target) {
     const std::vector<std::string>& names = board.context.half.refill_links;
     if (names.empty() || SEALANE_MUTANT("refill-not-awaited")) co_return "";
-    const std::set links(names.begin(), names.end());
+    std::set links(names.begin(), names.end());
+    links.insert(board.context.half.link);
     SEALANE_CO_TRY(
         const auto stored,
         co_await client::read_progress(
             board.context.cluster, links, board.world().now() + kPatience
         )
     );
-    for (const auto& [link, progress] : stored)
-        if (!has_caught_up(progress, target))
+    // The newer records have arrived already, so waiting would restore no order.
+    if (refill_state_of(stored.at(board.context.half.link), target) == RefillState::kCaughtUp)
+        co_return "";
+    for (const std::string& link : names)
+        if (refill_state_of(stored.at(link), target) == RefillState::kPending)
             co_return "waiting until link " + link +
                 " has delivered the older records; if its source is lost, remove that link and "
                 "apply the topology";

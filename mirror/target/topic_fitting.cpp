@@ -281,37 +281,34 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
     const std::int32_t needed = needed_partitions(board_.context.half, topic);
     const std::int32_t most =
         std::max(count, most_partitions(board_.context.half, existing.name, needed));
+    // If only `spread_over` asks for more, place_partitions() finds out whether they are needed.
+    const auto keep_count = [&](const std::string& why) {
+        warn(topic.name, &CarriedTopic::blocker, count < topic.partition_count ? why : "");
+        return std::min(count, topic.partition_count);
+    };
     if (count < std::min(most, needed)) {
         SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
         if (spared) {
-            warn(
-                topic.name,
-                &CarriedTopic::blocker,
+            co_return keep_count(
                 unreplicated_partitions_text(topic, existing.name, count) +
-                    "more would move the keys of its local producers; add the "
-                    "partitions yourself, or set alter_shared_topics on the link "
-                    "(alter.shared.topics in a mirror's own file)"
+                "more would move the keys of its local producers; add the "
+                "partitions yourself, or set alter_shared_topics on the link "
+                "(alter.shared.topics in a mirror's own file)"
             );
-            co_return std::min(count, topic.partition_count);
         }
         const Status added = co_await admin_.create_partitions(
             existing.name, most, board_.world().now() + kPatience
         );
         if (!added && lacks_permission(added.error().code())) {
-            warn(
-                topic.name,
-                &CarriedTopic::blocker,
-                concat(
-                    "partitions ",
-                    count,
-                    " and above are not replicated; grant the mirror Alter on topic ",
-                    existing.name,
-                    " at ",
-                    board_.context.half.cluster,
-                    ", or add the partitions yourself"
-                )
-            );
-            co_return std::min(count, topic.partition_count);
+            co_return keep_count(concat(
+                "partitions ",
+                count,
+                " and above are not replicated; grant the mirror Alter on topic ",
+                existing.name,
+                " at ",
+                board_.context.half.cluster,
+                ", or add the partitions yourself"
+            ));
         }
         SEALANE_CO_CHECK(added);
     }

@@ -152,6 +152,12 @@ def test_a_rebuilt_region_is_refilled_from_its_sibling(workspace):
     assert regions.read("korea", 26) == expired[4:] + kept + last
     regions.must("link", "verify", "seoul->korea")
 
+    # A link that runs already does not wait for a refill, even if the sibling is down.
+    regions.must("topic", "origins", "trips", "--cluster=korea", "--wait-until=now", "--timeout=60s")
+    regions.daemons["japan"].kill()
+    regions.restart_mirror_with(topology | {"links": [*topology["links"], refill | {"name": "late"}]})
+    regions.write("seoul", "korea")
+
 
 @pytest.mark.long
 def test_verify_finds_a_difference_from_the_copy_of_another_path(workspace):

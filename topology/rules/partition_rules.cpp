@@ -1,6 +1,7 @@
 // Whether the partitions of the sites fit the topics that aggregate them.
 
 #include "common/base/text.hpp"
+#include "topology/model/declared_settings.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
@@ -54,15 +55,19 @@ void judge_declared_counts(Judgement& judgement) {
     }
 }
 
-// Returns the `spread_over` of each site that is spread into a groups link's topics at one end.
+// Returns the hashed name and the `spread_over` of each link that spreads a site into a groups
+// link's topics at one end.
 std::map<std::string, std::int32_t> spread_sites_at(
     const Topology& topology, const Link& groups, const Text& end
 ) {
     std::map<std::string, std::int32_t> sites;
-    for (const Link& feed : topology.links)
-        if (feed.partitions == config::PartitionPlacement::kSpread && feed.to.value == end.value &&
-            find_name({target_topics(feed), source_topics(groups)}))
-            sites[feed.from.value] = feed.spread_over;
+    for (const Link& feed : topology.links) {
+        if (feed.partitions != config::PartitionPlacement::kSpread || feed.to.value != end.value ||
+            !find_name({target_topics(feed), source_topics(groups)}))
+            continue;
+        const std::string first = policy_at_target(topology, feed).spread_as;
+        sites[first.empty() ? feed.name.value : first] = feed.spread_over;
+    }
     return sites;
 }
 

@@ -1,6 +1,7 @@
 // Finds records that reach one topic over two paths. The target stores them once if both paths
 // keep the same first origin.
 
+#include "topology/model/declared_settings.hpp"
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/path_records.hpp"
 #include "topology/rules/rule_functions.hpp"
@@ -38,12 +39,16 @@ struct TopicRoute {
             if (link->kind == LinkKind::kAggregate) names.emplace_back(link->name.value);
         return names;
     }
-    // The source and the `spread_over` of each link that spreads the partitions.
-    [[nodiscard]] std::vector<std::pair<std::string_view, std::int32_t>> spreads() const {
-        std::vector<std::pair<std::string_view, std::int32_t>> all;
-        for (const Link* link : links)
-            if (link->partitions == config::PartitionPlacement::kSpread)
-                all.emplace_back(link->from.value, link->spread_over);
+    // What decides the partitions, for each link that spreads them.
+    [[nodiscard]] std::vector<std::pair<std::string, std::int32_t>> spreads(const Topology& topology
+    ) const {
+        std::vector<std::pair<std::string, std::int32_t>> all;
+        for (const Link* flow : links) {
+            if (flow->partitions != config::PartitionPlacement::kSpread) continue;
+            const Link& link = *topology.find_link(flow->name.value);
+            const std::string first = policy_at_target(topology, link).spread_as;
+            all.emplace_back(first.empty() ? link.name.value : first, link.spread_over);
+        }
         return all;
     }
     [[nodiscard]] std::string text() const {
@@ -185,9 +190,11 @@ class DoublePathSearch {
         return false;
     }
 
-    [[nodiscard]] static std::string spread_remedy(const TopicRoute& one, const TopicRoute& other) {
-        if (one.spreads().empty() && other.spreads().empty()) return "";
-        return "give the site's links the same `spread_over`, or remove `partitions: spread` from "
+    [[nodiscard]] std::string spread_remedy(const TopicRoute& one, const TopicRoute& other) const {
+        const Topology& topology = judgement_.topology();
+        if (one.spreads(topology).empty() && other.spreads(topology).empty()) return "";
+        return "give the site's links the same `spread_over` and topics, or remove `partitions: "
+               "spread` from "
                "both paths; or ";
     }
 
@@ -206,7 +213,7 @@ class DoublePathSearch {
                 if (cluster != nullptr && cluster->kind == ClusterKind::kKafka)
                     return link->to.value + " is Apache Kafka, which stores no origins";
                 if (link->partitions == config::PartitionPlacement::kSpread &&
-                    (link->spread_over == 0 || one.spreads() != other.spreads()))
+                    (link->spread_over == 0 || one.spreads(topology) != other.spreads(topology)))
                     return "link " + link->name.value + " spreads them over other partitions";
             }
             const Link& last = *route->links.back();

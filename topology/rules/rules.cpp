@@ -664,7 +664,8 @@ constexpr std::array kRules{
         "Without `spread_over`, a site's partitions depend on how many the target topic has when "
         "the link begins. A later tier and a groups link need the same partitions after a rebuild.",
         "Set `spread_over` on all links of the site. If they run already, use the count with "
-        "which they began; `sealane status` warns of a wrong one.",
+        "which they began; `sealane status` warns of a wrong one. Topics with different counts "
+        "need links of their own.",
         judge_unstable_spread
     },
     Rule{

@@ -80,6 +80,13 @@ TEST(DoublePaths, MergesPathsThatSpreadOverTheSameCount) {
         testing::HasSubstr("same `spread_over`")
     );
     EXPECT_THAT(with_counts("", ""), testing::HasSubstr("same `spread_over`"));
+
+    // The link to east hashes the name of the link to archive, and the link to west does not.
+    const auto spread = [](const std::string& to, const std::string& topics) {
+        return hop("site", to, "topics: [" + topics + "], partitions: spread, spread_over: 4");
+    };
+    const std::string lower = spread("archive", "a") + spread("east", "a, b") + spread("west", "b");
+    EXPECT_NE(double_paths(lower + hop("east", "global") + hop("west", "global"), ""), "");
 }
 
 TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApartInKafka) {
