@@ -3,6 +3,7 @@
 #include "broker/api/local_call.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
+#include "common/runtime/at_once.hpp"
 
 #include <map>
 
@@ -75,16 +76,19 @@ Task<void> advance_finished_offsets(
 ) {
     const LocalCaller self{services.registry, services.config.node_id, services.world};
     const auto by_leader = aggregate_offsets_by_leader(services, group);
-    for (const auto& [leader, offsets] : by_leader) {
-        if (services.world.now() >= deadline) co_return;
-        auto request = request_for_unread(offsets);
+    if (by_leader.empty() || services.world.now() >= deadline) co_return;
+    const auto ask = [&](BrokerId leader) -> Task<void> {
+        auto request = request_for_unread(by_leader.at(leader));
         const auto response = co_await (
             leader == self.self
                 ? local_call(self, std::move(request))
                 : services.peers.send(leader, PeerLane::kBroker, std::move(request), deadline)
         );
-        if (response) advance_where_all_is_read(*response, offsets);
-    }
+        if (response) advance_where_all_is_read(*response, by_leader.at(leader));
+    };
+    std::vector<BrokerId> leaders;
+    for (const auto& [leader, offsets] : by_leader) leaders.push_back(leader);
+    co_await runtime::for_each_at_once<BrokerId>(services.world, std::move(leaders), ask);
 }
 
 }  // namespace sealane::broker

@@ -37,7 +37,8 @@ groups::OffsetReader reader_of(const Question& question) {
     return {question.group.member_id.value_or(""), question.group.member_epoch};
 }
 
-// Consumers ask for stable offsets or name their member, and Sealane's programs count records.
+// Only consumers ask for stable offsets or name their member, and Sealane's programs count records.
+// Other consumers look like tools, and resume at the end without missing a record.
 bool may_be_for_lag(const RequestContext& context, const Question& question) {
     return !question.require_stable && reader_of(question).member_id.empty() &&
            !has_own_client_id(context);
