@@ -72,8 +72,9 @@ Task<void> BarrierSender::run_barrier() {
         }
         barrier.offset_topics.assign(offset_topics_.begin(), offset_topics_.end());
         if (barrier != sent) source_.stream.send(sent = barrier);
-        next_read_ = world_.now() + pause_after(barrier);
-        const Instant review_at = next_read_ + (has_ends ? kReviewBarrierEvery : kBarrierPause);
+        const Instant rested = world_.now() + pause_after(barrier);
+        if (!source_.writers_wait) next_read_ = rested;
+        const Instant review_at = rested + (has_ends ? kReviewBarrierEvery : kBarrierPause);
         // Another offset topic may be one that this barrier waits for.
         while (!tasks_.stopping() && !is_reached(barrier.number) && world_.now() < review_at &&
                offset_topics_.size() == barrier.offset_topics.size())

@@ -16,6 +16,7 @@ class BarrierSender {
     struct Source {
         FrameStream& stream;
         std::int8_t channel;
+        bool writers_wait;  // in a synchronous pair, so barriers follow each other without a pause
         // Whether the offset topic's batches need a barrier now.
         std::function<bool(const std::string& topic)> is_needed;
         // The ends of the topics that they must not overtake.

@@ -200,7 +200,8 @@ BarrierSender::Source SourceSession::barrier_source(std::int8_t channel) {
         const kafka::SyncState& state = sync_.state();
         return !state.is_in_sync() || !config::makes_synchronous(state.terms.topics, topic);
     };
-    return {*stream_, channel, is_needed, [this, channel] { return read_barrier_ends(channel); }};
+    const auto read_ends = [this, channel] { return read_barrier_ends(channel); };
+    return {*stream_, channel, context_.half.is_synchronous(), is_needed, read_ends};
 }
 
 // A synchronous topic never waits for an asynchronous one, or the pair could not stay in sync.

@@ -40,10 +40,11 @@ void RecordFeed::withhold(Fetched fetched) {
 std::optional<TopicPartition> RecordFeed::find_released() {
     for (const auto& [partition, queue] : withheld_) {
         const Assigned* const assigned = current(queue.front().fetched);
+        if (assigned == nullptr) return partition;
+        const bool is_free =
+            barriers_->is_reached(queue.front().barrier) || !barriers_->is_needed(partition.topic);
         // Earlier batches of the partition may be parked.
-        if (assigned == nullptr || (barriers_->is_reached(queue.front().barrier) &&
-                                    !parked_.contains(assigned->what.route.broker)))
-            return partition;
+        if (is_free && !parked_.contains(assigned->what.route.broker)) return partition;
     }
     return std::nullopt;
 }

@@ -10,13 +10,6 @@ namespace {
 
 constexpr Duration kCheckBarriersEvery = 50ms;
 
-bool has_reached(const CarriedPartition& carried, const Uuid& topic_id, Offset end) {
-    const Uuid& copied_id = carried.origin.topic_id;
-    const bool is_same_topic = topic_id == copied_id || topic_id.is_zero() || copied_id.is_zero();
-    return is_same_topic && carried.copy.is_source_confirmed() &&
-           carried.copy.lag().position() >= end;
-}
-
 }  // namespace
 
 Task<void> BarrierWatch::loop(runtime::TaskGroup& session) {
@@ -25,7 +18,7 @@ Task<void> BarrierWatch::loop(runtime::TaskGroup& session) {
         for (auto at = pending_.begin(); at != pending_.end();) {
             auto& [barrier, missing] = at->second;
             missing = find_missing(barrier);
-            if (!missing.empty() || !barrier.error.empty()) {
+            if (missing || !barrier.error.empty()) {
                 ++at;
                 continue;
             }
@@ -59,20 +52,32 @@ bool BarrierWatch::is_awaited(const Barrier& barrier, const std::string& topic) 
            !board_.direction.held_back.contains(topic);
 }
 
-std::string BarrierWatch::find_missing(const Barrier& barrier) const {
+bool BarrierWatch::has_reached(const TopicPartition& source, const Uuid& topic_id, Offset end)
+    const {
+    const auto topic = board_.topics.find(source.topic);
+    const auto found = board_.copies.find({source.topic, source.partition});
+    const bool is_known = topic != board_.topics.end();
+    if (is_known && !topic->second.ready) return false;
+    // Without discovery, the link ignores topics and partitions that have appeared since its start.
+    if (found == board_.copies.end())
+        return !board_.context.half.discovers_topics && !board_.topics.empty();
+    const PartitionCopy& copy = found->second.copy;
+    const Uuid& copied_id = found->second.origin.topic_id;
+    const bool is_same_topic = topic_id == copied_id || topic_id.is_zero() || copied_id.is_zero();
+    return is_same_topic && !copy.cause() && copy.is_source_confirmed() &&
+           copy.lag().position() >= end;
+}
+
+std::optional<TopicPartition> BarrierWatch::find_missing(const Barrier& barrier) const {
     for (const Watermark::Topic& topic : barrier.topics) {
         if (!is_awaited(barrier, topic.name)) continue;
-        for (std::size_t i = 0; i < topic.ends.size(); ++i) {
-            if (topic.ends[i] <= Offset(0)) continue;
-            const PartitionId partition(static_cast<std::int32_t>(i));
-            const auto found = board_.copies.find({topic.name, partition});
-            const bool is_missing = found == board_.copies.end()
-                                        ? board_.context.half.discovers_topics
-                                        : !has_reached(found->second, topic.id, topic.ends[i]);
-            if (is_missing) return TopicPartition{topic.name, partition}.to_string();
+        TopicPartition source{topic.name, PartitionId(0)};
+        for (const Offset end : topic.ends) {
+            if (end > Offset(0) && !has_reached(source, topic.id, end)) return source;
+            ++source.partition.value;
         }
     }
-    return {};
+    return std::nullopt;
 }
 
 void BarrierWatch::explain(PartitionStatus& partition) const {
@@ -86,11 +91,18 @@ void BarrierWatch::explain(PartitionStatus& partition) const {
             partition.trouble =
                 "Kafka Connect's offsets wait until the source's end offsets can be read: " +
                 barrier.error;
-        } else if (!pending.missing.empty()) {
+        } else if (const auto& missing = pending.missing) {
             partition.trouble =
-                "Kafka Connect's offsets wait for earlier records of " + pending.missing;
-            // That partition's own verdict says whether it is stuck.
-            partition.verdict = Verdict::kLagging;
+                "Kafka Connect's offsets wait for earlier records of " + missing->to_string();
+            const auto found = board_.copies.find({missing->topic, missing->partition});
+            if (found == board_.copies.end()) continue;
+            // A partition that is behind has a verdict of its own, which says whether it is stuck.
+            const PartitionCopy& copy = found->second.copy;
+            if (copy.cause() || copy.lag().records() > 0) {
+                partition.verdict = Verdict::kLagging;
+            } else if (board_.context.half.reads_committed()) {
+                partition.trouble += ", which an open transaction holds back";
+            }
         }
     }
 }

@@ -19,11 +19,13 @@ class BarrierWatch {
  private:
     struct Pending {
         Barrier barrier;
-        std::string missing = {};  // the first partition that has not reached its end
+        // The first partition that has not reached its end.
+        std::optional<TopicPartition> missing = std::nullopt;
     };
     [[nodiscard]] bool is_awaited(const Barrier& barrier, const std::string& topic) const;
-    // Returns an empty name if the target has reached all ends.
-    [[nodiscard]] std::string find_missing(const Barrier& barrier) const;
+    [[nodiscard]] bool has_reached(const TopicPartition& source, const Uuid& topic_id, Offset end)
+        const;
+    [[nodiscard]] std::optional<TopicPartition> find_missing(const Barrier& barrier) const;
 
     LinkBoard& board_;
     std::map<std::int8_t, Pending> pending_;  // by channel

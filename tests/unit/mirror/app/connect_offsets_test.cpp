@@ -1,5 +1,6 @@
 // A source connector of Kafka Connect writes rows, and then stores how many it has written. No copy
 // may ever have a position beyond its rows.
+#include "tests/unit/mirror/app/transactional_writer.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
 
@@ -133,6 +134,24 @@ TEST(ConnectOffsets, WaitForAStoppedTopicUntilItIsDeleted) {
         );
         must(co_await source.delete_topic(kRows.topic, b.soon()));
         EXPECT_TRUE(co_await b.target_equals_source(kPositions, kPositions));
+    });
+}
+
+TEST(ConnectOffsets, StallBehindAnOpenTransactionOfAnAggregate) {
+    LinkBench(LinkKind::kAggregate).run([](LinkBench& b) -> Task<void> {
+        co_await create_connect_topics(b);
+        TransactionalWriter writer(b, kRows, "writer");
+        co_await writer.transact("open", 1, End::kStayOpen);
+        SourceConnector connector(b);
+        co_await connector.write_rows(3);
+        co_await connector.store_position();
+        co_await connector.stop();
+        co_await b.sleep(40s);
+        EXPECT_EQ(co_await position_at_target(b), 0);
+        EXPECT_EQ(b.status().verdict, Verdict::kStalled);
+        EXPECT_THAT(b.status().cause, HasSubstr("orders-rows-0, which an open transaction holds"));
+        co_await writer.transact("next", 1, End::kCommit);
+        co_await expect_position_behind_rows(b, 3);
     });
 }
 
