@@ -39,6 +39,8 @@ Result<FilterOutcome> filter_record(
     using enum FilterOutcome;
     const bool has_envelope = rule.envelope != config::Envelope::kNone;
     if (has_envelope && has_fields(record)) return filter_change_event(rule, fields, record);
+    // Without a row, not even the absence of a column shows that the key has crossed.
+    if (has_envelope && !rule.tested_fields().empty()) return kWithheld;
     SEALANE_TRY(const bool passes, (ConditionJudge{fields, record}.meets_all(rule.where)));
     return passes ? kCrosses : kWithheld;
 }
@@ -46,13 +48,23 @@ Result<FilterOutcome> filter_record(
 // Whether a record that fails the filter crosses as a tombstone. A key that fails the conditions on
 // keys has never crossed, so it stays inside.
 bool reveals_withheld_key(
-    const config::RecordRule& rule, const ValueFields& fields, const kafka::Record& record
+    const config::RecordRule& rule,
+    const ValueFields& fields,
+    const kafka::Record& record,
+    bool is_deletion
 ) {
-    const bool is_chosen = rule.deletions == config::Deletions::kAllKeys ||
+    const bool is_chosen = is_deletion || rule.deletions == config::Deletions::kAllKeys ||
                            (rule.deletions == config::Deletions::kTombstones && !record.value &&
                             rule.envelope == config::Envelope::kNone);
     const ConditionJudge judge{fields, record, {}, RecordCondition::Part::kKey};
     return is_chosen && record.key && judge.meets_all(rule.where).value_or(false);
+}
+
+// A rule with an envelope names a column without its row.
+std::string_view path_in_rule(const config::RecordRule& rule, std::string_view path) {
+    const bool is_column = rule.envelope != config::Envelope::kNone &&
+                           (path.starts_with("before.") || path.starts_with("after."));
+    return is_column ? path.substr(path.find('.') + 1) : path;
 }
 
 // Stating that deletions are withheld changes no record, so it must not count as a new rule.
@@ -113,7 +125,9 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
             return text ? hash(*text) : std::string();
         };
         const ValueFields fields{rule.format, avro_};
-        SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &made_up));
+        FieldPaths paths;
+        SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &paths));
+        for (const std::string& path : paths) made_up.emplace(path_in_rule(rule, path));
         record.value = BufferSlice::copy_of(value);
     }
     if (rule.key == KeyAction::kDrop) record.key.reset();
@@ -127,15 +141,17 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
 
 Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch& batch) const {
     using enum FilterOutcome;
+    bool is_deletion = false;  // an earlier rule has let it cross as a tombstone
     for (const Step& step : steps_) {
         const ValueFields fields{step.rule.format, avro_};
         SEALANE_TRY(const FilterOutcome outcome, filter_record(step.rule, fields, record));
-        if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record)) {
+        if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record, is_deletion)) {
             if (!record.value && record.key && step.rule.lacks_choice_of_deletions())
                 batch.withholds_tombstones = true;
             return false;
         }
         if (outcome != kCrosses) {
+            is_deletion = true;
             record.value.reset();
             record.headers.clear();
         }

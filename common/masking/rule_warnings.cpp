@@ -36,7 +36,8 @@ std::vector<std::string> RuleWarnings::texts() const {
             texts.push_back(
                 "the record rules write made-up values (zero, empty or an enum's first symbol) "
                 "into these fields of " +
-                name + ": " + fields + "; list them in keep, or let the Avro schema allow null"
+                name + ": " + fields +
+                "; let the Avro schema allow null or, if they may cross, list them in keep"
             );
     }
     return texts;

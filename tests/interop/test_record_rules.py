@@ -281,8 +281,8 @@ def test_avro_waits_for_its_registry_even_with_a_ledger(crossing, workspace):
     crossing.wait_verified(1)
     assert [one.value() for one in crossing.arrived()] == [start + b"\x80\1" + hashed(SECRET).encode() + b"\0"]
     assert f'value={{"id":1,"email":"{hashed(SECRET)}","card":null}}' in crossing.sealane("link", "preview", "site->hub", "orders")[1]
-    crossing.produce(("KR", start + text + b"\0"))
     crossing.apply(RULE | {"format": "avro", "keep": []})
+    crossing.produce(("KR", start + text + b"\0"))
     crossing.wait_status("made-up values", "orders: id;")
 
 

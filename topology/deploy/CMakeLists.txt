@@ -6,7 +6,7 @@ sealane_library(sealane_topology_history
     DEPS sealane_topology_base)
 sealane_library(sealane_topology_access
     SOURCES access_plan.cpp mirror_grants.cpp process_file.cpp restrictions.cpp
-    DEPS sealane_topology_model sealane_config sealane_kafka sealane_sasl)
+    DEPS sealane_topology_model sealane_config sealane_kafka sealane_link_keys sealane_sasl)
 sealane_client_library(sealane_topology_deploy
     SOURCES access_changes.cpp access_survey.cpp certificate_ends.cpp certificate_names.cpp cluster_contents.cpp deployment.cpp differences.cpp
             domain_keys.cpp former_users.cpp cluster_steps.cpp host_access.cpp host_plan.cpp host_refusals.cpp host_facts.cpp isolation_check.cpp isolation_plan.cpp trial_chains.cpp

@@ -147,12 +147,14 @@ bool is_rule_of_crossing(
 void judge_reach_of_rule(Judgement& judgement, const Link& link, const config::RecordRule& rule) {
     std::vector<NameSet> covered;
     for (const config::RecordRule& other : link.records) {
-        // A crossing's filter is no substitute for the link's mask, and the other way round.
+        // A filter is no substitute for a mask, nor the other way round, unless the link gives it
+        // to other topics.
         const bool is_alike =
             (rule.masks() && other.masks()) || (!rule.where.empty() && !other.where.empty());
-        const bool is_own = !is_rule_of_crossing(judgement.topology(), link, other);
-        if (is_alike || (is_own && (other.masks() || !other.where.empty())))
-            covered.push_back(topics_of_rule(other));
+        const bool is_alternative = (other.masks() || !other.where.empty()) &&
+                                    !is_rule_of_crossing(judgement.topology(), link, other) &&
+                                    !find_name({topics_of_rule(rule), topics_of_rule(other)});
+        if (is_alike || is_alternative) covered.push_back(topics_of_rule(other));
     }
     for (const Text& glob : link.topics.include) {
         const NameSet pattern = NameSet::just(glob.value);
@@ -170,6 +172,31 @@ void judge_reach_of_rule(Judgement& judgement, const Link& link, const config::R
                 "name the exceptions"
             );
     }
+}
+
+// An envelope's filter withholds tombstones, because it expects a delete event before each.
+void judge_filter_after_tombstones(
+    Judgement& judgement, const Link& link, const config::RecordRule& rule
+) {
+    using config::Deletions;
+    if (rule.envelope == config::Envelope::kNone || rule.deletions == Deletions::kAllKeys ||
+        rule.tested_fields().empty())
+        return;
+    const auto writes_tombstones = [](const config::RecordRule& one) {
+        return one.deletions == Deletions::kAllKeys ||
+               (one.deletions == Deletions::kTombstones && one.envelope != config::Envelope::kNone);
+    };
+    for (const Link& earlier : judgement.topology().links)
+        if (earlier.to.value == link.from.value &&
+            std::ranges::any_of(earlier.records, writes_tombstones) &&
+            find_name({target_topics(earlier), source_topics(link), topics_of_rule(rule)}))
+            return judgement.find(
+                link.mark,
+                "link " + link.name.value,
+                "its filter withholds the tombstones with which " + earlier.name.value +
+                    " replaces delete events",
+                "set deletions: all_keys here, or remove deletions from that link's rule"
+            );
 }
 
 }  // namespace
@@ -195,9 +222,11 @@ void judge_withheld_deletions(Judgement& judgement) {
         for (const config::RecordRule& rule : crossing.records)
             judge_rule(crossing.mark, crossing_label(crossing), rule);
     for (const Link& link : topology.links)
-        for (const config::RecordRule& rule : link.records)
+        for (const config::RecordRule& rule : link.records) {
+            judge_filter_after_tombstones(judgement, link, rule);
             if (!is_rule_of_crossing(topology, link, rule))
                 judge_rule(link.mark, "link " + link.name.value, rule);
+        }
 }
 
 void judge_open_record_rules(Judgement& judgement) {

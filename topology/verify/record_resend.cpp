@@ -50,6 +50,14 @@ std::string obstacle_to_resend(const Topology& topology, const Link& link) {
     if (std::ranges::any_of(topology.links, feeds_source))
         return "its source aggregates other clusters, so a record may also arrive over another "
                "path";
+    const auto leaves = [&](const Text& cluster) {
+        return std::ranges::any_of(topology.links, [&](const Link& other) {
+            return other.kind == LinkKind::kAggregate && other.from.value == cluster.value &&
+                   other.name.value != link.name.value;
+        });
+    };
+    if (leaves(link.from) && leaves(link.to))
+        return "a later tier may also get its source's records over another path";
     return "";
 }
 
@@ -161,11 +169,6 @@ class Resender {
         hold_back_superseded(one);
         one.counts.sent += std::ssize(one.records);
         if (!producer_ || one.records.empty()) co_return Status{};
-        // A broker learns of the pause a moment after the controller.
-        const Offset scanned_to = one.position;
-        SEALANE_CO_CHECK(co_await read_position(one));
-        if (one.position != scanned_to)
-            co_return fail(ErrorCode::kBusy, "the link has not come to rest; rerun the command");
         co_return co_await write_all(one);
     }
 
@@ -302,7 +305,7 @@ class Resender {
         one.keys.clear();
     }
 
-    Task<Status> write_all(const SkippedPartition& one) {
+    Task<Status> write_all(SkippedPartition& one) {
         std::span<const kafka::Record> rest(one.records);
         while (!rest.empty()) {
             std::size_t count = 1;
@@ -321,9 +324,7 @@ class Resender {
         co_return Status{};
     }
 
-    Task<Status> write_transaction(
-        const SkippedPartition& one, std::span<const kafka::Record> records
-    ) {
+    Task<Status> write_transaction(SkippedPartition& one, std::span<const kafka::Record> records) {
         OffsetSet offsets;
         for (const kafka::Record& record : records) offsets.add(record.offset, record.offset + 1);
         std::vector<kafka::Record> notes;
@@ -339,6 +340,13 @@ class Resender {
         SEALANE_CO_TRY(const auto written, co_await producer_->write(std::move(parts), deadline()));
         for (const auto& part : written)
             if (part.error) co_return fail(*part.error);
+        // A broker learns of the pause a moment after the controller, and an operator may end it.
+        const Offset scanned_to = one.position;
+        SEALANE_CO_CHECK(co_await read_position(one));
+        if (one.position != scanned_to)
+            co_return fail(
+                ErrorCode::kBusy, "the link has delivered more records; rerun the command"
+            );
         co_return co_await producer_->commit(deadline());
     }
 

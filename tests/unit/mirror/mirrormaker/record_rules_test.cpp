@@ -269,6 +269,14 @@ TEST_F(RecordRulesTest, AChangeEventWithoutItsOldRowNeedsAllKeys) {
     EXPECT_EQ(outcome(only_key), "tombstone of k");
 }
 
+TEST_F(RecordRulesTest, OnlyADeletionOfACrossedRowPassesTheFilterOfAnEnvelope) {
+    use("format: json, where: {field: after.c, in: [KR]}, deletions: all_keys}, "
+        "{format: json, envelope: debezium, where: {field: c, in: [KR]}");
+    EXPECT_EQ(outcome(change_event("u", "KR", "EU")), "tombstone of k");
+    use("format: json, envelope: debezium, where: {field: deleted, exists: false}");
+    EXPECT_EQ(outcome(kafka::text_record("k", std::nullopt)), "filtered");
+}
+
 TEST_F(RecordRulesTest, AnAvroChangeEventIsReducedAndItsMadeUpFieldsAreNamed) {
     using std::string_literals::operator""s;
     avro.emplace(
@@ -288,10 +296,7 @@ TEST_F(RecordRulesTest, AnAvroChangeEventIsReducedAndItsMadeUpFieldsAreNamed) {
     EXPECT_EQ(outcome(id + outside + "\0\2d"s), "filtered");
     EXPECT_TRUE(outcome(id + "\0"s + inside + "\2u").contains("REPLICA IDENTITY FULL"));
     const auto batch = batch_of({kafka::text_record("k", id + inside + inside + "\2u")});
-    EXPECT_EQ(
-        transform->apply(batch, Offset(0))->made_up_fields,
-        (masking::FieldPaths{"after.n", "before.n"})
-    );
+    EXPECT_EQ(transform->apply(batch, Offset(0))->made_up_fields, (masking::FieldPaths{"n"}));
 }
 
 TEST_F(RecordRulesTest, AGrownBatchIsSplitAndCoversTheSameOffsets) {

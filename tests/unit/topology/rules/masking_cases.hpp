@@ -62,6 +62,26 @@ links:
         {"RuleWithNamedExceptions",
          with(own, "[orders]", R"({include: ["*"], exclude: [offers]})"),
          ""},
+        {"AFilterDoesNotCoverForAMask",
+         with(
+             with(own, R"(["o*s"])", R"(["ox*s"])"),
+             "{topics: [orders], key: drop}",
+             "[{where: {header: h, in: [x]}}, {topics: [oxes], key: drop}]"
+         ),
+         "t.yaml:8:14: warning[T079]: link a->b: a new topic such as 'oxs' would match 'ox*s', and "
+         "bypass the record rule for 'oxes'; remove the rule's topics, or write them as {include: "
+         "[\"*\"], exclude: [...]} to name the exceptions\n"},
+        {"EnvelopeAfterTombstones",
+         paths.substr(0, paths.find("links:")) + R"(links:
+  - {topics: [o], from: a, to: b, kind: aggregate, records: {format: json, envelope: debezium,
+      where: {field: f, in: [x]}, deletions: tombstones}}
+  - {topics: [o], from: b, to: c, kind: aggregate, records: {format: json, envelope: debezium,
+      where: {field: g, in: [x]}}}
+)",
+         "t.yaml:11:5: warning[T078]: link b->c: its filter withholds the tombstones with which "
+         "a->b "
+         "replaces delete events; set deletions: all_keys here, or remove deletions from that "
+         "link's rule\n"},
         {"RuleForOneOfTwoPatterns", with(own, R"(["o*s"])", R"([orders, "s*s"])"), ""},
         {"FilterWithoutDeletions",
          by_field,
