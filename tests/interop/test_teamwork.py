@@ -88,7 +88,7 @@ def test_git_shows_what_a_file_descends_from(team):
     job("after-her-commit", "topic b.*: done")
     job("rerun", "would undo revision 3", clone="--branch=old", code=78)
     team.run("alice", "git revert --no-edit HEAD")
-    job("revert", "so it undoes revision 3", clone="--depth=1")
+    job("revert", "so it undoes revision 3", "shallow clone cannot show", clone="--depth=1")
 
 
 def test_two_deployments_of_one_name_share_a_host(team):
@@ -121,8 +121,9 @@ def test_every_restriction_takes_effect_or_is_reported(team):
     acls = [{"deny": "billing", "operations": ["all"], "topics": ["orders", "later"]}]
     team.save_east("alice", {"orders": 100_000}, access={"acls": acls})
     team.run("alice", "sealane domain init && sealane domain issue east billing audit")
-    team.apply("alice", r"warning\[T081\]", "DENY for User:billing at east is not enforced", 'for pki/east/billing.crt, write "User:CN=billing,O=east"')
-    team.run("alice", "sealane plan", "DENY on 'orders' at east matches orders", "warning: the DENY on 'later' at east matches no topic now")
+    advice = 'for pki/east/billing.crt, write "User:CN=billing,O=east"'
+    team.apply("alice", r"warning\[T081\]", "DENY for User:billing at east is not enforced", advice)
+    team.run("alice", "sealane plan", "DENY on 'orders' at east matches orders", "warning: the DENY on 'later' at east matches no topic")
 
     team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
 
@@ -136,7 +137,8 @@ def test_every_restriction_takes_effect_or_is_reported(team):
     team.run("alice", "mv marked kept && mv plain marked && sealane apply --yes && mv kept marked", r"\+ user shop: done")
     listeners = [{"name": "tls", "address": f"{EAST}:9093"},
                  {"name": "sasl", "address": f"{EAST}:9094", "sasl": {"mechanisms": ["PLAIN"], "plain_users_file": "marked"}}]  # fmt: skip
-    team.save("alice", [{"name": "east"}], [{"name": "east", "domain": "east", "brokers": [{"id": 1, "host": EAST, "listeners": listeners}]}])
+    brokers = [{"id": 1, "host": EAST, "listeners": listeners}]
+    team.save("alice", [{"name": "east"}], [{"name": "east", "domain": "east", "brokers": brokers}])
     team.apply("alice", "marked begins with a byte order mark", code=78)
 
 
@@ -144,10 +146,11 @@ def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
     team.save_east("alice", {}, options={"log.retention.ms": 600_000})
     team.run("alice", "sealane domain init && sealane apply --yes")
     brokers = [{"id": 1, "listeners": [{"name": "tls", "address": f"{EAST}:9093"}]}]
-    for retention, differences in ((600_000, "^0 differences"), (900_000, "log.retention.ms of east is 600000 at broker 1; the file says 900000")):
+    other = "log.retention.ms of east is 600000 at broker 1; the file says 900000"
+    for retention, differences, code in ((600_000, "^0 differences, 1 unknown", 4), (900_000, other, 2)):
         east = {"name": "east", "domain": "east", "datacenter": "east", "brokers": brokers, "options": {"log.retention.ms": retention}}
         team.save("alice", [{"name": "east"}], [east], datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}])
-        team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=4)
+        team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=code)
 
 
 def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(team):
@@ -186,7 +189,7 @@ def test_a_viewer_and_the_operator_see_the_harm_first(team):
     team.run("alice", "sealane plan", *harm, code=2)
     seen = ("retention.ms 9000000 -> 3600000", "num.partitions of east is 1 at broker 1; the file says 2", "a viewer cannot compare")
     team.run("review", "sealane plan", *harm, *seen, "CN=billing,O=east matches pki/east/billing.crt", code=4)
-    team.run("review", "sealane topology drift", *seen, "^2 differences, 1 unknown", code=4)
+    team.run("review", "sealane topology drift", *seen, "^2 differences, 1 unknown", code=2)
     team.apply("review", "broker.key", code=1)
     team.apply("alice")
     team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 2})

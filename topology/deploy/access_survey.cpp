@@ -1,6 +1,7 @@
 #include "topology/deploy/access_survey.hpp"
 
 #include "common/client/access_rights.hpp"
+#include "common/client/sasl.hpp"
 #include "common/client/scram_users.hpp"
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/resolver.hpp"
@@ -10,7 +11,7 @@
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_identities.hpp"
 #include "topology/links/pair_status.hpp"
-#include "topology/model/password_file.hpp"
+#include "topology/model/byte_order_mark.hpp"
 #include "topology/model/quorum.hpp"
 
 namespace sealane::topology {
@@ -147,11 +148,21 @@ class AccessSurveyor {
         }
         const DeclaredAccess& declared = pair == nullptr ? first.access : pair->access;
         for (const auto& [user, file] : declared.password_files) {
-            const auto password = read_password_file(file);
+            const auto password = client::read_secret(file);
             if (password) facts.passwords[user] = *password;
             if (!password) scope.unread_password = password.error();
         }
         scope.changes = plan_scope(declared, facts);
+        // A password that is set already keeps its mark, because its clients may send that too.
+        const std::size_t readable = facts.passwords.size();
+        for (const auto& [user, password] : scope.changes.new_passwords) {
+            const Status plain =
+                check_no_byte_order_mark(declared.password_files.at(user), password);
+            if (plain) continue;
+            scope.unread_password = plain.error();
+            facts.passwords.erase(user);
+        }
+        if (facts.passwords.size() < readable) scope.changes = plan_scope(declared, facts);
     }
 
     Task<Status> put_primary_first(SurveyedScope& scope) {

@@ -1,6 +1,7 @@
 #include "topology/deploy/older_certificates.hpp"
 
 #include "common/base/text.hpp"
+#include "common/identity/certificate_chain.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "topology/deploy/host_facts.hpp"
 
@@ -29,6 +30,17 @@ bool is_superseded(
     return wanted.issuer == there.issuer || wanted.not_after < there.not_after;
 }
 
+// Whether the CAs that the host is about to get accept the certificate that it has in this file.
+bool stays_trusted(const PlannedProcess& process, const WantedFile& file) {
+    const std::string path = std::filesystem::path(file.path).replace_filename("ca.crt");
+    const auto trusted = std::ranges::find(process.wanted, path, &WantedFile::path);
+    return trusted == process.wanted.end() ||
+           identity::check_issuers(
+               process.file_there(file)->text, trusted->content, identity::CheckedUsage::kNone
+           )
+               .has_value();
+}
+
 }  // namespace
 
 bool renews_itself(const PlannedProcess& process) {
@@ -41,9 +53,7 @@ void keep_local_renewals(PlannedProcess& process, WallTime now) {
     if (!renews_itself(process)) return;
     std::set<std::string> kept;
     for (const WantedFile* file : renewed_certificates(process)) {
-        // The new CAs might not accept the host's certificates.
-        if (is_authority_file(*file)) return;
-        if (file->is_secret) continue;
+        if (file->is_secret || is_authority_file(*file) || !stays_trusted(process, *file)) continue;
         const auto wanted = leading_certificate(file->content);
         const auto there = leading_certificate(process.file_there(*file)->text);
         if (wanted && there && wanted->not_before < there->not_before && there->is_valid_at(now) &&
@@ -60,7 +70,8 @@ void keep_local_renewals(PlannedProcess& process, WallTime now) {
 Status check_none_older(const std::vector<PlannedProcess>& processes, WallTime now) {
     for (const PlannedProcess& process : processes)
         for (const WantedFile* file : renewed_certificates(process)) {
-            if (file->is_secret) continue;
+            // A local renewal that was not kept has the wrong names or the wrong CA.
+            if (file->is_secret || (renews_itself(process) && !is_authority_file(*file))) continue;
             const auto wanted = leading_certificate(file->content);
             const auto there = leading_certificate(process.file_there(*file)->text);
             if (!wanted || !there || !is_superseded(*wanted, *there, now)) continue;

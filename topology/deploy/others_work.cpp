@@ -24,6 +24,13 @@ void check_descent(DeploymentPlan& planned, LocalFile local, const std::set<std:
     }
     local.repeats_a_revision = repeated_revision(file).has_value();
     const auto lost = undone_revisions(before.history, before.topology, file.topology, local);
+    if (lost.empty() && local.is_shallow_clone && !before.history.empty() &&
+        local.revision_in_git < before.revision)
+        planned.warnings.push_back(concat(
+            "this shallow clone cannot show that the file descends from revision ",
+            before.revision,
+            "; fetch the whole history with `git fetch --unshallow`"
+        ));
     if (lost.empty()) return;
     if (undone.contains(std::to_string(before.revision))) {
         planned.warnings.push_back("this file undoes " + undone_text(lost));

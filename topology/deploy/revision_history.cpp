@@ -71,14 +71,18 @@ bool was_applied_by_earlier_job(const PastRevision& past, const LocalFile& local
            local.folder_created_ms > past.applied_at_ms;
 }
 
+bool is_commit_missing(const PastRevision& past, const LocalFile& local) {
+    return past.checkout.is_committed && is_missing_in_git(past, local);
+}
+
 bool has_had_revision(const PastRevision& past, const LocalFile& local) {
     if (past.revision <= local.revision_in_git) return true;
-    if (past.checkout.is_committed && is_missing_in_git(past, local)) return false;
+    if (is_commit_missing(past, local)) return false;
     return was_applied_from_here(past, local) || was_applied_by_earlier_job(past, local);
 }
 
 // Returns how many revisions the file is known to descend from. A value that first appeared in a
-// revision shows that the file's author has had that revision.
+// revision shows that the file's author has had that revision, unless git shows otherwise.
 std::size_t count_ancestors(
     const RevisionHistory& history,
     const std::vector<ValueChanges>& changes,
@@ -91,7 +95,8 @@ std::size_t count_ancestors(
         if (has_had_revision(history[i], local)) count = i + 1;
         for (const ValueChange& change : changes[i]) {
             earlier.emplace(change.path, change.before);
-            if (value_at(file, change.path) == change.after &&
+            if (!is_commit_missing(history[i], local) &&
+                value_at(file, change.path) == change.after &&
                 !earlier.contains({change.path, change.after}))
                 count = i + 1;
         }

@@ -23,10 +23,19 @@ bool is_ordered_list(std::string_view key) {
 }
 
 bool may_hold_secret(std::string_view key) {
-    constexpr std::array<std::string_view, 5> kWords{
-        "password", "secret", "jaas", "keystore.key", "extensions"
+    constexpr std::array<std::string_view, 9> kWords{
+        "password",
+        "passphrase",
+        "secret",
+        "credential",
+        "jaas",
+        "keystore.key",
+        "master.key",
+        ".param.",
+        "extensions"
     };
-    if (key.ends_with("file") || key == "secrets") return false;
+    if (key.ends_with("file") || key == "secrets" || key == "credentials") return false;  // paths
+    if (key.ends_with(".token") || key.ends_with("api.key")) return true;
     return std::ranges::any_of(kWords, [key](std::string_view word) { return key.contains(word); });
 }
 

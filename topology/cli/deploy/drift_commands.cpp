@@ -34,10 +34,18 @@ using runtime::Task;
 struct Drift {
     Differences found;
     std::vector<std::string> unknown;
+    // What no run of this kind can compare. It must not hide a cluster that does not respond.
+    std::vector<std::string> out_of_reach;
 
     void add(Drift more) {
         std::ranges::move(more.found, std::back_inserter(found));
         std::ranges::move(more.unknown, std::back_inserter(unknown));
+        std::ranges::move(more.out_of_reach, std::back_inserter(out_of_reach));
+    }
+    [[nodiscard]] std::vector<std::string> all_unknown() const {
+        std::vector<std::string> all = unknown;
+        std::ranges::copy(out_of_reach, std::back_inserter(all));
+        return all;
     }
 };
 
@@ -58,13 +66,13 @@ void add_pods(const Topology& topology, std::vector<std::string>& unknown) {
 
 Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
     Drift drift;
-    add_pods(topology, drift.unknown);
+    add_pods(topology, drift.out_of_reach);
     if (const auto hosts = host_processes(topology); !hosts) {
-        drift.unknown.push_back("hosts are not compared: " + hosts.error().detail());
+        drift.out_of_reach.push_back("hosts are not compared: " + hosts.error().detail());
         co_return drift;
     }
     if (has_only_viewer_keys(topology)) {
-        drift.unknown.emplace_back(kHiddenFromViewers);
+        drift.out_of_reach.emplace_back(kHiddenFromViewers);
         co_return drift;
     }
     Progress progress(context.invocation.enabled("quiet"));
@@ -255,9 +263,10 @@ Task<Status> write_metrics(CommandContext context, const Topology& topology, con
 std::string drift_text(const Drift& drift) {
     std::string text;
     for (const Difference& one : drift.found) text += one.what + "\n    " + one.next + "\n";
-    for (const std::string& one : drift.unknown) text += "? " + one + "\n";
+    const std::vector<std::string> unknown = drift.all_unknown();
+    for (const std::string& one : unknown) text += "? " + one + "\n";
     return text + std::to_string(drift.found.size()) + " differences, " +
-           std::to_string(drift.unknown.size()) + " unknown\n";
+           std::to_string(unknown.size()) + " unknown\n";
 }
 
 Task<ExitCode> drift(CommandContext context) {
@@ -267,9 +276,10 @@ Task<ExitCode> drift(CommandContext context) {
     if (!topology) co_return refused(topology.error());
     const Drift found = co_await compare_all(context, *topology, *deadline);
     if (context.invocation.json()) {
+        const std::vector<std::string> unknown = found.all_unknown();
         print_json(boost::json::object{
             {"differences", differences_json(found.found)},
-            {"unknown", boost::json::array(found.unknown.begin(), found.unknown.end())}
+            {"unknown", boost::json::array(unknown.begin(), unknown.end())}
         });
     } else {
         print(drift_text(found));
@@ -277,7 +287,8 @@ Task<ExitCode> drift(CommandContext context) {
     const Status written = co_await write_metrics(context, *topology, found);
     if (!written) co_return refused(written.error().in("--metrics"));
     if (!found.unknown.empty()) co_return ExitCode::kUnreachable;
-    co_return found.found.empty() ? ExitCode::kOk : ExitCode::kWouldChange;
+    if (!found.found.empty()) co_return ExitCode::kWouldChange;
+    co_return found.out_of_reach.empty() ? ExitCode::kOk : ExitCode::kUnreachable;
 }
 
 }  // namespace
@@ -291,7 +302,8 @@ std::vector<CommandSpec> drift_commands() {
                     "not show: brokers and\n"
                     "links that are not in the file, brokers that are down, and settings that were "
                     "changed at run time.\n"
-                    "A process on Kubernetes, or without a host, counts as unknown.\n"
+                    "A process on Kubernetes, or without a host, counts as unknown, but hides no "
+                    "difference.\n"
                     "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
                     "differs, 2 if\n"
                     "something does, and 4 if something could not be compared.",

@@ -77,6 +77,7 @@ TEST(FileValues, HoldNoSecretAndOnlyAscii) {
         "reach: [sshpass, -p, hunter2]\nwhy: caf\xc3\xa9\n"
         "options: {ssl.key.password: hunter2, listener.name.a.plain.sasl.jaas.config: hunter2}\n"
         "stores: [{name: s, proxy: 'http://me:hunter2@proxy', endpoint: 'https://s?sig=hunter2'}]\n"
+        "more: {delegation.token.master.key: hunter2, a.passphrase: hunter2, v.param.x: hunter2}\n"
         "unnamed: [{secret: hunter2}]\nusers: [{name: u, password_file: u.txt}]"
     );
     for (const auto& [path, value] : values)
@@ -133,6 +134,9 @@ TEST(RevisionHistory, BelievesGitRatherThanTheCheckout) {
     job.revision_in_git = 1;
     for (const std::string& text : {kFirstFile, kFirstFileEdited})
         EXPECT_TRUE(is_refused(text, job));
+    const std::string shares_a_value =
+        east_with("alice, gone", "{name: a, config: {retention.ms: 9}}");
+    EXPECT_TRUE(is_refused(shares_a_value, job));
     job.revision_in_git = 2;
     for (const std::string& text : {kFirstFile, kFirstFileEdited, conflicts})
         EXPECT_FALSE(is_refused(text, job));
