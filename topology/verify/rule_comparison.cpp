@@ -46,6 +46,8 @@ struct RuleComparison::Tally {
     PartitionVerdict& verdict;
     LogExtent extent;
     bool keeps_prints = false;
+    // The tombstone that replaces a delete event can equal the withheld one that follows the event.
+    bool replaces_delete_events = false;
     std::set<Print> prints = {};
     std::deque<Print> oldest_first = {};
     std::vector<LogExtent> passes = {};  // a comparison may read parts of the source twice
@@ -75,7 +77,8 @@ struct RuleComparison::Tally {
                 kept.undecodable, record.offset, {}, &masking::UndecodableRecord::offset
             );
             ++(is_undecodable ? verdict.undecodable : verdict.filtered);
-            if (keeps_prints) prints.insert(oldest_first.emplace_back(print_of(record)));
+            if (keeps_prints && (record.value || !replaces_delete_events))
+                prints.insert(oldest_first.emplace_back(print_of(record)));
             if (oldest_first.size() <= kWithheldPrintsMax) continue;
             prints.erase(oldest_first.front());
             oldest_first.pop_front();
@@ -230,7 +233,12 @@ Status RuleComparison::prepare(
         const masking::RecordTransform* const transform, transforms_.of(verdict.source.topic)
     );
     const bool keeps_prints = form_ == SourceForm::kStored && (by_contents || sides.compacted);
-    const auto tally = std::make_shared<Tally>(Tally{verdict, sides.source_window(), keeps_prints});
+    const bool replaces = std::ranges::any_of(link_.records, [&](const config::RecordRule& rule) {
+        return rule.selects(verdict.source.topic) && rule.envelope != config::Envelope::kNone &&
+               rule.deletions == config::Deletions::kTombstones;
+    });
+    const auto tally =
+        std::make_shared<Tally>(Tally{verdict, sides.source_window(), keeps_prints, replaces});
     const BatchFilter at_source = [this, transform, from, tally](kafka::RecordBatch batch) {
         return transformed(*transform, from, std::move(batch), tally);
     };
