@@ -134,7 +134,7 @@ Task<IdVerdict> check_id(Registry* registry, IdMeaning source, IdAtTarget target
             " fails: ",
             compared.error().detail()
         );
-        verdict.is_target_silent = true;
+        verdict.is_target_silent = source.doubt.empty();
     } else {
         verdict = *std::move(compared);
     }

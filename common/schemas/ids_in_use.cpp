@@ -43,7 +43,8 @@ Task<std::map<TopicPartition, Offset>> offsets_of_topics(
     co_return offsets;
 }
 
-// Returns nothing if the bytes are no ID, or if the source cannot decode them either.
+// Returns nothing if the bytes are no ID. If the source has lost the schema, there is nothing to
+// compare, and the result has neither a digest nor a doubt.
 Task<std::optional<IdMeaning>> meaning_of(Registry* registry, UsedId used, IdUse use) {
     IdMeaning meaning{used};
     if (used.id == 0) {
@@ -60,8 +61,8 @@ Task<std::optional<IdMeaning>> meaning_of(Registry* registry, UsedId used, IdUse
         meaning.doubt = "the source's registry fails: " + found.error().detail();
         co_return meaning;
     }
-    if (found->evidence == Identified::Evidence::kNoId || found->schemas.empty())
-        co_return std::nullopt;
+    if (found->evidence == Identified::Evidence::kNoId) co_return std::nullopt;
+    if (found->schemas.empty()) co_return meaning;
     if (found->evidence == Identified::Evidence::kDoubtful)
         meaning.doubt = "the source has no subject for this topic, so the bytes may be no ID";
     meaning.digest = digests_of(found->schemas).at(used.id);
@@ -198,12 +199,13 @@ Task<std::vector<IdMeaning>> IdsInUse::resolve_part(
         std::optional<IdMeaning> meaning;
         if (has_ids || misses < kMissesOfPlainPart)
             meaning = co_await meaning_of(registry, used, next->second.use);
-        next = meaning ? std::next(next) : found.ids.erase(next);
-        if (!meaning) {
-            ++misses;
+        has_ids = has_ids || meaning.has_value();
+        if (!meaning) ++misses;
+        if (!meaning || (meaning->digest.empty() && meaning->doubt.empty())) {
+            next = found.ids.erase(next);
             continue;
         }
-        has_ids = true;
+        ++next;
         meanings.push_back(*std::move(meaning));
         // One error stands for the other IDs, whose lookups would fail too.
         if (used.id != 0 && meanings.back().digest.empty()) co_return meanings;

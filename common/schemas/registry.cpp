@@ -44,6 +44,14 @@ Result<std::string> request_body(const Schema& schema, const Registrations& know
     });
 }
 
+// kNetworkException stands for every failure that a retry may overcome.
+ErrorCode code_of_status(int status) {
+    if (status == 404) return ErrorCode::kNotFound;
+    if (status == 409) return ErrorCode::kAlreadyExists;
+    const bool is_transient = status == 401 || status == 429 || (status >= 500 && status != 501);
+    return is_transient ? ErrorCode::kNetworkException : ErrorCode::kInvalidRequest;
+}
+
 // Status 404 stands for an empty list.
 Result<boost::json::array> list_in(const Result<BufferSlice>& body) {
     if (!body && body.error().code() == ErrorCode::kNotFound) return boost::json::array();
@@ -114,11 +122,8 @@ Task<Result<BufferSlice>> Registry::call(std::string method, std::string path, s
     if (reply->status == 200) co_return reply->body;
     const std::string message =
         json_text(store::parse_json(reply->body.text()), "/message").substr(0, 300);
-    const ErrorCode code = reply->status == 404   ? ErrorCode::kNotFound
-                           : reply->status == 409 ? ErrorCode::kAlreadyExists
-                                                  : ErrorCode::kInvalidRequest;
     co_return fail(
-        code,
+        code_of_status(reply->status),
         concat(what, ": HTTP ", reply->status, message.empty() ? "" : ", ", printable(message))
     );
 }

@@ -163,8 +163,8 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
         schema.subject = found->schemas.back().subject;
         schema.version = found->schemas.back().version;
     }
-    // Earlier versions would show fields that no record brings to the target.
-    if (schema.version > 1 &&
+    // Earlier versions must not show masked fields, or the schemas of other topics.
+    if (schema.version > 1 && schema.subject.starts_with(used.topic + "-") &&
         std::ranges::none_of(
             config::rules_of_topic(context_.half.records, used.topic), &config::RecordRule::masks
         )) {

@@ -55,7 +55,9 @@ runtime::Task<void> SchemaSurvey::survey(std::set<std::string> topics) {
 void SchemaSurvey::note(schemas::IdMeaning meaning) {
     const config::SchemaFraming framing = context_.half.schemas.framing_of(meaning.used.topic);
     const bool is_translated = meaning.used.is_key ? framing.keys : framing.values;
-    if (!is_translated && !context_.half.shares_schemas) meaning.schemas.clear();
+    // Bytes that only look like an ID may name the schema of a topic that must not cross.
+    if (!meaning.doubt.empty() || (!is_translated && !context_.half.shares_schemas))
+        meaning.schemas.clear();
     meaning.registry_topic = schemas::registry_topic_in(context_.cluster.metadata());
     Reported& known = reported_[meaning.used];
     // An ID keeps its meaning while the registry is down.

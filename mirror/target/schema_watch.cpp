@@ -106,8 +106,10 @@ std::map<std::string, std::string> SchemaWatch::faults() const {
         std::string_view fix = "add schemas: true to the link";
         if (half.kind == LinkKind::kReplica)
             fix = "replicate the registry's topic, or import the schemas with their IDs";
-        if (id.is_key ? framing.keys : framing.values) fix = "restore the registry";
-        if (one.verdict.lacks_subject) fix = "register the schema under that subject";
+        const bool is_translated = id.is_key ? framing.keys : framing.values;
+        if (is_translated) fix = "restore the registry";
+        if (one.verdict.lacks_subject && (is_translated || half.kind == LinkKind::kReplica))
+            fix = "register the schema under that subject";
         by_topic[id.topic] = concat(one.verdict.text, ". Records are still replicated; ", fix);
     }
     return by_topic;

@@ -1,5 +1,6 @@
 """Whether a schema ID that a link leaves alone means the same at both ends."""
 import json
+import re
 
 from harness.waiting import wait_for
 from support.estate import Estate
@@ -46,6 +47,16 @@ def test_the_status_and_verify_check_untranslated_ids(workspace):
     assert code == 0 and "the registry of hub fails" in json.loads(out)["links"][0]["unknown_schemas"][0], out
 
 
+def test_deleted_schemas_do_not_hide_later_ids(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, _) = clusters_with_registries(estate, "site", "hub")
+    produce(site, *(framed(ours.add("orders-value", f"version {number}")) for number in range(1, 11)))
+    ours.hook = lambda request: (404, "") if re.fullmatch(r"/schemas/ids/\d", request.path) else None
+    estate.deploy(clusters, [{"from": "site", "to": "hub"}])
+    wait_for("the records are replicated", lambda: "orders" in estate.at(hub, "topic", "list") and stored(hub), 60)
+    expect_difference(estate, "schema ID 10 in the values of orders is missing")
+
+
 def test_only_digests_cross_without_permission(workspace):
     estate = Estate(workspace)
     clusters, (site, ours), (_, theirs) = clusters_with_registries(estate, "site", "hub")
@@ -64,7 +75,7 @@ def test_only_digests_cross_without_permission(workspace):
         topology |= {"domains": [{"name": "site"}, {"name": "hub"}], "mirrors": [{"domain": "site"}, {"domain": "hub"}],
                      "crossings": [{"from": "site", "to": "hub", "why": "reports"} | one for one in crossings]}
         for cluster in topology["clusters"]:
-            cluster["domain"] = cluster["name"]
+            cluster |= {"domain": cluster["name"], "tls": {"ca": "system"}}
         file = workspace.write("domains.yaml", json.dumps(topology))
         workspace.must("topology", "render", file, f"--to={workspace.path('domains')}")
         return "share.schemas" in workspace.path("domains/mirror-site/mirror/site.yaml").read_text()

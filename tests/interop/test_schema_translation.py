@@ -171,7 +171,10 @@ def test_subjects_follow_their_topics_in_the_order_of_the_source(workspace):
     paid, sent = ours.add("shop.Paid", avro_record("Paid")), ours.add("orders.events-shop.Sent", avro_record("Sent"))
     produce(site, framed(new))
     produce(site, framed(paid), framed(sent), topic="orders.events")
+    theirs.hook = lambda request: (503, "") if b'"old"' in request.body else None
     estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True, "target_topic": "all.{topic}"}])
+    estate.wait_status("STALLED", "cannot register", "503")
+    theirs.hook = lambda request: None
     estate.wait_verified(3)
     produce(site, framed(old))
     estate.wait_verified(4)

@@ -15,6 +15,10 @@ namespace sealane::topology {
     if (source == nullptr || target == nullptr || !source->schema_registry ||
         !target->schema_registry || source->schema_registry->url == target->schema_registry->url)
         return false;
+    // The schemas of translated values are sent anyway, and digests suffice for the rest.
+    if (link.schemas.detects ||
+        !find_name({source_topics(link)}, {NameSet{link.schemas.values, {}}}))
+        return false;
     if (source->domain.value == target->domain.value) return true;
     std::vector<NameSet> permitted;
     for (const Crossing& crossing : topology.crossings)
