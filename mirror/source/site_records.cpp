@@ -17,6 +17,8 @@ constexpr std::size_t kConvertedBytesMax = 1U << 20U;
 // Converting must not delay the link's pings.
 constexpr Duration kConvertingTurn = 50ms;
 
+}  // namespace
+
 masking::LinkTransforms::Settings rule_settings_of(const HalfContext& context) {
     const HalfConfig& half = context.half;
     const auto cluster =
@@ -25,8 +27,6 @@ masking::LinkTransforms::Settings rule_settings_of(const HalfContext& context) {
         half.records, cluster->hash_key_file, cluster->schema_registry, half.schemas.deleted_ids
     };
 }
-
-}  // namespace
 
 SiteRecords::SiteRecords(const HalfContext& context, Form form)
     : world_(context.world), form_(form), transforms_(context.world, rule_settings_of(context)) {}

@@ -8,6 +8,9 @@
 
 namespace sealane::mirror {
 
+// What a source side needs to apply its record rules, in replication and in site calls alike.
+[[nodiscard]] masking::LinkTransforms::Settings rule_settings_of(const HalfContext& context);
+
 class SiteRecords {
  public:
     enum class Form : std::uint8_t { kRecords, kDigests };

@@ -58,6 +58,7 @@ class SiteView {
 
     // Returns the whole response. An error ends the call.
     Task<Result<BufferChain>> respond(BufferSlice request) {
+        deadline_ = cluster_.world().now() + kPatience;
         SEALANE_CO_TRY(const kafka::RequestHeader header, kafka::take_request_header(request));
         co_return co_await respond_as<
             kafka::ApiVersionsRequest,
@@ -76,8 +77,6 @@ class SiteView {
     }
 
  private:
-    [[nodiscard]] Instant deadline() { return cluster_.world().now() + kPatience; }
-
     template <class Request, class... Others>
     Task<Result<BufferChain>> respond_as(kafka::RequestHeader header, BufferSlice body) {
         const std::int16_t version = header.request_api_version;
@@ -121,7 +120,7 @@ class SiteView {
     }
 
     Task<Result<kafka::MetadataResponse>> handle(kafka::MetadataRequest request) {
-        SEALANE_CO_CHECK(co_await cluster_.refresh_all(deadline()));
+        SEALANE_CO_CHECK(co_await cluster_.refresh_all(deadline_));
         kafka::MetadataResponse response;
         response.cluster_id = cluster_.metadata().cluster_id();
         response.controller_id = kViewBroker;
@@ -146,7 +145,7 @@ class SiteView {
         }
         if (unlisted.topics->empty()) co_return response;
         // Only a request by name tells a deleted topic from one that ACLs hide.
-        SEALANE_CO_TRY(const auto found, co_await cluster_.send_any(unlisted, deadline()));
+        SEALANE_CO_TRY(const auto found, co_await cluster_.send_any(unlisted, deadline_));
         for (const auto& topic : found.topics) {
             const ErrorCode code = topic.error_code == ErrorCode::kNone
                                        ? ErrorCode::kLeaderNotAvailable
@@ -186,7 +185,7 @@ class SiteView {
                                                                  : client::StartAt::earliest();
             }
         const auto listed = co_await client::list_offsets(
-            cluster_, std::move(places), request.isolation_level != 0, deadline()
+            cluster_, std::move(places), request.isolation_level != 0, deadline_
         );
         kafka::ListOffsetsResponse response;
         for (const auto& topic : request.topics) {
@@ -215,9 +214,10 @@ class SiteView {
     Task<Result<client::EpochEnd>> end_of_epoch(TopicPartition partition, LeaderEpoch epoch) {
         if (const ErrorCode access = access_to(partition); access != ErrorCode::kNone)
             co_return fail(access);
-        SEALANE_CO_TRY(const auto leader, co_await cluster_.leader(partition, deadline()));
+        if (cluster_.world().now() >= deadline_) co_return fail(ErrorCode::kRequestTimedOut);
+        SEALANE_CO_TRY(const auto leader, co_await cluster_.leader(partition, deadline_));
         const std::map<TopicPartition, LeaderEpoch> asked{{partition, epoch}};
-        const auto ends = co_await client::epoch_ends(cluster_, leader.broker, asked, deadline());
+        const auto ends = co_await client::epoch_ends(cluster_, leader.broker, asked, deadline_);
         const auto found = ends.find(partition);
         if (found == ends.end()) co_return client::EpochEnd{};
         if (!found->second) cluster_.leader_changed(partition);
@@ -259,7 +259,7 @@ class SiteView {
         };
         SEALANE_CO_TRY(
             const auto settings,
-            co_await client::read_topic_settings(cluster_, names, keys, deadline())
+            co_await client::read_topic_settings(cluster_, names, keys, deadline_)
         );
         kafka::DescribeConfigsResponse response;
         for (const auto& [topic, values] : settings) {
@@ -334,14 +334,14 @@ class SiteView {
     Task<Result<kafka::FetchResponse::PartitionData>> send_fetch(
         TopicPartition partition, kafka::FetchRequest request
     ) {
-        SEALANE_CO_TRY(const auto leader, co_await cluster_.leader(partition, deadline()));
+        SEALANE_CO_TRY(const auto leader, co_await cluster_.leader(partition, deadline_));
         SEALANE_CO_TRY(
             const client::RawAnswer raw,
             co_await cluster_.send_message(
                 leader.broker,
                 client::Lane::kControl,
                 kafka::MessageView::of(request),
-                deadline(),
+                deadline_,
                 kViewFetchVersionMax
             )
         );
@@ -359,7 +359,7 @@ class SiteView {
         refusal.error_code = access_to({request.topic_name, request.partition_index});
         if (refusal.error_code != ErrorCode::kNone) co_return refusal;
         request.max_runs = std::clamp(request.max_runs, 1, kViewMapEntriesMax);
-        auto response = co_await client::request_runs(cluster_, std::move(request), deadline());
+        auto response = co_await client::request_runs(cluster_, std::move(request), deadline_);
         if (response) co_return response;
         refusal.error_code = response.error().code();
         co_return refusal;
@@ -372,7 +372,7 @@ class SiteView {
         kafka::MirrorRootsRequest request{asked.topic_name, asked.partition_index};
         request.ranges_from = asked.ranges_from;
         request.max_ranges = std::clamp(asked.max_ranges, 0, kViewMapEntriesMax);
-        auto response = co_await client::request_roots(cluster_, std::move(request), deadline());
+        auto response = co_await client::request_roots(cluster_, std::move(request), deadline_);
         if (response) co_return response;
         refusal.error_code = response.error().code();
         co_return refusal;
@@ -382,6 +382,7 @@ class SiteView {
     NameFilter topics_;
     client::ClusterClient cluster_;
     SiteRecords records_;
+    Instant deadline_;  // of the whole request in progress, however many partitions it names
 };
 
 SiteCalls::SiteCalls(const HalfContext& context, runtime::TaskGroup& tasks)

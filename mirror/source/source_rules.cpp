@@ -4,6 +4,7 @@
 #include "common/link/range_reader.hpp"
 #include "common/link/restore_signs.hpp"
 #include "mirror/source/record_feed.hpp"
+#include "mirror/source/site_records.hpp"
 
 namespace sealane::mirror {
 
@@ -49,13 +50,8 @@ Stopped stop_at_batch(const Error& error, Offset offset) {
 }  // namespace
 
 void RecordFeed::load_rules() {
-    const HalfConfig& half = context_.half;
-    if (half.records.empty()) return;
-    const auto cluster =
-        std::ranges::find(context_.config.clusters, half.cluster, &ClusterAccess::name);
-    const masking::LinkTransforms::Settings settings{
-        half.records, cluster->hash_key_file, cluster->schema_registry, half.schemas.deleted_ids
-    };
+    if (context_.half.records.empty()) return;
+    const masking::LinkTransforms::Settings settings = rule_settings_of(context_);
     transforms_.emplace(context_.world, settings);
     survey_.emplace(context_.world, settings);
 }

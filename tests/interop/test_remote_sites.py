@@ -68,12 +68,12 @@ def test_verify_through_the_mirrors_agrees_with_a_direct_one(workspace):
 
 
 def test_a_call_shows_only_what_the_crossing_allows(workspace):
-    fleet = Fleet(workspace, 2, records=[{"topics": ["sales"], "where": {"part": "value", "in": ["public"]}, "key": "hash"}])
+    fleet = Fleet(workspace, 2, records=[{"where": {"part": "value", "in": ["public*"]}, "key": "hash"}])
     workspace.must("topic", "create", "sales", "--partitions=1", "--cluster=hub", fleet.outside)
     fleet.fill_store("1", 1)
     for topic in ("payroll", "sales-big"):
         workspace.must("topic", "create", topic, "--partitions=1", "--cluster=1", fleet.inside)
-    for topic, lines in (("sales", "public\nsecret\n"), ("payroll", "secret\n"), ("sales-big", ("x" * 10_000 + "\n") * 500)):
+    for topic, lines in (("sales", "public\nsecret\n"), ("payroll", "secret\n"), ("sales-big", ("public" + "x" * 10_000 + "\n") * 500)):
         workspace.must("topic", "produce", topic, "--key=alice", "--cluster=1", fleet.inside, stdin=lines)
     fleet.start_mirror("1")
     workspace.must(*COMPLETE, "--skip=2", fleet.outside)
@@ -94,7 +94,7 @@ def test_a_call_shows_only_what_the_crossing_allows(workspace):
             call.produce("sales", 0, wire.batch([b"written"]))
     with SiteCall(fleet, digests=True) as call:
         code, digests = call.fetch("sales-big")
-        assert code == wire.NONE and 100 < len(digests) < 5_000
+        assert code == wire.NONE and 100 < len(digests) < 15_000
         call.send(struct.pack(">i", 2**20 + 1))
         assert call.closed_by_peer()
 
@@ -160,6 +160,10 @@ def test_a_store_renews_its_own_certificates(workspace):
     shutil.copy(workspace.path("pki/1/operator.crt"), files[2])
     code, output = workspace.sealane("domain", "renew-local", hosts / "mirror-1", "--within=91d")
     assert code == 10 and "mirror.crt was not renewed" in output, output
+    for name in ("operator.crt", "operator.key"):
+        shutil.copy(workspace.path("pki/1") / name, files[0].parent)
+    code, output = workspace.sealane("domain", "renew-local", hosts / "1-1", "--within=91d")
+    assert code == 10 and "operator.crt was not renewed" in output, output
 
 
 def test_apply_hands_out_the_key_and_renew_leaves_such_a_site_alone(reader):
@@ -177,6 +181,9 @@ def test_apply_hands_out_the_key_and_renew_leaves_such_a_site_alone(reader):
     reader.do(f"sealane domain renew-local {key.parents[2]} --within=91d")
     own = key.with_name("broker.key").read_text()
     reader.do("mkdir old && mv pki/ship/ca.* old && sealane domain ca ship && cat old/ca.crt >> pki/ship/ca.crt")
+    reader.do("sealane topology apply --yes")
+    # The first step of a CA's rotation keeps them too.
+    reader.do("mkdir old && mv pki/ship/ca.* old && sealane domain ca ship && cat old/ca.crt >>pki/ship/ca.crt")
     reader.do("sealane topology apply --yes")
     assert "hub-1 on hub has its new certificates" in reader.do("sealane domain renew --within=91d")
     assert key.with_name("broker.key").read_text() == own

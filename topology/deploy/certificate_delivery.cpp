@@ -1,5 +1,6 @@
 #include "topology/deploy/certificate_delivery.hpp"
 
+#include "common/identity/certificate_facts.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/certificate_ends.hpp"
@@ -7,7 +8,23 @@
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/older_certificates.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
+namespace {
+
+// A host whose certificates are about to expire does not run its timer, and gets new ones from
+// here.
+bool can_wait_for_own_renewal(const PlannedProcess& process, WallTime now) {
+    if (!renews_itself(process)) return false;
+    return std::ranges::none_of(renewed_certificates(process), [&](const WantedFile* file) {
+        if (file->is_secret) return false;
+        const auto there = identity::read_certificates(process.file_there(*file)->text);
+        return !there || there->front().needs_renewal_at(now);
+    });
+}
+
+}  // namespace
 
 Status check_renewable(const HostSurvey& survey) {
     const std::string advice =
@@ -45,7 +62,8 @@ runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
     Status locked = co_await lock.acquire();
     for (const PlannedProcess& one : survey.processes) {
         if (locked) locked = context.interrupted() ? fail(Error::stopped()) : lock.check();
-        if (!locked || one.is_retired || renews_itself(one)) continue;
+        if (!locked || one.is_retired || can_wait_for_own_renewal(one, context.world.wall()))
+            continue;
         const std::string who = one.name + " on " + one.process.host;
         if (one.trouble) pending.push_back(who + ": " + one.trouble->detail());
         const auto files = renewed_certificates(one);

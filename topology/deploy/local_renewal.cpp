@@ -44,6 +44,8 @@ Status reissue_role(
     const IdentityFiles& files,
     const identity::Validity& validity
 ) {
+    if (files.principal == operator_identity(domain).principal)
+        return fail(ErrorCode::kBadConfig, "no host needs the operator's certificate; remove it");
     SEALANE_TRY(const std::string pem, identity::read_pem_file(files.certificate));
     SEALANE_TRY(const auto chain, identity::read_certificates(pem));
     // The service's user owns this file, and must not be able to obtain another identity.
@@ -67,6 +69,10 @@ Status renew_domain_folder(const Domain& domain, const RenewalTimes& times, Loca
     const std::string trusted = client_identity(domain).ca;
     SEALANE_TRY(const auto authority, identity::read_credential(trusted, authority_key(domain)));
     SEALANE_TRY(const auto issuers, identity::read_certificates(authority.certificate_pem));
+    if (times.now < issuers.front().not_before)
+        return fail(
+            ErrorCode::kBadConfig, trusted + " is not valid yet; correct this host's clock"
+        );
     if (issuers.front().not_after < times.due)
         result.problems.push_back(
             identity::expiry_text(trusted, issuers.front(), times.now) + "; rotate the CA"
@@ -78,7 +84,9 @@ Status renew_domain_folder(const Domain& domain, const RenewalTimes& times, Loca
         const auto pem = identity::read_pem_file(files.certificate);
         if (!pem && pem.error().code() == ErrorCode::kNotFound) continue;  // no TLS key
         const auto chain = pem ? identity::read_certificates(*pem) : fail(pem.error());
-        if (chain && chain->front().not_after >= times.due) continue;
+        // A certificate that is not valid yet was issued while the clock was ahead.
+        if (chain && chain->front().not_after >= times.due && chain->front().is_valid_at(times.now))
+            continue;
         if (const Status done = reissue_role(authority, domain, files, times.validity)) {
             result.renewed.push_back(files.certificate);
         } else {

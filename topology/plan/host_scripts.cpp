@@ -234,8 +234,9 @@ std::string change_script(
     }
     if (seen.unused_broker) script += takeover_script(unit, *seen.unused_broker);
     for (const WantedFile* file : changed) {
-        // With the CA's key, a broker or mirror could issue itself the operator's certificate.
-        const bool is_for_service = file->is_key && !file->path.ends_with("/ca.key");
+        // With the CA's files, a broker or mirror could obtain certificates of its choice.
+        const bool is_for_service =
+            file->is_key && !is_authority_file(*file) && !file->path.ends_with("/ca.key");
         script += "put " + shell_word(file->path) + (file->is_secret ? " 600 " : " 644 ") +
                   (is_for_service ? "sealane: " : "root: ") + content_word(file->content) + "\n";
     }
