@@ -40,6 +40,7 @@ SEEDS = {
     "automatic": (0, 10, 100),
     "far": (0, 10, 100),
     "services": (0, 10, 100),
+    "deployments": (0, 10, 100),
 }
 
 
