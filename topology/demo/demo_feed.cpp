@@ -130,6 +130,7 @@ Task<Result<FeedReport>> feed_clusters(
     for (std::size_t c = 0; c < clusters.size(); ++c) {
         std::vector<LogFile> mine;
         for (std::size_t f = c; f < files.size(); f += clusters.size()) mine.push_back(files[f]);
+        if (mine.empty()) continue;
         const Cluster* cluster = topology.find_cluster(clusters[c]);
         SEALANE_CO_TRY(auto options, client_options(topology, *cluster, ListenerSecurity::kTls));
         client::ClusterClient access(world, std::move(options));

@@ -260,6 +260,13 @@ Task<Status> bring_up(
 ) {
     SEALANE_CO_CHECK(prepare_demo(run));
     SEALANE_CO_CHECK(co_await start_demo(run, deadline));
+    // The status would report a topic without a link as unprotected.
+    if (!asked.has("feed"))
+        std::erase_if(files, [&run](const LogFile& file) {
+            const auto selects = [&](const auto& link) { return link.topics.selects(file.topic); };
+            return std::ranges::none_of(run.topology.links, selects) &&
+                   std::ranges::none_of(run.topology.backups, selects);
+        });
     FeedReport fed;
     if (!run.state.fed || asked.has("feed")) {
         SEALANE_CO_TRY(
