@@ -185,7 +185,8 @@ def test_subjects_follow_their_topics_in_the_order_of_the_source(workspace):
 
     theirs.frozen.add("all.orders-value")
     produce(site, framed(ours.add("orders-value", "incompatible")))
-    estate.wait_status("STALLED", "version 3 of the source's subject orders-value is incompatible with the target's subject all.orders-value")
+    cause = "version 3 of the source's subject orders-value is incompatible with the target's subject all.orders-value"
+    estate.wait_status("STALLED", cause)
     produce(site, framed(paid), topic="orders.events")
     wait_for("the other topic continues", lambda: len(stored(hub, "all.orders.events")) == 3, 60)
     assert {request.method for request in theirs.requests} == {"GET", "POST"}

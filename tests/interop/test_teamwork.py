@@ -155,7 +155,8 @@ def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
 
 def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(team):
     def save(*hosts):
-        team.save("alice", [{"name": "east"}], [{"name": name, "domain": "east", "hosts": [host]} for name, host in zip("ab", hosts)])
+        clusters = [{"name": name, "domain": "east", "hosts": [host]} for name, host in zip("ab", hosts, strict=False)]
+        team.save("alice", [{"name": "east"}], clusters)
 
     other = "127.0.0.12"
     save(EAST, other)

@@ -93,7 +93,7 @@ folders:
   topology/audit: {allow: [common, topology/base, topology/judge, topology/recovery, topology/verify], external: [boost]}
   topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
-  topology/drill: {allow: [common, topology/base, topology/judge, topology/model, topology/plan, topology/cluster, topology/links, topology/report, topology/recovery], external: [boost, spdlog, posix]}
+  topology/drill: {allow: [common, topology/base, topology/judge, topology/model, topology/plan, topology/cluster, topology/links, topology/report, topology/recovery, topology/status], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}
   topology/status: {allow: [common, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/report, topology/recovery, topology/deploy], external: [boost]}
   topology/console: {allow: [common, topology/audit, topology/base, topology/status, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/report, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}

@@ -27,7 +27,8 @@ class MockRegistry(WebServer):
     def find(self, subject, body):
         schema = {"schema": self.rewrite(body["schema"]), "references": body["references"]}
         versions = enumerate(self.subjects.get(subject, []), 1)
-        return next(({"id": number, "version": version} for version, number in versions if self.schemas[number - 1:number] == [schema]), None)
+        found = ({"id": number, "version": version} for version, number in versions if self.schemas[number - 1:number] == [schema])
+        return next(found, None)
 
     def respond(self, request):
         body = json.loads(request.body or "{}")

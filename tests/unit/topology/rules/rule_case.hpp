@@ -39,4 +39,8 @@ inline std::string with(std::string text, std::string_view part, std::string_vie
     return text.replace(at, part.size(), other);
 }
 
+inline std::string healthy_with(std::string_view part, std::string_view other) {
+    return with(std::string(kHealthy), part, other);
+}
+
 }  // namespace sealane::topology
