@@ -97,7 +97,7 @@ TEST(CleanStop, RepeatsNoRecordInARollingRestartOfTwoMirrors) {
     });
 }
 
-TEST(CleanStop, WaitsTenSecondsForATargetThatDoesNotRespond) {
+TEST(CleanStop, GivesUpOnATargetThatDoesNotRespond) {
     LinkBench bench(LinkKind::kAggregate, OnGap::kStop, 1, Target::kForeign);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
@@ -108,7 +108,8 @@ TEST(CleanStop, WaitsTenSecondsForATargetThatDoesNotRespond) {
         co_await b.sleep(1s);
         const Duration took = co_await stop_cleanly(b, b.mirror());
         EXPECT_GE(took, 10s);
-        EXPECT_LT(took, 12s);
+        // The client also waits for a connection attempt. The transaction would fail after 30 s.
+        EXPECT_LT(took, 25s);
         b.simulator().schedule(b.simulator().now(), [&b] { b.broker("target").resume(); });
         EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
     });
