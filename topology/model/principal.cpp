@@ -51,11 +51,12 @@ Principal::Principal(std::string_view written)
     : text_(concat(written.starts_with(kUserType) ? "" : kUserType, written)) {}
 
 Principal Principal::in_domain(std::string_view written, std::string_view domain) {
-    const std::size_t sign = written.find_first_of(":=");
-    if (sign == std::string_view::npos) return Principal(concat("CN=", written, ",O=", domain));
+    if (written.find_first_of(":=") == std::string_view::npos)
+        return Principal(concat("CN=", written, ",O=", domain));
+    // YAML splits a subject without quotes at its commas. The parts get no "User:", so that the
+    // checks of each list refuse them.
     Principal principal(written);
-    // Another type than User stays, so that the checks of each list can refuse it.
-    if (written[sign] == ':') principal.text_ = written;
+    principal.text_ = written;
     return principal;
 }
 

@@ -70,7 +70,11 @@ TEST(Restrictions, NameWhatTheyMatch) {
 
 TEST(Restrictions, WarnOfEveryOtherSpellingOfAnIdentity) {
     for (const std::string written :
-         {"User:CN=billing, O=d", "User:O=d,CN=billing", "Billing", "User:billing", "CN=billing"}) {
+         {"User:CN=billing, O=d",
+          "User:O=d,CN=billing",
+          "Billing",
+          "User:billing",
+          "User:CN=billing"}) {
         const PlanTexts warnings = restrictions_with("revoked: ['" + written + "']", "").warnings;
         ASSERT_EQ(warnings.size(), 1U) << written;
         EXPECT_TRUE(warnings[0].ends_with("for pki/d/billing.crt, write \"User:CN=billing,O=d\""));

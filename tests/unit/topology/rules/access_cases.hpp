@@ -34,7 +34,7 @@ links:
          "t.yaml:5:12: warning[T081]: cluster a: its users cannot log in, because no listener "
          "offers SCRAM; add a listener with sasl\n"},
         {"SubjectFromKeytool",
-         with(plain, "{name: d}", "{name: d, revoked: ['CN=x, O=d', 'CN=y,O=d', z]}"),
+         with(plain, "{name: d}", "{name: d, revoked: ['User:CN=x, O=d', 'User:CN=y,O=d', z]}"),
          "t.yaml:3:18: warning[T082]: domain d: 'User:CN=x, O=d' matches no certificate, because "
          "brokers spell subjects differently; write \"User:CN=x,O=d\"\n"},
         {"PatternFromMirrorMaker",
