@@ -400,7 +400,8 @@ def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fa
     refused(reader, "sealane drill run main --rehearse --baseline=1s --report=report", words)
     if fault == "host":
         refused(reader, "sealane pair switchover main west --yes", words)
-    reader.do("sealane topology apply --yes")
+    # The bad certificate is newer than the one that repairs it.
+    reader.do("sealane topology apply --yes --undo=certificates")
     if fault == "subject":
         reader.until("sealane pair status", "keep that name; restart the process")
         reader.do("ssh root@w systemctl restart sealane-mirror@west")
