@@ -314,7 +314,7 @@ def test_the_recipe_for_debezium_keeps_a_table_right(crossing, more):
     records, table = drawn_changes(300)
     crossing.write(*records)
     crossing.apply(debezium_recipe() | more)
-    assert "T078" not in crossing.sealane("topology", "validate")[1]
+    assert "T073" not in crossing.sealane("topology", "validate")[1]
     preview = json.loads(crossing.sealane("link", "preview", "site->hub", "orders", "--last=1000", "--output=json")[1])
     expected = [(one["key"], one["value"]) for one in preview["records"] if one["outcome"] == "crosses"]
     crossing.wait_verified(len(expected))
@@ -337,7 +337,7 @@ def test_withheld_deletions_are_reported_until_the_rule_chooses(crossing):
     rule = {"format": "json", "where": {"field": "country", "in": ["KR"]}}
     crossing.write((1, {"country": "KR"}), (1, None), (2, {"country": "KR"}))
     crossing.apply(rule)
-    assert "T078" in crossing.sealane("topology", "validate")[1]
+    assert "T073" in crossing.sealane("topology", "validate")[1]
     crossing.wait_status("warning", "withhold tombstones of orders")
     crossing.wait_verified(2)
     crossing.apply(rule | {"deletions": "all_keys"})

@@ -122,7 +122,7 @@ def test_every_restriction_takes_effect_or_is_reported(team):
     team.save_east("alice", {"orders": 100_000}, access={"acls": acls})
     team.run("alice", "sealane domain init && sealane domain issue east billing audit")
     advice = 'for pki/east/billing.crt, write "User:CN=billing,O=east"'
-    team.apply("alice", r"warning\[T081\]", "DENY for User:billing at east is not enforced", advice)
+    team.apply("alice", r"warning\[T075\]", "DENY for User:billing at east is not enforced", advice)
     team.run("alice", "sealane plan", "DENY on 'orders' at east matches orders", "warning: the DENY on 'later' at east matches no topic")
 
     team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")

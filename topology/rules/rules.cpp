@@ -678,7 +678,7 @@ constexpr std::array kRules{
         judge_refill_links
     },
     Rule{
-        "T073",
+        "T072",
         kError,
         "a CA's key on hosts that do not need it",
         "`renewal: hosts` puts the CA's key on every host of a domain. Only remote sites need "
@@ -687,7 +687,7 @@ constexpr std::array kRules{
         judge_renewing_hosts
     },
     Rule{
-        "T078",
+        "T073",
         kWarning,
         "a filter that withholds deletions",
         "A tombstone has no fields, so a filter on a field withholds it. The target then keeps "
@@ -696,7 +696,7 @@ constexpr std::array kRules{
         judge_withheld_deletions
     },
     Rule{
-        "T079",
+        "T074",
         kWarning,
         "new topics would bypass a link's record rule",
         "A link replicates every topic that its patterns match. If its own rule covers only a part "
@@ -705,7 +705,7 @@ constexpr std::array kRules{
         judge_open_record_rules
     },
     Rule{
-        "T081",
+        "T075",
         kWarning,
         "users or ACLs without effect",
         "A cluster stores the ACLs under `access`, but enforces them only with an authorizer, and "
@@ -714,7 +714,7 @@ constexpr std::array kRules{
         judge_unenforced_access
     },
     Rule{
-        "T082",
+        "T076",
         kWarning,
         "a subject in another spelling",
         "Brokers compare a certificate's subject as exact text, in the form of RFC 2253. keytool "
@@ -723,7 +723,7 @@ constexpr std::array kRules{
         judge_misspelled_subjects
     },
     Rule{
-        "T083",
+        "T077",
         kWarning,
         "a regular expression in place of a glob",
         "In a glob, a dot is an ordinary character. An exclusion such as MirrorMaker's `.*pii.*` "

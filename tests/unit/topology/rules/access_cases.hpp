@@ -22,7 +22,7 @@ links:
     return {
         {"AclsWithoutAnAuthorizer",
          at_a("access: {" + acls + "}"),
-         "t.yaml:5:12: warning[T081]: cluster a: its ACLs are not enforced, so they restrict no "
+         "t.yaml:5:12: warning[T075]: cluster a: its ACLs are not enforced, so they restrict no "
          "client; add authorizer.class.name: StandardAuthorizer to its options, or try them first "
          "with access.trial\n"},
         {"AclsOnTrial", at_a("access: {trial: true, " + acls + "}"), ""},
@@ -31,15 +31,15 @@ links:
          ""},
         {"UsersWithoutScram",
          at_a("access: {users: [{name: u, password_file: f}]}"),
-         "t.yaml:5:12: warning[T081]: cluster a: its users cannot log in, because no listener "
+         "t.yaml:5:12: warning[T075]: cluster a: its users cannot log in, because no listener "
          "offers SCRAM; add a listener with sasl\n"},
         {"SubjectFromKeytool",
          with(plain, "{name: d}", "{name: d, revoked: ['User:CN=x, O=d', 'User:CN=y,O=d', z]}"),
-         "t.yaml:3:18: warning[T082]: domain d: 'User:CN=x, O=d' matches no certificate, because "
+         "t.yaml:3:18: warning[T076]: domain d: 'User:CN=x, O=d' matches no certificate, because "
          "brokers spell subjects differently; write \"User:CN=x,O=d\"\n"},
         {"PatternFromMirrorMaker",
          with(plain, "[t.*]", "{include: [t.*], exclude: ['.*pii.*']}"),
-         "t.yaml:8:74: warning[T083]: link a->b: '.*pii.*' is a glob, so it matches only names "
+         "t.yaml:8:74: warning[T077]: link a->b: '.*pii.*' is a glob, so it matches only names "
          "that begin with a dot; write \"*pii*\"\n"},
     };
 }

@@ -31,7 +31,7 @@ links:
 )";
     const auto bypass =
         [](const std::string& place, const std::string& link, const std::string& topic) {
-            return "t.yaml:" + place + ": warning[T079]: link " + link + ": a new topic such as '" +
+            return "t.yaml:" + place + ": warning[T074]: link " + link + ": a new topic such as '" +
                    topic +
                    "' would match 'o*', and bypass the record rule for 'ox*'; remove the rule's "
                    "topics, or write them as {include: [\"*\"], exclude: [...]} to name the "
@@ -68,7 +68,7 @@ links:
              "{topics: [orders], key: drop}",
              "[{where: {header: h, in: [x]}}, {topics: [oxes], key: drop}]"
          ),
-         "t.yaml:8:14: warning[T079]: link a->b: a new topic such as 'oxs' would match 'ox*s', and "
+         "t.yaml:8:14: warning[T074]: link a->b: a new topic such as 'oxs' would match 'ox*s', and "
          "bypass the record rule for 'oxes'; remove the rule's topics, or write them as {include: "
          "[\"*\"], exclude: [...]} to name the exceptions\n"},
         {"EnvelopeAfterTombstones",
@@ -78,14 +78,14 @@ links:
   - {topics: [o], from: b, to: c, kind: aggregate, records: {format: json, envelope: debezium,
       where: {field: g, in: [x]}}}
 )",
-         "t.yaml:11:5: warning[T078]: link b->c: its filter withholds the tombstones with which "
+         "t.yaml:11:5: warning[T073]: link b->c: its filter withholds the tombstones with which "
          "a->b "
          "replaces delete events; set deletions: all_keys here, or remove deletions from that "
          "link's rule\n"},
         {"RuleForOneOfTwoPatterns", with(own, R"(["o*s"])", R"([orders, "s*s"])"), ""},
         {"FilterWithoutDeletions",
          by_field,
-         "t.yaml:10:5: warning[T078]: crossing a->b: a tombstone has no field f, so the filter "
+         "t.yaml:10:5: warning[T073]: crossing a->b: a tombstone has no field f, so the filter "
          "withholds deletions, and the target keeps deleted rows; add envelope: debezium for "
          "change events, deletions: tombstones or all_keys for other tables, or deletions: "
          "withhold if nothing is deleted\n"},

@@ -32,7 +32,7 @@ clusters:
          "version: 1\nname: t\ndomains: [{name: d, renewal: hosts}]\nclusters:\n"
          "  - {name: hub, domain: d, brokers: [{id: 1}]}\n"
          "  - {name: ship, domain: d, intermittent: true, brokers: [{id: 1}]}\n",
-         "t.yaml:3:18: error[T073]: domain d: its hosts would get the CA's key, but hub is no "
+         "t.yaml:3:18: error[T072]: domain d: its hosts would get the CA's key, but hub is no "
          "remote site; remove `renewal`, or give the remote sites their own domains\n"},
         {"PairOfHostsAndPods",
          one + R"(      - {id: 1, host: a1}

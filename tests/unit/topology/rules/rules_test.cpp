@@ -636,11 +636,10 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
 }
 
 TEST(Rules, HaveIdsInOrderAndExplanations) {
-    std::string_view previous;
+    int number = 0;
     for (const Rule& rule : all_rules()) {
-        EXPECT_TRUE(rule.id.size() == 4 && rule.id.starts_with('T')) << rule.id;
-        EXPECT_LT(previous, rule.id);
-        previous = rule.id;
+        const std::string digits = std::to_string(++number);
+        EXPECT_EQ(rule.id, "T" + std::string(3 - digits.size(), '0') + digits);
         EXPECT_FALSE(rule.title.empty());
         EXPECT_TRUE(rule.explanation.ends_with('.'));
         EXPECT_TRUE(rule.mend.ends_with('.'));
