@@ -289,9 +289,9 @@ def test_verify_knows_that_two_paths_have_changed_their_rules_at_different_offse
         if link["from"] == "seoul":
             link["records"] = {"add_headers": {"name": "site", "value": "seoul"}}
     regions.topology.write_text(json.dumps(file))
-    regions.daemons["mirror"].stop()
+    regions.daemons["mirror"].kill()
     regions.must("topology", "render", f"--to={workspace.path('hosts')}")
-    regions.daemons["mirror"].start()
+    regions.start("mirror", "mirror-here", "sealane-mirror", "mirror/here.yaml")
     regions.must("link", "resume", "seoul->japan")
     regions.wait_arrived("japan", late)
     regions.must("link", "pause", "korea->world")
