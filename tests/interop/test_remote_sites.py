@@ -182,8 +182,5 @@ def test_apply_hands_out_the_key_and_renew_leaves_such_a_site_alone(reader):
     own = key.with_name("broker.key").read_text()
     reader.do("mkdir old && mv pki/ship/ca.* old && sealane domain ca ship && cat old/ca.crt >> pki/ship/ca.crt")
     reader.do("sealane topology apply --yes")
-    # The first step of a CA's rotation keeps them too.
-    reader.do("mkdir old && mv pki/ship/ca.* old && sealane domain ca ship && cat old/ca.crt >>pki/ship/ca.crt")
-    reader.do("sealane topology apply --yes")
     assert "hub-1 on hub has its new certificates" in reader.do("sealane domain renew --within=91d")
     assert key.with_name("broker.key").read_text() == own
