@@ -420,8 +420,8 @@ const std::vector<CatalogueRow> kRows{
      "A broker thread is busy for most of the time.",
      "Reduce the load of {}, or add capacity"},
     {kFileDescriptors, "file-descriptors", {}, kProblem, Writes::kYes, 3,
-     "A broker is short of file descriptors.",
-     "Close idle clients of {}, or raise its limit of open files"},
+     "A broker is short of file descriptors, or has reached max.connections.",
+     "Close idle clients of {}, or raise the limit that is named below"},
     {kLowMemory, "memory", {}, kProblem, Writes::kYes, 3,
      "A broker is short of memory.",
      "Raise the memory limit of the brokers of {}"},
@@ -469,6 +469,8 @@ const CatalogueRow& catalogue_row(FindingKind kind) {
 }
 
 const CatalogueRow* find_catalogue_row(std::string_view code) {
+    // Both conditions of a broker mean that it refuses new connections.
+    if (code == "connections") code = "file-descriptors";
     const auto found = std::ranges::find(catalogue::kRows, code, &CatalogueRow::code);
     return found == catalogue::kRows.end() ? nullptr : &*found;
 }
