@@ -17,10 +17,13 @@ using PairTopicIds = std::map<std::string, Uuid>;
 
 // The pair's topics, and former ones that its link still binds.
 Result<PairTopicIds> pair_topic_ids(
-    Inquiry& inquiry, const Link& outward, const LinkStatus& link, const std::string& cluster
+    Inquiry& inquiry,
+    const Pair& pair,
+    const Link& outward,
+    const LinkStatus& link,
+    const std::string& cluster
 ) {
     SEALANE_TRY(PairTopicIds ids, inquiry.part(&PairSiteSurvey::topics, outward, cluster));
-    const Pair& pair = *inquiry.topology().find_pair(outward.pair);
     std::erase_if(ids, [&](const auto& entry) {
         return !selection_covers(pair.topics, entry.first) && !link.binds(entry.first);
     });
@@ -31,8 +34,8 @@ void compare_pair_topics(
     Inquiry& inquiry, const Pair& pair, const Link& outward, PairStatus& status
 ) {
     const LinkStatus& link = *status.link;
-    const auto first = pair_topic_ids(inquiry, outward, link, status.primary);
-    const auto second = pair_topic_ids(inquiry, outward, link, status.standby);
+    const auto first = pair_topic_ids(inquiry, pair, outward, link, status.primary);
+    const auto second = pair_topic_ids(inquiry, pair, outward, link, status.standby);
     if (!first || !second) {
         const Error& error = first ? second.error() : first.error();
         status.add(
