@@ -284,8 +284,11 @@ class SiteView {
         auto& topic = response.responses.emplace_back();
         topic.topic = request.topics.front().topic;
         auto& result = topic.partitions.emplace_back();
-        if (fetched) result = *std::move(fetched);
-        if (!fetched) result.error_code = fetched.error().code();
+        if (fetched) {
+            result = *std::move(fetched);
+        } else {
+            result.error_code = fetched.error().code();
+        }
         result.partition_index = request.topics.front().partitions.front().partition;
         co_return response;
     }

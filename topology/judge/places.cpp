@@ -342,7 +342,7 @@ class PlaceJudge {
             return flow->answer.protection == Protected::kYes;
         });
         const Flow& first = *all.front();
-        const Graded<Protected> own{first.answer.protection, first.answer.protection_text};
+        Graded<Protected> own{first.answer.protection, first.answer.protection_text};
         const bool is_main = first.has_roles() || all.size() == 1;
         if (is_main && (faulty.empty() || own.grade == Protected::kAtRisk)) return own;
         const std::string reach = farthest_full_copy(written);

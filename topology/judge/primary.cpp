@@ -57,15 +57,15 @@ std::optional<failover::Standing> standing_as_target(const PairMember& member, b
 }
 
 // The link that the file lists first begins at the original primary.
-const Link& forward_of(const Topology& topology, const Link& link) {
+const Link* forward_of(const Topology& topology, const Link& link) {
     if (const Pair* const pair = topology.find_pair(link.pair))
-        return *topology.find_link(pair->links[0].value);
+        return topology.find_link(pair->links[0].value);
     const Link* const declared = topology.find_link(link.name.value);
-    if (declared == nullptr) return link;
-    if (const Link* const far = far_link_of(topology, *declared)) return *far;
+    if (declared == nullptr) return &link;
+    if (const Link* const far = far_link_of(topology, *declared)) return far;
     const Link* const back = reverse_link(topology, link);
     const bool is_mutual = back != nullptr && reverse_link(topology, *back) == declared;
-    return is_mutual && back < declared ? *back : link;
+    return is_mutual && back < declared ? back : &link;
 }
 
 // A link as its target reports it. `link` may be null.
@@ -149,7 +149,7 @@ PairDirection direction_of(Inquiry& inquiry, const Link& forward, const PairRepo
 }  // namespace
 
 Primary find_primary(Inquiry& inquiry, const Link& link) {
-    ActiveEnds ends = find_active_ends(inquiry, forward_of(inquiry.topology(), link));
+    ActiveEnds ends = find_active_ends(inquiry, *forward_of(inquiry.topology(), link));
     Primary primary{ends.link.from.value, ends.link, {}, std::move(ends.doubts)};
     if (link.kind != LinkKind::kReplica) return primary;
     const Link& forward = primary.forward;

@@ -93,7 +93,7 @@ std::string writes_line(const TopologyAnswer& answer) {
     const auto [names, reasons] = worst_places(places, &Place::writes);
     const std::string& reason = *reasons.begin();
     if (places.size() == 1) return fitting_line({label + ", " + reason});
-    const std::string everywhere = label + ", at " + all_places_text(places);
+    std::string everywhere = label + ", at " + all_places_text(places);
     if (answer.writes == Writes::kYes) return everywhere;
     if (names.size() == places.size()) return fitting_line({everywhere + "; " + reason});
     const auto open =
