@@ -85,6 +85,7 @@ class GuardedPair : public PairBench {
         pair.links = {link("link").name, link("back").name};
         pair.topics = link("link").topics;
         pair.acls = true;
+        for (Link& one : topology.links) one.pair = "shop";
         pair.sasl.emplace().mechanisms = {identity::SaslMechanism::kScramSha512};
     }
 
