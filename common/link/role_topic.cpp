@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/records/versioned_record.hpp"
+#include "common/link/contested_transaction.hpp"
 #include "common/link/link_topic.hpp"
 #include "common/link/record_stream.hpp"
 
@@ -73,12 +74,6 @@ Task<Status> try_role_change(ClusterClient& cluster, const RoleChange& change, I
     }
 }
 
-bool is_role_conflict(ErrorCode code) {
-    return code == ErrorCode::kProducerFenced || code == ErrorCode::kInvalidProducerEpoch ||
-           code == ErrorCode::kInvalidTxnState || code == ErrorCode::kTransactionAbortable ||
-           code == ErrorCode::kBusy;
-}
-
 }  // namespace
 
 Task<Status> await_stable(ClusterClient& cluster, TopicPartition partition, Instant deadline) {
@@ -134,15 +129,12 @@ Task<Result<KafkaRoles>> read_roles(ClusterClient& cluster, Instant deadline) {
 }
 
 Task<Status> change_roles_with(ClusterClient& cluster, RoleChange change, Instant deadline) {
-    Backoff backoff(100ms, 2s);
-    while (true) {
-        const Status done = co_await try_role_change(cluster, change, deadline);
-        if (done || (!is_role_conflict(done.error().code()) && !is_retriable(done.error().code())))
-            co_return done;
-        const Duration delay = backoff.next(cluster.world().rng());
-        if (cluster.world().now() + delay >= deadline) co_return done;
-        if (!co_await cluster.pause(delay)) co_return fail(Error::stopped());
-    }
+    const auto attempt = [&] { return try_role_change(cluster, change, deadline); };
+    // kBusy: the transaction of another writer has not ended yet.
+    const auto should_repeat = [](ErrorCode code) {
+        return code == ErrorCode::kBusy || is_worth_repeating(code);
+    };
+    co_return co_await repeat_transaction(cluster, attempt, should_repeat, deadline);
 }
 
 Task<Status> change_roles(

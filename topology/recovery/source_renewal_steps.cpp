@@ -8,6 +8,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_renewal.hpp"
+#include "common/link/contested_transaction.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
@@ -213,12 +214,11 @@ Task<Result<SourceRenewal>> with_final_positions(
     co_return plan;
 }
 
-Task<Status> renew_at_kafka(
-    client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
+Task<Status> commit_renewal(
+    client::ClusterClient& target, const SourceRenewal& plan, Instant deadline
 ) {
     constexpr Duration kRenewalTransactionTimeout = 60s;
     const std::string& link = plan.link.name.value;
-    const Instant deadline = target.world().now() + timeout;
     std::map<std::string, PositionsByOrigin> former;
     for (const client::FormerPosition& one : plan.adopted)
         former[one.link][one.origin] = one.position;
@@ -260,6 +260,17 @@ Task<Status> renew_at_kafka(
         co_await client::write_in_transaction(producer, notes_partition, std::move(notes), deadline)
     );
     co_return co_await producer.commit(deadline);
+}
+
+// The renewal uses the mirror's transactional ID, which a mirror takes back when it reconnects.
+Task<Status> renew_at_kafka(
+    client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
+) {
+    const Instant deadline = target.world().now() + timeout;
+    const auto attempt = [&] { return commit_renewal(target, plan, deadline); };
+    co_return co_await client::repeat_transaction(
+        target, attempt, client::is_worth_repeating, deadline
+    );
 }
 
 // Whether the link has nothing to replicate, or has replicated something since `earlier`.
