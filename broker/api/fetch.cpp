@@ -161,6 +161,8 @@ class FetchCall {
     }
 
     Task<void> collect() {
+        // Records that the quota would withhold are not read.
+        if (!charge(0)) co_return;
         co_await collected_.read(plan_.targets, max_bytes());
         reader_.counted();
         // The replica fetches again when the throttle allows it, not after a whole long poll.
@@ -168,7 +170,7 @@ class FetchCall {
     }
 
     [[nodiscard]] bool enough() const {
-        return collected_.is_urgent() || plan_.is_of_nothing() ||
+        return quota_.withheld || collected_.is_urgent() || plan_.is_of_nothing() ||
                services_.world.now() >= deadline_ || collected_.bytes() >= min_bytes();
     }
 
@@ -195,7 +197,10 @@ class FetchCall {
         response.error_code = wire_code(session_error_, kFetchApi, context_.api_version);
         if (session_error_ != ErrorCode::kNone) return response;
         response.session_id = plan_.session_id;
-        if (throttled(response)) return response;
+        const bool gets_records = charge(collected_.bytes());
+        const auto rest = std::chrono::ceil<std::chrono::milliseconds>(quota_.rest);
+        response.throttle_time_ms = static_cast<std::int32_t>(rest.count());
+        if (!gets_records) return response;
         const std::vector<bool> told = sessions_.close(plan_, collected_.news());
         std::set<BrokerId> leaders;
         for (std::size_t i = 0; i < plan_.targets.size(); ++i) {
@@ -254,14 +259,12 @@ class FetchCall {
         );
         return has_quotas() ? std::min(asked, services_.quotas.fetch_allowance(context_)) : asked;
     }
-    // True if the consumer is over its quota: it gets no records now, and the session stays as it
-    // is.
-    [[nodiscard]] bool throttled(FetchResponse& response) {
-        if (!has_quotas()) return false;
-        const auto charge = services_.quotas.charge_fetch(context_, collected_.bytes());
-        const auto rest = std::chrono::ceil<std::chrono::milliseconds>(charge.rest);
-        response.throttle_time_ms = static_cast<std::int32_t>(rest.count());
-        return charge.withheld;
+    // False if the consumer is over its quota. This fetch then gets no records, and its session
+    // stays as it is.
+    [[nodiscard]] bool charge(std::size_t bytes) {
+        if (has_quotas() && !quota_.withheld)
+            quota_ = services_.quotas.charge_fetch(context_, bytes);
+        return !quota_.withheld;
     }
     [[nodiscard]] SessionRequest session_request() const {
         SessionRequest session;
@@ -318,6 +321,7 @@ class FetchCall {
     ErrorCode session_error_ = ErrorCode::kNone;
     Instant deadline_;
     FetchCollection collected_;
+    RequestQuotas::FetchCharge quota_;
 };
 
 // The quorum's own replication: a long poll beside later requests like any other.

@@ -72,7 +72,7 @@ std::size_t RequestQuotas::fetch_allowance(const RequestContext& context) {
 RequestQuotas::FetchCharge RequestQuotas::charge_fetch(
     const RequestContext& context, std::size_t bytes
 ) {
-    if (!is_limited(context) || bytes == 0) return {};
+    if (!is_limited(context)) return {};
     const quotas::QuotaClient client = client_of(context);
     const Instant now = world_.now();
     const auto use = [&](std::size_t size) {

@@ -73,6 +73,12 @@ TEST_F(BrokerTest, ConsumersAboveTheirQuotaGetTheirRecordsLater) {
         EXPECT_GT(answer.throttle_time_ms, 0);
         EXPECT_TRUE(answer.responses.empty());
         EXPECT_EQ(answer.error_code, ErrorCode::kNone);
+        // A read would fail at this offset.
+        fetch.topics.front().partitions.front().fetch_offset = Offset(1'000);
+        RawClient beyond = co_await client(broker);
+        answer = co_await beyond.call(fetch, 12);
+        EXPECT_GT(answer.throttle_time_ms, 0);
+        EXPECT_TRUE(answer.responses.empty()) << "nothing is read for a consumer over its quota";
     });
 }
 
