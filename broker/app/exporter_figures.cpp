@@ -1,5 +1,6 @@
 #include "broker/app/exporter_figures.hpp"
 
+#include "broker/api/count_request.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/replication/topic_traffic.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
@@ -16,8 +17,6 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kFiguresPatience = 2s;
-constexpr std::int64_t kLatest = -1;
-constexpr BrokerId kConsumer{-1};
 
 template <class Number>
 double figure(Number value) {
@@ -69,18 +68,9 @@ Task<void> ExporterFigures::refresh() {
 Task<void> ExporterFigures::ask(
     BrokerId leader, const Committed& partitions, Instant deadline, Lags& lags
 ) const {
-    kafka::ListOffsetsRequest request;
-    request.replica_id = kConsumer;
-    for (const auto& [partition, offsets] : partitions) {
-        if (request.topics.empty() || request.topics.back().name != partition.topic)
-            request.topics.emplace_back().name = partition.topic;
-        auto& asked = request.topics.back().partitions.emplace_back();
-        asked.partition_index = partition.partition;
-        asked.timestamp = kLatest;
-        asked.count_from = offsets;
-    }
-    const auto answer =
-        co_await services_.peers.send(leader, PeerLane::kBroker, std::move(request), deadline);
+    const auto answer = co_await services_.peers.send(
+        leader, PeerLane::kBroker, count_request(partitions), deadline
+    );
     if (!answer) co_return;
     for (const auto& topic : answer->topics) {
         for (const auto& found : topic.partitions) {

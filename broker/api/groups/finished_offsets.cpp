@@ -1,5 +1,6 @@
 #include "broker/api/groups/finished_offsets.hpp"
 
+#include "broker/api/count_request.hpp"
 #include "broker/api/local_call.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
@@ -37,17 +38,9 @@ std::map<BrokerId, ReportedOffsets> aggregate_offsets_by_leader(
 }
 
 kafka::ListOffsetsRequest request_for_unread(const ReportedOffsets& offsets) {
-    kafka::ListOffsetsRequest request;
-    request.replica_id = kNoBroker;
-    for (const auto& [id, reported] : offsets) {
-        if (request.topics.empty() || request.topics.back().name != id.topic)
-            request.topics.emplace_back().name = id.topic;
-        auto& asked = request.topics.back().partitions.emplace_back();
-        asked.partition_index = id.partition;
-        asked.timestamp = kafka::kLatestTimestamp;
-        asked.count_from = {reported->committed_offset};
-    }
-    return request;
+    std::map<TopicPartition, std::vector<Offset>> committed;
+    for (const auto& [id, reported] : offsets) committed[id] = {reported->committed_offset};
+    return count_request(committed);
 }
 
 void advance_where_all_is_read(
