@@ -110,7 +110,7 @@ def markdown(run):
 
 
 def headlines(run):
-    names = ("keyed", "three-brokers", "one-broker", "mirror", "pairs")
+    names = ("keyed", "one-broker", "mirror", "pairs")
     lines = [line for name in names for line in lines_of(run, name) if line.row.headline]
     rows = [[line.row.headline + line.disturbance(), line.median(line.row.ours), line.median(line.row.theirs)] for line in lines]
     table = _table(["", "Sealane", f"Apache Kafka {run['versions']['kafka']}"], "|---|--:|--:|", rows)

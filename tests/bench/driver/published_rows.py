@@ -60,9 +60,9 @@ def _compared(title, unit, workload, key, cpu="", **more):
                cpu=((workload, OURS, cpu), (workload, THEIRS, cpu)) if cpu else (), **more)
 
 
-def _throughput(title, workload, limit, **more):
+def _throughput(title, workload, limit):
     return _compared(title, "MB/s", workload, "mb_per_s", "broker_cpu_s_per_gb",
-                     beside=_share_of(limit, (workload, "limit", "mb_per_s")), **more)
+                     beside=_share_of(limit, (workload, "limit", "mb_per_s")))
 
 
 def _small_reads(workload):
@@ -75,8 +75,7 @@ def _pairs():
     for ms in sections.ROUND_TRIPS_MS:
         yield Row(f"Acknowledgement (p50), {ms} ms round trip", "ms", f"{ms} ms: Acknowledgement of a synchronous topic, p50, ms",
                   f"{ms} ms: Acknowledgement of stretched Apache Kafka, p50, ms",
-                  _added_to("without a standby", f"{ms} ms: Acknowledgement without a standby, p50, ms"),
-                  headline=f"Acknowledgement (p50) by two sites, {ms} ms apart (Kafka: a stretched cluster)" if ms == middle else "")
+                  _added_to("without a standby", f"{ms} ms: Acknowledgement without a standby, p50, ms"))
     yield Row(f"Acknowledgement (p50) at 1,000 records/s, {middle} ms round trip", "ms",
               f"{middle} ms: Busy producer, synchronous topic, p50, ms", f"{middle} ms: Busy producer, stretched Apache Kafka, p50, ms")
     for ms in sections.ROUND_TRIPS_MS:
@@ -104,26 +103,22 @@ def _mirror():
 def _one_broker():
     yield _throughput("Produce 1 KiB, librdkafka", sections.PRODUCE, "plain writes")
     yield _throughput("Produce 1 KiB, synced, librdkafka", sections.PRODUCE_SYNCED, "plain synced writes")
-    yield _throughput("Consume 1 KiB, librdkafka", sections.CONSUME, "a plain socket",
-                      headline="Consume 1 KiB records, one broker, librdkafka")
+    yield _throughput("Consume 1 KiB, librdkafka", sections.CONSUME, "a plain socket")
     yield _small_reads(sections.CONSUME_SMALL)
     yield _compared("Start to first response", "s", sections.START, "start_s")
     yield _compared("Memory when idle", "MB", sections.START, "idle_mb", headline="Memory of an idle broker")
 
 
 def _three_brokers():
-    yield _throughput("Produce 1 KiB, librdkafka", sections.PRODUCE + sections.REPLICATED, "plain writes of one copy",
-                      headline="Produce 1 KiB records, three replicas, librdkafka")
+    yield _throughput("Produce 1 KiB, librdkafka", sections.PRODUCE + sections.REPLICATED, "plain writes of one copy")
     yield _throughput("Produce 1 KiB, default durability, librdkafka", sections.PRODUCE_DEFAULTS + sections.REPLICATED,
-                      "plain synced writes of one copy", headline="The same with both products' default durability (only Sealane syncs)")
-    yield _throughput("Produce 1 KiB, Java client", sections.PRODUCE_JAVA + sections.REPLICATED, "plain writes of one copy",
-                      headline="Produce 1 KiB records, three replicas, Java client")
+                      "plain synced writes of one copy")
+    yield _throughput("Produce 1 KiB, Java client", sections.PRODUCE_JAVA + sections.REPLICATED, "plain writes of one copy")
     yield _small_reads(sections.CONSUME_SMALL + sections.REPLICATED)
     latency = sections.LATENCY + sections.REPLICATED
     for share in "p50", "p99":
         title = f"Produce latency ({share}) at 1,000 records/s"
-        yield _compared(title, "ms", latency, f"{share}_ms", beside=_baseline("A plain round trip", (latency, "limit", f"{share}_ms")),
-                        headline=f"{title}, three replicas" if share == "p50" else "")
+        yield _compared(title, "ms", latency, f"{share}_ms", beside=_baseline("A plain round trip", (latency, "limit", f"{share}_ms")))
     yield _compared("Transactions of 100 × 100 B, one producer", "transactions/s", sections.TRANSACTIONS + sections.REPLICATED,
                     "transactions_per_s")
     yield _compared("Longest write pause after `kill -9` of a leader", "s", sections.LEADER_KILLED, "longest_wait_s")
@@ -152,12 +147,12 @@ def _keyed():
     def row(title, unit, name, key, headline=""):
         return Row(title, unit, f"{name}, sealane, {key}", f"{name}, kafka, {key}", headline=headline)
 
-    yield row("Acknowledgement (p50), 300 partitions, 2 MB/s", "ms", "steady", "p50_ms",
-              "Keyed records in 300 partitions at 2 MB/s (p50), default settings, 3,000 IOPS")
-    yield row("Acknowledgement (p99), 300 partitions, 2 MB/s", "ms", "steady", "p99_ms", "The same, p99")
+    yield row("Acknowledgement (p50), 300 partitions, 2 MB/s", "ms", "steady", "p50_ms")
+    yield row("Acknowledgement (p99), 300 partitions, 2 MB/s", "ms", "steady", "p99_ms",
+              "Produce latency (p99), keyed records in 300 partitions at 2 MB/s, three replicas, TLS")
     yield row("Acknowledgement (p50), 1,000 partitions, 3 MB/s", "ms", "wide", "p50_ms")
     yield row("Acknowledgement (p99), 1,000 partitions, 3 MB/s", "ms", "wide", "p99_ms")
-    yield row("Throughput, 300 partitions", "MB/s", "flat-out", "mb_per_s", "The same, flat out")
+    yield row("Throughput, 300 partitions", "MB/s", "flat-out", "mb_per_s")
 
 
 ROWS = {"pairs": [*_pairs()], "mirror": [*_mirror()], "one-broker": [*_one_broker()], "three-brokers": [*_three_brokers()],
