@@ -1,4 +1,6 @@
 """The scripts that build and test, each run on a tiny project."""
+import importlib.machinery
+import importlib.util
 import os
 import re
 import shutil
@@ -12,9 +14,11 @@ STAGES = """
 import os, pytest
 
 @pytest.mark.parametrize("name", [
+    pytest.param("unit", marks=[pytest.mark.serial, pytest.mark.compiled]),
+    pytest.param("console", marks=pytest.mark.serial),
     "cluster",
     pytest.param("lint", marks=pytest.mark.gate),
-    pytest.param("unit", marks=pytest.mark.gate),
+    pytest.param("ruff", marks=pytest.mark.gate),
 ])
 def test(name):
     assert name != os.environ["FAILING"]
@@ -28,11 +32,13 @@ def write(path, text):
 
 
 @pytest.mark.parametrize(("options", "failing", "ran", "code"), [
-    ([], "", ["lint", "unit", "cluster"], 0),
+    ([], "", ["lint", "ruff", "cluster", "console", "unit"], 0),
+    ([], "cluster", ["lint", "ruff", "cluster", "console", "unit"], 1),
     ([], "lint", ["lint"], 1),
-    (["--keep-going"], "lint", ["lint", "unit", "cluster"], 1),
-    (["--skip-gate"], "lint", ["cluster"], 0),
-], ids=["passes", "stops", "keeps-going", "skipped"])  # fmt: skip
+    (["--keep-going"], "lint", ["lint", "ruff", "cluster", "console", "unit"], 1),
+    (["--skip-gate"], "lint", ["cluster", "console", "unit"], 0),
+    (["nothing"], "", [], 2),
+], ids=["passes", "fails-later", "stops", "keeps-going", "skipped", "no-match"])  # fmt: skip
 def test_the_gate_decides_which_tests_run(work, options, failing, ran, code):
     write(work / "tests/test_stages.py", STAGES)
     write(work / "tests/run", f'#!/bin/sh\nexec "{sys.executable}" -m pytest "$@" -n0\n').chmod(0o755)
@@ -40,7 +46,7 @@ def test_the_gate_decides_which_tests_run(work, options, failing, ran, code):
         write(work / "ops" / script, "#!/bin/sh\n").chmod(0o755)
     # At the lowest priority, a stage could starve beside the other tests.
     write(work / "bin/setsid", "#!/bin/sh\nexit 5\n").chmod(0o755)
-    environment = os.environ | {"FAILING": failing, "PATH": f"{work}/bin:{os.environ['PATH']}"}
+    environment = os.environ | {"FAILING": failing, "SEALANE_PROGRAMS": "", "PATH": f"{work}/bin:{os.environ['PATH']}"}
     command = [shutil.copy(ROOT / "ops/test", work / "ops"), "--ci", *options]
     done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, text=True, check=False)
     assert (re.findall(r"::test\[(\w+)\] (?:PASSED|FAILED)", done.stdout), done.returncode) == (ran, code)
@@ -86,6 +92,34 @@ def test_sources_stay_together_when_another_is_added_or_grows(work):
 def commit_all(clone):
     for command in ["init", "-q"], ["add", "."], ["-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "-qm", "Change"]:
         subprocess.run(["git", *command], cwd=clone, check=True)
+
+
+def test_a_changed_header_is_analysed_through_one_source(work, monkeypatch):
+    loader = importlib.machinery.SourceFileLoader("tidy", str(ROOT / "tests/lint/tidy"))
+    tidy = importlib.util.module_from_spec(importlib.util.spec_from_loader("tidy", loader))
+    loader.exec_module(tidy)
+    for name in ".clang-tidy", "tests/.clang-tidy", "tests/lint/tidy":
+        write(work / name, "")
+    write(work / "tests/lint/new_files", '#!/bin/sh\ngit ls-files --others "$1"\n').chmod(0o755)
+    commit_all(work)
+    for name in "a.cpp", "b.cpp", "c.cpp":
+        write(work / name, '#include "all.hpp"\n')
+    (work / ".git/passed").mkdir()
+    monkeypatch.chdir(work)
+    for name, value in {"BASELINE": "HEAD", "TIDY": "true", "PASSED": work / ".git/passed"}.items():
+        monkeypatch.setattr(tidy, name, value)
+
+    def analysed_after(edited, text):
+        write(work / edited, text)
+        tidy.digest.cache_clear()
+        sources = tidy.changed_sources()
+        assert tidy.analyse("unit.cpp", sources)
+        return sources
+
+    assert analysed_after("all.hpp", "int first;\n") == ["a.cpp", "b.cpp", "c.cpp"]
+    assert analysed_after("all.hpp", "int second;\n") == ["a.cpp"]
+    assert analysed_after("c.cpp", '#include "all.hpp"\nint third;\n') == ["c.cpp"]
+    assert analysed_after("README", "") == []
 
 
 def test_edited_sources_leave_their_unit_until_they_are_folded(work):
@@ -164,6 +198,7 @@ def soak(work):
     return run
 
 
+@pytest.mark.long
 @pytest.mark.serial  # at the lowest priority, the items could starve beside other tests
 def test_soak_remembers_what_has_not_passed(soak, work):
     assert soak("--status", "one") == (1, ["one never finished"], [])
@@ -179,6 +214,7 @@ def test_soak_remembers_what_has_not_passed(soak, work):
     assert (soak("--status")[0], soak("--release")[0]) == (0, 1)
 
 
+@pytest.mark.long
 @pytest.mark.serial
 def test_an_item_that_exceeds_the_time_of_a_soak_does_not_block_the_others(soak):
     assert soak("--minutes=0.03", HANGING="one")[:2] == (0, ["one interrupted"])

@@ -7,40 +7,41 @@ from harness.programs import ROOT
 from harness.scripts import run_script
 
 smoke, long = pytest.mark.smoke, pytest.mark.long
-gate, compute, serial = pytest.mark.gate, pytest.mark.compute, pytest.mark.serial
+gate, prebuild, compute, serial = pytest.mark.gate, pytest.mark.prebuild, pytest.mark.compute, pytest.mark.serial
 # A build with an empty cache and a low priority can take most of an hour.
 pytestmark = [pytest.mark.timeout(2 * 3600), pytest.mark.online, pytest.mark.compiled]
 PROCESSORS = len(os.sched_getaffinity(0))
 
 UNIT_TARGETS = ["sealane_tests", "sealane-simulation", "sealane-broker"]
-# CI has time to compile only some unit tests with sanitizers. These cover the code that handles raw bytes, sockets and records.
+# Compiling all unit tests with sanitizers is slow. These cover the code that handles raw bytes, sockets and records.
 ASAN_TESTS = [
     "base_test", "codec_test", "golden_test", "kafka_records_test", "sasl_test", "identity_test", "runtime_asio_test", "client_test",
     "broker_log_core_test", "broker_log_sendfile_test", "mirror_link_test",
 ]  # fmt: skip
-# The long test_thread_sanitizer covers whole brokers and mirrors.
+# test_thread_sanitizer covers whole brokers and mirrors.
 TSAN_TEST = "runtime_asio_test"
 # CI runs a scenario's fixed seeds up to this one, and ops/soak runs the others.
-LAST_SEED_IN_CI = 10
-# scenario -> the number of (fixed seeds in ops/test, all fixed seeds, new seeds in ops/soak)
+LAST_SEED_IN_CI = 2
+SMOKE_SCENARIOS = ("replicated", "outages", "transactional", "pair", "mirrored", "regions")
+# scenario -> the number of (fixed seeds, new seeds in ops/soak)
 SEEDS = {
-    "replicated": (5, 20, 300),
-    "outages": (5, 20, 300),
-    "transactional": (5, 20, 300),
-    "pair": (5, 20, 300),
-    "mirrored": (5, 20, 300),
-    "accidents": (0, 20, 300),
-    "moves": (0, 50, 300),
-    "leases": (0, 30, 300),
-    "operations": (0, 30, 100),
-    "active-active": (0, 20, 100),
-    "regions": (5, 20, 1000),
-    "continuity": (0, 15, 100),
-    "synchronous": (0, 15, 100),
-    "automatic": (0, 10, 100),
-    "far": (0, 10, 100),
-    "services": (0, 10, 100),
-    "deployments": (0, 10, 100),
+    "replicated": (20, 300),
+    "outages": (20, 300),
+    "transactional": (20, 300),
+    "pair": (20, 300),
+    "mirrored": (20, 300),
+    "accidents": (20, 300),
+    "moves": (50, 300),
+    "leases": (30, 300),
+    "operations": (30, 100),
+    "active-active": (20, 100),
+    "regions": (20, 1000),
+    "continuity": (15, 100),
+    "synchronous": (15, 100),
+    "automatic": (10, 100),
+    "far": (10, 100),
+    "services": (10, 100),
+    "deployments": (10, 100),
 }
 
 
@@ -81,13 +82,13 @@ def test_unit_slow():
     ctest("release", "--label-exclude", "quick")
 
 
-@compute
+@prebuild
 @pytest.mark.parametrize("arguments", [
     pytest.param(["release", "sealane_quick_tests", "sealane-simulation"], id="unit_quick", marks=smoke),
     pytest.param(["release", *UNIT_TARGETS], id="unit_slow"),
-    pytest.param(["release"], id="benchmarks"),
-    pytest.param(["fuzz", "sealane_fuzzers", *ASAN_TESTS], id="asan"),
-    pytest.param(["tsan", TSAN_TEST], id="tsan"),
+    pytest.param(["release"], id="benchmarks", marks=long),
+    pytest.param(["fuzz", "sealane_fuzzers", *ASAN_TESTS], id="asan", marks=long),
+    pytest.param(["tsan", TSAN_TEST], id="tsan", marks=long),
 ])  # fmt: skip
 def test_build(arguments):
     """Compiles what later tests need, while the tests with real processes wait."""
@@ -101,12 +102,9 @@ def test_tidy(arguments):
 
 
 def fixed_seeds():
-    for scenario, (in_smoke, fixed, _) in SEEDS.items():
-        if in_smoke:
-            yield pytest.param(scenario, 1, in_smoke, marks=smoke)
-        yield pytest.param(scenario, in_smoke + 1, min(fixed, LAST_SEED_IN_CI))
-        if fixed > LAST_SEED_IN_CI:
-            yield pytest.param(scenario, LAST_SEED_IN_CI + 1, fixed, marks=long)
+    for scenario, (fixed, _) in SEEDS.items():
+        yield pytest.param(scenario, 1, LAST_SEED_IN_CI, marks=[smoke] if scenario in SMOKE_SCENARIOS else [])
+        yield pytest.param(scenario, LAST_SEED_IN_CI + 1, fixed, marks=long)
 
 
 @compute
@@ -119,7 +117,7 @@ def test_simulation(scenario, first, last):
 @compute
 @pytest.mark.parametrize("scenario", SEEDS)
 def test_simulation_with_new_seeds(scenario, seed):
-    simulate(scenario, seed, seed + SEEDS[scenario][2] - 1)
+    simulate(scenario, seed, seed + SEEDS[scenario][1] - 1)
 
 
 @long
@@ -133,7 +131,7 @@ def test_regression_plans_with_new_schedules(seed):
 @long
 @compute
 def test_transactions_are_deterministic():
-    """CI runs these seeds once, and ctest's simulation_seeds runs one seed of this scenario twice."""
+    """test_simulation runs these seeds once, and ctest's simulation_seeds runs one seed of this scenario twice."""
     run_script("tests/simulation/run", "--scenario", "transactional", "--seeds", "1-4", "--twice")
 
 
@@ -162,6 +160,7 @@ def test_mirror_hosts_with_new_seeds(seed, monkeypatch):
     run_script(".build/release/bin/simulation_scale_test", "--gtest_filter=MirrorHosts.*")
 
 
+@long
 @serial
 def test_asan():
     """The fuzz preset has the address and undefined-behaviour sanitizers, so the fuzzers share this build."""
@@ -169,6 +168,7 @@ def test_asan():
     ctest("fuzz", "-R", rf"^({'|'.join(ASAN_TESTS)})(\.|$)")
 
 
+@long
 @serial
 def test_the_fuzzers_need_no_command_console_or_drill():
     build("fuzz", "sealane_fuzzers")
@@ -183,15 +183,17 @@ def test_asan_everywhere():
     ctest("fuzz")
 
 
+@long
 @serial
-@pytest.mark.parametrize("repeats", [pytest.param(1, id="once"), pytest.param(5, id="repeated", marks=long)])
+@pytest.mark.parametrize("repeats", [1, 5], ids=["once", "repeated"])
 def test_tsan(repeats):
     build("tsan", TSAN_TEST)
     run_script(f".build/tsan/bin/{TSAN_TEST}", "--gtest_brief=1", "--gtest_filter=-*Second*", f"--gtest_repeat={repeats}")
 
 
+@long
 @serial
-@pytest.mark.parametrize("limit", [pytest.param("--fixed", id="fixed"), pytest.param(900, id="15min", marks=long)])
+@pytest.mark.parametrize("limit", ["--fixed", 900], ids=["fixed", "15min"])
 def test_fuzz(limit):
     run_script("tests/fuzz/run", limit)
 

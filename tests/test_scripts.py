@@ -7,39 +7,43 @@ from harness.programs import ROOT
 from harness.scripts import run_script
 from manual.stories import STORIES
 
-smoke, root, serial, online = pytest.mark.smoke, pytest.mark.root, pytest.mark.serial, pytest.mark.online
+smoke, long = pytest.mark.smoke, pytest.mark.long
+root, serial, online = pytest.mark.root, pytest.mark.serial, pytest.mark.online
 # Each of a broker's four shards runs only on its own thread, as under a heavy load.
 FOUR_SHARDS = "env SEALANE_CPUS=4 SEALANE_HAND_OVER_ALL=1"
 
-# CI runs these. The slowest come first, so that the parallel workers end at about the same time.
+# CI runs one of these for each promise, and ops/soak runs the long ones.
+# The slowest come first, so that the parallel workers end at about the same time.
 SHORT_FORMS = [
-    ("site_loss", FOUR_SHARDS + " tests/interop/site_loss --quick", root),
-    ("full_disks", "tests/chaos/full_disks --rounds=4", root),
-    ("endurance", "tests/chaos/endurance --quick"),
-    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000"),
-    ("corruption", "tests/chaos/corruption --quick --seed={seed}", root),
-    ("pair_clients", "tests/interop/pair --quick", root),
-    ("kafka_tools", "tests/interop/kafka_tools --only topics compaction"),
-    ("two_datacenters", "tests/interop/two_datacenters", smoke),
-    ("domain_boundary", "tests/interop/domain_boundary", smoke),
-    ("client_matrix", FOUR_SHARDS + " tests/interop/run"),
-    ("resource_limits", "tests/chaos/resource_limits", root),
-    ("rolling_restart", "tests/chaos/rolling_restart"),
+    ("site_loss", "tests/interop/site_loss --quick --faults=0", root),
     ("kafka_security", "tests/interop/kafka_security --only users acls quotas"),
+    ("kafka_tools", "tests/interop/kafka_tools --only topics"),
+    ("connect", "tests/interop/connect --quick"),
+    ("clients", "tests/interop/run --clients=kcat,confluent-kafka,java", smoke),
+    ("exactly_once", "tests/interop/exactly_once"),
+    ("domain_boundary", "tests/interop/domain_boundary", smoke),
     ("command_line", "tests/interop/command_line", root),
     ("compose_files", "tests/interop/compose_files", root),
-    ("connect", "tests/interop/connect --quick"),
     ("backup", "tests/interop/backup --quick"),
-    ("prometheus", "tests/interop/prometheus"),
-    ("exactly_once", "tests/interop/exactly_once"),
     ("server_properties", "tests/interop/server_properties"),
-    ("clients", "tests/interop/run --clients=kcat,confluent-kafka,java", smoke),
     ("chart", "tests/kubernetes/chart"),
     ("released_data", "tests/released/run"),
     ("released_failed_over", "tests/released/failed_over"),
-    ("nemesis", FOUR_SHARDS + " tests/chaos/run --quick --seed={seed}", root, serial),
-    ("console", "tests/interop/console", serial),
+    # The package's test uses one processor, so it comes first and leaves the other one to the simulations.
     ("package", "env SEALANE_PRESET=release tests/package/run --debian=13", root, online, serial),
+    ("console", "tests/interop/console", serial),
+    ("nemesis", FOUR_SHARDS + " tests/chaos/run --quick --seed={seed}", root, serial),
+    ("site_loss_four_shards", FOUR_SHARDS + " tests/interop/site_loss --quick", root, long),
+    ("full_disks", "tests/chaos/full_disks --rounds=4", root, long),
+    ("endurance", "tests/chaos/endurance --quick", long),
+    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000", long),
+    ("corruption", "tests/chaos/corruption --quick --seed={seed}", root, long),
+    ("pair_clients", "tests/interop/pair --quick", root, long),
+    ("two_datacenters", "tests/interop/two_datacenters", long),
+    ("client_matrix", FOUR_SHARDS + " tests/interop/run", long),
+    ("resource_limits", "tests/chaos/resource_limits", root, long),
+    ("rolling_restart", "tests/chaos/rolling_restart", long),
+    ("prometheus", "tests/interop/prometheus", long),
 ]
 
 # ops/soak runs these, one at a time.
@@ -89,7 +93,7 @@ def test_script(command, seed):
     run_script(*command.format(seed=seed).split())
 
 
-@pytest.mark.long
+@long
 @serial
 @pytest.mark.parametrize("command", parameters(LONG_FORMS))
 def test_long_script(command, seed):
@@ -104,10 +108,12 @@ def test_every_script_has_a_row():
 
 
 def story_marks(name, story):
-    if name in ("schema-registry", "kafka-recovery", "region-gap", "demo-failover"):
-        return [pytest.mark.long]
+    """CI runs the stories that follow a page, the runner's own test and the promise of split-brain protection."""
     if story.needs_root:
-        return [root, pytest.mark.long]
+        return [root, long]
+    follows_a_page = story.pages or story.parts
+    if name == "kafka-recovery" or not (follows_a_page or name in ("wrong-pages", "split-brain")):
+        return [long]
     return [smoke] if name in ("readme", "tour") else []
 
 
@@ -116,7 +122,7 @@ def test_manual(name):
     run_script("tests/manual/run", name)
 
 
-@pytest.mark.long
+@long
 @root
 @serial
 @pytest.mark.timeout(2 * 3600)

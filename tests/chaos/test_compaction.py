@@ -145,6 +145,7 @@ def test_absent_standby(workspace, source, start_cluster):
     assert_table(standby.running[0].bootstrap, OVERTAKEN, EXPECTED)
 
 
+@pytest.mark.long
 def test_absent_standby_with_its_own_retention_is_not_emptied(workspace, source):
     workspace.must("topic", "set", OVERTAKEN, "cleanup.policy=compact,delete", f"--bootstrap={source.address()}")
     target = workspace.broker("target").start()
@@ -155,6 +156,7 @@ def test_absent_standby_with_its_own_retention_is_not_emptied(workspace, source)
     assert_table(target.address(), OVERTAKEN, EXPECTED)
 
 
+@pytest.mark.long
 def test_absent_aggregate(workspace, source):
     target = workspace.broker("target").start()
     mirror = link_after_outage(workspace, source, target.address(), "aggregate")
@@ -173,6 +175,7 @@ def test_absent_aggregate(workspace, source):
     assert ledger.read_text() == gaps
 
 
+@pytest.mark.long
 def test_absent_backup(workspace, source):
     target = workspace.broker("target").start()
     store = workspace.path("store")
@@ -194,6 +197,7 @@ def test_absent_backup(workspace, source):
     assert poll(restore_latest_point, before.__ne__, 60, 0.5) == [EXPECTED] * 2
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["replica", "aggregate"])
 def test_interrupted_first_copy_continues(workspace, source, kind):
     """A tombstone that was purged before the link began is no reason to stop, or to start again."""

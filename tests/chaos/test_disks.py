@@ -4,6 +4,7 @@ import json
 import shutil
 
 import confluent_kafka
+import pytest
 from harness.waiting import wait_for
 
 PARTITIONS, RECORDS = 6, 600
@@ -89,6 +90,7 @@ def test_disks_are_added_replaced_and_removed(cluster):
     assert holders() == [other]
 
 
+@pytest.mark.long
 def test_a_single_broker_serves_its_groups_after_a_drain(start_cluster):
     cluster = start_cluster(brokers=1)
     restart_with(cluster, cluster.directory / "second")
@@ -103,6 +105,7 @@ def test_a_single_broker_serves_its_groups_after_a_drain(start_cluster):
         consumer.commit(offsets=[position], asynchronous=False)
 
 
+@pytest.mark.long
 def test_the_last_copies_are_given_up_only_by_force(start_cluster):
     cluster = start_cluster(brokers=1)
     second = cluster.directory / "second"

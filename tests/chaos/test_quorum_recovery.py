@@ -143,6 +143,7 @@ def test_the_survivor_of_three_serves_and_the_others_vote_again(start_cluster, k
     assert kcat.values(lost[0].bootstrap, "orders") == records
 
 
+@pytest.mark.long
 def test_old_voters_join_an_outdated_survivor_and_keep_what_it_lacks(cluster):
     survivor, *old = cluster.all
     records = create(cluster, "orders", [1, 2, 3])
@@ -168,6 +169,7 @@ def test_old_voters_join_an_outdated_survivor_and_keep_what_it_lacks(cluster):
     assert "has set aside its metadata log" in health
 
 
+@pytest.mark.long
 def test_a_running_old_majority_keeps_the_topics_that_the_survivor_lacks(start_cluster):
     cluster = start_cluster(settings=SNAPSHOTS)
     cluster.create_topic("filler", 12)
@@ -186,6 +188,7 @@ def test_a_running_old_majority_keeps_the_topics_that_the_survivor_lacks(start_c
     assert all(b"unknown99" in kept_bytes(node, "unknown-0") for node in old)
 
 
+@pytest.mark.long
 def test_of_two_survivors_the_newer_one_recovers_and_the_other_follows(start_cluster):
     cluster = start_cluster(SelfManagedCluster, brokers=5)
     older, newer, *lost = cluster.all
@@ -207,6 +210,7 @@ def test_of_two_survivors_the_newer_one_recovers_and_the_other_follows(start_clu
     assert kcat.values(cluster.bootstrap, "late") == late
 
 
+@pytest.mark.long
 def test_a_reverted_retention_deletes_nothing_until_the_operator_resumes_it(start_cluster):
     cluster = start_cluster(settings=FREQUENT_RETENTION)
     survivor, *old = cluster.all
@@ -225,6 +229,7 @@ def test_a_reverted_retention_deletes_nothing_until_the_operator_resumes_it(star
     wait_for("retention resumes", lambda: "segments expired" in old[0].logged() + old[1].logged())
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("settings", ["", SNAPSHOTS], ids=["log", "snapshot"])
 def test_the_complete_voter_keeps_what_a_restored_majority_deletes(start_cluster, settings):
     cluster = start_cluster(settings=FREQUENT_RETENTION + settings)
@@ -257,6 +262,7 @@ def test_the_complete_voter_keeps_what_a_restored_majority_deletes(start_cluster
     assert complete.metric("sealane_log_cleanup_paused") == 0
 
 
+@pytest.mark.long
 def test_an_outdated_controller_recovers_with_the_metadata_of_a_broker(start_cluster):
     cluster = start_cluster(DedicatedCluster, brokers=4)
     survivor, *lost, broker = cluster.all
@@ -288,6 +294,7 @@ def delete(directory, pattern):
         path.unlink()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("kind", "settings", "accidents"), [
     (SelfManagedCluster, SNAPSHOTS, [(flip_last_byte, "*.checkpoint"), (delete, "*.checkpoint"), (delete, "*")]),
     (Cluster, "", [(flip_last_byte, "*.log"), (delete, "*.log"), (flip_last_byte, "quorum-state"), (delete, "partition.metadata")]),
@@ -305,6 +312,7 @@ def test_damaged_metadata_is_fetched_from_the_other_voters(start_cluster, kind, 
         assert kcat.values(node.bootstrap, "only-here") == records
 
 
+@pytest.mark.long
 def test_a_single_broker_continues_with_the_readable_part_of_its_metadata(start_cluster):
     cluster = start_cluster(brokers=1)
     records, node = create(cluster, "orders", [1]), cluster.nodes[1]
@@ -320,6 +328,7 @@ def test_a_single_broker_continues_with_the_readable_part_of_its_metadata(start_
     assert b"unknown99" in kept_bytes(node, "unknown-0")
 
 
+@pytest.mark.long
 def test_a_topic_that_was_deleted_while_a_broker_was_down_is_not_kept(cluster):
     create(cluster, "orders", [1, 2, 3])
     node = cluster.nodes[1]

@@ -164,6 +164,7 @@ def age_time_index(first, _):
     flip(index, index.stat().st_size - 10)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("damage", [
     flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments,
     raise_log_start, raise_leader_epoch, age_time_index,
@@ -181,6 +182,7 @@ def test_replicas_repair_each_other(start_cluster, damage):
     wait_served(ledger, 1, 2)
 
 
+@pytest.mark.long
 def test_the_scrub_finds_a_missing_segment_that_no_client_reads(start_cluster):
     cluster = start_cluster(brokers=1, settings="sealane.scrub.interval.ms: 1000\n")
     filled(cluster, [1])
@@ -200,6 +202,7 @@ def forge_batch(frame):
     return frame[:17] + batches.crc32c(checked).to_bytes(4, "big") + checked
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("damage", [drop_batch, forge_batch])
 def test_a_leader_with_undetected_damage_destroys_no_intact_copy(cluster, damage):
     """Above its recovery point, a log has no digest to show such damage. The topics vary which replica is elected."""
@@ -226,6 +229,7 @@ def test_a_leader_with_undetected_damage_destroys_no_intact_copy(cluster, damage
     assert [topic for topic, batch in originals.items() if batch not in stored] == []
 
 
+@pytest.mark.long
 def test_health_names_a_partition_that_has_lost_its_only_replica(start_cluster):
     cluster = start_cluster(brokers=1)
     filled(cluster, [1])
@@ -235,6 +239,7 @@ def test_health_names_a_partition_that_has_lost_its_only_replica(start_cluster):
     wait_for_output(cluster, "cluster health", f"DEGRADED.*all records of {TOPIC}-0 are lost")
 
 
+@pytest.mark.long
 def test_a_flipped_leader_epoch_after_a_crash_costs_no_record(cluster):
     """A batch's checksum does not cover its epoch, and above the recovery point no digest does."""
     ledger = filled(cluster, [1, 2, 3])
@@ -254,6 +259,7 @@ def test_a_flipped_leader_epoch_after_a_crash_costs_no_record(cluster):
     assert not list(cluster.directory.glob("data*/*-lost"))
 
 
+@pytest.mark.long
 def test_a_batch_that_is_damaged_everywhere_costs_only_its_own_records(cluster):
     ledger = filled(cluster, [1, 2])
     cluster.end()
@@ -297,6 +303,7 @@ def test_a_forced_loss_is_set_aside_named_and_readable_until_it_expires(cluster)
     assert not list(cluster.nodes[1].data.glob("*-lost"))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("absence", ["killed", "paused"])
 def test_a_drained_broker_keeps_what_an_election_gave_up_in_its_absence(cluster, absence):
     ledger = filled(cluster, [1, 2])
@@ -315,6 +322,7 @@ def test_a_drained_broker_keeps_what_an_election_gave_up_in_its_absence(cluster,
     assert len(read_set_aside(cluster, directory)) == ledger.end
 
 
+@pytest.mark.long
 def test_a_lost_commit_marker_is_set_aside_with_the_records_of_its_transaction(cluster):
     cluster.create_assigned(TOPIC, [1, 2])
     producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "till", "log_level": 0})
@@ -334,6 +342,7 @@ def test_a_lost_commit_marker_is_set_aside_with_the_records_of_its_transaction(c
     assert [(record["value"], record["transaction"]) for record in read_set_aside(cluster, directory)] == [("paid", "committed")]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("has_snapshot", [True, False])
 def test_transactions_keep_their_outcomes_or_are_set_aside_when_their_markers_are_given_up(start_cluster, has_snapshot):
     cluster = start_cluster(brokers=1)
@@ -373,6 +382,7 @@ def test_transactions_keep_their_outcomes_or_are_set_aside_when_their_markers_ar
     assert kcat.values(cluster.bootstrap, TOPIC) == ["paid", "shipped"]
 
 
+@pytest.mark.long
 def test_a_forced_leader_serves_its_whole_log_below_the_minimum_of_in_sync_replicas(cluster):
     ledger = filled(cluster, [1, 2])
     assert cluster.sealane("topic", "set", TOPIC, "min.insync.replicas=2")[0] == 0
@@ -385,6 +395,7 @@ def test_a_forced_leader_serves_its_whole_log_below_the_minimum_of_in_sync_repli
     wait_for("the intact records", lambda: len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end - int(first.stem), 60)
 
 
+@pytest.mark.long
 def test_the_directory_of_another_partition_is_not_served(cluster):
     cluster.create_topic(TOPIC, 2)
     cluster.wait_whole()
@@ -405,6 +416,7 @@ def test_the_directory_of_another_partition_is_not_served(cluster):
     wait_served(ledger, 1, 2, 3)
 
 
+@pytest.mark.long
 def test_a_directory_from_the_old_disk_is_set_aside_after_an_unclean_election(cluster):
     ledger = filled(cluster, [1, 2])
     node = cluster.nodes[1]
@@ -425,6 +437,7 @@ def test_a_directory_from_the_old_disk_is_set_aside_after_an_unclean_election(cl
     cluster.wait_whole()
 
 
+@pytest.mark.long
 def test_a_forced_loss_is_set_aside_although_the_leader_has_trimmed_its_offsets(cluster):
     ledger = filled(cluster, [1, 2])
     cluster.nodes[2].stop()
@@ -441,6 +454,7 @@ def test_a_forced_loss_is_set_aside_although_the_leader_has_trimmed_its_offsets(
     assert read_set_aside(cluster, directory)[-1]["offset"] == ledger.end - 1
 
 
+@pytest.mark.long
 def test_a_reduction_to_one_replica_keeps_the_other_log(cluster):
     ledger = filled(cluster, [1, 2])
     flip(segments(cluster.nodes[1])[1])
@@ -452,6 +466,7 @@ def test_a_reduction_to_one_replica_keeps_the_other_log(cluster):
     assert len(read_set_aside(cluster, directory)) == ledger.end
 
 
+@pytest.mark.long
 def test_health_names_an_only_replica_on_a_restored_volume(cluster):
     ledger = filled(cluster, [1])
     node = cluster.nodes[1]
@@ -477,6 +492,7 @@ def copy_segments(own, foreign):
         shutil.copy(path, own)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("mistake", [replace_directory, copy_segments])
 def test_the_last_eligible_replica_does_not_lead_with_the_files_of_another_topic(cluster, mistake):
     ledger = filled(cluster, [1, 2])
@@ -493,6 +509,7 @@ def test_the_last_eligible_replica_does_not_lead_with_the_files_of_another_topic
     wait_served(ledger, 1, 2)
 
 
+@pytest.mark.long
 def test_an_only_replica_continues_with_its_intact_records_when_the_operator_accepts_the_loss(start_cluster):
     cluster = start_cluster(brokers=1)
     ledger, node = filled(cluster, [1]), cluster.nodes[1]
@@ -511,6 +528,7 @@ def test_an_only_replica_continues_with_its_intact_records_when_the_operator_acc
     wait_for_output(cluster, "cluster health", "DEGRADED.*damaged bytes of offsets")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("replicas", [[1], [1, 2, 3]], ids=["one", "three"])
 def test_open_segments_that_another_program_deletes_are_written_back(cluster, replicas):
     ledger = filled(cluster, replicas)
@@ -523,6 +541,7 @@ def test_open_segments_that_another_program_deletes_are_written_back(cluster, re
     wait_served(ledger, *replicas)
 
 
+@pytest.mark.long
 def test_a_deleted_segment_that_cannot_be_written_back_stays_open_for_the_operator(start_cluster):
     cluster = start_cluster(brokers=1)
     cluster.create_assigned(TOPIC, [1])
@@ -543,6 +562,7 @@ def test_a_deleted_segment_that_cannot_be_written_back_stays_open_for_the_operat
     wait_served(ledger, 1)
 
 
+@pytest.mark.long
 def test_a_snapshot_is_not_elected_over_a_longer_log_with_one_damaged_batch(cluster):
     ledger = filled(cluster, [1, 2])
     restored = cluster.nodes[1]
@@ -564,6 +584,7 @@ def test_a_snapshot_is_not_elected_over_a_longer_log_with_one_damaged_batch(clus
     assert (code, len(out.split())) == (0, ledger.end - RECORDS), out
 
 
+@pytest.mark.long
 def test_values_return_to_a_compacted_replica_when_their_successors_are_given_up(cluster):
     settings = {"segment.bytes": "2048", "cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0.01", "min.insync.replicas": "1"}
     cluster.create_assigned(TOPIC, [1, 2], list(settings.items()))
@@ -615,7 +636,8 @@ def fork_history(cluster, new_records, trims_old):
     return values
 
 
-@pytest.mark.parametrize("new_records", [4, 9, pytest.param(14, marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("new_records", [4, 9, 14])
 def test_the_log_start_of_another_history_deletes_no_new_record(cluster, new_records):
     values = fork_history(cluster, new_records, trims_old=True)
     cluster.nodes[2].start()
@@ -624,7 +646,8 @@ def test_the_log_start_of_another_history_deletes_no_new_record(cluster, new_rec
     assert kcat.values(cluster.bootstrap, TOPIC) == ["common", *values]
 
 
-@pytest.mark.parametrize("start", [5, pytest.param(10, marks=pytest.mark.long), pytest.param(12, marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("start", [5, 10, 12])
 def test_the_log_start_of_a_restored_leader_destroys_no_old_record(cluster, start):
     fork_history(cluster, 14, trims_old=False)
     trim(cluster, start)
@@ -634,6 +657,7 @@ def test_the_log_start_of_a_restored_leader_destroys_no_old_record(cluster, star
     assert {record["offset"] for record in kept} >= set(range(1, 10))
 
 
+@pytest.mark.long
 def test_a_partly_trimmed_log_deletes_no_record_of_a_restored_majority(cluster):
     cluster.create_assigned(TOPIC, [3, 1], [("min.insync.replicas", "1")])
     cluster.wait_whole()
@@ -653,6 +677,7 @@ def test_a_partly_trimmed_log_deletes_no_record_of_a_restored_majority(cluster):
     assert len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end
 
 
+@pytest.mark.long
 def test_an_eligible_replica_repairs_a_restored_majority_that_could_not_commit(cluster):
     cluster.create_assigned(TOPIC, [1, 3], [("min.insync.replicas", "2")])
     cluster.wait_whole()
@@ -678,6 +703,7 @@ def test_an_eligible_replica_repairs_a_restored_majority_that_could_not_commit(c
     wait_served(ledger, 1, 3)
 
 
+@pytest.mark.long
 def test_a_returning_replica_keeps_the_segment_that_a_forced_leader_lacks(cluster):
     ledger = filled(cluster, [1, 2])
     cluster.nodes[2].stop()
@@ -693,6 +719,7 @@ def test_a_returning_replica_keeps_the_segment_that_a_forced_leader_lacks(cluste
     assert len(read_set_aside(cluster, kept)) == ledger.end
 
 
+@pytest.mark.long
 def test_a_replica_takes_its_damaged_log_back_when_the_leader_is_lost_during_the_copy(start_cluster):
     cluster = start_cluster(settings="follower.replication.throttled.rate: 1\n")
     ledger = filled(cluster, [2, 1])
@@ -707,6 +734,7 @@ def test_a_replica_takes_its_damaged_log_back_when_the_leader_is_lost_during_the
     wait_for("the intact records", lambda: len(kcat.values(cluster.bootstrap, TOPIC)) >= ledger.end - int(first.stem), 60)
 
 
+@pytest.mark.long
 def test_an_overruled_replica_can_lead_when_the_forced_leader_is_lost(cluster):
     ledger = filled(cluster, [1, 2])
     cluster.nodes[2].stop()
@@ -724,6 +752,7 @@ def test_an_overruled_replica_can_lead_when_the_forced_leader_is_lost(cluster):
     assert len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end
 
 
+@pytest.mark.long
 def test_health_names_an_only_replica_without_its_first_segments(start_cluster):
     cluster = start_cluster(brokers=1)
     filled(cluster, [1])
@@ -738,6 +767,7 @@ def test_health_names_an_only_replica_without_its_first_segments(start_cluster):
     assert "log-damaged" not in cluster.sealane("cluster", "health")[1]
 
 
+@pytest.mark.long
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:
@@ -749,6 +779,7 @@ def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(clu
     assert "later" in kcat.values(cluster.bootstrap, TOPIC)[ledger.end :]
 
 
+@pytest.mark.long
 def test_a_broker_does_not_write_to_a_volume_that_arrives_after_its_start(start_cluster):
     cluster = start_cluster(brokers=1)
     ledger, node = filled(cluster, [1]), cluster.nodes[1]
@@ -766,6 +797,7 @@ def test_a_broker_does_not_write_to_a_volume_that_arrives_after_its_start(start_
     wait_served(ledger, 1)
 
 
+@pytest.mark.long
 def test_a_checkpoint_that_points_into_a_batch_does_not_keep_intact_replicas_offline(cluster):
     ledger = filled(cluster, [1, 2, 3])
     cluster.end()
@@ -778,6 +810,7 @@ def test_a_checkpoint_that_points_into_a_batch_does_not_keep_intact_replicas_off
     wait_served(ledger, 1, 2, 3)
 
 
+@pytest.mark.long
 def test_a_transaction_that_its_coordinator_has_lost_is_reported_and_can_be_aborted(start_cluster):
     cluster = start_cluster(brokers=1, settings="transaction.max.timeout.ms: 5000\n")
     filled(cluster, [1])
@@ -793,6 +826,7 @@ def test_a_transaction_that_its_coordinator_has_lost_is_reported_and_can_be_abor
     wait_for_output(cluster, "cluster health", "HEALTHY")
 
 
+@pytest.mark.long
 def test_a_principal_who_cannot_see_all_transactions_aborts_none(start_cluster):
     cluster = start_cluster(brokers=1)
     cluster.end()

@@ -141,7 +141,8 @@ def test_stalled_disk(start_cluster, role):
         assert_recovers(cluster, node, application)
 
 
-@pytest.mark.parametrize("role", ["controller", pytest.param("broker", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("role", ["controller", "broker"])
 def test_frozen_file_system(start_cluster, role):
     cluster = start_cluster(FrozenDiskCluster)
     node = choose(cluster, role)
@@ -182,6 +183,7 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
         assert_recovers(cluster, node, application)
 
 
+@pytest.mark.long
 def test_transactions_continue_while_two_brokers_cannot_reach_each_other(sandboxed, start_cluster):
     cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=256)
     controller = choose(cluster, "controller")
@@ -245,6 +247,7 @@ def test_a_single_broker_reports_its_stalled_disk_over_tls(stage, workspace):
     cluster.wait_whole()
 
 
+@pytest.mark.long
 def test_no_broker_steps_down_while_all_disks_are_slow(start_cluster):
     cluster = start_cluster(SlowDiskCluster)
     cluster.create_assigned("orders", [1, 2, 3])
@@ -261,6 +264,7 @@ def test_no_broker_steps_down_while_all_disks_are_slow(start_cluster):
     assert leadership(cluster) == before
 
 
+@pytest.mark.long
 def test_the_survivor_of_a_lost_quorum_keeps_serving(cluster):
     survivor = cluster.nodes[1]
     cluster.create_assigned("orders", [1, 2, 3])

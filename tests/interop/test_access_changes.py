@@ -142,6 +142,7 @@ def test_access_changes_fail_no_write(sandboxed, reader):
     deployment.sealane("topology plan", "ACLs of pair main are no longer enforced", "that use SASL fail", code=2)
 
 
+@pytest.mark.long
 def test_an_unfinished_apply_is_reported_and_has_revoked_at_a_rebuilt_cluster(sandboxed, reader):
     deployment = GuardedDeployment(reader)
     deployment.sites, deployment.witness = {"west": {1: 21}}, None

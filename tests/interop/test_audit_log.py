@@ -49,6 +49,7 @@ def test_every_broker_records_changes_once_and_clients_cannot_alter_the_log(star
     assert "secret-value" not in stored
 
 
+@pytest.mark.long
 def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
     cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
     cluster.create_topic("c" * 200, 20)
@@ -86,6 +87,7 @@ def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
              == ["num.partitions is 7, and was the default"])
 
 
+@pytest.mark.long
 def test_offsets_in_a_transaction_and_the_loss_of_the_log_are_reported(start_cluster, work):
     cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
     cluster.create_topic("payments", 1)
@@ -111,6 +113,7 @@ def test_offsets_in_a_transaction_and_the_loss_of_the_log_are_reported(start_clu
     assert AUDIT in output
 
 
+@pytest.mark.long
 def test_changes_continue_while_the_log_is_unavailable(start_cluster, work):
     cluster = start_cluster(settings="sealane.audit.enable: true\n")
     cluster.create_topic("first", 1)
@@ -126,6 +129,7 @@ def test_changes_continue_while_the_log_is_unavailable(start_cluster, work):
     wait_for("the event is stored late", lambda: re.search("topic.delete +OK", cluster.sealane("events")[1]), 60)
 
 
+@pytest.mark.long
 def test_similar_names_block_no_internal_topic(start_cluster):
     cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
     for name in (AUDIT, "__sealane_drills", "__sealane_roles", "__sealane_link.a", "__consumer_offsets", "__transaction_state"):
@@ -135,6 +139,7 @@ def test_similar_names_block_no_internal_topic(start_cluster):
     assert "__sealane.audit" not in cluster.sealane("events", "acl.*")[1]
 
 
+@pytest.mark.long
 def test_events_that_cannot_be_stored_are_reported_and_survive_a_crash(start_cluster):
     cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\ndefault.replication.factor: 3\n")
     cluster.create_topic("payments", 1, replicas=1)
@@ -299,6 +304,7 @@ def check_false_verdicts(reader, topology):
     reader.expect("sealane drill list", "drill.2 ... unknown")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
 def test_a_drill_is_not_aborted_while_its_process_runs(reader):
     abort = "sealane drill abort main >aborted 2>&1; exit 1"
@@ -307,6 +313,7 @@ def test_a_drill_is_not_aborted_while_its_process_runs(reader):
     assert "clients write to east as before" in reader.do("sealane drill abort main")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
 def test_an_abort_says_that_writes_wait_for_a_dead_mirror(reader):
     refused(reader, "sealane drill run --failover --pair=main --yes --baseline=1s --report=report --lose=false", "exit code 1")
@@ -318,6 +325,7 @@ def test_an_abort_says_that_writes_wait_for_a_dead_mirror(reader):
     assert "they may wait" in output
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
 def test_an_abort_finishes_the_switchover_of_a_killed_drill(reader):
     drill = "sealane drill run main --switchover --yes --baseline=1s --report=report"
@@ -328,6 +336,7 @@ def test_an_abort_finishes_the_switchover_of_a_killed_drill(reader):
     reader.until("sealane pair status", r"main +west +east .* in sync")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
 def test_a_drill_takes_no_credit_for_a_switchover(reader):
     drill = "sealane drill run --failover --pair=main --yes --baseline=1s --report=report"
@@ -388,11 +397,12 @@ def spoil_tls_file(reader, fault):
     return "mirror.crt expired" if fault == "expiry" else "the process started as User:CN=mirror,O=west"
 
 
-LONG_TLS_FAULTS = ("peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode")
+TLS_FAULTS = ("host", "peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
-@pytest.mark.parametrize("fault", ["host", *(pytest.param(fault, marks=pytest.mark.long) for fault in LONG_TLS_FAULTS)])
+@pytest.mark.parametrize("fault", TLS_FAULTS)
 def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
     words = spoil_tls_file(reader, fault)
     reader.until("sealane pair status", words)
@@ -482,6 +492,7 @@ def test_a_site_that_lacks_a_report_gets_it_without_a_second_event(reader, topol
     assert len(re.findall(r"east +drill.rehearsal", reader.do("sealane events drill.rehearsal"))) == 1
 
 
+@pytest.mark.long
 def test_a_pair_names_people_and_records_every_drill(reader, topology):
     reader.expect("sealane domain check", "ISOLATED: ...")
     check_commands_take_the_pair(reader)

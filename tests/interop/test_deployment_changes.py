@@ -276,6 +276,7 @@ def keep_the_primary(deployment):
     deployment.sealane("pair switchover main east --yes")
 
 
+@pytest.mark.long
 def test_a_dead_host_is_replaced(deployment):
     deployment.start({1: 11, 2: 12, 3: 13})
     with deployment.writing():
@@ -283,6 +284,7 @@ def test_a_dead_host_is_replaced(deployment):
     deployment.read_on()
 
 
+@pytest.mark.long
 def test_the_file_from_before_a_pair_dissolves_it(deployment):
     deployment.start({1: 11})
     with as_a_pair(deployment):
@@ -296,6 +298,7 @@ def test_the_file_from_before_a_pair_dissolves_it(deployment):
         deployment.reader.do("for d in hosts/*/etc; do mv $d/saved $d/applied; done")
 
 
+@pytest.mark.long
 def test_removed_settings_are_reset_on_hosts_and_in_pods(deployment):
     deployment.start({1: 11})
     remove_settings(deployment)
@@ -385,6 +388,7 @@ def test_a_mirror_file_from_before_the_pair_leaves_one_primary(deployment):
     reader.do(f"{produce} --cluster=west && ! {produce} --cluster=east --timeout=10s")
 
 
+@pytest.mark.long
 def test_one_apply_at_a_time_and_a_host_with_a_new_name(deployment):
     deployment.start({1: 11})
     reader, systemctl = deployment.reader, deployment.reader.hosts.root / host(11) / "bin/systemctl"

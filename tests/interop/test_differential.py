@@ -158,6 +158,7 @@ def await_expiry(history):
     wait_for(f"the records of {where} have expired", lambda: not history.expires or history.list_offset(-2) == history.end, 60)
 
 
+@pytest.mark.long
 def test_a_few_histories(sealane, kafka):
     play(sealane, kafka, count=24, rounds=5)
 

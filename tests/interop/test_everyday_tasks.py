@@ -198,6 +198,7 @@ def check_producer_left_behind_is_named(reader, east):
     producer.purge()
 
 
+@pytest.mark.long
 def test_a_pair_knows_its_clients_and_is_not_mistaken_for_a_cluster(reader, east):
     check_clients_are_named(reader, east)
     reset = "sealane group reset {} --topic=orders --offset=beginning --yes"

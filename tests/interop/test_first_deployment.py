@@ -26,6 +26,7 @@ def expect_exit(reader, command, code, *parts):
     return output
 
 
+@pytest.mark.long
 def test_only_a_packaged_broker_without_topics_is_replaced(reader):
     _, in_place, used = (reader.install_package(host) for host in "abc")
     cluster = cluster_on("east", *"abc")
@@ -44,6 +45,7 @@ def test_only_a_packaged_broker_without_topics_is_replaced(reader):
     assert len(list(in_place.directory.parent.glob("broker.unused-*/meta.properties"))) == 1
 
 
+@pytest.mark.long
 def test_a_disk_leaves_the_file_only_after_its_drain(reader):
     first = reader.install_package("a").directory
     second = first.parent / "second"
@@ -61,6 +63,7 @@ def test_a_disk_leaves_the_file_only_after_its_drain(reader):
     reader.do(f"{apply} && sealane topic consume orders --cluster=east --exit | sort -n | cmp - <(seq 100)")
 
 
+@pytest.mark.long
 def test_the_advice_for_keeping_a_packaged_brokers_topics_works(reader):
     used = reader.install_package("b")
     reader.do(f"sealane topic create trial -b {used.address} && seq 100 | sealane topic produce trial -b {used.address}")
@@ -76,6 +79,7 @@ def test_the_advice_for_keeping_a_packaged_brokers_topics_works(reader):
     reader.do("sealane topic consume trial --cluster=east --exit | cmp - <(seq 100)")
 
 
+@pytest.mark.long
 def test_a_service_whose_port_is_taken_does_not_count_as_started(reader):
     first, second = reader.install_package("a"), reader.hosts.configure_packaged_broker("b")
     file = reader.hosts.root / "b/etc/broker.yaml"
@@ -83,6 +87,7 @@ def test_a_service_whose_port_is_taken_does_not_count_as_started(reader):
     expect_exit(reader, "ssh root@b systemctl start sealane-broker", 1, "Address already in use")
 
 
+@pytest.mark.long
 def test_a_topic_that_arrives_during_the_apply_keeps_its_broker(reader):
     broker = reader.install_package("a")
     save_topology(reader, cluster_on("east", "a"))
@@ -95,6 +100,7 @@ def test_a_topic_that_arrives_during_the_apply_keeps_its_broker(reader):
     assert "late" in reader.do(f"sealane topic list -b {broker.address}")
 
 
+@pytest.mark.long
 def test_an_unmounted_disk_is_not_taken_for_an_unused_broker(reader):
     directory = reader.install_package("a").directory
     save_topology(reader, cluster_on("east", "a"))
@@ -155,6 +161,7 @@ def test_git_gets_no_private_key(reader):
     assert (reader.work / "repository/pki/east/.gitignore").read_text() == "notes\n*.key\n*.pem\n*.p12\n*.jks\n"
 
 
+@pytest.mark.long
 def test_a_drill_without_tls_is_recorded_as_unauthenticated(reader):
     link = {"from": "east", "to": "west", "kind": "replica", "topics": ["*"], "groups": ["*"]}
     clusters = cluster_on("east", "e", tls="none"), cluster_on("west", "w", tls="none")

@@ -128,6 +128,7 @@ def test_a_store_with_the_disk_of_another_is_refused_until_it_is_replaced(worksp
                                   fleet.outside).split()) == "1122221"
 
 
+@pytest.mark.long
 def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(workspace):
     fleet = Fleet(workspace, 1, records=[{"where": {"part": "value", "in": ["kept"]}, "key": "hash"}])
     workspace.must("topic", "create", "sales", "--partitions=7", "--cluster=hub", fleet.outside)
@@ -155,6 +156,7 @@ def test_the_hub_knows_what_a_store_filters_and_whether_its_files_are_current(wo
     assert workspace.sealane("link", "status", fleet.outside)[1].count("warning: 1 uses another hash key") == 1
 
 
+@pytest.mark.long
 def test_plan_waits_for_offline_sites_together(workspace):
     """Each login hangs until all twelve have begun."""
     workspace.path("logins").mkdir()
@@ -167,6 +169,7 @@ def test_plan_waits_for_offline_sites_together(workspace):
     assert workspace.path("overlapped").read_text() == "\n" * 12
 
 
+@pytest.mark.long
 def test_apply_skips_only_an_intermittent_site(reader):
     clusters = [{"name": name, "domain": name,
                  "brokers": [{"id": 1, "admin": "127.0.0.1:9644", "listeners": [{"name": "tls", "advertised": f"{name}:9093"}]}]}

@@ -45,6 +45,7 @@ def address(workspace):
     return workspace.broker("sealane", "").start().address()
 
 
+@pytest.mark.long
 def test_every_broker_key_is_applied_or_reported(stage, defaults):
     program = stage.binaries / "sealane-broker"
     reference = run(program, "--config_reference")
@@ -60,6 +61,7 @@ def test_every_broker_key_is_applied_or_reported(stage, defaults):
     assert len(invisible) <= MOST_INVISIBLE_KEYS, sorted(invisible)
 
 
+@pytest.mark.long
 def test_every_topic_and_group_setting_is_applied_or_reported(stage, defaults, address):
     def sealane(*arguments):
         return run(stage.binaries / "sealane", *arguments, f"--bootstrap={address}")

@@ -379,6 +379,7 @@ def test_a_standby_that_was_compacted_for_a_while_is_broken_and_a_rejoin_keeps_t
     estate.wait_in_sync("east")
 
 
+@pytest.mark.long
 def test_verify_finds_compaction_before_the_last_salvage(workspace):
     estate, east, west = quickly_cleaned(workspace, "stand-in", "delete")
     for price in "234":

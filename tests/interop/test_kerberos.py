@@ -64,6 +64,7 @@ def test_clients_log_in_as_the_users_that_the_rules_give(workspace, kdc):
     assert kcat.kcat_read(login, "orders", *KCAT_LOGIN)[1] == ["from kcat", "from Java"], printed
 
 
+@pytest.mark.long
 def test_check_config_and_health_name_an_unusable_keytab(workspace, kdc):
     keytab = kdc.keytab("broker", *BROKER_NAMES)
     broker = workspace.broker("one", listeners=listeners(keytab))
@@ -79,6 +80,7 @@ def test_check_config_and_health_name_an_unusable_keytab(workspace, kdc):
         assert "DEGRADED" in printed and "refuses all Kerberos logins" in printed
 
 
+@pytest.mark.long
 def test_apply_gives_each_broker_its_own_keytab(reader, kdc):
     keytab = kdc.keytab("east-1", *BROKER_NAMES)
     sasl = {"mechanisms": ["GSSAPI"], "kerberos": {"keytab": str(keytab.with_name("{cluster}-{id}.keytab"))}}
@@ -134,7 +136,8 @@ listener.name.sasl_plaintext.gssapi.sasl.jaas.config={jaas(keytab, "kafka/localh
     return broker.bootstrap, login
 
 
-@pytest.mark.parametrize("source", ["sealane", pytest.param("kafka", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("source", ["sealane", "kafka"])
 def test_a_link_outlasts_its_tickets_and_the_kdc(stage, workspace, kdc, source):
     estate, keytab = Estate(workspace), kdc.keytab("broker", *BROKER_NAMES)
     if source == "kafka":

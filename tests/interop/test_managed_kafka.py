@@ -212,6 +212,7 @@ transaction.state.log.num.partitions=1
         return status
 
 
+@pytest.mark.long
 def test_the_documented_acls_suffice(stage, workspace):
     sites = Restricted(stage, workspace)
     sites.work()
@@ -303,6 +304,7 @@ def test_a_link_that_may_have_missed_a_tombstone_stops(workspace):
     wait_for("the copy is whole", lambda: estate.sealane("link", "status", "--exit-code")[0] == 0 and keys(west) == {"kept"}, 60, pause=0.5)
 
 
+@pytest.mark.long
 def test_the_status_names_every_cause_that_stops_a_link(workspace):
     estate = Estate(workspace)
     east, west = estate.broker("east").address(), estate.broker("west").address()

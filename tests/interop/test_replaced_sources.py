@@ -132,6 +132,7 @@ def test_a_rebuilt_source_continues_and_a_restored_backup_is_not_repeated(store)
     store.verify()
 
 
+@pytest.mark.long
 def test_a_backup_that_is_restored_after_the_renewal_is_not_repeated(store):
     topics = "s.declared", "s.missing"
     store.pair.create(*topics)
@@ -150,6 +151,7 @@ def test_a_backup_that_is_restored_after_the_renewal_is_not_repeated(store):
     store.verify()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane"])
 def test_the_plan_counts_restored_records_that_the_hub_has_compacted_away(store):
     store.pair.create("s.prices", configs=COMPACT_SOON)
@@ -161,6 +163,7 @@ def test_the_plan_counts_restored_records_that_the_hub_has_compacted_away(store)
     assert "resumes at offset 9; up to 1 records may arrive a second time" in store.follow_advice()
 
 
+@pytest.mark.long
 def test_a_late_backup_is_recognized_although_the_hub_has_deleted_its_first_records(store):
     store.pair.create("s.sales")
     backup = store.write("s.sales", "saved", 50)
@@ -178,6 +181,7 @@ def test_a_late_backup_is_recognized_although_the_hub_has_deleted_its_first_reco
     store.verify()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
 @pytest.mark.parametrize("hub_compacts", [False, True])
 def test_the_mirror_notices_a_restore_that_compaction_hides(store, hub_compacts):
@@ -202,6 +206,7 @@ def test_the_mirror_notices_a_restore_that_compaction_hides(store, hub_compacts)
     wait_for("every key", lambda: set(store.at_hub()["s.prices"]) >= set(store.expected["s.prices"]), SECONDS)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
 def test_compaction_of_the_last_replicated_batch_is_no_restore(store):
     store.pair.create("s.prices", configs=COMPACT_SOON)
@@ -235,6 +240,7 @@ def test_a_restored_source_continues_where_its_log_diverged(store):
     store.verify()
 
 
+@pytest.mark.long
 def test_a_restore_that_no_mirror_saw_is_found_among_many_transactions(store):
     """A position in Apache Kafka keeps 32 ranges, and each transaction begins one."""
     def transact(prefix, count):
@@ -259,6 +265,7 @@ def test_a_restore_that_no_mirror_saw_is_found_among_many_transactions(store):
     store.verify()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
 def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(store):
     """The mirror compares only the last replicated batch. Here that is equal, so the partition flows during the renewal."""
@@ -283,6 +290,7 @@ def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(
     wait_for("every key", lambda: set(store.at_hub()["s.prices"]) == set(store.expected["s.prices"]), SECONDS)
 
 
+@pytest.mark.long
 def test_a_newer_snapshot_after_a_renewal_repeats_nothing(store):
     store.pair.create("s.sales")
     for day in "monday", "tuesday":
@@ -300,6 +308,7 @@ def test_a_newer_snapshot_after_a_renewal_repeats_nothing(store):
     store.verify()
 
 
+@pytest.mark.long
 def test_a_restored_log_that_starts_inside_a_batch_resumes_there_with_a_warning(store):
     store.pair.create("s.sales")
     store.snapshot("empty")
@@ -333,6 +342,7 @@ def test_a_tail_that_a_kafka_hub_has_lost_is_replicated_again(store):
     store.verify()
 
 
+@pytest.mark.long
 def test_deleted_and_recreated_topics_cost_the_hub_nothing(store):
     store.pair.create("s.sales")
     store.write("s.sales", "first", 20)
@@ -353,6 +363,7 @@ def test_deleted_and_recreated_topics_cost_the_hub_nothing(store):
     store.verify()
 
 
+@pytest.mark.long
 def test_a_renamed_link_repeats_nothing(store, hub_kind):
     store.pair.create("s.sales")
     store.write("s.sales", "first", 20)
@@ -366,6 +377,7 @@ def test_a_renamed_link_repeats_nothing(store, hub_kind):
     store.verify()
 
 
+@pytest.mark.long
 def test_verify_accepts_lag_but_not_a_broken_link(store):
     verify = ("link", "verify", "store->hub", f"--topology={store.pair.topology}")
     store.pair.create("s.sales")
@@ -385,6 +397,7 @@ def test_verify_accepts_lag_but_not_a_broken_link(store):
     store.verify()
 
 
+@pytest.mark.long
 def test_the_status_of_an_unregistered_link_blames_no_broker(store):
     store.pair.create("s.sales")
     store.write("s.sales", "first", 5)
@@ -394,6 +407,7 @@ def test_the_status_of_an_unregistered_link_blames_no_broker(store):
     assert "has not registered" in output and "DEADLINE_EXCEEDED" not in output, output
 
 
+@pytest.mark.long
 def test_verify_reports_records_that_the_source_deleted_ahead_of_the_link(store):
     store.pair.create("s.sales")
     store.write("s.sales", "first", 20)
@@ -405,6 +419,7 @@ def test_verify_reports_records_that_the_source_deleted_ahead_of_the_link(store)
     assert "deleted 15 offsets before they were replicated" in output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
 def test_a_raised_retention_excuses_only_the_records_that_had_expired(store):
     """The source never applies its retention, like one whose segment also has newer records."""
@@ -474,6 +489,7 @@ def test_a_pair_accepts_a_rebuilt_source_at_both_clusters(reader):
     write("moved")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hub_kind", ["sealane"])
 def test_the_status_names_a_hub_topic_that_a_restore_has_left_without_retention(store):
     store.pair.create("s.sales", configs=["retention.ms=-1"])

@@ -35,6 +35,7 @@ def fill_with_mixed_codecs(workspace, address):
     return values
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("kind", "copy"), [("replica", "orders"), ("aggregate", "all.orders")])
 def test_a_link_copies_a_recompressed_topic(workspace, kind, copy):
     pair = Pair(workspace, [Link("link", kind, "orders")])
@@ -48,6 +49,7 @@ def test_a_link_copies_a_recompressed_topic(workspace, kind, copy):
     wait_settings(pair.target.address(), copy, {})
 
 
+@pytest.mark.long
 def test_restores_with_compression_limits_and_group_settings(workspace):
     estate = Estate(workspace)
     east = estate.broker("east").address()

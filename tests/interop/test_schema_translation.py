@@ -68,6 +68,7 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
     estate.wait_status("STALLED", "the registry of hub has lost or changed schema")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("part", ["keys", "values"])
 def test_compaction_does_not_excuse_untranslated_records(workspace, part):
     estate, clusters = Estate(workspace), {}
@@ -92,7 +93,8 @@ def test_compaction_does_not_excuse_untranslated_records(workspace, part):
         estate.wait_status("STALLED", "detected schema IDs in keys after it replicated keys unchanged")
 
 
-@pytest.mark.parametrize("target", ["sealane", pytest.param("kafka", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("target", ["sealane", "kafka"])
 def test_a_key_of_a_compacted_topic_keeps_its_id_or_the_link_stops(workspace, target):
     estate, ours, theirs = Estate(workspace), workspace.add(MockRegistry()), workspace.add(MockRegistry())
     site, hub = estate.broker("site").address(), (estate.broker("hub") if target == "kafka" else workspace.broker("hub").start()).address()

@@ -65,6 +65,7 @@ def test_a_link_replicates_start_offsets_and_settings(workspace):
     assert "workers" not in estate.at(west.broker, "group", "list")
 
 
+@pytest.mark.long
 def test_groups_that_the_target_cannot_take_are_named(workspace):
     estate, east, west = stand_ins(workspace)
     east.types["novel"] = "quantum"
@@ -81,6 +82,7 @@ def test_groups_that_the_target_cannot_take_are_named(workspace):
     estate.wait_verified(100)
 
 
+@pytest.mark.long
 def test_a_restore_sets_start_offsets_and_settings_or_names_the_group(workspace):
     estate, east, west = stand_ins(workspace)
     configure(east.broker, "workers", "share.auto.offset.reset", "earliest")

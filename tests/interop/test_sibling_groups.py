@@ -219,7 +219,8 @@ def test_records_that_a_site_lost_and_only_one_region_has_are_reported(workspace
     assert code != 0 and "its replacement arrived first" in output, output
 
 
-@pytest.mark.parametrize("fate", ["rebuilt", *(pytest.param(fate, marks=pytest.mark.long) for fate in ("lost", "retired", "trimmed"))])
+@pytest.mark.long
+@pytest.mark.parametrize("fate", ["rebuilt", "lost", "retired", "trimmed"])
 def test_the_last_records_of_a_site_are_missed_only_once_they_cannot_arrive(workspace, fate):
     regions = Regions(workspace)
     first = regions.write("seoul", *REGIONS)

@@ -74,6 +74,7 @@ def test_rehearsal_failover_and_salvage(sites):
     salvage(sites)
 
 
+@pytest.mark.long
 def test_apply_removes_a_vote_before_it_shortens_the_list_of_voters(sandboxed, reader):
     sites = Sites(reader, brokers=1)
     korea = sites.topology["clusters"][0]

@@ -109,6 +109,7 @@ def test_store_contract(workspace, kind):
     assert kcat.values(live, "copy") == lines
 
 
+@pytest.mark.long
 def test_replace_reads_the_backup_first_and_names_what_it_takes_away(workspace):
     live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     backup = Backup(workspace, {}, live)
@@ -127,6 +128,7 @@ def test_replace_reads_the_backup_first_and_names_what_it_takes_away(workspace):
     assert "group late loses its offsets" in backup("restore", "--replace", "--yes")
 
 
+@pytest.mark.long
 def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace):
     live, _ = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     backup = Backup(workspace, {}, live)
@@ -161,6 +163,7 @@ def test_the_mirror_notices_that_a_rotated_key_is_gone(workspace):
     wait_for("the link names the key", lambda: "older key" in mirror.links()["live->vault"]["cause"], 60, mirror.links)
 
 
+@pytest.mark.long
 def test_an_abort_keeps_the_records_of_a_point_that_is_gone(workspace):
     live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     cloud, store = mocked(workspace, "s3")
@@ -175,6 +178,7 @@ def test_an_abort_keeps_the_records_of_a_point_that_is_gone(workspace):
         lines[0].encode() in log.read_bytes() for log in workspace.directory.glob("live-data/copy-0.*-diverged/*.log")), 30)
 
 
+@pytest.mark.long
 def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace):
     live, lines = broker_with_orders(workspace, "log.retention.check.interval.ms: 200\n")
     cloud, store = mocked(workspace, "s3")
@@ -201,6 +205,7 @@ def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace)
     assert kcat.values(live, "copy") == lines
 
 
+@pytest.mark.long
 def test_the_newest_point_is_restored_after_a_rollback_but_not_after_a_rebuild(workspace):
     live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     backup = Backup(workspace, {}, live)
@@ -227,6 +232,7 @@ def test_the_newest_point_is_restored_after_a_rollback_but_not_after_a_rebuild(w
     assert "may lack the earlier records of orders" in backup("restore", "--as=second", "--yes", exits=1)
 
 
+@pytest.mark.long
 def test_a_store_with_the_backups_of_a_cluster_and_a_pair_is_not_read_by_guessing(workspace):
     live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     folder = workspace.path("vault")
@@ -242,6 +248,7 @@ def test_a_store_with_the_backups_of_a_cluster_and_a_pair_is_not_read_by_guessin
     assert kcat.values(live, "copy") == lines
 
 
+@pytest.mark.long
 def test_the_link_warns_if_an_acl_hides_a_topic(workspace):
     live, _ = broker_with_orders(workspace, "authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
                                             "allow.everyone.if.no.acl.found: true\n")  # fmt: skip
@@ -250,6 +257,7 @@ def test_the_link_warns_if_an_acl_hides_a_topic(workspace):
     wait_for("the link names the topic", lambda: "new points lack orders" in str(mirror.links()), 60, mirror.links)
 
 
+@pytest.mark.long
 def test_a_restarted_mirror_warns_if_the_key_of_an_earlier_generation_is_gone(workspace):
     backup = Backup(workspace, {}, broker_with_orders(workspace)[0])
     mirror = backup.start()
@@ -302,6 +310,7 @@ def test_a_drill_fails_if_the_backup_lacks_the_schemas(workspace):
     assert "schema" not in backup("drill")
 
 
+@pytest.mark.long
 def test_a_link_is_not_ok_without_its_key_file_and_a_drill_names_leftovers(workspace):
     live, _ = broker_with_orders(workspace)
     backup = Backup(workspace, {}, live)
