@@ -119,6 +119,7 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, Visitor visitor) {
             if (batch->base_offset() < filled.end || batch->next_offset() <= next ||
                 batch->next_offset() > gap.to)
                 continue;
+            if (batch->record_count() == 0) SEALANE_MARK("repair-passes-earlier-gap");
             skip_to(batch->base_offset());
             if (visits_hole_before(batch->base_offset()))
                 SEALANE_CO_CHECK(co_await visitor.hole(filled.end, batch->base_offset()));

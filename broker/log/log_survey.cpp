@@ -2,6 +2,7 @@
 
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/base/text.hpp"
 
 #include <algorithm>
@@ -60,6 +61,7 @@ class Surveyor {
         SEALANE_CO_TRY(const auto epochs, co_await read_text(kEpochsFile));
         found_.epochs = decode_epoch_checkpoint(epochs.text()).value_or(EpochCache{});
         if (const Offset limit = found_.bounds.recovery_point_limit; limit != kNoOffset) {
+            SEALANE_MARK("survey-before-checkpoint");
             log_.recovery_point = std::min(log_.recovery_point, limit);
             log_.durable_end = std::min(log_.durable_end, limit);
         }

@@ -3,6 +3,7 @@
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "broker/transactions/producer_snapshot.hpp"
 #include "broker/transactions/refused_batches.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/base/endian.hpp"
 #include "common/base/mutants.hpp"
 #include "common/kafka/records/control_record.hpp"
@@ -68,8 +69,10 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
     const auto found = entries_.find(batch.producer_id());
     if (found == entries_.end()) {
         // A forgotten producer may continue anywhere, but a new one must not skip its first batch.
-        if (is_client_append(origin) && batch.base_sequence() > 0)
+        if (is_client_append(origin) && batch.base_sequence() > 0) {
+            SEALANE_MARK("unknown-producer-continues");
             SEALANE_CHECK(admit_after_gap(batch, origin));
+        }
     } else {
         const ProducerEntry& entry = found->second;
         if (batch.producer_epoch() < entry.epoch) {
@@ -109,6 +112,7 @@ Result<std::optional<DuplicateAppend>> ProducerState::check_sequence(
     for (std::size_t i = 0; i < entry.count; ++i) {
         const ProducedBatch& kept = entry.batches.at(i);
         if (kept.first_sequence == first && kept.last_sequence == batch.last_sequence()) {
+            SEALANE_MARK("retry-of-stored-batch");
             return DuplicateAppend{kept.base_offset(), kept.last_offset, kept.timestamp};
         }
     }

@@ -176,11 +176,13 @@ TEST_F(ThreeBrokerPlan, AProducerLeavesAnIsolatedLeaderForBrokersThatHaveFailedB
 }
 
 TEST_F(ThreeBrokerPlan, ARetryBeforeTheProducerExpiresIsStoredOnce) {
+    ExpectedMark mark("retry-of-stored-batch");
     EXPECT_EQ(copies_after_retry(kShortestProducerExpiration / 4), 1);
 }
 
 // The accidents scenario allows this documented limit.
 TEST_F(ThreeBrokerPlan, ARetryAfterTheProducerHasExpiredIsStoredAgain) {
+    ExpectedMark mark("unknown-producer-continues");
     EXPECT_EQ(copies_after_retry(2 * kShortestProducerExpiration), 2);
 }
 
@@ -219,6 +221,7 @@ class EarlierLossPlan : public ThreeBrokerPlan {
     void expect_repair_after_checkpoint(Loss loss) {
         elect_leader_with(loss);
         cluster_.wait(kPlanCheckpointInterval);
+        ExpectedMark mark("repair-passes-earlier-gap");
         damage_both_replicas();
         run_.check_replicas();
     }
@@ -242,6 +245,7 @@ TEST_F(EarlierLossPlan, ARepairPassesTheGapOfALostSegment) {
 
 TEST_F(EarlierLossPlan, DamageBeforeTheNextCheckpointWaitsForAnUncleanElection) {
     elect_leader_with(Loss::kBatch);
+    ExpectedMark mark("survey-before-checkpoint");
     damage_both_replicas();
     EXPECT_FALSE(cluster_.wait_until([this] { return has_leader(); }, 60s));
     // The second election loses no further record.
