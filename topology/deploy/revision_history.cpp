@@ -71,8 +71,12 @@ bool was_applied_by_earlier_job(const PastRevision& past, const LocalFile& local
            local.folder_created_ms > past.applied_at_ms;
 }
 
+// Git has no trace of a file that was edited before it was applied, but it shows a checkout that
+// has gone back behind that revision's commit.
 bool is_commit_missing(const PastRevision& past, const LocalFile& local) {
-    return past.checkout.is_committed && is_missing_in_git(past, local);
+    return is_missing_in_git(past, local) &&
+           (past.checkout.is_committed || local.checkout.commit_time_s < past.checkout.commit_time_s
+           );
 }
 
 bool has_had_revision(const PastRevision& past, const LocalFile& local) {
@@ -104,19 +108,16 @@ std::size_t count_ancestors(
     return count;
 }
 
-// A checkout that is merely old has not been written since the last revision was applied.
+// A checkout that is merely old has not been written since the last revision was applied. The rerun
+// of a pipeline's job writes the file anew, even in the same folder, but lacks the later commits.
 bool is_deliberate_revert(
     const std::vector<UndoneRevision>& undone, const PastRevision& last, const LocalFile& local
 ) {
-    const auto is_own = [&local](const UndoneRevision& one) {
-        return was_applied_from_here(*one.revision, local);
-    };
     const auto is_missing = [&local](const UndoneRevision& one) {
         return is_missing_in_git(*one.revision, local);
     };
-    return local.repeats_a_revision &&
-           (std::ranges::all_of(undone, is_own) ||
-            (std::ranges::none_of(undone, is_missing) && local.written_ms > last.applied_at_ms));
+    return local.repeats_a_revision && std::ranges::none_of(undone, is_missing) &&
+           local.written_ms > last.applied_at_ms;
 }
 
 std::string change_phrase(const ValueChange& change) {

@@ -147,6 +147,22 @@ TEST(RevisionHistory, BelievesGitRatherThanTheCheckout) {
     EXPECT_TRUE(is_refused(kFirstFile, job));
 }
 
+TEST(RevisionHistory, RefusesTheRerunOfAnOldJobInTheSameFolder) {
+    for (const bool is_committed : {true, false}) {
+        const auto job_of = [is_committed](const std::string& commit, std::int64_t time_s) {
+            LocalFile job = clone_of("ci@runner", commit, time_s);
+            job.checkout.is_committed = is_committed;
+            job.written_ms = 1'000'000;
+            return job;
+        };
+        AppliedFiles applied = with_two_revisions(job_of("c1", 10), job_of("c2", 20));
+        EXPECT_NE(applied.apply(kFirstFile, job_of("c1", 10)), "") << is_committed;
+        LocalFile revert = job_of("c3", 30);
+        revert.revision_in_git = is_committed ? 2 : 0;
+        EXPECT_EQ(applied.apply(kFirstFile, revert), "") << is_committed;
+    }
+}
+
 TEST(RevisionHistory, RefusesAThirdValueOnlyIfGitShowsAConflict) {
     const std::string first = east_with("", "{name: a, partitions: 1}");
     for (const bool has_git : {false, true}) {
