@@ -23,6 +23,8 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <unistd.h>
+#include <utility>
 
 DEFINE_string(config, "", "the mirror's YAML file, or a file of MirrorMaker 2");
 DEFINE_bool(check_config, false, "check the file and exit");
@@ -39,6 +41,26 @@ using runtime::Task;
 constexpr int kStopped = 0;
 constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
+// It covers the wait for an open transaction at Apache Kafka, and ends well before Kubernetes kills
+// a pod after 30 s.
+constexpr unsigned kStopLimitSeconds = 15;
+
+// A mirror survives a kill at any moment, so this loses nothing.
+void abandon_stop(int /*signal*/) {
+    constexpr std::string_view kText =
+        "sealane-mirror: exiting after 15 s without closing all connections; a cluster or another "
+        "mirror may not be responding\n";
+    [[maybe_unused]] const auto written = ::write(STDERR_FILENO, kText.data(), kText.size());
+    std::_Exit(kStopped);
+}
+
+// An alarm also ends a process whose threads wait for a name server or a disk.
+void limit_time_of_stop(asio_runtime::StopSignal& stop) {
+    std::signal(SIGALRM, abandon_stop);
+    stop.on_request([is_armed = false]() mutable {
+        if (!std::exchange(is_armed, true)) ::alarm(kStopLimitSeconds);
+    });
+}
 
 int complain(const Error& error, int code) {
     std::fprintf(stderr, "sealane-mirror: %s\n", error.to_string().c_str());
@@ -126,6 +148,7 @@ Task<int> serve(
     telemetry::ConfigurationFile& file,
     asio_runtime::StopSignal& stop
 ) {
+    limit_time_of_stop(stop);
     mirror::Mirror mirror(world, config);
     telemetry::MetricRegistry metrics;
     const telemetry::ProcessMetrics process({"sealane-mirror", release_version(), ""});

@@ -212,12 +212,16 @@ class Mirror::Impl final : public runtime::MetricSource {
         co_await hand_overs_.stop_and_join();
         co_await leave(producers_);
         // The clients first: their waits for a cluster that does not answer end at once, and the
-        // halves need not sit them out.
-        for (const auto& [key, cluster] : clusters_) co_await cluster->stop();
-        for (const auto& half : producers_) co_await end(half.config, *half.side);
-        for (const auto& half : consumers_) co_await end(half.config, *half.side);
-        for (const auto& half : witnesses_) co_await end(half.config, *half.side);
-        for (const auto& backup : backups_) co_await end(backup->config(), *backup);
+        // halves need not sit them out. Nothing can interrupt a connection attempt, so all of these
+        // wait for theirs at the same time.
+        runtime::TaskGroup ending(world_);
+        for (const auto& entry : clusters_) ending.spawn([&entry] { return entry.second->stop(); });
+        spawn_ends(ending, producers_);
+        spawn_ends(ending, consumers_);
+        spawn_ends(ending, witnesses_);
+        for (const auto& backup : backups_)
+            ending.spawn([this, &backup] { return end(backup->config(), *backup); });
+        co_await ending.join();
         co_await stop_heartbeats();
         co_await tls_.stop();
         lock_.reset();
@@ -315,8 +319,17 @@ class Mirror::Impl final : public runtime::MetricSource {
             co_await on_shard_of(half.config, [&half]() -> Task<void> {
                 co_return half.side->prepare_to_leave();
             });
+        runtime::TaskGroup leaving(world_);
         for (const auto& half : halves)
-            co_await on_shard_of(half.config, [&half] { return half.side->leave(); });
+            leaving.spawn([this, &half] {
+                return on_shard_of(half.config, [&half] { return half.side->leave(); });
+            });
+        co_await leaving.join();
+    }
+    template <class Side>
+    void spawn_ends(runtime::TaskGroup& tasks, const std::vector<RunningHalf<Side>>& halves) {
+        for (const auto& half : halves)
+            tasks.spawn([this, &half] { return end(half.config, *half.side); });
     }
     Task<void> end(const auto& link, auto& side) {
         return on_shard_of(link, [&side] { return side.stop(); });

@@ -16,6 +16,7 @@ from .wire import Wire
 
 ANY_PORT = "127.0.0.1:0"
 RESTART_MARK = "--- life"
+ABANDONED_STOP = "without closing all connections"
 
 
 class Service(Daemon):
@@ -140,6 +141,12 @@ class Broker(Service):
 
 
 class Mirror(Service):
+    def stop(self):
+        """Also fails if the mirror exits only because its stop has taken too long."""
+        before = self.logged().count(ABANDONED_STOP) if self.lives else 0
+        super().stop()
+        check(not self.lives or self.logged().count(ABANDONED_STOP) == before, f"{self.name} did not finish its stop: {self.tail()}")
+
     def links(self):
         """Returns the links by name, as the admin endpoint shows them."""
         return {link["link"]: link for link in json.loads(self.admin("/links"))["links"]}

@@ -15,6 +15,8 @@ from harness.processes import free_ports
 from harness.s3 import self_signed
 from harness.sites import PAIR, PAIR_PORTS, SITES, WITNESS, Sites, other
 from harness.waiting import wait_for
+from support.estate import Estate
+from support.schema_registry import produce
 from test_stores import Backup, broker_with_orders
 from test_token_keys import issued  # noqa: F401 (a fixture)
 
@@ -42,6 +44,27 @@ def test_a_command_works_with_a_bad_first_name_server(loopback_names, workspace,
     loopback_names[1].delay = 5 if fault == "slow" else 0
     # The command also exits before its lookup at the first server has ended.
     workspace.must("status", "--exit-code", f"--topology={topology}", timeout=25)
+
+
+@pytest.mark.long
+def test_a_mirror_stops_in_time_while_its_kafka_target_is_frozen(workspace):
+    estate, names = Estate(workspace), [f"orders{number}" for number in range(8)]
+    site, hub = estate.broker("site").address(), estate.broker("hub")
+    for name in names:
+        produce(site, b"first", topic=name)
+    links = [{"name": name, "from": "site", "to": "hub", "topics": [name], "standby": True} for name in names]
+    estate.deploy({"site": {"bootstrap": site}, "hub": {"bootstrap": hub.address()}}, links)
+    estate.wait_verified(len(names))
+    hub.pause()
+    for name in names:
+        produce(site, b"second", topic=name)
+    wait_for("the mirror has the records", lambda: estate.mirror.admin("/status").count('"lag_records":1,') == len(names), 30)
+    estate.mirror.stop_seconds, began = 60, time.monotonic()
+    assert estate.mirror.end() == 0
+    assert time.monotonic() - began < 17
+    hub.resume()
+    estate.mirror.start()
+    estate.wait_verified(2 * len(names))
 
 
 def bucket_at(workspace, host):
