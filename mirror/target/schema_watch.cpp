@@ -12,6 +12,24 @@ namespace {
 constexpr std::size_t kMostWatchedIds = 100'000;
 constexpr std::size_t kMostSchemaWarnings = 5;
 
+std::string remedy_for_wrong_id(const HalfConfig& half, const schemas::IdVerdict& verdict) {
+    const schemas::UsedId& id = verdict.used;
+    const config::SchemaFraming framing = half.schemas.framing_of(id.topic);
+    const bool is_translated = id.is_key ? framing.keys : framing.values;
+    // The ID itself is right, so translating it would not help the records that the target has.
+    if (verdict.lacks_subject) return "register the schema under that subject";
+    if (is_translated) return "restore the registry";
+    if (half.kind == LinkKind::kReplica)
+        return "replicate the registry's topic, or import the schemas with their IDs";
+    return concat(
+        "to translate the IDs of new records, ",
+        half.schemas.empty() ? "add schemas: true to the link"
+        : id.is_key          ? "list the topic under schemas.keys"
+                             : "list the topic under schemas.values",
+        ". Those at the target keep their IDs"
+    );
+}
+
 }  // namespace
 
 void SchemaWatch::take(const std::vector<schemas::IdMeaning>& changes) {
@@ -102,15 +120,12 @@ std::map<std::string, std::string> SchemaWatch::faults() const {
     std::map<std::string, std::string> by_topic;
     for (const auto& [id, one] : watched_) {
         if (!one.verdict.is_wrong() || by_topic.contains(id.topic)) continue;
-        const config::SchemaFraming framing = half.schemas.framing_of(id.topic);
-        std::string_view fix = "add schemas: true to the link";
-        if (half.kind == LinkKind::kReplica)
-            fix = "replicate the registry's topic, or import the schemas with their IDs";
-        const bool is_translated = id.is_key ? framing.keys : framing.values;
-        if (is_translated) fix = "restore the registry";
-        if (one.verdict.lacks_subject && (is_translated || half.kind == LinkKind::kReplica))
-            fix = "register the schema under that subject";
-        by_topic[id.topic] = concat(one.verdict.text, ". Records are still replicated; ", fix);
+        by_topic[id.topic] = concat(
+            one.verdict.text,
+            one.verdict.lacks_subject ? ", which fails consumers that look up the subject" : "",
+            ". Records are still replicated; ",
+            remedy_for_wrong_id(half, one.verdict)
+        );
     }
     return by_topic;
 }
