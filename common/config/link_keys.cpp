@@ -83,8 +83,11 @@ void read_declared_topics(ObjectReader& half, TopicPolicy& policy) {
         std::string name;
         topic.required("name", name, not_empty());
         read_setting_values(topic, "config", policy.declared[name]);
-        if (std::int32_t count = 0; topic.optional("partitions", count, at_least(1)))
-            policy.declared_partitions[name] = count;
+    });
+    half.object("declared.partitions", [&policy](ObjectReader& counts) {
+        counts.rest([&](const NodeEntry& entry, const std::string&) {
+            counts.required(entry.key, policy.declared_partitions[entry.key], at_least(1));
+        });
     });
 }
 

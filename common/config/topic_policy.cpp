@@ -58,14 +58,9 @@ std::string policy_lines(const TopicPolicy& policy, char separator) {
     if (policy.replication_factor > 0)
         lines += key("replication factor") + " " + std::to_string(policy.replication_factor) + "\n";
     if (policy.alter_shared) lines += key("alter shared topics") + " true\n";
-    if (!policy.spread_as.empty())
-        lines += key("spread as") + " " + yaml_quote(policy.spread_as) + "\n";
     if (!policy.declared.empty()) lines += key("declared topics") + "\n";
     for (const auto& [topic, values] : policy.declared) {
-        lines += "      - name: " + yaml_quote(topic) + "\n";
-        if (const std::int32_t count = policy.partitions_of(topic); count > 0)
-            lines += "        partitions: " + std::to_string(count) + "\n";
-        if (!values.empty()) lines += "        config:\n";
+        lines += "      - name: " + yaml_quote(topic) + "\n        config:\n";
         for (const auto& [name, value] : values)
             lines += "          " + yaml_quote(name) + ": " + yaml_quote(value) + "\n";
     }

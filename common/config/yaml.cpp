@@ -1,5 +1,6 @@
 #include "common/config/yaml.hpp"
 
+#include "common/config/added_keys.hpp"
 #include "common/config/scalar.hpp"
 
 #include <yaml-cpp/eventhandler.h>
@@ -203,7 +204,8 @@ class TreeBuilder final : public YAML::EventHandler {
             );
         } else if (node.scalar == "<<" && !node.quoted) {
             parent.expects = Expects::kMergedValue;
-        } else if (open_.size() > 1 || !node.scalar.starts_with("x-")) {
+        } else if (open_.size() > 1 || !node.scalar.starts_with("x-") ||
+                   node.scalar == kAddedKeysList) {
             parent.expects = Expects::kValue;
         }
     }

@@ -1,5 +1,6 @@
 #include "mirror/app/config_file.hpp"
 
+#include "common/config/added_keys.hpp"
 #include "common/config/address_map.hpp"
 #include "common/config/backup_keys.hpp"
 #include "common/config/endpoint.hpp"
@@ -14,6 +15,7 @@
 #include "mirror/link/name_filter.hpp"
 #include "mirror/mirrormaker/mirrormaker_file.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace sealane::mirror {
@@ -276,6 +278,34 @@ void read_backup(ObjectReader& reader, MirrorConfig& out) {
     out.backups.push_back(std::move(backup));
 }
 
+bool names_same_half(const config::Node& one, const config::Node& other) {
+    constexpr std::array kNaming{"link", "role", "cluster", "target.cluster"};
+    return std::ranges::all_of(kNaming, [&](const char* key) {
+        const config::Node* const ours = one.find(key);
+        const config::Node* const theirs = other.find(key);
+        return ours == nullptr || theirs == nullptr ? ours == theirs
+                                                    : ours->scalar == theirs->scalar;
+    });
+}
+
+// Moves the added keys into their halves. A key that a half has itself takes precedence.
+config::Node with_added_keys(config::Node root) {
+    const auto list =
+        std::ranges::find(root.entries, config::kAddedKeysList, &config::NodeEntry::key);
+    if (list == root.entries.end()) return root;
+    const std::vector<config::Node> items = std::move(list->value.items);
+    root.entries.erase(list);
+    const auto halves = std::ranges::find(root.entries, "halves", &config::NodeEntry::key);
+    if (halves == root.entries.end()) return root;
+    for (config::Node& half : halves->value.items)
+        for (const config::Node& item : items) {
+            if (!names_same_half(half, item)) continue;
+            for (const config::NodeEntry& entry : item.entries)
+                if (half.find(entry.key) == nullptr) half.entries.push_back(entry);
+        }
+    return root;
+}
+
 MirrorConfig read_own_format(const config::Node& root, config::Problems& problems) {
     MirrorConfig config;
     ObjectReader reader(root, problems);
@@ -308,7 +338,7 @@ Result<MirrorConfig> parse_config(
                                             : config::parse_yaml(text, problems);
     MirrorConfig config = is_properties || is_mirrormaker_document(root)
                               ? read_mirrormaker(root, sources, problems)
-                              : read_own_format(root, problems);
+                              : read_own_format(with_added_keys(root), problems);
     SEALANE_CHECK(problems.status());
     if (const Status valid = validate(config); !valid)
         return fail(valid.error().in(problems.file()));

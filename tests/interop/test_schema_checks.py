@@ -2,9 +2,11 @@
 import json
 import re
 
+import pytest
+import yaml
 from harness.waiting import wait_for
 from support.estate import Estate
-from support.schema_registry import clusters_with_registries, framed, produce, stored
+from support.schema_registry import clusters_with_registries, decoded, framed, produce, stored
 
 MONEY = {"name": "Money", "subject": "money", "version": 1}
 REPLICAS = [{"from": one, "to": other, "kind": "replica", "topics": ["orders*", "drill.*", "_schemas"], "groups": ["*"]}
@@ -39,6 +41,8 @@ def test_the_status_and_verify_check_untranslated_ids(workspace):
 
     produce(site, framed(order), key=framed(ours.add("orders-key", "new key")))
     expect_difference(estate, "schema ID 4 in the keys of orders is missing from the registry of hub")
+    theirs.add("another subject", "new key")
+    estate.wait_status("STALLED", "missing from the subject orders-key", "still replicated; register the schema under that subject")
     theirs.add("orders-key", "new key")
     estate.wait_verified(3)
 
@@ -113,3 +117,46 @@ def test_a_rehearsal_checks_the_ids_in_use(workspace):
     estate.wait_verified(2)
     rehearse(0, "the registry's topic _schemas is replicated")
     assert stored(west) == stored(east)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("first", ["producer", "consumer"])
+def test_links_with_schemas_are_upgraded_side_by_side(workspace, request, first):
+    older = request.config.getoption("older")
+    if older is None:
+        pytest.skip("needs --older with the programs of 0.4.0")
+    estate, topics = Estate(workspace), ("orders", "plain")
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
+    for registry in ours, theirs:
+        shared = registry.add("plain-value", "plain")
+    theirs.add("other", "the hub's own")
+    ours.add("money", "money")
+    translated = {"name": "translated", "from": "site", "to": "hub", "schemas": {"keys": ["orders"], "values": ["orders"]}}
+    estate.deploy(clusters, [translated, {"from": "site", "to": "hub", "topics": ["plain"]}])
+    estate.mirror.stop()
+    file, mirrors = yaml.safe_load(estate.mirror.config.read_text()), {}
+    assert "share.schemas" in json.dumps(file)
+    for role in "consumer", "producer":
+        side = file | {"halves": [half for half in file["halves"] if half["role"] == role], "data.dir": str(workspace.path(role))}
+        side["admin.address"] = estate.admin if role == "producer" else "127.0.0.1:0"
+        mirrors[role] = workspace.mirror(role, yaml.safe_dump(side))
+        mirrors[role].program = older / "sealane-mirror"
+
+    def replicate(version):
+        produce(site, framed(ours.add("orders-value", version, [MONEY])), key=framed(ours.add("orders-key", "key")))
+        produce(site, framed(shared), topic="plain")
+        wait_for("both topics exist", lambda: all(topic in estate.at(hub, "topic", "list") for topic in topics), 60)
+        wait_for(f"{version} is replicated", lambda: all(len(stored(hub, one)) == len(stored(site, one)) for one in topics), 60)
+        assert all(decoded(hub, theirs, one) == decoded(site, ours, one) for one in topics)
+
+    for mirror in mirrors.values():
+        mirror.start()
+    replicate("before the upgrade")
+    for role in sorted(mirrors, key=lambda name: name != first):
+        mirrors[role].stop()
+        mirrors[role].program = workspace.binaries / "sealane-mirror"
+        mirrors[role].start()
+        replicate(f"with a new {role}")
+    code, out = estate.sealane("link", "verify")
+    assert code == 0, out
+    assert len(theirs.subjects["orders-value"]) == 3

@@ -10,6 +10,7 @@
 #include "topology/deploy/harm.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/older_mirrors.hpp"
 #include "topology/deploy/others_work.hpp"
 #include "topology/deploy/restriction_survey.hpp"
 #include "topology/deploy/retired_authorities.hpp"
@@ -468,6 +469,8 @@ Task<Result<DeploymentPlan>> plan_deployment(
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_await plan_access(context.world, planned);
     check_secret_files(planned);
+    auto too_old = co_await find_older_mirrors(context, planned.topology, planned.hosts.processes);
+    std::ranges::move(too_old, std::back_inserter(planned.pairs.refusals));
     planned.harm = co_await look_for_harm(context.world, planned);
     planned.restrictions = co_await look_at_restrictions(context.world, planned);
     co_return planned;

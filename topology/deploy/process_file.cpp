@@ -1,6 +1,7 @@
 #include "topology/deploy/process_file.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/added_keys.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/record_rules.hpp"
 #include "common/config/yaml.hpp"
@@ -15,12 +16,13 @@ namespace {
 using config::Node;
 
 // Every other key needs a restart.
-constexpr std::array<std::pair<std::string_view, FileChange>, 6> kChangesOfKeys{{
+constexpr std::array<std::pair<std::string_view, FileChange>, 7> kChangesOfKeys{{
     {"super.users", FileChange::kAccessPolicy},
     {"sealane.viewer.principals", FileChange::kAccessPolicy},
     {"clusters", FileChange::kReload},
     {"peers", FileChange::kReload},
     {"halves", FileChange::kReload},
+    {config::kAddedKeysList, FileChange::kReload},
     {"backups", FileChange::kReload},
 }};
 

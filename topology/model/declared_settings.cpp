@@ -30,12 +30,9 @@ config::TopicPolicy policy_at_target(const Topology& topology, const Link& link)
         for (const WantedTopic& topic : target->topics) {
             const NameSet name = NameSet::just(topic.name.value);
             if (!may_overlap(filled, name) || !find_name({filled, name})) continue;
-            if (topic.partitions > policy.partitions_of(topic.name.value)) {
+            if (topic.partitions > policy.partitions_of(topic.name.value))
                 policy.declared_partitions[topic.name.value] = topic.partitions;
-                policy.declared.try_emplace(topic.name.value);
-            }
-            const auto earlier = policy.declared.find(topic.name.value);
-            if (earlier != policy.declared.end() && !earlier->second.empty()) continue;
+            if (policy.declared.contains(topic.name.value)) continue;
             for (const config::ReplicatedSetting& setting : config::kReplicatedSettings) {
                 const auto value = topic.config.find(std::string(setting.name));
                 if (value != topic.config.end()) policy.declared[topic.name.value].insert(*value);

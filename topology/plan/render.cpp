@@ -1,5 +1,6 @@
 #include "topology/plan/render.hpp"
 
+#include "common/config/added_keys.hpp"
 #include "common/config/link_option_table.hpp"
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
@@ -15,8 +16,8 @@
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/model/reverse_link.hpp"
-#include "topology/model/schema_sharing.hpp"
 #include "topology/model/tiers.hpp"
+#include "topology/plan/added_keys.hpp"
 #include "topology/rules/shared_paths.hpp"
 
 #include <algorithm>
@@ -362,14 +363,14 @@ std::string targets_block(const Topology& topology, const Link& flow, bool produ
     return pair + "    target.links: " + list_of(between) + "\n";
 }
 
-enum class Role { kConsumer, kProducer };
+using config::LinkSide;
 
 bool is_dialed_by_source(const Topology& topology, const Link& flow) {
     return flow.dial == config::Dial::kSource && topology.crosses_hosts(flow);
 }
 
-std::string source_dial_block(const Topology& topology, const Link& flow, Role role) {
-    if (role == Role::kProducer)
+std::string source_dial_block(const Topology& topology, const Link& flow, LinkSide role) {
+    if (role == LinkSide::kTarget)
         return "    peer: " + quoted_peer(topology, flow.from) +
                "\n    source: " + yaml_quote(flow.from.value) + "\n";
     const auto address = topology.reach_of_mirror(topology.domain_of(flow.to.value));
@@ -378,24 +379,24 @@ std::string source_dial_block(const Topology& topology, const Link& flow, Role r
 }
 
 config::LinkOptionLines half_options(
-    const Topology& topology, const Link& link, Role role, bool has_two_mirrors
+    const Topology& topology, const Link& link, LinkSide role, bool has_two_mirrors
 ) {
-    const bool producer = role == Role::kProducer;
+    const bool producer = role == LinkSide::kTarget;
     auto options = static_cast<const config::DeclaredLinkOptions&>(link);
     if (!is_dialed_by_source(topology, link)) options.dial = config::Dial::kTarget;
     options.standby = has_two_mirrors || (producer && link.standby);
     if (link.synchronous.include.empty()) options.degrade_after.reset();
     if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
-    options.shares_schemas = !producer && shares_schemas(topology, link);
     if (producer) options.topic_policy = policy_at_target(topology, link);
-    return {std::move(options), producer ? config::LinkSide::kTarget : config::LinkSide::kSource};
+    return {std::move(options), role};
 }
 
 // For each mirror of the domains that a half calls, the next one of its domain.
-std::string second_mirrors_block(const Topology& topology, const Link& link, Role role) {
-    const Text& own = role == Role::kProducer ? link.to : link.from;
-    std::vector<Text> called = role == Role::kProducer ? link.sources() : std::vector<Text>{};
-    if (link.dial == config::Dial::kSource) called.assign(role == Role::kConsumer ? 1 : 0, link.to);
+std::string second_mirrors_block(const Topology& topology, const Link& link, LinkSide role) {
+    const bool producer = role == LinkSide::kTarget;
+    const Text& own = producer ? link.to : link.from;
+    std::vector<Text> called = producer ? link.sources() : std::vector<Text>{};
+    if (link.dial == config::Dial::kSource) called.assign(producer ? 0 : 1, link.to);
     if (link.witness) called.push_back(*link.witness);
     std::set<std::string> lines;
     for (const Text& cluster : called) {
@@ -417,8 +418,8 @@ std::string second_mirrors_block(const Topology& topology, const Link& link, Rol
     return out;
 }
 
-std::string kafka_role_block(const Topology& topology, const Link& link, Role role) {
-    const bool producer = role == Role::kProducer;
+std::string kafka_role_block(const Topology& topology, const Link& link, LinkSide role) {
+    const bool producer = role == LinkSide::kTarget;
     const Cluster* const own = topology.find_cluster(producer ? link.to.value : link.from.value);
     if (!link.has_kafka() || own == nullptr) return "";
     std::string out = link.into_kafka ? "    kafka.target: true\n" : "";
@@ -447,11 +448,11 @@ class OriginLines {
  public:
     explicit OriginLines(const Topology& topology) : topology_(topology) {}
 
-    std::string of(const Link& flow, Role role) {
+    std::string of(const Link& flow, LinkSide role) {
         if (flow.kind != LinkKind::kAggregate) return "";
         const Link& link = *topology_.find_link(flow.name.value);
         std::string out = relays_origins(topology_, link) ? "    origins.relay: true\n" : "";
-        if (role == Role::kProducer) {
+        if (role == LinkSide::kTarget) {
             for (const auto& [key, names] :
                  {std::pair("    origins.other.paths: ", shared().other_paths[link.name.value]),
                   std::pair("    origins.refill.links: ", shared().refill_links[link.name.value])})
@@ -478,9 +479,9 @@ class OriginLines {
 };
 
 std::string half_block(
-    const Topology& topology, const Link& link, Role role, const RenderOptions& options
+    const Topology& topology, const Link& link, LinkSide role, const RenderOptions& options
 ) {
-    const bool producer = role == Role::kProducer;
+    const bool producer = role == LinkSide::kTarget;
     std::vector<Text> exclude = link.topics.exclude;
     // A cluster's own bookkeeping never leaves it.
     for (const std::string& glob : internal_topic_globs(link)) exclude.push_back({glob, {}});
@@ -605,6 +606,7 @@ std::string backup_block(
 struct Halves {
     std::vector<const Cluster*> clusters;  // in file order
     std::string blocks;
+    std::string added;
     std::string backups;
 };
 
@@ -632,10 +634,11 @@ Result<Halves> halves_of(
     for (const Link& link : topology.flows_at(domain)) {
         const bool is_second =
             link.or_from && topology.find_link(link.name.value)->from.value != link.from.value;
-        for (const Role role : {Role::kConsumer, Role::kProducer}) {
-            if (is_second && role == Role::kProducer) continue;
-            if (take_if_here(role == Role::kConsumer ? link.from : link.to))
-                halves.blocks += half_block(topology, link, role, options) + origins.of(link, role);
+        for (const LinkSide role : {LinkSide::kSource, LinkSide::kTarget}) {
+            if (is_second && role == LinkSide::kTarget) continue;
+            if (!take_if_here(role == LinkSide::kSource ? link.from : link.to)) continue;
+            halves.blocks += half_block(topology, link, role, options) + origins.of(link, role);
+            halves.added += added_keys_item(topology, link, role);
         }
         if (link.witness && take_if_here(*link.witness))
             halves.blocks += witness_block(topology, link, options);
@@ -751,6 +754,7 @@ Result<std::string> render_mirror(
         out += block;
     }
     out += peers_block(topology, *owner, options);
+    if (!halves.added.empty()) out.append(config::kAddedKeysList).append(":\n" + halves.added);
     if (!halves.blocks.empty()) out += "halves:\n" + halves.blocks;
     // A store has one writer.
     if (!halves.backups.empty() && index == 0) out += "backups:\n" + halves.backups;

@@ -118,6 +118,41 @@ links:
     EXPECT_EQ(half_of(*topology, "a", mirror::HalfRole::kConsumer).bandwidth, 1'500'000);
 }
 
+TEST(RenderMirror, WritesDerivedKeysWhereVersion040SkipsThem) {
+    const auto topology = parse_topology(
+        R"(version: 1
+name: t
+domains: [{name: s}, {name: a}, {name: b}]
+clusters:
+  - {name: s, domain: s, hosts: [s], schema_registry: {url: 'http://s'}}
+  - {name: a, domain: a, hosts: [a], schema_registry: {url: 'http://a'}}
+  - {name: b, domain: b, hosts: [b], schema_registry: {url: 'http://b'},
+     topics: [{name: logs, partitions: 6}]}
+crossings: [{from: s, to: a, topics: [logs], why: t, schemas: true}]
+links:
+  - {from: s, to: a, kind: aggregate, topics: [logs], partitions: spread}
+  - {from: s, to: b, kind: aggregate, topics: [logs], partitions: spread}
+)",
+        "t.yaml"
+    );
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const auto source = mirror::parse_config(render_mirror(*topology, "s").value(), "s").value();
+    EXPECT_TRUE(source.halves.at(0).shares_schemas);
+    EXPECT_FALSE(source.halves.at(1).shares_schemas);
+    const auto target = half_of(*topology, "b", mirror::HalfRole::kProducer);
+    EXPECT_EQ(target.topic_policy.spread_as, "s->a");
+    EXPECT_EQ(target.topic_policy.partitions_of("logs"), 6);
+
+    // This version skips a list of another name as 0.4.0 skips this one.
+    for (const char* const domain : {"s", "b"}) {
+        std::string text = render_mirror(*topology, domain).value();
+        text.insert(text.find("\nx-") + 3, "skipped-");
+        const auto older = mirror::parse_config(text, domain).value();
+        EXPECT_FALSE(older.halves.at(0).shares_schemas);
+        EXPECT_EQ(older.halves.at(0).topic_policy, config::TopicPolicy{});
+    }
+}
+
 TEST(RenderMirror, OfAPairBothClustersHaveAConsumerHalfAndTheTargetKnowsBoth) {
     const auto topology = parse_topology(
         "version: 1\nname: t\ndomains: [{name: a}, {name: b}, {name: r}]\nclusters:\n"
