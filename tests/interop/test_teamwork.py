@@ -89,6 +89,11 @@ def test_git_shows_what_a_file_descends_from(team):
     job("rerun", "would undo revision 3", clone="--branch=old", code=78)
     team.run("alice", "git revert --no-edit HEAD")
     job("revert", "so it undoes revision 3", "shallow clone cannot show", clone="--depth=1")
+    # A runner that keeps its folder checks out the commit of each job there.
+    team.run("alice", "git revert --no-edit HEAD")
+    team.apply("alice")
+    team.run("alice", "git checkout -q HEAD~")
+    team.apply("alice", "would undo revision 5", code=78)
 
 
 def test_two_deployments_of_one_name_share_a_host(team):
@@ -151,6 +156,27 @@ def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
         east = {"name": "east", "domain": "east", "datacenter": "east", "brokers": brokers, "options": {"log.retention.ms": retention}}
         team.save("alice", [{"name": "east"}], [east], datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}])
         team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=code)
+
+
+def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
+    listeners = [{"name": "tls", "address": f"{EAST}:9093"},
+                 {"name": "sasl", "address": f"{EAST}:9094", "sasl": {"mechanisms": ["SCRAM-SHA-512"]}}]  # fmt: skip
+    acls = [{"allow": "shop", "operations": ["read"], "topics": ["*"]}]
+    east = {"name": "east", "domain": "east", "brokers": [{"id": 1, "host": EAST, "listeners": listeners}],
+            "options": {"authorizer.class.name": "StandardAuthorizer"},
+            "access": {"users": [{"name": "shop", "password_file": "declared"}], "acls": acls}}  # fmt: skip
+    team.reader.hosts.add(EAST)
+    team.save("alice", [{"name": "east"}], [east])
+    team.run("alice", "umask 077 && echo first > declared && echo second > other && sealane domain init && sealane apply --yes")
+    team.run("alice", "sealane acl add --cluster=east --allow-principal=User:audit --operation=read --topic=orders")
+    assert "not tried" not in team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+
+    everything = "--cluster=east '--allow-principal=User:*' --operation=all '--topic=*'"
+    team.run("alice", f"sealane acl add {everything} && sealane user set shop --cluster=east --password-file=other")
+    found = (r"east has an ACL that the file lacks: allow User:\* ALL on TOPIC \*", "user shop of east has another password than")
+    team.run("alice", "sealane topology drift", *found, "^2 differences, 0 unknown", code=2)
+    team.run("alice", f"sealane acl remove {everything} --yes && cp other declared && sealane apply --yes")
+    team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
 
 
 def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(team):

@@ -27,20 +27,6 @@ void insert_all(std::set<std::string>& into, const auto& names) {
     into.insert(names.begin(), names.end());
 }
 
-std::string declared_acl_text(const AclEntry& acl) {
-    return concat(
-        acl.permission == identity::AclPermission::kAllow ? "allow " : "deny ",
-        acl.principal,
-        " ",
-        name_of(acl.operation),
-        " on ",
-        name_of(acl.resource_type),
-        acl.pattern_type == identity::PatternType::kPrefixed ? " prefix " : " ",
-        acl.resource_name,
-        acl.host == identity::kWildcard ? "" : " from " + acl.host
-    );
-}
-
 // Clusters store this digest, so its form must not change.
 std::string claim_of_acl(const AclEntry& acl) {
     const std::string kinds{
@@ -166,6 +152,20 @@ std::vector<std::string> trials_in(const AccessPolicy& policy) {
 }
 
 }  // namespace
+
+std::string declared_acl_text(const AclEntry& acl) {
+    return concat(
+        acl.permission == identity::AclPermission::kAllow ? "allow " : "deny ",
+        acl.principal,
+        " ",
+        name_of(acl.operation),
+        " on ",
+        name_of(acl.resource_type),
+        acl.pattern_type == identity::PatternType::kPrefixed ? " prefix " : " ",
+        acl.resource_name,
+        acl.host == identity::kWildcard ? "" : " from " + acl.host
+    );
+}
 
 ConfiguredAccess configured_access(std::string_view configuration) {
     config::Problems ignored("");

@@ -51,6 +51,9 @@ struct PolicyFacts {
     const AccessPolicy& before, const AccessPolicy& after
 );
 
+// "allow User:shop WRITE on TOPIC orders"
+[[nodiscard]] std::string declared_acl_text(const identity::AclEntry& acl);
+
 // Adds the claims of `other`, without its fingerprints.
 void add_claims(AccessPolicy::Scope& scope, const AccessPolicy::Scope& other);
 // Replaces the scope of that name. One that claims nothing is dropped.

@@ -14,6 +14,7 @@
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
 #include "topology/deploy/host_survey.hpp"
+#include "topology/deploy/manual_access.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/viewer_plan.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -100,6 +101,11 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
         );
     for (const auto& [what, why] : access.pending)
         drift.unknown.push_back(what + ": " + why.detail());
+    ManualAccess manual =
+        co_await find_manual_access(context.world, topology, survey->processes, access.silent);
+    std::ranges::move(manual.found, std::back_inserter(drift.found));
+    // Firewalls often admit only applications to their listener.
+    for (const std::string& text : manual.unchecked) note(text);
     co_return drift;
 }
 
