@@ -34,11 +34,11 @@ def other(site):
 
 
 class Sites:
-    def __init__(self, reader, brokers, mirrors=1, witness=False, distance=None):
-        """With a Distance, tokyo is that far from everything else."""
+    def __init__(self, reader, brokers, mirrors=1, witness=False, distance=None, others=()):
+        """With a Distance, tokyo is that far from everything else. The `others` are sites of one broker, like the witness."""
         self.reader, self.password = reader, secrets.token_hex(16)
         numbers = itertools.count(1)
-        sizes = dict.fromkeys(SITES, (brokers, mirrors)) | ({WITNESS: (1, 1)} if witness else {})
+        sizes = dict.fromkeys(SITES, (brokers, mirrors)) | dict.fromkeys([WITNESS, *others] if witness else others, (1, 1))
         self.brokers = {site: list(itertools.islice(numbers, size)) for site, (size, _) in sizes.items()}
         self.mirrors = {site: list(itertools.islice(numbers, size)) for site, (_, size) in sizes.items()}
         self.distance = distance

@@ -1,22 +1,28 @@
-"""A synchronous pair is upgraded process by process under load, and loses its primary's site halfway through.
+"""A deployment is upgraded process by process under load, and loses its primary's site halfway through.
+
+A synchronous pair feeds the aggregate `region`, which feeds `global`, which feeds a cluster with only Kafka's own APIs.
 
     tests/run -m long tests/interop/test_pair_upgrade.py --older=DIR
 
 DIR has the programs of an earlier version. Without it, the test restarts the present version.
 """
+import functools
 import time
 
 import pytest
-from harness.network import address
-from harness.sites import PAIR, WITNESS, Sites
+from harness.network import CLIENTS, address
+from harness.sites import PAIR, PORT, SITES, WITNESS, Sites
 from harness.waiting import wait_for
 from support import applications
+from support.estate import Estate
 from support.pair_trial import Trial
 
 PROGRAMS = ("sealane", "sealane-broker", "sealane-mirror")
+TOP, KAFKA = "global", "lake"
 # The first half of the processes. A name is a site and the position of a host, whose last one has the mirror.
+# The first order is that of the manual. In the second, new mirrors send to old ones.
 FIRST_HALVES = {
-    "standby": ["region 0", "tokyo 0", "tokyo 1", "tokyo 2", "tokyo 3"],
+    "standby": ["global 0", "global 1", "region 0", "region 1", "tokyo 0", "tokyo 1", "tokyo 2", "tokyo 3"],
     "mirrors": ["korea 3", "korea 0", "tokyo 3", "tokyo 0", "region 1"],
 }
 
@@ -39,11 +45,46 @@ def restart(sites, site, node):
     sites.reader.do(f"sealane cluster health --cluster={site} --exit-when-healthy --timeout=100s")
 
 
+def add_tiers(sites, kafka):
+    """The declared partitions make the present version render a key that 0.4.0 does not know."""
+    topology, topics = sites.topology, [applications.TOPIC]
+    for cluster in topology["clusters"]:
+        if cluster["name"] not in SITES:
+            cluster["topics"] = [{"name": applications.TOPIC, "partitions": 3}]
+    topology["clusters"].append({"name": KAFKA, "domain": TOP, "datacenter": TOP, "kind": "kafka", "tls": "none", "bootstrap": [kafka]})
+    ways = [(site, WITNESS) for site in SITES] + [(WITNESS, TOP)]
+    topology["crossings"] += [{"from": one, "to": other, "topics": topics, "why": "reports"} for one, other in ways]
+    topology["links"] = [{"from": one, "to": other, "kind": "aggregate", "topics": topics}
+                         for one, other in ((PAIR, WITNESS), (WITNESS, TOP), (TOP, KAFKA))]  # fmt: skip
+    sites.issue_certificates()
+    sites.apply()
+
+
+def read_copy(sites, site, kafka):
+    keys = f"pki/{site}"
+    access = f"-b {kafka}" if site == KAFKA else (
+        f"-b {address(sites.brokers[site][0])}:{PORT} -X security.protocol=ssl -X ssl.ca.location={keys}/ca.crt "
+        f"-X ssl.certificate.location={keys}/client.crt -X ssl.key.location={keys}/client.key")  # fmt: skip
+    sites.reader.do(f"kcat {access} -C -t {applications.TOPIC} -e -q -X fetch.wait.max.ms=0 > copy.txt")
+    return (sites.reader.work / "copy.txt").read_text().splitlines()
+
+
+def expect_refusal_of_a_new_key(sites):
+    link = sites.topology["links"][1]
+    sites.topology["links"][1] = link | {"partitions": "spread", "spread_over": 3}
+    sites.save()
+    code, output = sites.sealane("apply", "--yes")
+    assert code == 78 and "mirror-global on" in output and "unknown key 'spread.over'" in output, output
+    sites.topology["links"][1] = link
+    sites.save()
+
+
 @pytest.mark.long
 @pytest.mark.root
 @pytest.mark.parametrize("first_half", FIRST_HALVES)
-def test_pair_upgrade(clients, sandboxed, request, stage, reader, first_half):
-    sites = Sites(reader, brokers=3, witness=True)
+def test_pair_upgrade(clients, sandboxed, request, stage, reader, workspace, first_half):
+    sites = Sites(reader, brokers=3, witness=True, others=[TOP])
+    kafka = Estate(workspace).broker(KAFKA, listeners=f"  - {{name: plain, address: '{address(CLIENTS)}:9092'}}\n").address()
     older = request.config.getoption("older") or stage.binaries
     hosts = {f"{site} {index}": (site, node) for site in sites.brokers for index, node in enumerate(sites.nodes(site))}
     for _, node in hosts.values():
@@ -53,12 +94,17 @@ def test_pair_upgrade(clients, sandboxed, request, stage, reader, first_half):
     sites.become_a_pair_with_scram(synchronous=["*"], witness=WITNESS, failover="automatic")
     for topic in applications.TOPIC, applications.FEED:
         sites.create_topic(topic)
+    add_tiers(sites, kafka)
     trial, settings = Trial(stage, sites), sites.client_settings(short_timeouts=True) | {"RATE": "50"}
     applications.start_feed(stage, settings)
     program = applications.Program("librdkafka", settings, stage.work, roles=["load", "transactions", "consumer"])
     trial.adopt(list(stage.start(program).applications.values()))
     sites.wait_armed()
     install(reader.hosts.programs, stage.binaries)
+    if older != stage.binaries:
+        expect_refusal_of_a_new_key(sites)
+    trial.event("the new command line has applied the unchanged file", sites.apply)
+    trial.event("an old mirror has started with its new file", lambda: restart(sites, *hosts[f"{TOP} 1"]))
 
     def upgrade(name):
         site, node = hosts.pop(name)
@@ -85,3 +131,7 @@ def test_pair_upgrade(clients, sandboxed, request, stage, reader, first_half):
     trial.event("korea is the primary again", lambda: sites.must("pair", "switchover", PAIR, "korea", "--yes"))
     trial.check_records()
     trial.check_readers()
+    for site in WITNESS, TOP, KAFKA:
+        trial.check_copy(site, functools.partial(read_copy, sites, site, kafka))
+    wait_for("the status is OK", lambda: sites.sealane("status", "--exit-code")[0] == 0, 60, lambda: sites.sealane("status"), 2)
+    sites.must("topology", "drift")

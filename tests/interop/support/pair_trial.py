@@ -66,10 +66,23 @@ class Trial:
 
     def check_records(self, salvaged=frozenset()):
         """Every acknowledged record is stored once, or else is among the `salvaged` ones."""
+        acknowledged, aborted = self._written()
+        self._count(self.sites.values(applications.TOPIC), acknowledged, aborted, salvaged)
+
+    def check_copy(self, name, read):
+        """The same for a copy, whose committed values `read` returns. It waits until the copy has caught up."""
+        acknowledged, aborted = self._written()
+        wait_until(lambda: acknowledged <= set(read()), SECONDS, 2)
+        print(f"      at {name}:")
+        self._count(read(), acknowledged, aborted, frozenset())
+
+    def _written(self):
         writers = [one for one in self.stopped + self.running if one.role in ("producer", "transactions", "load")]
         acknowledged = set().union(*(one.acknowledged.copy() for one in writers))
-        aborted = set().union(*(one.failed.copy() for one in writers if one.role == "transactions"))
-        stored = collections.Counter(self.sites.values(applications.TOPIC))
+        return acknowledged, set().union(*(one.failed.copy() for one in writers if one.role == "transactions"))
+
+    def _count(self, values, acknowledged, aborted, salvaged):
+        stored = collections.Counter(values)
         missing = acknowledged - stored.keys()
         self.checks.equal(f"of {len(acknowledged)} acknowledged records {len(missing)} are missing, and the salvage has {len(salvaged)}",
                           sorted(missing - salvaged), [])  # fmt: skip
