@@ -1,5 +1,7 @@
 #include "common/runtime/resolver.hpp"
 
+#include "common/base/unknown_host.hpp"
+
 #include <algorithm>
 
 namespace sealane::runtime {
@@ -13,7 +15,7 @@ constexpr Duration kShortestNameServerTimeout = 1s;
 constexpr Duration kWarnOfLookupsEvery = 1min;
 
 Error unresolved(ErrorCode code, const std::string& host, const std::string& why) {
-    return Error(code, "cannot resolve '" + host + "': " + why);
+    return Error(code, std::string(kCannotResolveHost) + host + "': " + why);
 }
 
 }  // namespace
