@@ -19,7 +19,7 @@ DASHBOARD_METRICS = """
 @pytest.mark.parametrize("sites", [
     "cluster one=a,b,c", "pair east=a west=b --topics='orders*'", "pair east=fd00::1,fd00::2 west=fd00::3,fd00::4 third=fd00::5",
     "aggregate one=a two=b hub=c,d,e", "kafka old=k1:9092,k2:9092 new=a,b,c --plaintext-kafka",
-    "kafka old=k1:9092 new=k2:9092 --plaintext-kafka --mirror=new=m1",
+    "kafka old=k1:9092 new=k2:9092 --plaintext-kafka --mirror=new=m1", "replica east=a west=b --topics='orders*'",
 ])  # fmt: skip
 def test_the_programs_accept_what_init_writes(reader, sites):
     reader.do(f"sealane topology init {sites} && sealane domain init topology.yaml && sealane topology render topology.yaml --to=out")
@@ -30,6 +30,12 @@ def test_the_programs_accept_what_init_writes(reader, sites):
         program, folder = ("broker", file.parent) if file.name == "broker.yaml" else ("mirror", file.parents[1])
         reader.do(f"(cd {folder} && sealane-{program} --config={file} --check_config)")
     assert "issued" not in reader.do("sealane domain init topology.yaml")
+
+
+@pytest.mark.parametrize("sites", ["regions s1=a s2=b r1=c r2=d global=e", "replica east=a west=b"])
+def test_init_writes_links_without_warnings(reader, sites):
+    assert "warning" not in reader.do(f"sealane init {sites} && sealane topology validate topology.yaml")
+    assert (reader.work / "topology.yaml").read_text().count("kind: replica") == (2 if "replica" in sites else 0)
 
 
 def test_no_ca_is_invented_for_apache_kafka(reader):

@@ -81,6 +81,8 @@ Status check_sites(const Starter& starter) {
             );
     } else if (starter.kind == "cluster") {
         if (count != 1) return refuse("name one cluster, as NAME=HOST,...");
+    } else if (starter.kind == "replica") {
+        if (count != 2) return refuse("name the primary and the standby, each as NAME=HOST,...");
     } else if (starter.kind == "kafka") {
         if (count != 2 || !has_kafka)
             return refuse(
@@ -96,7 +98,8 @@ Status check_sites(const Starter& starter) {
             );
     } else {
         return refuse(
-            "the kind is pair, aggregate, regions, kafka or cluster, not '" + starter.kind + "'"
+            "the kind is pair, replica, aggregate, regions, kafka or cluster, not '" +
+            starter.kind + "'"
         );
     }
     if (has_kafka && (starter.kind == "pair" || starter.kind == "cluster"))
@@ -204,17 +207,27 @@ Result<std::string> starter_kubernetes(const Starter& starter) {
 constexpr std::string_view kCrossingsHeading =
     "crossings:  # Only these topics may leave their security domain.\n";
 
-std::string starter_flow(
-    const StarterSite& from, const StarterSite& to, const std::vector<std::string>& topics
-) {
+std::string starter_flow(const StarterSite& from, const StarterSite& to, std::string_view topics) {
     return concat(
         "  - {from: ",
         starter_word(from.name),
         ", to: ",
         starter_word(to.name),
         ", topics: ",
-        starter_list(topics)
+        topics
     );
+}
+
+std::string starter_flow(
+    const StarterSite& from, const StarterSite& to, const std::vector<std::string>& topics
+) {
+    return starter_flow(from, to, starter_list(topics));
+}
+
+// The schema registries of several sites must not share a topic.
+std::string merged_topics_text(const std::vector<std::string>& topics) {
+    if (std::ranges::count(topics, "*") == 0) return starter_list(topics);
+    return "{include: " + starter_list(topics) + ", exclude: [_schemas, kafkasql-journal]}";
 }
 
 std::string starter_pair(const Starter& starter) {
@@ -245,7 +258,7 @@ std::string starter_links(const Starter& starter) {
     const StarterSite& target = starter.sites.back();
     std::string crossings(kCrossingsHeading);
     std::string links = "links:\n";
-    if (starter.kind == "kafka") {
+    if (starter.kind == "replica" || starter.kind == "kafka") {
         const StarterSite& source = starter.sites.front();
         std::vector<std::string> topics = starter.topics;
         if (std::ranges::count(topics, "*") == 0) topics.emplace_back("drill.*");
@@ -256,9 +269,9 @@ std::string starter_links(const Starter& starter) {
         links += concat(forward, keys, "\n", reverse, keys, "  # for the failback\n");
     } else if (starter.kind == "regions") {
         const auto add = [&](const StarterSite& from, const StarterSite& to) {
-            const std::string flow = starter_flow(from, to, starter.topics);
-            crossings += flow + ", why: aggregation}\n";
-            links += flow + ", kind: aggregate";
+            crossings += starter_flow(from, to, starter.topics) + ", why: aggregation}\n";
+            links +=
+                starter_flow(from, to, merged_topics_text(starter.topics)) + ", kind: aggregate";
             if (&to != &target) links += ", topic_config: {override: {sealane.relay.only: true}}";
             links += "}\n";
         };

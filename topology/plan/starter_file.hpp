@@ -16,7 +16,7 @@ struct StarterSite {
 };
 
 struct Starter {
-    std::string kind;  // "pair", "aggregate", "kafka" or "cluster"
+    std::string kind;  // "pair", "replica", "aggregate", "regions", "kafka" or "cluster"
     std::vector<StarterSite> sites = {};
     std::string pair = "main";
     std::vector<std::string> topics = {"*"};

@@ -39,6 +39,7 @@ const char* role_to_ask_for(const Starter& starter) {
     };
     if (starter.kind == "pair")
         return next_of({"the primary", "the standby", "the witness (empty for a manual failover)"});
+    if (starter.kind == "replica") return next_of({"the primary", "the standby"});
     if (starter.kind == "kafka") return next_of({"the source", "the target"});
     if (starter.kind == "cluster") return next_of({"the cluster"});
     if (starter.kind == "regions")
@@ -57,7 +58,8 @@ Task<Status> ask_for_sites(CommandContext context, Starter& starter) {
         SEALANE_CO_TRY(
             starter.kind,
             co_await ask_for_text(
-                context, "What do you set up: pair, aggregate, regions, kafka or cluster? [pair]"
+                context,
+                "What do you set up: pair, replica, aggregate, regions, kafka or cluster? [pair]"
             )
         );
         if (starter.kind.empty()) starter.kind = "pair";
@@ -164,13 +166,16 @@ Task<ExitCode> init_topology(CommandContext context) {
 std::vector<CommandSpec> init_commands() {
     return {
         {.words = "topology init",
-         .arguments = "[pair|aggregate|regions|kafka|cluster] [NAME=HOSTS ...]",
+         .arguments = "[pair|replica|aggregate|regions|kafka|cluster] [NAME=HOSTS ...]",
          .summary = "Write a first topology.yaml from host names",
          .details = std::string(kInitExample) + "\n" + kKubernetesExample +
                     "\nA pair has a primary, a standby and optionally a witness, which makes it "
                     "synchronous with automatic\n"
-                    "failover. `aggregate` takes the sources and then the target. `kafka` takes a "
-                    "source and a target.\n"
+                    "failover. `replica` takes a primary and a standby, and joins them with a "
+                    "replica link in each\n"
+                    "direction; you move the applications yourself. `kafka` does the same with "
+                    "Apache Kafka.\n"
+                    "`aggregate` takes the sources and then the target.\n"
                     "`regions` takes the sites, then two regions that each aggregate them all, and "
                     "a global cluster.\n"
                     "Hosts with ports are an existing Apache Kafka cluster, which needs --mirror. "
