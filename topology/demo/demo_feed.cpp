@@ -98,7 +98,33 @@ Task<Status> create_pair_topics(
     co_return status;
 }
 
+bool is_copied_from(
+    const Topology& topology, const std::string& cluster, const std::string& topic
+) {
+    const auto copies = [&](const auto& link) {
+        return link.from == cluster && link.topics.selects(topic);
+    };
+    return std::ranges::any_of(topology.links, copies) ||
+           std::ranges::any_of(topology.backups, copies);
+}
+
 }  // namespace
+
+FeedShares share_log_files(
+    const Topology& topology, const std::vector<LogFile>& files, FedFiles which
+) {
+    std::vector<std::string> turns = local_clusters(topology);
+    FeedShares shares;
+    for (const LogFile& file : files) {
+        const auto next = std::ranges::find_if(turns, [&](const std::string& cluster) {
+            return which == FedFiles::kAll || is_copied_from(topology, cluster, file.topic);
+        });
+        if (next == turns.end()) continue;
+        shares[*next].push_back(file);
+        std::rotate(next, next + 1, turns.end());
+    }
+    return shares;
+}
 
 std::vector<std::string> local_clusters(const Topology& topology) {
     std::vector<std::string> names;
@@ -119,30 +145,26 @@ std::vector<std::string> local_clusters(const Topology& topology) {
 Task<Result<FeedReport>> feed_clusters(
     runtime::World& world,
     const Topology& topology,
-    std::vector<LogFile> files,
+    FeedShares shares,
     ProgressSink& progress,
     Instant deadline
 ) {
     for (const Pair& pair : topology.pairs)
         SEALANE_CO_CHECK(co_await create_pair_topics(world, topology, pair, deadline));
     FeedReport report;
-    const auto clusters = local_clusters(topology);
-    for (std::size_t c = 0; c < clusters.size(); ++c) {
-        std::vector<LogFile> mine;
-        for (std::size_t f = c; f < files.size(); f += clusters.size()) mine.push_back(files[f]);
+    for (const std::string& name : local_clusters(topology)) {
+        const std::vector<LogFile>& mine = shares[name];
         if (mine.empty()) continue;
-        const Cluster* cluster = topology.find_cluster(clusters[c]);
+        const Cluster* cluster = topology.find_cluster(name);
         SEALANE_CO_TRY(auto options, client_options(topology, *cluster, ListenerSecurity::kTls));
         client::ClusterClient access(world, std::move(options));
         client::Producer producer(access, {.codec = kafka::Codec::kLz4});
         Status status = co_await make_topics(access, mine, deadline);
         if (status)
-            status = co_await feed_cluster(
-                world, producer, clusters[c], mine, report, progress, deadline
-            );
+            status = co_await feed_cluster(world, producer, name, mine, report, progress, deadline);
         co_await producer.stop();
         co_await access.stop();
-        if (!status) co_return fail(status.error().in("feeding " + clusters[c]));
+        if (!status) co_return fail(status.error().in("feeding " + name));
     }
     co_return report;
 }

@@ -17,14 +17,25 @@ struct FedTopic {
     std::int64_t bytes = 0;
 };
 
-// cluster -> topic -> what was written. Files go to the clusters in turn.
+// The status reports a topic without a link as unprotected, so the demo feeds one only on request.
+enum class FedFiles : std::uint8_t { kAll, kReplicated };
+
+using FeedShares = std::map<std::string, std::vector<LogFile>>;  // by cluster
+
+// The files go to the local clusters in turn. With kReplicated, a cluster gets only the topics that
+// one of its own links or backups selects.
+[[nodiscard]] FeedShares share_log_files(
+    const Topology& topology, const std::vector<LogFile>& files, FedFiles which
+);
+
+// cluster -> topic -> what was written.
 using FeedReport = std::map<std::string, std::map<std::string, FedTopic>>;
 
 // Also creates the topics of each pair that its first cluster lists.
 [[nodiscard]] runtime::Task<Result<FeedReport>> feed_clusters(
     runtime::World& world,
     const Topology& topology,
-    std::vector<LogFile> files,
+    FeedShares shares,
     ProgressSink& progress,
     Instant deadline
 );

@@ -52,7 +52,10 @@ Status refuse_other_topology(const DemoHome& home, const std::string& file) {
     return fail(
         ErrorCode::kBadConfig,
         "the demo in " + home.directory() + " was made from another topology than " + file +
-            " holds now; choose another --home, or remove it first: " + purge_command()
+            " holds now, and a demo cannot apply changes.\n"
+            "To run the file beside it, choose another --home. To delete the demo with its data, "
+            "so that this command starts a new one, run: " +
+            purge_command()
     );
 }
 

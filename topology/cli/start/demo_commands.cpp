@@ -206,8 +206,8 @@ std::string next_steps(const Topology& topology, const std::string& console) {
         text += "  sealane topic list --cluster=" + cluster + "\n";
         const Cluster* found = topology.find_cluster(cluster);
         if (found != nullptr && found->brokers.size() > 1) {
-            text += "  sealane cluster health --cluster=" + cluster + "\n  sealane demo kill " +
-                    cluster + "-" + std::to_string(found->brokers.back().id) +
+            text += "  sealane status " + cluster + "\n  sealane demo kill " + cluster + "-" +
+                    std::to_string(found->brokers.back().id) +
                     "            the cluster keeps serving without it\n";
         }
     }
@@ -260,19 +260,15 @@ Task<Status> bring_up(
 ) {
     SEALANE_CO_CHECK(prepare_demo(run));
     SEALANE_CO_CHECK(co_await start_demo(run, deadline));
-    // The status would report a topic without a link as unprotected.
-    if (!asked.has("feed"))
-        std::erase_if(files, [&run](const LogFile& file) {
-            const auto selects = [&](const auto& link) { return link.topics.selects(file.topic); };
-            return std::ranges::none_of(run.topology.links, selects) &&
-                   std::ranges::none_of(run.topology.backups, selects);
-        });
     FeedReport fed;
     if (!run.state.fed || asked.has("feed")) {
+        FeedShares shares = share_log_files(
+            run.topology, files, asked.has("feed") ? FedFiles::kAll : FedFiles::kReplicated
+        );
         SEALANE_CO_TRY(
             fed,
             co_await feed_clusters(
-                run.context.world, run.topology, std::move(files), run.progress, deadline
+                run.context.world, run.topology, std::move(shares), run.progress, deadline
             )
         );
     }

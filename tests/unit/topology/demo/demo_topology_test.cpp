@@ -1,15 +1,44 @@
 #include "topology/demo/demo_topology.hpp"
 
+#include "topology/demo/demo_feed.hpp"
 #include "topology/demo/demo_up.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/rules/rules.hpp"
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <set>
 
 namespace sealane::topology {
 namespace {
+
+TEST(DemoFeed, GivesAClusterOnlyTheLogsThatItsOwnLinksSelect) {
+    Topology topology;
+    for (const auto& [from, to, topic] :
+         {std::array{"a", "hub", "logs.system"},
+          std::array{"b", "hub", "logs.*s*"},
+          std::array{"hub", "far", "*"}}) {
+        topology.clusters.emplace_back().name.value = from;
+        Link& link = topology.links.emplace_back();
+        link.from.value = from;
+        link.to.value = to;
+        link.topics.include.emplace_back().value = topic;
+    }
+    const std::vector<LogFile> files{
+        {"1", "logs.packages"}, {"2", "other"}, {"3", "logs.system"}, {"4", "logs.system"}
+    };
+    const auto shares = [&](FedFiles which) {
+        std::string text;
+        for (const auto& [cluster, own] : share_log_files(topology, files, which)) {
+            text += cluster;
+            for (const LogFile& file : own) text += file.path;
+        }
+        return text;
+    };
+    EXPECT_EQ(shares(FedFiles::kReplicated), "a3b14");
+    EXPECT_EQ(shares(FedFiles::kAll), "a13b24");
+}
 
 TEST(DemoTopology, CompletesTheShippedFileSoThatItCanRun) {
     const DemoHome home("/demo");
