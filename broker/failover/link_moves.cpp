@@ -74,7 +74,7 @@ Status check_one_primary(const LinkState& link, RoleKind from, RoleKind to, bool
         return fail(
             ErrorCode::kPolicyViolation,
             "this cluster has not rejoined since the other one took over, so no lease stops the "
-            "other one; if it is off, confirm that with --other-side-is-off"
+            "other one; if it is off, name it with --down"
         );
     return {};
 }

@@ -682,7 +682,7 @@ def abandon_new_primary(reader):
         reader.until("sealane pair status", r"(?s)\A(?!.*will be fenced).*tokyo has taken over")
         status, output = reader.terminal.type("sealane pair waive orders --yes")
         check(status != 0 and "tokyo cannot continue alone" in output, f"the refusal confuses the roles: {output}")
-        reader.do("sealane failover orders korea --force --other-side-is-off")
+        reader.do("sealane failover orders korea --down=tokyo")
         check_pair_records(reader)
     reader.do("sealane rejoin orders")
     reader.until("sealane salvage read orders", "stranded")

@@ -90,7 +90,7 @@ void judge_far_fences(Inquiry& inquiry, const Link& outward, PairStatus& status)
                  status.standby,
                  status.standby + " is fenced by link " + link.name.value +
                      ", and would refuse writes as the primary; see: " +
-                     SuggestedCommand{"link status"}.text()}
+                     SuggestedCommand{"status", {link.name.value}}.text()}
             );
         }
     }

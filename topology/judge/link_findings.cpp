@@ -307,8 +307,10 @@ SuggestedCommand takeover_command(const std::string& verb, const Link& link) {
 }
 
 std::string override_advice(const Link& link) {
-    return "stop the brokers of " + link.from.value + ", and run: " +
-           takeover_command("failover", link).with({{"force"}, {"other-side-is-off"}}).text();
+    const std::string& from = link.from.value;
+    const std::string& witness = link.witness->value;
+    return "stop the brokers of " + from + " and " + witness + ", and run: " +
+           takeover_command("failover", link).with({{"down", from + "," + witness}}).text();
 }
 
 SuggestedCommand suggested_rejoin(const Link& link) {

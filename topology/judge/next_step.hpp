@@ -23,6 +23,9 @@ struct FailoverOptions {
     bool force = false;              // also if the current primary is alive
     bool other_side_is_off = false;  // the operator says so, in place of waiting for a lease
     bool was_waived = false;  // the operator says that the primary continued without its standby
+    // --down names the lost primary. An abandonment then needs no other confirmation, while an
+    // ordinary failover still waits for a witness that runs.
+    bool primary_is_down = false;
 };
 
 enum class SourceLife : std::uint8_t {

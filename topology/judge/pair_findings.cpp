@@ -100,7 +100,8 @@ StatusFinding why_no_primary(const Pair& pair, const PairDirection& direction) {
         return {
             FindingKind::kNoPrimary,
             "",
-            "neither cluster accepts writes; see: " + SuggestedCommand{"link status"}.text()
+            "neither cluster accepts writes; see: " +
+                SuggestedCommand{"status", {}, {{"verbose"}}}.text()
         };
     const SuggestedCommand finish{"pair switchover", {pair.name.value, standby}};
     return {

@@ -8,7 +8,7 @@ namespace {
 
 std::string abandon_advice(const Link& link) {
     const SuggestedCommand abandon{
-        "pair failover", {link.pair, link.from.value}, {{"force"}, {"other-side-is-off"}}
+        "pair failover", {link.pair, link.from.value}, {{"down", link.to.value}}
     };
     return "If " + link.to.value +
            " is beyond repair, and you accept losing all that clients wrote to it, make sure that "

@@ -29,6 +29,7 @@ runtime::Task<Result<FailoverOptions>> check_down_assertion(
             );
     FailoverOptions options;
     options.force = true;
+    options.primary_is_down = true;
     options.other_side_is_off = !link.witness || names_witness || lost == link.to.value;
     co_return options;
 }

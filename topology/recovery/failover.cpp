@@ -228,7 +228,7 @@ Task<failover::LossFacts> facts_before(
     // Without the witness's consent, the primary may still change the record.
     if (facts.is_witnessed && plan.options.other_side_is_off &&
         (!facts.record || facts.record->in_sync))
-        facts.record = failover::SyncStatement{false, "--other-side-is-off skips the witness"};
+        facts.record = failover::SyncStatement{false, "this failover skips the witness"};
     co_return facts;
 }
 
@@ -313,6 +313,8 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.link = link;
     plan.options = options;
     plan.is_fenced_by_hand = is_fenced_by_hand(pool.topology(), link.from.value);
+    FailoverOptions abandoning = options;
+    abandoning.other_side_is_off |= options.primary_is_down;
     Source source;
     const auto fetch = [&](FailoverFact fact) -> Task<Status> {
         switch (fact) {
@@ -323,7 +325,7 @@ Task<Result<FailoverPlan>> plan_failover(
                 break;
             case FailoverFact::kAbandonment: {
                 SEALANE_CO_TRY(
-                    plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
+                    plan.abandon, co_await plan_abandon_target(pool, *reverse, abandoning, deadline)
                 );
                 facts.has_abandonment_plan = true;
                 break;
@@ -343,6 +345,8 @@ Task<Result<FailoverPlan>> plan_failover(
     SEALANE_CO_TRY(
         const auto decision, co_await fetch_until_decided<FailoverDecision>(step, fetch)
     );
+    if ((plan.abandon && !plan.abandon->is_done) || facts.state.role() == ClusterRole::kFenced)
+        plan.options = abandoning;
     plan.promotes = decision != FailoverDecision::kOnlyAbandon;
     plan.was_primary = decision == FailoverDecision::kIsPrimary;
     plan.has_begun = plan.was_primary || decision == FailoverDecision::kResume;

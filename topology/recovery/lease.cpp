@@ -148,7 +148,8 @@ Status check_target_is_off(const Link& link, bool operator_says_so) {
         ErrorCode::kPolicyViolation,
         link.to.value +
             " may be accepting writes, and no lease stops it. Make sure that it is off, and "
-            "confirm that with --other-side-is-off"
+            "confirm that with --down=" +
+            link.to.value
     );
 }
 

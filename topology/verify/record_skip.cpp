@@ -60,7 +60,7 @@ struct SkipOrder {
                 source.to_string(),
                 ", and the order is withdrawn. It skips only a record at which the link has "
                 "stopped with RECORD_UNDECODABLE, and needs a version after 0.4.0; see ",
-                SuggestedCommand{"link status"}.text()
+                SuggestedCommand{"status"}.text()
             )
         );
     }

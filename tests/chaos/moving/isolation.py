@@ -72,7 +72,7 @@ class Isolation:
         saw(f"{old} answered until {last - began:.1f} s after the command, {links.writing} from {first - began:.1f} s")
         code, out = sites.sealane("link", "failover", links.name(), "--force", "--yes")
         check(code != 0, f"both sides have taken over: {out}")
-        saw(line_with(out, "--other-side-is-off"))
+        saw(line_with(out, "--down"))
         stays.lead_to(links.writing)
         sites.network.heal()
         saw(line_with(sites.must("link", "rejoin", name, "--yes", "--timeout=60s"), "records kept"))

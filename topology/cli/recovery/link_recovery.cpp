@@ -51,7 +51,8 @@ struct LinkSession {
         return {
             overrides.force || context.invocation.enabled("force"),
             overrides.other_side_is_off || context.invocation.enabled("other-side-is-off"),
-            context.invocation.enabled("was-waived")
+            context.invocation.enabled("was-waived"),
+            overrides.primary_is_down
         };
     }
     [[nodiscard]] std::string command(const std::string& verb, CommandFlags flags = {}) const {
@@ -599,10 +600,12 @@ bool is_same_renewal(const SourceRenewal& confirmed, const SourceRenewal& now) {
 Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
     const auto& arguments = session.context.invocation.arguments;
     const auto topic = arguments.size() > 1 ? std::optional(arguments[1]) : std::nullopt;
+    SuggestedCommand again{"link renew", arguments};
+    if (session.context.invocation.enabled("yes")) again.flags.push_back({"yes"});
     if (!session.context.invocation.has("address-map"))
-        SEALANE_CO_CHECK(co_await check_source_behind_nat(
-            session.pool, session.link, {"link renew", arguments}, session.deadline()
-        ));
+        SEALANE_CO_CHECK(
+            co_await check_source_behind_nat(session.pool, session.link, again, session.deadline())
+        );
     const auto make_plan = [&] {
         return plan_source_renewal(session.pool, session.link, topic, session.timeout);
     };

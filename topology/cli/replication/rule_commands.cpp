@@ -199,7 +199,7 @@ Task<Result<ExitCode>> skip_command(RuleCommand command) {
     if (!choice.partition || !choice.from)
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "give --partition and --offset, as printed by " + SuggestedCommand{"link status"}.text()
+            "give --partition and --offset, as printed by " + SuggestedCommand{"status"}.text()
         );
     const TopicPartition source{choice.topic, *choice.partition};
     const std::string record = concat("offset ", choice.from->value, " of ", source.to_string());

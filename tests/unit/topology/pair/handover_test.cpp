@@ -230,7 +230,7 @@ TEST(ForcedFailover, LeavesThePrimaryAloneIfTheWitnessCannotConsent) {
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "still the primary"));
 
         EXPECT_FALSE(co_await run_failover(*sites.pool, earlier, sites.soon()));
-        co_await expect_advice(sites, "witness region has not consented", "--other-side-is-off");
+        co_await expect_advice(sites, "witness region has not consented", "--down=korea,region");
         co_await sites.apply("region", &SiteProcess::start);
         EXPECT_LT(co_await time_to_takeover(sites), 30s);
     });

@@ -238,8 +238,8 @@ class ObedientOperator {
                        text.contains(link_command(verb, link_to(site).name.value) + flags);
             };
             const FailoverOptions options{
-                advises("failover", " --force"),
-                advises("failover", " --force --other-side-is-off") && down_.contains(other(site))
+                advises("failover", " --force") || advises("failover", " --down="),
+                advises("failover", " --down=") && down_.contains(other(site))
             };
             const bool is_needed =
                 down_.contains(other(site)) && text.contains("must fail over to " + site);

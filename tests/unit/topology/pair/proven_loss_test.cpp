@@ -5,6 +5,7 @@
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
+#include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/promotion.hpp"
 #include "topology/recovery/same_decision.hpp"
@@ -484,11 +485,13 @@ TEST(Witness, LearnsOfAForcedFailoverAndStopsTheOutdatedPrimary) {
         const Link& back = *sites.topology.find_link("tokyo->korea");
         EXPECT_THAT(
             refusal_of(co_await check_working_primary(*sites.pool, back)),
-            HasSubstr("--force --other-side-is-off")
+            HasSubstr("sealane failover shop korea --down=tokyo")
         );
-        const auto plan = must(co_await plan_failover(
-            *sites.pool, back, {.force = true, .other_side_is_off = true}, sites.soon()
+        EXPECT_FALSE(co_await plan_failover(*sites.pool, back, {.force = true}, sites.soon()));
+        const FailoverOptions down = must(co_await check_down_assertion(
+            *sites.pool, back, "tokyo", Texts(1, "tokyo"), sites.soon()
         ));
+        const auto plan = must(co_await plan_failover(*sites.pool, back, down, sites.soon()));
         must(co_await run_failover(*sites.pool, plan, sites.soon()));
         must(co_await check_working_primary(*sites.pool, back));
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "resumed"));
