@@ -32,6 +32,9 @@ const std::vector<CatalogueRow> kRows{
      "The old primary is fenced, and is not the standby yet.",
      "Make the old primary the standby",
      {kRejoinNeeded, kRejoining, kRejoinBlocked, kUnheardTakeover, kClusterUnreachable}},
+    {kNoReverseLink, "no-reverse-link", {}, kProblem, Writes::kYes, 3,
+     "The old primary cannot rejoin, because no replica link leads back to it.",
+     "Add a replica link back to {}, apply it, and rejoin"},
     {kSourceFollows, "source-follows", {}, kInfo, Writes::kYes, 8,
      "The old primary is the standby."},
     {kStandbyWritten, "standby-written", LinkHealth::kBroken, kProblem, Writes::kYes, 4,
@@ -420,8 +423,11 @@ const std::vector<CatalogueRow> kRows{
      "A broker thread is busy for most of the time.",
      "Reduce the load of {}, or add capacity"},
     {kFileDescriptors, "file-descriptors", {}, kProblem, Writes::kYes, 3,
-     "A broker is short of file descriptors, or has reached max.connections.",
-     "Close idle clients of {}, or raise the limit that is named below"},
+     "A broker is short of file descriptors.",
+     "Close idle clients of {}, or raise its brokers' limit of open files"},
+    {kTooManyConnections, "connections", {}, kProblem, Writes::kYes, 3,
+     "A broker has reached max.connections, and refuses new clients.",
+     "Close idle clients of {}, or raise max.connections"},
     {kLowMemory, "memory", {}, kProblem, Writes::kYes, 3,
      "A broker is short of memory.",
      "Raise the memory limit of the brokers of {}"},
@@ -469,8 +475,6 @@ const CatalogueRow& catalogue_row(FindingKind kind) {
 }
 
 const CatalogueRow* find_catalogue_row(std::string_view code) {
-    // Both conditions of a broker mean that it refuses new connections.
-    if (code == "connections") code = "file-descriptors";
     const auto found = std::ranges::find(catalogue::kRows, code, &CatalogueRow::code);
     return found == catalogue::kRows.end() ? nullptr : &*found;
 }

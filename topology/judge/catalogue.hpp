@@ -21,6 +21,7 @@ enum class FindingKind : std::uint8_t {
     kFailedBack,
     kSourceNotFenced,
     kSourceFenced,
+    kNoReverseLink,
     kSourceFollows,
     // Faults that the clusters of a link show.
     kStandbyWritten,
@@ -148,6 +149,7 @@ enum class FindingKind : std::uint8_t {
     kDiskSaturated,
     kShardSaturated,
     kFileDescriptors,
+    kTooManyConnections,
     kLowMemory,
     kTlsFiles,
     kDefaultsDiffer,

@@ -1,6 +1,5 @@
 #include "topology/judge/flows.hpp"
 
-#include "topology/judge/link_findings.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/model/tiers.hpp"
@@ -181,10 +180,6 @@ class FlowFinder {
             topics
         };
         if (primary == status.to) std::swap(flow.from, flow.to);
-        if (!is_far_link(link) && flow.answer.next.command == suggested_rejoin(link) &&
-            reverse_link(topology_, link) == nullptr)
-            flow.answer.next.advice =
-                "Add a replica link from " + status.to + " to " + status.from + ", apply, and run";
         if (is_known || flow.answer.writes != Writes::kYes) return flow;
         flow.answer.primary.clear();
         flow.answer.writes = Writes::kUnknown;

@@ -67,6 +67,7 @@ class LinkJudge {
             warn_of_unseen_denials();
             warn_of_missed_records();
         }
+        excuse_remote_source(topology_, status_);
         return std::move(status_);
     }
 

@@ -184,6 +184,9 @@ class PlaceJudge {
         });
         if (!lacks_primary) place.primary = written.cluster;
         place.writes = writes_of(written);
+        place.is_out_of_reach =
+            !place.is_pair && place.writes.grade == Writes::kUnknown &&
+            (is_down(written.cluster) || !facts_.clusters.contains(written.cluster));
         place.protection = protection_of(written);
         for (const Flow* flow : follow(written, [](const Flow& one) { return one.copies(); }))
             place.copies.insert(flow->to);
@@ -302,7 +305,7 @@ class PlaceJudge {
                 return {Protected::kUnknown, flow->answer.protection_text};
         }
         const bool is_lost = is_down(written.cluster);
-        if (is_lost && others.empty() && !worst.has_roles())
+        if ((is_lost || facts_.are_all_clusters_down()) && others.empty() && !worst.has_roles())
             return {Protected::kUnknown, "no cluster with these records responds to this machine"};
         if (is_lost && grade == Protected::kNo && !others.empty())
             return {

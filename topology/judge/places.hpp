@@ -19,6 +19,7 @@ struct Place {
     Graded<Writes> writes{Writes::kUnknown, ""};
     Graded<Protected> protection{Protected::kUnknown, ""};
     std::set<std::string> copies = {};  // the clusters and stores that get any of its records now
+    bool is_out_of_reach = false;       // `writes` is unknown because its cluster does not respond
 };
 
 [[nodiscard]] std::vector<Place> judge_places(

@@ -4,6 +4,8 @@
 #include "topology/judge/failed_requests.hpp"
 #include "topology/model/remote_sites.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
@@ -93,6 +95,22 @@ bool judge_remote_site(
         status.add({FindingKind::kLagging});
     }
     return !is_apart;
+}
+
+void excuse_remote_source(const Topology& topology, LinkStatus& status) {
+    const auto is_silence = [&status](const StatusFinding& one) {
+        return one.kind == FindingKind::kClusterUnreachable && one.subject == status.from;
+    };
+    const auto is_other_fault = [&is_silence](const StatusFinding& one) {
+        return one.is_fault() && one.row().verdict && !is_silence(one);
+    };
+    if (status.kind != LinkKind::kAggregate || !lacks_remote_site(topology, status, status.from) ||
+        std::ranges::none_of(status.findings, is_other_fault))
+        return;
+    StatusFinding note = *std::ranges::find_if(status.findings, is_silence);
+    note.kind = FindingKind::kNote;
+    status.drop(is_silence);
+    status.add(std::move(note));
 }
 
 }  // namespace sealane::topology

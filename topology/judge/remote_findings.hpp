@@ -23,4 +23,8 @@ void judge_unread_source(
     const Topology& topology, const std::string& site, const SideReport& report, LinkStatus& status
 );
 
+// A remote source is not expected to respond to the operator. So beside another fault of its
+// aggregate link, its silence is only a note. Call this last.
+void excuse_remote_source(const Topology& topology, LinkStatus& status);
+
 }  // namespace sealane::topology

@@ -39,6 +39,19 @@ bool is_outdated_failback(Inquiry& inquiry, const Link& link) {
     return far && (far->is_abandoned() || link.from == primary.cluster);
 }
 
+// A far standby and its pair rejoin over links of their own.
+void judge_reverse_link(const Topology& topology, const Link& link, LinkStatus& status) {
+    if (is_far_link(link) || reversed_far_link(topology, link) != nullptr ||
+        reverse_link(topology, link) != nullptr)
+        return;
+    status.add(
+        {FindingKind::kNoReverseLink,
+         status.from,
+         "the topology has no replica link from " + status.to + " back to " + status.from,
+         suggested_rejoin(link)}
+    );
+}
+
 // Whether the old primary is fenced, and what it has that the new one never got.
 void judge_source_fence(Inquiry& inquiry, const Link& link, LinkStatus& status) {
     const Topology& topology = inquiry.topology();
@@ -65,7 +78,10 @@ void judge_source_fence(Inquiry& inquiry, const Link& link, LinkStatus& status) 
         finding.text += " is not fenced yet: its clients may still be writing";
     } else {
         finding = {FindingKind::kSourceFenced, "", from + " is fenced"};
-        if (link.wave_of.empty()) finding.remedy = suggested_rejoin(link);
+        if (link.wave_of.empty()) {
+            finding.remedy = suggested_rejoin(link);
+            judge_reverse_link(topology, link, status);
+        }
     }
     finding.text += "; " + lost.text() + " that " + link.to.value + " never got";
     status.add(std::move(finding));

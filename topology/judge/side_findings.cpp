@@ -92,6 +92,17 @@ bool is_shown_by(const StatusFinding& known, const kafka::LinkFinding& stop) {
     return !is_about_one_topic && may_show_at_clusters(stop.code);
 }
 
+// A site is usually lost together with its mirror, which the other mirror reports as a stall once
+// `stalled.after.ms` has passed. Mirrors up to 0.4.0 may send no code for that.
+bool follows_from_lost_cluster(
+    const kafka::LinkFinding& stall, const SideReport& report, const LinkStatus& status
+) {
+    const bool lacks_session =
+        stall.code == kafka::report_code::kNoSession ||
+        (report.connected == false && stall.topic.empty() && may_show_at_clusters(stall.code));
+    return lacks_session && status.has(FindingKind::kClusterUnreachable);
+}
+
 }  // namespace
 
 bool should_move(const LinkStatus& status) {
@@ -139,7 +150,7 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
                 finding = {FindingKind::kSourceReplaced, status.from, one.text, finding.remedy};
         } else if (verdict == kSourceLost || verdict == kTargetLost) {
             finding.subject = verdict == kSourceLost ? status.from : status.to;
-        } else if (verdict != kStalled) {
+        } else if (verdict != kStalled || follows_from_lost_cluster(one, report, status)) {
             continue;
         } else if (known_verdict == kStalled) {
             // What the clusters show remains the link's cause.

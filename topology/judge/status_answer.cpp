@@ -134,6 +134,9 @@ ProtectionAnswer protection_by_link(
                          Protected::kAtRisk,
                          "groups continue at " + standby + " from their last replicated offsets"
                      };
+    if (first_finding(findings, FindingKind::kSiteOffline, primary) != nullptr &&
+        !is_unreachable(findings, standby))
+        return {Protected::kNo, "new records at an offline site have no second copy"};
     if (is_unreachable(findings, primary))
         return is_unreachable(findings, standby)
                    ? ProtectionAnswer{Protected::kUnknown, "neither cluster could be asked"}

@@ -30,6 +30,13 @@ struct StatusFacts {
     std::set<std::string> removed_pairs;
     bool is_whole = true;
     bool has_topology = true;  // false for a single cluster, whose links are unknown
+
+    // The fault may then be in the network of the operator's machine.
+    [[nodiscard]] bool are_all_clusters_down() const {
+        for (const auto& [name, cluster] : clusters)
+            if (!cluster.is_down()) return false;
+        return !clusters.empty();
+    }
 };
 
 }  // namespace sealane::topology

@@ -63,6 +63,15 @@ Writes writes_of_all(const std::vector<Place>& places) {
                                                                              : Writes::kUnknown;
 }
 
+// Keeps a step that knows more than the catalogue, such as the order in which a pair must start.
+void suspect_own_network(TopologyAnswer& answer) {
+    if (answer.causes.empty()) return;
+    const StatusFinding& first = answer.causes.front().cause.finding;
+    if (first.kind == FindingKind::kClusterUnreachable &&
+        answer.next.advice == step_for(first).advice)
+        answer.next.advice = "Check the network and DNS of this machine, or start " + first.subject;
+}
+
 }  // namespace
 
 TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts) {
@@ -98,6 +107,7 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
     // Without a fault, the first warning gives the step.
     for (const NamedCause& one : answer.causes)
         if (answer.next.advice.empty()) answer.next = step_for(one.cause.finding);
+    if (topology.clusters.size() > 1 && facts.are_all_clusters_down()) suspect_own_network(answer);
     return answer;
 }
 

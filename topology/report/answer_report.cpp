@@ -22,6 +22,18 @@ boost::json::value command_or_null(const std::optional<SuggestedCommand>& comman
     return command ? boost::json::value(command->text()) : boost::json::value();
 }
 
+std::vector<NamedCause> unshown_causes(
+    const std::string& name, const LinkStatus& link, const StatusFindings& related
+) {
+    std::set<std::string> unshown;
+    for (const StatusFinding& one : link.findings)
+        if (one.is_fault() && !link.cause.contains(one.text)) unshown.insert(one.text);
+    std::vector<NamedCause> causes;
+    for (const StatusCause& one : causes_among(related))
+        if (unshown.contains(one.finding.text)) causes.push_back({name, one});
+    return causes;
+}
+
 }  // namespace
 
 std::vector<std::string> cause_lines(const std::vector<NamedCause>& causes) {
@@ -53,12 +65,14 @@ std::vector<std::string> cause_lines(const std::vector<NamedCause>& causes) {
 }
 
 std::vector<std::string> further_faults(const LinkStatus& link, const StatusFindings& related) {
-    std::set<std::string> unshown;
-    for (const StatusFinding& one : link.findings)
-        if (one.is_fault() && !link.cause.contains(one.text)) unshown.insert(one.text);
+    return cause_lines(unshown_causes("", link, related));
+}
+
+std::vector<std::string> further_faults(const std::vector<LinkStatus>& links) {
     std::vector<NamedCause> causes;
-    for (const StatusCause& one : causes_among(related))
-        if (unshown.contains(one.finding.text)) causes.push_back({"", one});
+    for (const LinkStatus& link : links)
+        for (NamedCause& one : unshown_causes(link.link, link, link.findings))
+            causes.push_back(std::move(one));
     return cause_lines(causes);
 }
 

@@ -16,6 +16,8 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<std::string> further_faults(
     const LinkStatus& link, const StatusFindings& related
 );
+// The same for a table. Each line names its link, and a fault of many links gets only a few lines.
+[[nodiscard]] std::vector<std::string> further_faults(const std::vector<LinkStatus>& links);
 
 [[nodiscard]] boost::json::array status_findings_json(const StatusFindings& findings);
 [[nodiscard]] boost::json::object status_answer_json(const StatusAnswer& answer);

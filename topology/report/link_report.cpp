@@ -104,9 +104,7 @@ std::string link_table_text(const std::vector<LinkStatus>& links) {
 
 std::string link_status_text(const std::vector<LinkStatus>& links) {
     std::string text = link_table_text(links);
-    for (const LinkStatus& link : links)
-        for (const std::string& line : further_faults(link, link.findings))
-            text += link.link + ": " + line + "\n";
+    for (const std::string& line : further_faults(links)) text += line + "\n";
     return text;
 }
 

@@ -49,6 +49,16 @@ std::set<std::string> clusters_that_are_down(const TopologyAnswer& answer) {
     return names;
 }
 
+// What the places `names` have in common although their reasons differ. It may be empty.
+std::string shared_writes_reason(const TopologyAnswer& answer, const std::set<std::string>& names) {
+    if (answer.writes != Writes::kUnknown && names == clusters_that_are_down(answer))
+        return down_text(names);
+    const bool are_out_of_reach = std::ranges::all_of(answer.places, [&names](const Place& one) {
+        return one.is_out_of_reach || !names.contains(one.name);
+    });
+    return are_out_of_reach && names.size() > 1 ? few_names(names) + " are out of reach" : "";
+}
+
 // Empty unless the line Protected would seem to cover topics that have no copy by design.
 std::string protection_exceptions(const TopologyAnswer& answer) {
     std::size_t count = 0;
@@ -95,14 +105,15 @@ std::string writes_line(const TopologyAnswer& answer) {
     if (places.size() == 1) return fitting_line({label + ", " + reason});
     std::string everywhere = label + ", at " + all_places_text(places);
     if (answer.writes == Writes::kYes) return everywhere;
-    if (names.size() == places.size()) return fitting_line({everywhere + "; " + reason});
+    const std::string shared = shared_writes_reason(answer, names);
+    if (names.size() == places.size()) {
+        const std::string summary = shared.empty() ? "for example, " + reason : shared;
+        return fitting_line({everywhere + "; " + (reasons.size() == 1 ? reason : summary)});
+    }
     const auto open =
         std::ranges::count(places, Writes::kYes, [](const Place& one) { return one.writes.grade; });
     const std::string count = concat(label, ", yes at ", open, " of ", places_text(places), "; ");
-    const std::string named =
-        count + (answer.writes != Writes::kUnknown && names == clusters_that_are_down(answer)
-                     ? down_text(names)
-                     : "see " + few_names(names));
+    const std::string named = count + (shared.empty() ? "see " + few_names(names) : shared);
     return fitting_line({reasons.size() == 1 ? count + reason : named, named});
 }
 

@@ -89,7 +89,8 @@ TEST(Catalogue, HasEachConditionOfABroker) {
     int count = 0;
     for (std::string word; header >> word;) {
         if (word != "=" || !(header >> std::quoted(word))) continue;
-        EXPECT_NE(find_catalogue_row(word), nullptr) << word;
+        const CatalogueRow* const row = find_catalogue_row(word);
+        EXPECT_TRUE(row != nullptr && row->code == word) << word;
         ++count;
     }
     EXPECT_GT(count, 20);

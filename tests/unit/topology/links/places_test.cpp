@@ -8,6 +8,7 @@
 
 #include <gmock/gmock.h>
 
+#include <deque>
 #include <random>
 
 namespace sealane::topology {
@@ -202,18 +203,6 @@ TEST(Places, ASiteWhoseLinksHaveAllFailedNamesNoSingleTarget) {
     estate.down.clear();
     estate.faults["s0->korea"] = {{FindingKind::kLinkBroken}};
     EXPECT_EQ(protection_line(estate.judge()), expected);
-}
-
-TEST(Places, ARejoinNeedsAReverseLinkFirst) {
-    JudgedEstate estate;
-    estate.add_link("a", "b").kind = LinkKind::kReplica;
-    estate.given.primaries["a->b"] = "b";
-    estate.faults["a->b"] = {
-        {FindingKind::kSourceFenced, "", "a is fenced", SuggestedCommand{"link rejoin", {"a->b"}}}
-    };
-    EXPECT_THAT(
-        estate.lines(), HasSubstr("Add a replica link from b to a, apply, and run: sealane rejoin")
-    );
 }
 
 // Counts the copies of one site by the shape of two_regions().
