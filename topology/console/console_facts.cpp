@@ -1,8 +1,8 @@
 #include "topology/console/console_facts.hpp"
 
 #include "topology/model/far_standby.hpp"
-#include "topology/model/remote_sites.hpp"
 #include "topology/status/answer_lines.hpp"
+#include "topology/status/deployment_status.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -64,20 +64,16 @@ NextStep ConsoleFacts::step_for(const Topology& topology, const Link& link) cons
 
 boost::json::value ConsoleFacts::answer(const Topology& topology, const OfferedCommands& commands)
     const {
-    if (!further || clusters.size() < topology.clusters.size() ||
+    if (!notes || clusters.size() < topology.clusters.size() ||
         backups.size() < topology.backups.size())
         return nullptr;
     StatusFacts facts;
     for (const Link& link : topology.links)
         if (!add_current_link(*this, topology, link, facts)) return nullptr;
     for (const auto& [name, backup] : backups) facts.links[name] = &backup;
-    for (const auto& [name, seen] : clusters)
-        if (seen.answers || !is_remote_site(topology, name))
-            facts.clusters[name] = seen.status(name);
-    facts.further = *further;
-    facts.removed_pairs = removed_pairs;
+    for (const auto& [name, seen] : clusters) facts.clusters[name] = seen.judged;
     facts.has_topology = commands.access.empty();
-    const TopologyAnswer judged = judge_topology(topology, facts);
+    const TopologyAnswer judged = answer_for_deployment(topology, std::move(facts), *notes);
     boost::json::object lines{
         {"writes", writes_line(judged)},
         {"protected", protection_line(judged)},

@@ -2,6 +2,7 @@
 // The latest facts of the console's tasks, and the answers of topology/judge for them. Pure.
 
 #include "topology/console/console_rows.hpp"
+#include "topology/status/deployment_survey.hpp"
 
 namespace sealane::topology {
 
@@ -25,8 +26,7 @@ struct ConsoleFacts {
     std::map<std::string, DatedFact<PairStatus>> pairs;
     std::map<std::string, ReplicaRoles> roles;  // by the name of each replica link
     std::map<std::string, LinkStatus> backups;
-    std::set<std::string> removed_pairs;
-    std::optional<std::map<std::string, StatusFindings>> further;  // as in StatusFacts
+    std::optional<DeploymentNotes> notes;
 
     // The next step for a link, which it shares with its pair or its reverse link.
     [[nodiscard]] NextStep step_for(const Topology& topology, const Link& link) const;

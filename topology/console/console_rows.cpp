@@ -6,6 +6,8 @@
 
 #include <boost/json/array.hpp>
 
+#include <array>
+
 namespace sealane::topology {
 namespace {
 
@@ -41,17 +43,21 @@ json::array broker_ids(const std::vector<BrokerId>& brokers) {
     return ids;
 }
 
-}  // namespace
-
-ClusterStatus SeenCluster::status(const std::string& name) const {
-    using enum FindingKind;
-    if (!answers)
-        return unread_cluster(name, refuses ? kClusterRefuses : kClusterUnreachable, trouble);
-    if (!trouble.empty()) return unread_cluster(name, kCheckFailed, trouble);
-    ClusterStatus judged = judge_cluster(name, health, {{"cluster", name}});
-    if (state) judged.topics = topic_names_of(*state);
-    return judged;
+// The status prints the findings below its advice, while a page has them in different places.
+std::string advice_for_page(std::string advice) {
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> kRewordings{
+        {{", as described below", ""},
+         {" as described below", ""},
+         {" named below", " named in the finding"},
+         {" below", ""}}
+    };
+    for (const auto& [old, replacement] : kRewordings)
+        if (const auto at = advice.find(old); at != std::string::npos)
+            advice.replace(at, old.size(), replacement);
+    return advice;
 }
+
+}  // namespace
 
 json::value number_or_null(const std::optional<std::int64_t>& number) {
     return number ? json::value(*number) : json::value();
@@ -61,7 +67,7 @@ json::value ms_or_null(const std::optional<Duration>& span) {
 }
 
 void put_next_step(json::object& row, const NextStep& step, const OfferedCommands& commands) {
-    row["advice"] = step.advice;
+    row["advice"] = advice_for_page(step.advice);
     row["urgency"] = step.urgency;
     row["next"] = "";
     if (!step.command) return;
@@ -85,9 +91,7 @@ json::object cluster_row(
         {"brokers", broker_rows(cluster, seen)}
     };
     const std::string& name = cluster.name.value;
-    put_next_step(
-        row, seen == nullptr ? NextStep{} : step_for_cluster(seen->status(name)), commands
-    );
+    put_next_step(row, seen == nullptr ? NextStep{} : step_for_cluster(seen->judged), commands);
     json::array findings;
     if (seen != nullptr && !seen->answers) {
         row["verdict"] = name_of(ClusterVerdict::kUnavailable);

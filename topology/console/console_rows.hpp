@@ -18,10 +18,8 @@ struct SeenCluster {
     bool answers = false;
     std::optional<ClusterState> state;  // the last that it told
     ClusterHealth health;
-    std::string trouble;   // why it does not answer, or not everything
-    bool refuses = false;  // it runs, and refuses the operator
-
-    [[nodiscard]] ClusterStatus status(const std::string& name) const;
+    std::string trouble;  // why it does not answer, or not everything
+    ClusterStatus judged;
 };
 
 // Sets "advice", "next" and "urgency". The step is always one that topology/judge has chosen.

@@ -5,12 +5,11 @@
 #include "topology/console/data_watch.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
-#include "topology/deploy/pair_changes.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_watch.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
-#include "topology/status/deployment_survey.hpp"
+#include "topology/status/deployment_status.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -34,7 +33,6 @@ constexpr ResponseTimeout kLinkPatience{10s};
 constexpr Duration kLinkShare = 5ms;
 constexpr Duration kPartitionShare = 1ms;
 constexpr Duration kSlowestScan = 10s;
-constexpr Duration kRemovedPairsEvery = 30s;
 constexpr Duration kEventfulFor = 30s;
 // A page that hears nothing for longer knows that nobody is there.
 constexpr Duration kBeat = 2s;
@@ -96,8 +94,7 @@ void ConsoleState::start() {
         tasks_.spawn([this, domain] { return watch_mirror(domain); });
     for (const Link& link : topology_.links)
         tasks_.spawn([this, &link] { return watch_link(link); });
-    if (!context_.bootstrap) tasks_.spawn([this] { return watch_removed_pairs(); });
-    tasks_.spawn([this] { return watch_further_findings(*this); });
+    tasks_.spawn([this] { return watch_deployment_notes(*this); });
     tasks_.spawn([this] { return watch_last_tiers(*this); });
     tasks_.spawn([this] { return watch_answer(); });
 }
@@ -284,24 +281,26 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
     const Instant now = context_.world.now();
     co_await pool_.call({name}, now + kClusterPatience);
     const auto client = pool_.get(name);
-    const Error* silent = pool_.silent(name);
-    if (!client || silent != nullptr) {
-        seen.trouble = (silent != nullptr ? *silent : client.error()).to_string();
-        seen.refuses = pool_.refusal(name) != nullptr;
+    const Error* const silence = client ? pool_.silent(name) : &client.error();
+    seen.answers = silence == nullptr;
+    Result<ClusterState> state;
+    if (seen.answers) {
+        const Instant limit = context_.world.now() + kStatePatience;
+        state = co_await survey_one_cluster(**client, declared_brokers(topology_, name), limit);
+    } else {
+        state = fail(*silence);
         note_event();
+    }
+    CheckedCluster checked =
+        check_cluster(name, std::move(state), silence, commands_.cluster_flags(name));
+    seen.health = std::move(checked.health);
+    seen.judged = std::move(checked.judged);
+    if (!checked.state) {
+        seen.trouble = checked.state.error().to_string();
         co_return;
     }
-    seen.answers = true;
-    const Instant limit = context_.world.now() + kStatePatience;
-    auto state = co_await survey_one_cluster(**client, declared_brokers(topology_, name), limit);
-    if (!state) {
-        seen.trouble = state.error().to_string();
-        co_return;
-    }
-    state->access = flags_text(commands_.cluster_flags(name));
-    most_partitions_ = std::max(most_partitions_, state->partitions.size());
-    seen.health = judge_health(*state);
-    seen.state = *std::move(state);
+    most_partitions_ = std::max(most_partitions_, checked.state->partitions.size());
+    seen.state = *std::move(checked.state);
 }
 
 Task<void> ConsoleState::watch_mirror(std::string domain) {
@@ -353,16 +352,6 @@ Task<void> ConsoleState::watch_link(const Link& link) {
         facts_.links[name] = {std::move(status), begun};
         put_link(link);
         co_await rest_after_scan(begun, share);
-    }
-}
-
-Task<void> ConsoleState::watch_removed_pairs() {
-    while (!tasks_.stopping()) {
-        const Instant begun = context_.world.now();
-        const PairChanges changes = co_await look_at_pairs(pool_, sealane_clusters(topology_));
-        facts_.removed_pairs.clear();
-        for (const auto& [name, pair] : changes.removed) facts_.removed_pairs.insert(name);
-        co_await rest(begun, changes.removed.empty() ? kRemovedPairsEvery : kIdlePace);
     }
 }
 

@@ -54,9 +54,7 @@ class ConsoleState {
     void put(const std::string& list, boost::json::object row);
     void set_pair(PairStatus status, Instant asked_at);
     void set_roles(const ReplicaRoles& roles);
-    void set_further_findings(std::map<std::string, StatusFindings> further) {
-        facts_.further = std::move(further);
-    }
+    void set_notes(DeploymentNotes notes) { facts_.notes = std::move(notes); }
     void set(const std::string& name, boost::json::value value);
     [[nodiscard]] runtime::TaskGroup& tasks() { return tasks_; }
     // Until it is time to look again; `least` where looking costs more.
@@ -77,7 +75,6 @@ class ConsoleState {
     [[nodiscard]] runtime::Task<void> look_at(std::string name, SeenCluster& seen);
     [[nodiscard]] runtime::Task<void> watch_mirror(std::string domain);
     [[nodiscard]] runtime::Task<void> watch_link(const Link& link);
-    [[nodiscard]] runtime::Task<void> watch_removed_pairs();
     [[nodiscard]] runtime::Task<void> watch_answer();
     [[nodiscard]] bool can_judge(const Link& link) const;
     [[nodiscard]] bool is_watched() const;

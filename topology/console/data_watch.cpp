@@ -2,11 +2,7 @@
 
 #include "common/link/lost_progress.hpp"
 #include "topology/base/response_timeout.hpp"
-#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/links/topic_origins.hpp"
-#include "topology/status/completeness_reader.hpp"
-#include "topology/status/deployment_status.hpp"
-#include "topology/status/waiting_salvage.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -19,25 +15,10 @@ constexpr ResponseTimeout kLastTierTimeout{5s};
 
 // Returns false once the console stops.
 Task<bool> await_first_rows(ConsoleState& state) {
-    while (state.facts().links.size() < state.topology().links.size())
+    while (state.facts().links.size() < state.topology().links.size() ||
+           state.facts().clusters.size() < state.topology().clusters.size())
         if (!co_await state.tasks().sleep(100ms)) break;
     co_return !state.tasks().stopping();
-}
-
-Task<std::map<std::string, Result<std::string>>> read_deployment_marks(ConsoleState& state) {
-    std::map<std::string, Result<std::string>> marks;
-    runtime::TaskGroup requests(state.context().world);
-    for (const Cluster& listed : state.topology().clusters) {
-        const std::string& name = listed.name.value;
-        const SeenCluster* const seen = state.cluster(name);
-        if (listed.kind != ClusterKind::kSealane || seen == nullptr || !seen->answers) continue;
-        requests.spawn([&state, &marks, &name]() -> Task<void> {
-            if (const auto cluster = state.pool().get(name))
-                marks.emplace(name, co_await read_unfinished_deployment(**cluster));
-        });
-    }
-    co_await requests.join();
-    co_return marks;
 }
 
 // The time until which every topic of these links is complete. `known` keeps the routes, which are
@@ -76,23 +57,17 @@ Task<Result<std::int64_t>> read_complete_until(
 
 }  // namespace
 
-Task<void> watch_further_findings(ConsoleState& state) {
+Task<void> watch_deployment_notes(ConsoleState& state) {
     while (co_await await_first_rows(state)) {
         const Instant begun = state.context().world.now();
         std::vector<LinkStatus> links;
         for (const auto& [name, link] : state.facts().links) links.push_back(link.fact);
-        std::set<std::string> salvaged;
+        std::map<std::string, const ClusterState*> responding;
         for (const auto& [name, cluster] : state.facts().clusters)
-            if (cluster.state) salvaged.merge(links_with_salvage(state.topology(), *cluster.state));
-        const auto completeness = co_await read_completeness(state.pool(), links);
-        const auto salvage = co_await read_waiting_salvage(state.pool(), std::move(salvaged));
-        std::map<std::string, StatusFindings> further;
-        for (const LinkStatus& link : links)
-            if (completeness.contains(link.link))
-                further[link.link] = judge_completeness(link, completeness.at(link.link));
-        for (const auto& [link, waiting] : salvage) further[link] = judge_salvage(link, waiting);
-        judge_unfinished_deployment(co_await read_deployment_marks(state), further);
-        state.set_further_findings(std::move(further));
+            if (cluster.answers && cluster.state) responding[name] = &*cluster.state;
+        state.set_notes(co_await read_deployment_notes(
+            state.pool(), whole_scope(state.topology()), std::move(responding), std::move(links)
+        ));
         co_await state.rest(begun, kDataEvery);
     }
 }

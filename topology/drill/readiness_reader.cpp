@@ -15,6 +15,7 @@
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 #include "topology/status/deployment_survey.hpp"
 
@@ -111,10 +112,22 @@ Task<RehearsedCluster> read_rehearsed_cluster(
         seen.responding_brokers[broker] = (co_await admin.api_versions(broker, limit)).has_value();
     }
     seen.may_change_roles = co_await try_role_permissions(pool, link, name, deadline);
-    seen.state =
+    auto state =
         co_await survey_one_cluster(**cluster, declared_brokers(pool.topology(), name), deadline);
-    if (seen.state) seen.state->access = "--cluster=" + name;
+    seen.checked = check_cluster(name, std::move(state), nullptr, {{"cluster", name}});
     co_return seen;
+}
+
+Task<DeploymentNotes> read_rehearsal_notes(
+    ClusterPool& pool, const Link& link, const std::vector<RehearsedCluster>& clusters
+) {
+    std::map<std::string, const ClusterState*> responding;
+    for (const RehearsedCluster& one : clusters)
+        if (one.contact && one.checked.state) responding[one.name] = &*one.checked.state;
+    DeploymentScope scope{.links = {link.name.value}};
+    if (const Link* const reverse = reverse_link(pool.topology(), link))
+        scope.links.insert(reverse->name.value);
+    return read_deployment_notes(pool, std::move(scope), std::move(responding), {});
 }
 
 Task<LinkStatus> settled_link_status(ClusterPool& pool, const Link& link, Instant deadline) {
@@ -170,6 +183,7 @@ Task<RehearsalFacts> read_rehearsal_facts(
     facts.applications = co_await read_application_facts(pool, link, deadline);
     facts.schemas = co_await read_schema_facts(pool, link, deadline);
     facts.clients = co_await read_link_clients(pool, link);
+    facts.notes = co_await read_rehearsal_notes(pool, link, facts.clusters);
     facts.host = read_rehearsal_host(topology, link);
     co_return facts;
 }

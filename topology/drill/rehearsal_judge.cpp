@@ -117,9 +117,9 @@ void check_application_certificate(const LocalCertificate& one, WallTime now, Ch
     checks.push_back(std::move(check));
 }
 
-void check_health(const std::string& name, const Result<ClusterState>& state, Checks& checks) {
+void check_health(const CheckedCluster& cluster, Checks& checks) {
+    const auto& [name, state, health, judged] = cluster;
     if (!state) return checks.push_back(failed("health", state.error().in(name).to_string()));
-    const ClusterHealth health = judge_health(*state);
     ReadinessCheck check{
         "health", Verdict::kOk, name + " is " + std::string(name_of(health.verdict)), ""
     };
@@ -133,6 +133,21 @@ void check_health(const std::string& name, const Result<ClusterState>& state, Ch
     for (const HealthFinding& finding : health.findings)
         if (finding.kind == kafka::condition::kTlsFiles)
             checks.push_back(failed("certificates", name + ": " + finding.what, finding.next));
+}
+
+// The warnings of the status about the clusters and the deployment, such as an unfinished restore.
+// The link and the pair have checks of their own.
+void check_deployment(const Topology& topology, const RehearsalFacts& facts, Checks& checks) {
+    StatusFacts judged;
+    judged.is_whole = false;
+    for (const RehearsedCluster& cluster : facts.clusters)
+        if (cluster.contact) judged.clusters[cluster.name] = cluster.checked.judged;
+    const TopologyAnswer answer = answer_for_deployment(topology, std::move(judged), facts.notes);
+    for (const auto& [name, cause] : answer.causes) {
+        const StatusFinding& finding = cause.finding;
+        if (finding.row().level == FindingLevel::kWarning && !finding.row().advice.empty())
+            checks.push_back({"status", Verdict::kWarning, name + ": " + finding.text, ""});
+    }
 }
 
 void check_link(const Link& link, const RehearsalFacts& facts, Checks& checks) {
@@ -206,10 +221,11 @@ std::vector<ReadinessCheck> judge_rehearsal(
         named_files.merge(check_certificates(topology, cluster, facts.at, checks));
         if (!cluster.contact) continue;
         checks.push_back(check_rights(topology, cluster));
-        check_health(cluster.name, cluster.state, checks);
+        check_health(cluster.checked, checks);
     }
     for (const LocalCertificate& one : facts.application_certificates)
         if (!named_files.contains(one.file)) check_application_certificate(one, facts.at, checks);
+    check_deployment(topology, facts, checks);
     check_link(link, facts, checks);
     if (facts.pair) add(judge_pair_readiness(topology, *facts.pair));
     if (std::ranges::count(checks, std::string_view(kRtoCheck), &ReadinessCheck::name) == 0)

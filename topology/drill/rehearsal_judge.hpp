@@ -10,6 +10,7 @@
 #include "topology/drill/pair_readiness.hpp"
 #include "topology/drill/schema_readiness.hpp"
 #include "topology/recovery/failover_cost.hpp"
+#include "topology/status/deployment_status.hpp"
 
 namespace sealane::topology {
 
@@ -25,7 +26,7 @@ struct RehearsedCluster {
     Status contact;  // the rest is read only if the cluster responds
     std::map<BrokerId, bool> responding_brokers;
     Status may_change_roles;
-    Result<ClusterState> state;
+    CheckedCluster checked;
 };
 
 struct RehearsalFacts {
@@ -33,6 +34,7 @@ struct RehearsalFacts {
     std::vector<RehearsedCluster> clusters;  // the primary and the standby
     std::vector<LocalCertificate> application_certificates;
     LinkStatus link;
+    DeploymentNotes notes;
     std::optional<LastWord> mirror_lag;
     std::optional<PairReadinessFacts> pair;
     std::optional<Result<GroupsSeen>> groups;  // empty unless both clusters respond

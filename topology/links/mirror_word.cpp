@@ -147,11 +147,4 @@ Task<std::vector<LinkStatus>> ask_links(
     co_return (co_await survey_and_judge(pool, scope, SurveyDepth::kMirrors, deadline)).links;
 }
 
-Task<std::vector<LinkStatus>> report_links(
-    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
-) {
-    const StatusScope scope{.links = std::move(links)};
-    co_return (co_await survey_and_judge(pool, scope, SurveyDepth::kAdvice, deadline)).links;
-}
-
 }  // namespace sealane::topology

@@ -51,10 +51,4 @@ void add_mirror_word(
     ClusterPool& pool, std::vector<const Link*> links, Instant deadline
 );
 
-// The same for commands that show the verdict. A link is not OK if the status of its mirror is
-// unknown.
-[[nodiscard]] runtime::Task<std::vector<LinkStatus>> report_links(
-    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
-);
-
 }  // namespace sealane::topology

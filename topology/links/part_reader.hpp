@@ -25,7 +25,9 @@ struct PartRequest {
 enum class PartBudget : std::uint8_t {
     kLink,    // a link's requests share one timeout, so that a slow link leaves time for the rest
     kSurvey,  // until the survey's deadline
-    kOwn,     // a timeout of its own, because a lost cluster may have used up the deadline
+    // A timeout of its own, because a lost cluster may have used up the deadline. Only a status
+    // command keeps its deadline.
+    kOwn,
 };
 
 class PartReader {

@@ -58,7 +58,8 @@ class Surveyor {
         if (budget == PartBudget::kSurvey || survey_.depth == SurveyDepth::kClusters)
             return deadline_;
         const Instant limit = pool_.world().now() + kLinkPartsTimeout;
-        if (budget == PartBudget::kOwn) return limit;
+        if (budget == PartBudget::kOwn)
+            return survey_.depth == SurveyDepth::kAdvice ? std::min(deadline_, limit) : limit;
         return link_limits_.try_emplace(link, std::min(deadline_, limit)).first->second;
     }
 

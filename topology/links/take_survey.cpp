@@ -116,13 +116,11 @@ Task<Survey> survey_started_mirrors(
 }  // namespace
 
 Task<Survey> take_survey(ClusterPool& pool, StatusScope scope, Instant deadline) {
-    const Duration timeout = deadline - pool.world().now();
-    co_await pool.survey(clusters_in_scope(pool.topology(), scope), deadline);
-    StatusOverview seen;
     // A lost site must not use up the time of the others.
-    co_return co_await survey_started_mirrors(
-        pool, scope, SurveyDepth::kAdvice, seen, pool.world().now() + timeout
-    );
+    const Instant now = pool.world().now();
+    co_await pool.survey(clusters_in_scope(pool.topology(), scope), now + (deadline - now) * 3 / 4);
+    StatusOverview seen;
+    co_return co_await survey_started_mirrors(pool, scope, SurveyDepth::kAdvice, seen, deadline);
 }
 
 Task<StatusOverview> survey_and_judge(

@@ -11,9 +11,26 @@ struct CheckedCluster {
     std::string name;
     Result<ClusterState> state;
     ClusterHealth health = {};
+    ClusterStatus judged = {};
 
     [[nodiscard]] bool is_healthy() const { return state && health.healthy(); }
 };
+
+// `silence` is why the cluster has not responded, or null. A suggested command reaches the cluster
+// by the flags `access`, and finds the topology by `place`.
+[[nodiscard]] CheckedCluster check_cluster(
+    const std::string& name,
+    Result<ClusterState> state,
+    const Error* silence,
+    const CommandFlags& access,
+    const CommandFlags& place = {}
+);
+
+// The one judge of the status, the console and the rehearsal. `facts` has the checked clusters,
+// links and pairs, which the console refreshes one by one. The rest follows from `notes`.
+[[nodiscard]] TopologyAnswer answer_for_deployment(
+    const Topology& topology, StatusFacts facts, const DeploymentNotes& notes
+);
 
 struct DeploymentStatus {
     TopologyAnswer answer;
@@ -35,13 +52,6 @@ struct DeploymentStatus {
 // For a cluster that is reached by the flags `access`, without a topology.
 [[nodiscard]] DeploymentStatus judge_single_cluster(
     const std::string& name, ClusterState state, const CommandFlags& access
-);
-
-// Adds the findings for the marks that read_unfinished_deployment() has returned, by cluster.
-// Returns the warning, which is empty unless a cluster has the mark.
-std::string judge_unfinished_deployment(
-    const std::map<std::string, Result<std::string>>& marks,
-    std::map<std::string, StatusFindings>& findings
 );
 
 [[nodiscard]] bool are_protected(const std::vector<PairStatus>& pairs);

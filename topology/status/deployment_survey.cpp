@@ -54,19 +54,50 @@ Task<Result<std::set<std::string>>> read_removed_pairs(ClusterPool& pool, std::s
 }
 
 Task<Result<ClusterState>> read_surveyed_cluster(
-    ClusterPool& pool, std::string name, Instant deadline, DeploymentSurvey& survey
+    ClusterPool& pool, std::string name, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
     if (const Error* const why = pool.silent(name)) co_return fail(*why);
-    SEALANE_CO_TRY(
-        auto state,
-        co_await survey_one_cluster(*cluster, declared_brokers(pool.topology(), name), deadline)
+    co_return co_await survey_one_cluster(
+        *cluster, declared_brokers(pool.topology(), name), deadline
     );
-    if (pool.topology().find_cluster(name)->kind != ClusterKind::kSealane) co_return state;
-    survey.unfinished.emplace(name, co_await read_unfinished_deployment(*cluster));
-    if (survey.scope.is_whole)
-        survey.removed_pairs.emplace(name, co_await read_removed_pairs(pool, name));
-    co_return state;
+}
+
+// Each stage leaves some of the time to the later ones.
+Task<DeploymentSurvey> survey_in_stages(
+    ClusterPool& pool, DeploymentScope scope, Duration timeout
+) {
+    const Topology& topology = pool.topology();
+    const Instant began = pool.world().now();
+    DeploymentSurvey survey;
+    survey.scope = scope;
+    survey.replication =
+        co_await take_survey(pool, replication_scope(topology, scope), began + timeout * 2 / 3);
+    runtime::TaskGroup requests(pool.world());
+    for (const std::string& name : scope.clusters)
+        requests.spawn([&]() -> Task<void> {
+            survey.clusters.emplace(
+                name, co_await read_surveyed_cluster(pool, name, began + timeout * 9 / 10)
+            );
+        });
+    co_await requests.join();
+    std::map<std::string, const ClusterState*> responding;
+    for (const auto& [name, state] : survey.clusters)
+        if (state) responding[name] = &*state;
+    DeploymentNotes& notes = survey;
+    notes = co_await read_deployment_notes(
+        pool, scope, std::move(responding), judge_survey(topology, survey.replication).links
+    );
+    co_return survey;
+}
+
+Task<void> add_deployment_marks(
+    ClusterPool& pool, const DeploymentScope& scope, std::string name, DeploymentNotes& notes
+) {
+    const auto cluster = pool.get(name);
+    if (!cluster || pool.topology().find_cluster(name)->kind != ClusterKind::kSealane) co_return;
+    notes.unfinished.emplace(name, co_await read_unfinished_deployment(**cluster));
+    if (scope.is_whole) notes.removed_pairs.emplace(name, co_await read_removed_pairs(pool, name));
 }
 
 }  // namespace
@@ -74,30 +105,36 @@ Task<Result<ClusterState>> read_surveyed_cluster(
 Task<DeploymentSurvey> survey_deployment(
     ClusterPool& pool, DeploymentScope scope, Duration timeout
 ) {
-    const Topology& topology = pool.topology();
-    runtime::World& world = pool.world();
-    DeploymentSurvey survey;
-    survey.scope = scope;
-    survey.replication =
-        co_await take_survey(pool, replication_scope(topology, scope), world.now() + timeout);
-    runtime::TaskGroup requests(world);
-    for (const std::string& name : scope.clusters)
-        requests.spawn([&]() -> Task<void> {
-            survey.clusters.emplace(
-                name, co_await read_surveyed_cluster(pool, name, world.now() + timeout, survey)
-            );
-        });
-    co_await requests.join();
-    const StatusOverview judged = judge_survey(topology, survey.replication);
-    survey.completeness = co_await read_completeness(pool, judged.links);
+    // Some checks have timeouts of their own, which add up.
+    runtime::TaskGroup timer(pool.world());
+    timer.spawn([&]() -> Task<void> {
+        if (co_await timer.sleep(timeout)) co_await pool.stop();
+    });
+    DeploymentSurvey survey = co_await survey_in_stages(pool, std::move(scope), timeout);
+    co_await timer.stop_and_join();
+    co_return survey;
+}
+
+Task<DeploymentNotes> read_deployment_notes(
+    ClusterPool& pool,
+    DeploymentScope scope,
+    std::map<std::string, const ClusterState*> clusters,
+    std::vector<LinkStatus> links
+) {
     std::set<std::string> salvaged;
-    for (const auto& [name, state] : survey.clusters)
-        if (state) salvaged.merge(links_with_salvage(topology, *state));
+    for (const auto& [name, state] : clusters)
+        salvaged.merge(links_with_salvage(pool.topology(), *state));
     std::erase_if(salvaged, [&scope](const std::string& link) {
         return !scope.links.contains(link);
     });
-    survey.salvage = co_await read_waiting_salvage(pool, std::move(salvaged));
-    co_return survey;
+    DeploymentNotes notes;
+    runtime::TaskGroup requests(pool.world());
+    for (const auto& cluster : clusters)
+        requests.spawn([&] { return add_deployment_marks(pool, scope, cluster.first, notes); });
+    notes.completeness = co_await read_completeness(pool, links);
+    notes.salvage = co_await read_waiting_salvage(pool, std::move(salvaged));
+    co_await requests.join();
+    co_return notes;
 }
 
 Task<Result<ClusterState>> survey_one_cluster(

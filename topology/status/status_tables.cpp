@@ -56,7 +56,7 @@ std::string cluster_table_text(std::vector<CheckedCluster> clusters, StatusLayou
     });
     Table table({"CLUSTER", "HEALTH", "BROKERS", "TOPICS", "PARTITIONS"});
     std::string notes;
-    for (const auto& [name, state, health] : clusters) {
+    for (const auto& [name, state, health, judged] : clusters) {
         if (!state) {
             table.row({name, std::string(name_of(ClusterVerdict::kUnavailable)), "-", "-", "-"});
             notes += name + ": no broker answers: " + state.error().to_string() + "\n";
@@ -95,7 +95,7 @@ std::string pair_table_text(const std::vector<PairStatus>& pairs, StatusLayout l
 }
 
 boost::json::object checked_cluster_json(const CheckedCluster& cluster) {
-    const auto& [name, state, health] = cluster;
+    const auto& [name, state, health, judged] = cluster;
     if (!state)
         return {
             {"cluster", name},
@@ -149,7 +149,10 @@ std::string status_tables_text(
         const Link* const link = topology.find_link(one.link);
         if (layout == StatusLayout::kScript || link == nullptr) return false;
         const auto pair = std::ranges::find(status.pairs, link->pair, &PairStatus::pair);
-        return pair != status.pairs.end() && (one.verdict == LinkHealth::kOk || !pair->is_ready());
+        if (pair == status.pairs.end()) return false;
+        // A pair without a primary has judged neither of its links.
+        if (layout == StatusLayout::kVerbose && !pair->link) return false;
+        return one.verdict == LinkHealth::kOk || !pair->is_ready();
     });
     if (links.empty()) return text;
     const std::string rest = shorten_fleet<LinkStatus>(links, layout, [](const auto& one) {

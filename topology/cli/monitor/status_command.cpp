@@ -136,6 +136,8 @@ Task<ExitCode> show_status_view(
         ClusterPool pool = open_pool(context, topology);
         const DeploymentSurvey survey =
             co_await survey_deployment(pool, scope, *deadline - context.world.now());
+        if (context.world.now() >= *deadline)
+            note("warning: some checks were stopped; to finish them, raise --timeout");
         co_await pool.stop();
         if (invocation.has("to")) {
             std::ofstream file(invocation.text("to"));

@@ -59,12 +59,24 @@ TEST(ConsoleRows, WithoutATopologyCommandsNameTheBootstrapAddress) {
          .advice = "start it, or move its replicas away",
          .command = SuggestedCommand{"cluster drain", {"2"}}}
     );
+    seen.judged = judge_cluster("one:9092", seen.health, {});
     const auto row = cluster_row(cluster, &seen, {.access = {{"bootstrap", "one:9092,two:9092"}}});
     EXPECT_EQ(row.at("next"), "sealane cluster brokers --bootstrap=one:9092,two:9092");
     EXPECT_EQ(
         row.at("findings").at(0).at("next"), "sealane cluster drain 2 --bootstrap=one:9092,two:9092"
     );
     EXPECT_TRUE(row.at("kind").is_null());
+}
+
+TEST(ConsoleRows, NoAdviceRefersToLinesBelowIt) {
+    const auto advice_for = [](FindingKind kind) {
+        boost::json::object row;
+        put_next_step(row, step_for({kind, "korea"}), {});
+        return std::string(row.at("advice").as_string());
+    };
+    EXPECT_EQ(advice_for(FindingKind::kDiskFull), "Free disk space at korea");
+    for (const CatalogueRow& row : finding_catalogue())
+        EXPECT_FALSE(advice_for(row.kind).contains("below")) << row.code;
 }
 
 // The synchronous pair "shop", whose primary "a" replicates to "b".

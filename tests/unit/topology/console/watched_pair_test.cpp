@@ -1,10 +1,12 @@
 // The console on real brokers and a real mirror in a simulated world.
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "tests/unit/topology/pair/surveyed_status.hpp"
 #include "topology/console/pair_watch.hpp"
 #include "topology/console/record_search.hpp"
 #include "topology/console/records_answer.hpp"
 #include "topology/console/topic_answer.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -45,8 +47,10 @@ class WatchedPair : public PairBench {
         const Texts rows = step.urgency == kNeedsNoAction - 1
                                ? Texts{"/answer", "/answer/warnings/0"}
                                : Texts{"/answer", "/pairs/0", "/links/0", "/links/1"};
+        boost::json::object expected;
+        put_next_step(expected, step, state->commands());
         for (const std::string& path : rows) {
-            EXPECT_EQ(all.at_pointer(path).at("advice"), step.advice.c_str()) << path;
+            EXPECT_EQ(all.at_pointer(path).at("advice"), expected.at("advice")) << path;
             EXPECT_EQ(all.at_pointer(path).at("next"), command.c_str()) << path;
         }
         EXPECT_EQ(all.at("answer").at("writes"), writes_line(status.answer).c_str());
@@ -108,6 +112,31 @@ TEST(WatchedPair, FollowsAFailoverAndTheRejoin) {
             co_await pair.shown(lost),
             ElementsAre("NOT_READY", "the standby source does not answer")
         );
+    });
+}
+
+TEST(WatchedPair, ShowsAnUnfinishedApplyAndAnUnfinishedRestore) {
+    WatchedPair().play([](WatchedPair& pair) -> Task<void> {
+        const auto warnings = [&pair] {
+            return boost::json::serialize(
+                pair.state->board().changes_since(0).at("answer").at("warnings")
+            );
+        };
+        const std::set<std::string> clusters{"source"};
+        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, "revision 2");
+        co_await pair.bench.sleep(30s);
+        co_await pair.expect_answer_of_status();
+        EXPECT_THAT(warnings(), HasSubstr("revision 2 is only partly applied"));
+        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, "");
+        co_await pair.bench.sleep(30s);
+        EXPECT_EQ(warnings(), "[]");
+        const std::map<std::string, std::string> mark{
+            {std::string(kafka::kUnfinishedRestore), "same-offsets"}
+        };
+        co_await pair.bench.create("target", "copy", 1, mark);
+        co_await pair.bench.sleep(30s);
+        co_await pair.expect_answer_of_status();
+        EXPECT_THAT(warnings(), HasSubstr("the unfinished restore of copy"));
     });
 }
 

@@ -1,7 +1,9 @@
 // What a rehearsal reads from running clusters.
 #include "common/client/client_quotas.hpp"
 #include "common/client/scram_users.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
+#include "topology/deploy/unfinished_mark.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"
@@ -55,6 +57,27 @@ TEST(Rehearsal, NamesWhatApplicationsWouldMiss) {
         expect_line(text, "target lacks these SCRAM users: alice");
         expect_line(text, "quotas differ at target: user alice (missing)");
         expect_line(text, "NOT READY");
+    });
+}
+
+TEST(Rehearsal, WarnsOfAnUnfinishedRestoreAndAnUnfinishedApply) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", "orders", 1);
+        std::string text = co_await rehearse(b);
+        EXPECT_FALSE(text.contains("status       warning")) << text;
+        const std::map<std::string, std::string> mark{
+            {std::string(kafka::kUnfinishedRestore), "same-offsets"}
+        };
+        co_await b.bench.create("target", "copy", 1, mark);
+        const std::set<std::string> clusters{"source"};
+        co_await set_unfinished_mark(b.world(), b.topology, clusters, "revision 2");
+        text = co_await rehearse(b);
+        expect_line(
+            text,
+            "warning  target: records may be missing because of the unfinished restore of copy"
+        );
+        expect_line(text, "warning  topology: revision 2 is only partly applied");
+        expect_line(text, "ready: a failover would work");
     });
 }
 

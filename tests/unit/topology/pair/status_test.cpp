@@ -1,5 +1,6 @@
-// What the status says in simulated outages. transcripts/ has its output on a terminal. The first
-// three lines are compared, apart from their numbers. SEALANE_RECORD=1 rewrites the files.
+// What the status says in simulated outages. For each of them, transcripts/ has a saved survey and
+// the output that follows from it. A live status must give the same three lines, apart from their
+// numbers. SEALANE_RECORD=FOLDER adds the missing surveys to that folder, and rewrites the outputs.
 
 #include "common/client/access_rights.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
@@ -16,6 +17,7 @@
 
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <fstream>
 #include <random>
 #include <sstream>
@@ -32,6 +34,7 @@ std::string answer_lines(std::string text) {
 }
 
 std::string transcript_path(const std::string& file) {
+    if (const char* const folder = std::getenv("SEALANE_RECORD")) return folder + ("/" + file);
     return SEALANE_SOURCE_DIR "/tests/unit/topology/pair/transcripts/" + file;
 }
 
@@ -41,41 +44,48 @@ std::string transcript_file(const std::string& file) {
     return recorded.str();
 }
 
-void expect_transcript(const std::string& name, const std::string& text) {
+// The output on a terminal, the exit code with --exit-code, and the JSON.
+std::string transcript_of_saved(const std::string& name) {
+    const SavedDeployment saved = parse_saved_deployment(transcript_file(name + ".json")).value();
+    const DeploymentStatus status = judge_deployment(saved.topology, saved.survey);
+    boost::json::object document = status_tables_json(status);
+    document["answer"] = topology_answer_json(status.answer);
+    return answer_text(status.answer) +
+           status_tables_text(saved.topology, status, StatusLayout::kBrief) + "\nexit code " +
+           (status.is_ok() ? "0" : "10") + "\n\n" + boost::json::serialize(document) + "\n";
+}
+
+void expect_transcript(const std::string& name, const TopologyAnswer& answer) {
     if (std::getenv("SEALANE_RECORD") != nullptr)
-        std::ofstream(transcript_path(name + ".txt")) << text;
+        std::ofstream(transcript_path(name + ".txt")) << transcript_of_saved(name);
+    const std::string text = answer_text(answer);
     EXPECT_EQ(answer_lines(text), answer_lines(transcript_file(name + ".txt"))) << name << ":\n"
                                                                                 << text;
 }
 
-// The situations whose surveys are kept as files, and whether their exit code is 0.
-const std::map<std::string, bool> kKeptSurveys{
-    {"pair-healthy", true},
-    {"pair-failed-over", false},
-    {"pair-primary-isolated", false},
-    {"link-failed-back", true},
-    {"link-recreated-topic-dead-mirror", false},
-    {"kafka-awaits-rejoin", false}
-};
-
 // Only a missing file is recorded, because later versions must still read what is there.
 std::string survey_to_record(const std::string& name) {
-    const bool is_due = std::getenv("SEALANE_RECORD") != nullptr && kKeptSurveys.contains(name) &&
+    const bool is_due = std::getenv("SEALANE_RECORD") != nullptr && !name.empty() &&
                         transcript_file(name + ".json").empty();
     return is_due ? transcript_path(name + ".json") : "";
 }
 
-TEST(KeptSurveys, GiveTheirTranscriptsWithoutAWorld) {
-    for (const auto& [name, is_ok] : kKeptSurveys) {
-        SCOPED_TRACE(name);
-        const std::string saved = transcript_file(name + ".json");
-        const DeploymentStatus status = status_of_saved(saved);
-        EXPECT_EQ(
-            answer_lines(answer_text(status.answer)), answer_lines(transcript_file(name + ".txt"))
-        );
-        EXPECT_EQ(status.is_ok(), is_ok);
-        expect_no_gain_from_errors(saved);
-    }
+std::set<std::string> recorded_situations() {
+    std::set<std::string> names;
+    for (const auto& entry : std::filesystem::directory_iterator(transcript_path("")))
+        names.insert(entry.path().stem().string());
+    return names;
+}
+
+class KeptSurveys : public ::testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(EachSituation, KeptSurveys, ::testing::ValuesIn(recorded_situations()));
+
+TEST_P(KeptSurveys, GiveTheirTextJsonAndExitCodeWithoutAWorld) {
+    EXPECT_EQ(transcript_of_saved(GetParam()), transcript_file(GetParam() + ".txt"));
+}
+
+TEST_P(KeptSurveys, GiveNoBetterAnswerWithAFailedPart) {
+    expect_no_gain_from_errors(transcript_file(GetParam() + ".json"));
 }
 
 LinkStatus with_codes_for_texts(LinkStatus link) {
@@ -148,7 +158,7 @@ Task<DeploymentStatus> run_status(
 Task<TopologyAnswer> expect_pair_status(ThreeSites& sites, std::string name, Writes writes) {
     const Subject scope{Subject::Kind::kPair, "shop"};
     const DeploymentStatus seen = co_await run_status(sites.world(), sites.topology, scope, name);
-    expect_transcript(name, answer_text(seen.answer) + pair_summary_text(seen.pairs));
+    expect_transcript(name, seen.answer);
     const PairStatus& status = seen.pairs.front();
     expect_no_decision_from_texts(sites.pair(), status);
     if (status.link) expect_no_plan_from_texts(sites.topology, *status.link, {});
@@ -248,7 +258,7 @@ Task<DeploymentStatus> status_of_both_links(PairBench& b, std::string name = "")
 Task<std::string> expect_link_status(PairBench& b, std::string name) {
     name.insert(0, b.link("link").has_kafka() ? "kafka-" : "link-");
     const DeploymentStatus seen = co_await status_of_both_links(b, name);
-    expect_transcript(name, answer_text(seen.answer) + link_table_text(seen.links));
+    expect_transcript(name, seen.answer);
     co_return link_status_text(seen.links);
 }
 
@@ -313,6 +323,7 @@ TEST(StatusAtNight, FollowsAManualFailover) {
         EXPECT_FALSE(co_await assert_down("korea", "region"));
         const FailoverOptions options = must(co_await assert_down("korea", "korea"));
         const auto plan = must(co_await plan_failover(*sites.pool, link, options, sites.soon()));
+        EXPECT_FALSE(plan.options.other_side_is_off) << "the witness runs, and must consent";
         EXPECT_TRUE(must(co_await run_failover(*sites.pool, plan, sites.soon())).verdict.is_none());
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(30s);
@@ -484,6 +495,31 @@ TEST_P(StatusOfLinks, FollowsPlannedChanges) {
         co_await b.replicate();
         must(co_await promote_link(*b.pool, b.link("link"), b.soon()));
         co_await expect_link_status(b, "detached");
+    });
+}
+
+TEST(StatusOfOneLink, AsksForAReverseLinkBeforeTheRejoin) {
+    PairBench bench;
+    bench.topology.links.resize(1);
+    bench.topology.index_names();
+    bench.bench.mirror_config().halves.resize(2);
+    bench.run([](PairBench& b) -> Task<void> {
+        co_await let_mirror_report(b);
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.write("source", kOrders, {"a"});
+        co_await b.stop_mirror();
+        co_await b.fail_over();
+        const DeploymentStatus seen =
+            co_await surveyed_status(b.world(), b.topology, whole_scope(b.topology));
+        EXPECT_THAT(
+            answer_text(seen.answer),
+            ::testing::AllOf(
+                HasSubstr("Add a replica link back to source, apply it, and rejoin: sealane rejoin"
+                ),
+                HasSubstr("no replica link from target back to source [no-reverse-link]"),
+                HasSubstr("[source-fenced")
+            )
+        );
     });
 }
 

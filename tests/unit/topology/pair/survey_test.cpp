@@ -5,6 +5,7 @@
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/links/saved_survey.hpp"
 #include "topology/links/take_survey.hpp"
+#include "topology/status/deployment_status.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -183,6 +184,39 @@ TEST(TakeSurvey, WaitsLongerWhileEverythingIsSlow) {
         EXPECT_FALSE(co_await gives_up_on_slow_target(b, 2200ms, 600ms));
         co_await b.set_running(b.bench.broker("target"), false);
         EXPECT_TRUE(co_await gives_up_on_slow_target(b, 2200ms, 600ms));
+    });
+}
+
+TEST(TakeSurvey, SaysThatANameDoesNotResolve) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        b.bench.network().name_servers = {{simulation::NameServers::State::kFailing}};
+        b.topology.clusters.back().brokers.front().listeners.front().address->host = "nowhere";
+        const Survey survey = co_await survey_bench(b);
+        EXPECT_THAT(
+            judge_survey(b.topology, survey).links.at(0).cause,
+            ::testing::StartsWith("UNKNOWN_HOST: target: cannot resolve 'nowhere'")
+        );
+    });
+}
+
+TEST(SurveyDeployment, EndsWithinItsTimeoutHoweverSlowTheClustersAre) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await restart_with_reports(b);
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.replicate();
+        for (const Duration delay : {0ms, 200ms, 450ms, 1900ms})
+            for (const Duration timeout : {2s, 5s, 12s}) {
+                b.bench.network().extra_delay = [delay](const simulation::Pipe& pipe, std::size_t) {
+                    return pipe.to_host == "client" ? delay : Duration(0);
+                };
+                ClusterPool pool(b.world(), b.topology);
+                const Instant began = b.world().now();
+                const DeploymentSurvey survey =
+                    co_await survey_deployment(pool, whole_scope(b.topology), timeout);
+                co_await pool.stop();
+                EXPECT_LE(to_ms(b.world().now() - began), to_ms(timeout + 100ms)) << to_ms(delay);
+                EXPECT_TRUE(delay > 0ms || judge_deployment(b.topology, survey).is_ok());
+            }
     });
 }
 

@@ -83,7 +83,7 @@ function completeness(untilMs) {
 
 function clusterCard({ cluster, colour, roles, isWritten, untilMs }) {
   if (cluster.members) return fleetCard({ cluster, colour, isWritten });
-  const place = [cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
+  const place = [cluster.datacenter === cluster.name ? "" : cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
   const card = node("a", `cluster ${colour}`, node("span", "", node("b", "", cluster.name), " ", node("span", "place", place)),
     roles.length ? node("span", "roles", ...roles.map(roleBadge)) : null,
     isWritten ? node("span", "written", "Clients write here") : null, verdict(cluster.verdict, colour), completeness(untilMs), brokerMarks(cluster.brokers));
