@@ -136,11 +136,7 @@ void read_rule_deletions(ObjectReader& reader, RecordRule& rule) {
     if (!reader.optional("deletions", rule.deletions)) return;
     if (rule.where.empty())
         reader.wrong("deletions", "without where, all deletions cross", "remove the key");
-    if (rule.deletions == Deletions::kWithhold && rule.envelope != Envelope::kNone)
-        reader.wrong(
-            "deletions", "with an envelope, the deletions of crossed rows cross", "remove the key"
-        );
-    if (rule.deletions != Deletions::kWithhold && rule.key == KeyAction::kDrop)
+    if (rule.passes_tombstones() && rule.key == KeyAction::kDrop)
         reader.wrong(
             "deletions", "a tombstone without a key deletes nothing", "use key: keep or key: hash"
         );

@@ -42,8 +42,8 @@ enum class Envelope : std::uint8_t { kNone, kDebezium };
 
 // How the target learns that a row was deleted, or has stopped meeting the filter.
 enum class Deletions : std::uint8_t {
-    kUnstated,    // as kWithhold, with a warning; with an envelope, by delete events
-    kWithhold,    // a tombstone is filtered like any other record
+    kUnstated,    // as kWithhold, with a warning
+    kWithhold,    // a tombstone is filtered like any other record; delete events stay events
     kTombstones,  // the source's tombstones cross; with an envelope, delete events become ones
     kAllKeys,     // every record that fails the filter crosses as a tombstone
 };
@@ -69,6 +69,10 @@ struct RecordRule {
     [[nodiscard]] bool masks() const;
     // The paths of the fields that `where` tests.
     [[nodiscard]] std::vector<std::string> tested_fields() const;
+    // Whether a deletion crosses as a tombstone, even if its row may never have crossed.
+    [[nodiscard]] bool passes_tombstones() const {
+        return deletions == Deletions::kTombstones || deletions == Deletions::kAllKeys;
+    }
     // Whether the filter may withhold deletions, although the file has not chosen that.
     [[nodiscard]] bool lacks_choice_of_deletions() const;
     // Whether each key at the target still ends with the source's latest value.

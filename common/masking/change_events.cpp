@@ -67,6 +67,25 @@ Result<bool> has_old_row(
     return true;
 }
 
+// For an event whose rows both fail the filter. An update whose new row has such values as well is
+// taken for one of a row that really has them.
+Result<FilterOutcome> outcome_of_unmatched(
+    const config::RecordRule& rule,
+    const ValueFields& fields,
+    const kafka::Record& record,
+    ChangeKind kind
+) {
+    const auto may_match = [&](std::string_view row) {
+        return ConditionJudge{fields, record, row, std::nullopt, true}.meets_all(rule.where);
+    };
+    if (kind == ChangeKind::kCreate) return FilterOutcome::kWithheld;
+    SEALANE_TRY(const bool may_have_crossed, may_match("before."));
+    SEALANE_TRY(const bool is_unchanged, may_match("after."));
+    return may_have_crossed && (kind == ChangeKind::kDelete || !is_unchanged)
+               ? FilterOutcome::kDoubtfulDeletion
+               : FilterOutcome::kWithheld;
+}
+
 struct MatchingRows {
     bool before = false;
     bool after = false;
@@ -141,8 +160,8 @@ Result<FilterOutcome> filter_change_event(
         const ConditionJudge judge{fields, record, "after."};
         SEALANE_TRY(rows.after, judge.meets_all(rule.where));
     }
-    if (!rows.before && !rows.after) return FilterOutcome::kWithheld;
-    if (!rows.after && rule.deletions != Deletions::kUnstated && record.key)
+    if (!rows.before && !rows.after) return outcome_of_unmatched(rule, fields, record, kind);
+    if (!rows.after && rule.passes_tombstones() && record.key)
         return FilterOutcome::kBecomesTombstone;
     // After a change of the primary key, these hold the key of a row that may not cross.
     std::erase_if(record.headers, [](const kafka::RecordHeader& header) {

@@ -7,13 +7,22 @@
 //     no             yes           a creation, without the old row
 //     yes            no            a deletion, without the new row
 //     no             no            nothing
+//
+// Without REPLICA IDENTITY FULL, PostgreSQL logs only the key of the old row, and Debezium fills
+// the other columns with null or a placeholder. The event does not say so. A row that fails the
+// filter only by such values may therefore have crossed.
 
 #include "common/masking/value_fields.hpp"
 
 namespace sealane::masking {
 
 // What a filter does with a record.
-enum class FilterOutcome : std::uint8_t { kCrosses, kWithheld, kBecomesTombstone };
+enum class FilterOutcome : std::uint8_t {
+    kCrosses,
+    kWithheld,
+    kBecomesTombstone,
+    kDoubtfulDeletion,  // it removes a row that may or may not have crossed
+};
 
 // The fields of an event that may cross, if `row` has those of a row.
 [[nodiscard]] FieldTree change_event_fields(const FieldTree& row);

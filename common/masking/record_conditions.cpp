@@ -3,11 +3,23 @@
 #include "common/config/scalar.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace sealane::masking {
 namespace {
 
 using config::RecordCondition;
+
+// For a NOT NULL column without a default, Debezium writes the zero of the column's type. "AA==" is
+// the decimal zero in JSON.
+bool is_column_placeholder(std::string_view text) {
+    using std::string_view_literals::operator""sv;
+    constexpr std::array kOthers{
+        "false"sv, "{}"sv, "AA=="sv, "00:00:00Z"sv, "__debezium_unavailable_value"sv
+    };
+    return text.find_first_not_of("0.\0"sv) == std::string_view::npos ||
+           text.starts_with("1970-01-01") || std::ranges::count(kOthers, text) > 0;
+}
 
 // Judges a condition by all occurrences of its part.
 struct ConditionTally {
@@ -65,8 +77,10 @@ Result<bool> ConditionJudge::meets(const RecordCondition& condition) const {
     } else if (has_fields(record)) {
         FieldTree tree;
         tree.set(std::string(field_prefix) + condition.name, FieldAction::kRead);
-        const auto read = [&tally](std::optional<std::string_view> text) {
+        bool is_doubted = doubts_placeholders;
+        const auto read = [&](std::optional<std::string_view> text) {
             if (text) {
+                is_doubted = is_doubted && is_column_placeholder(*text);
                 tally.add(text);
             } else {
                 tally.all_pass = false;
@@ -74,6 +88,7 @@ Result<bool> ConditionJudge::meets(const RecordCondition& condition) const {
             return std::string();
         };
         SEALANE_CHECK(fields.rewrite(record, tree, read));
+        if (is_doubted) return true;
     }
     return tally.is_met();
 }

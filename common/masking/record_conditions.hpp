@@ -13,6 +13,9 @@ struct ConditionJudge {
     std::string_view field_prefix = {};  // precedes the path of each tested field
     // If it is set, the conditions on all other parts count as met.
     std::optional<config::RecordCondition::Part> only = std::nullopt;
+    // If it is set, a condition counts as met if its field is null, or has a value that Debezium
+    // writes for a column that it does not know.
+    bool doubts_placeholders = false;
 
     // Both fail as ValueFields::rewrite() does.
     [[nodiscard]] Result<bool> meets_all(const std::vector<config::RecordCondition>& conditions

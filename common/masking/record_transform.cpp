@@ -91,9 +91,8 @@ RecordTransform::RecordTransform(
         FieldTree fields = field_allowlist_of(rule);
         if (rule.envelope != config::Envelope::kNone) fields = change_event_fields(fields);
         steps_.push_back({rule, std::move(fields), rule.masks()});
-        const bool writes_tombstones = rule.deletions == config::Deletions::kTombstones ||
-                                       rule.deletions == config::Deletions::kAllKeys;
-        if (rule.masks() || !rule.added_headers.empty() || writes_tombstones) only_filters_ = false;
+        if (rule.masks() || !rule.added_headers.empty() || rule.passes_tombstones())
+            only_filters_ = false;
         if (rule.key == KeyAction::kHash) key_digest_ = digest_of(key_digest_ + fingerprint);
     }
 }
@@ -148,6 +147,11 @@ Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch&
         if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record, is_deletion)) {
             if (!record.value && record.key && step.rule.lacks_choice_of_deletions())
                 batch.withholds_tombstones = true;
+            return false;
+        }
+        if (outcome == kDoubtfulDeletion && !(step.rule.passes_tombstones() && record.key)) {
+            if (step.rule.deletions == config::Deletions::kUnstated)
+                batch.withholds_doubtful_deletions = true;
             return false;
         }
         if (outcome != kCrosses) {

@@ -14,8 +14,9 @@ struct TransformedBatch {
     std::vector<kafka::Record> records;  // those that may leave
     std::vector<UndecodableRecord> undecodable;
     bool is_unchanged = true;
-    bool withholds_tombstones = false;  // by a rule that has not chosen to
-    FieldPaths made_up_fields;          // as in rewrite_avro()
+    bool withholds_tombstones = false;          // by a rule that has not chosen to
+    bool withholds_doubtful_deletions = false;  // likewise
+    FieldPaths made_up_fields;                  // as in rewrite_avro()
     // If it is set, the result is incomplete. Add that schema, and apply the rules again.
     std::optional<schemas::SchemaId> missing_schema;
 };

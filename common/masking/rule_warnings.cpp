@@ -11,10 +11,13 @@ constexpr std::size_t kWarnedPathBytesMax = 100;
 }  // namespace
 
 void RuleWarnings::add(const std::string& topic, const TransformedBatch& batch) {
-    if (!batch.withholds_tombstones && batch.made_up_fields.empty()) return;
+    if (!batch.withholds_tombstones && !batch.withholds_doubtful_deletions &&
+        batch.made_up_fields.empty())
+        return;
     if (topics_.size() == kWarnedTopicsMax && !topics_.contains(topic)) return;
     Topic& known = topics_[topic];
     known.withholds_tombstones = known.withholds_tombstones || batch.withholds_tombstones;
+    if (batch.withholds_doubtful_deletions) known.withholds_doubtful_deletions = true;
     for (const std::string& path : batch.made_up_fields)
         if (known.made_up_fields.size() < kWarnedFieldsMax)
             known.made_up_fields.insert(path.substr(0, kWarnedPathBytesMax));
@@ -28,6 +31,14 @@ std::vector<std::string> RuleWarnings::texts() const {
                 "the record rules withhold tombstones of " + name +
                 ", so the target may keep deleted rows; add envelope: debezium to the rule, or "
                 "deletions with tombstones, all_keys or withhold"
+            );
+        if (topic.withholds_doubtful_deletions)
+            texts.push_back(
+                "the record rules withhold deletions of " + name +
+                " whose old row is null, empty or zero in a tested column, so the target may keep "
+                "deleted rows; give the table REPLICA IDENTITY FULL, and then add deletions: "
+                "withhold to the rule, or let their keys cross with deletions: tombstones or "
+                "all_keys"
             );
         std::string fields;
         for (const std::string& path : topic.made_up_fields)

@@ -14,6 +14,7 @@ class RuleWarnings {
  private:
     struct Topic {
         bool withholds_tombstones = false;
+        bool withholds_doubtful_deletions = false;
         FieldPaths made_up_fields;
     };
     std::map<std::string, Topic> topics_;  // the first few that have a problem

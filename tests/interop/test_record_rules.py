@@ -347,6 +347,23 @@ def test_withheld_deletions_are_reported_until_the_rule_chooses(crossing):
     assert "tombstones" not in crossing.sealane("link", "status")[1]
 
 
+def test_deletions_without_their_old_row_are_reported_until_the_rule_chooses(crossing):
+    def insert_and_delete(key):
+        """Under PostgreSQL's default replica identity, Debezium fills a NOT NULL text column of the old row with ""."""
+        crossing.write((key, {"before": None, "after": {"id": key, "country": "KR"}, "op": "c"}),
+                       (key, {"before": {"id": key, "country": ""}, "after": None, "op": "d"}), (key, None))
+
+    insert_and_delete(1)
+    crossing.apply(debezium_recipe())
+    crossing.wait_status("warning", "withhold deletions of orders", "REPLICA IDENTITY FULL")
+    crossing.wait_verified(1)
+    crossing.apply(debezium_recipe() | {"deletions": "tombstones"})
+    insert_and_delete(2)
+    crossing.wait_verified(2)
+    assert [(one.key(), one.value() is None) for one in crossing.arrived()] == [(b"1", False), (b"2", False), (b"2", True)]
+    assert "deletions" not in crossing.sealane("link", "status")[1]
+
+
 SALES_RULE = {"format": "json", "keep": ["id", "amount"], "key": "keep"}
 
 

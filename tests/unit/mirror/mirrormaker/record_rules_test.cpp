@@ -78,7 +78,6 @@ TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
           "[{envelope: debezium}]",
           "[{key: hash, deletions: all_keys}]",
           "[{where: {header: a, in: [b]}, key: drop, deletions: tombstones}]",
-          "[{where: {header: a, in: [b]}, format: json, envelope: debezium, deletions: withhold}]",
           "[{topics: ['regex:a'], key: drop}]"})
         EXPECT_FALSE(parse_record_rules("records: "s + rules)) << rules;
 }
@@ -259,7 +258,6 @@ TEST_F(RecordRulesTest, AChangeEventWithoutItsOldRowNeedsAllKeys) {
     EXPECT_EQ(outcome(change_event("d", "KR", "")), "tombstone of k");
     EXPECT_EQ(outcome(change_event("d", "EU", "")), "filtered");
     EXPECT_EQ(outcome(kafka::text_record("k", std::nullopt)), "filtered");
-    EXPECT_EQ(outcome(R"({"before":{"c":null},"after":null,"op":"d"})"), "filtered");
     EXPECT_EQ(outcome(R"({"before":{"id":1},"after":{"id":1},"op":"u"})"), "filtered");
     for (const std::string& event : {change_event("u", "", "EU"), only_key})
         EXPECT_TRUE(outcome(event).contains("REPLICA IDENTITY FULL")) << event;
@@ -267,6 +265,41 @@ TEST_F(RecordRulesTest, AChangeEventWithoutItsOldRowNeedsAllKeys) {
     EXPECT_EQ(outcome(change_event("u", "", "KR")), change_event("u", "", "KR"));
     EXPECT_EQ(outcome(change_event("u", "", "EU")), "tombstone of k");
     EXPECT_EQ(outcome(only_key), "tombstone of k");
+}
+
+// PostgreSQL's default replica identity. The column t is part of the primary key.
+TEST_F(RecordRulesTest, TheRuleChoosesForADeletionWithAPlaceholderInItsOldRow) {
+    const std::string rule =
+        "format: json, envelope: debezium, where: [{field: c, in: [KR]}, {field: t, in: [a]}]";
+    const auto deletion = [](const std::string& columns) {
+        return R"({"before":{)" + columns + R"(},"after":null,"op":"d"})";
+    };
+    const auto warns = [this](const std::string& event) {
+        const auto batch = batch_of({kafka::text_record("k", event)});
+        return transform->apply(batch, Offset(0))->withholds_doubtful_deletions;
+    };
+    std::vector<std::string> doubtful{
+        R"({"before":{"t":"a","c":null},"after":{"t":"a","c":"EU"},"op":"u"})"
+    };
+    for (const char* value : {"null", R"("")", "0", "0.0", "false", R"("1970-01-01T00:00:00Z")"})
+        doubtful.push_back(deletion(std::string(R"("t":"a","c":)") + value));
+    for (const std::string choice : {"", "withhold", "tombstones", "all_keys"}) {
+        use(choice.empty() ? rule : rule + ", deletions: " + choice);
+        const bool is_withheld = choice.empty() || choice == "withhold";
+        for (const std::string& event : doubtful) {
+            EXPECT_EQ(outcome(event), is_withheld ? "filtered" : "tombstone of k") << event;
+            EXPECT_EQ(warns(event), choice.empty()) << event;
+        }
+        const std::string crossed = deletion(R"("t":"a","c":"KR")");
+        EXPECT_EQ(outcome(crossed), is_withheld ? crossed : "tombstone of k");
+        for (const std::string& other :
+             {deletion(R"("t":"a","c":"EU")"),
+              deletion(R"("t":"b","c":null)"),
+              std::string(R"({"before":{"t":"a","c":""},"after":{"t":"a","c":""},"op":"u"})")}) {
+            EXPECT_EQ(outcome(other), choice == "all_keys" ? "tombstone of k" : "filtered");
+            EXPECT_FALSE(warns(other)) << other;
+        }
+    }
 }
 
 TEST_F(RecordRulesTest, OnlyADeletionOfACrossedRowPassesTheFilterOfAnEnvelope) {
