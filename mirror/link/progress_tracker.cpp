@@ -125,6 +125,11 @@ void ProgressTracker::advance(
     topic.target_topic_id = target.id;
     topic.until_ms = claim.until_ms;
     hop.passed = claim.passed;
+    // A mirror that knows of resent records has also read the gaps of all other mirrors.
+    if (target.resent > 0 && target.lost < hop.lost) {
+        hop.lost = target.lost;
+        hop.lost_ms = target.lost_ms;
+    }
     // A mirror that has taken the link over has a gap ledger of its own.
     hop.lost = std::max(hop.lost, target.lost);
     hop.lost_ms = std::max(hop.lost_ms, target.lost_ms);

@@ -24,6 +24,7 @@ struct TopicAtTarget {
     std::vector<kafka::StoredEnd> ends = {};  // of the partitions whose positions are known
     // If the link began after offset 0: a time by which the source had the records before that.
     std::int64_t began_late_ms = -1;
+    std::int64_t resent = 0;  // skipped offsets that were sent again, and are not among `lost`
 };
 
 class ProgressTracker {

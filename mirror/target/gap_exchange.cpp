@@ -34,6 +34,27 @@ GapExchange::GapExchange(LinkBoard& board, GapLedger& ledger)
       ledger_(ledger),
       notes_{kafka::positions_topic_of(board.context.half.link), kafka::kLinkNotes} {}
 
+// The ranges do not overlap, because `link resend` notes each offset once.
+std::int64_t GapExchange::resent_in(const GapEntry& gap) const {
+    const auto ranges = resent_.find({gap.source_topic_id, gap.partition});
+    if (ranges == resent_.end() || gap.cause != name_of(Cause::kUndecodable)) return 0;
+    auto range = ranges->second.upper_bound(gap.from);
+    if (range != ranges->second.begin()) --range;
+    std::int64_t count = 0;
+    for (; range != ranges->second.end() && range->first < gap.to; ++range)
+        count += std::max<std::int64_t>(
+            0, std::min(range->second, gap.to) - std::max(range->first, gap.from)
+        );
+    return count;
+}
+
+bool GapExchange::awaits_resend() const {
+    return std::ranges::any_of(ledger_.entries(), [this](const GapEntry& gap) {
+        return gap.link == board_.context.half.link && gap.cause == name_of(Cause::kUndecodable) &&
+               resent_in(gap) < gap.to - gap.from;
+    });
+}
+
 bool GapExchange::has_new_gaps() const {
     return std::ranges::any_of(
         ledger_.entries() | std::views::drop(written_),
@@ -67,7 +88,7 @@ Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
     bool has_failed = false;
     for (bool is_first = true; !tasks.stopping(); is_first = false) {
         // A single mirror reads the gaps of its predecessors once, and then waits for its own.
-        if (half.standby || has_failed || is_first) {
+        if (half.standby || has_failed || is_first || awaits_resend()) {
             co_await tasks.sleep(kExchangeGapsEvery);
         } else {
             co_await wait_for_work(tasks);
@@ -98,6 +119,7 @@ Task<Status> GapExchange::read_notes() {
         next_ = Offset(0);
         noted_.clear();
         skip_orders_.clear();
+        resent_.clear();
         written_ = 0;
     }
     std::vector<GapEntry> gaps;
@@ -106,6 +128,10 @@ Task<Status> GapExchange::read_notes() {
         if (key.kind == kafka::LinkNoteKey::kSkipOrder) {
             skip_orders_.erase(key.subject);
             if (note.value) skip_orders_.emplace(key.subject, note.value->text());
+        }
+        if (key.kind == kafka::LinkNoteKey::kResent && note.value) {
+            SEALANE_TRY(const auto range, kafka::read_versioned<kafka::LinkResent>(note.value));
+            resent_[{range.topic_id, range.partition}][range.from] = range.to;
         }
         if (key.kind != kafka::LinkNoteKey::kGap || !note.value) return {};
         SEALANE_TRY(GapEntry gap, parse_line(note.value->text()));

@@ -145,7 +145,7 @@ class ProducerHalf {
     Confirmer confirmer_{board_};
     BarrierWatch barriers_{board_};
     GapExchange gaps_{board_, ledger_};
-    ProgressKeeper progress_{board_, ledger_};
+    ProgressKeeper progress_{board_, ledger_, gaps_};
     OfferedStreams offers_{board_.world(), tasks_};
     UnattendedRejoin rejoin_{board_, failover_};
     ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};

@@ -102,7 +102,12 @@ std::string held_back_text(const GroupStatus& group, const std::string& target) 
 }
 
 // The ledger keeps a loss for good, but a warning that never ends would hide the next one.
-void warn_of_gaps(const std::vector<GapEntry>& ledger, WallTime now, LinkStatus& status) {
+void warn_of_gaps(
+    const std::vector<GapEntry>& ledger,
+    const GapExchange& exchange,
+    WallTime now,
+    LinkStatus& status
+) {
     constexpr Duration kWarnsFor = std::chrono::days(7);
     for (const bool of_tombstones : {false, true}) {
         std::int64_t offsets = 0;
@@ -111,7 +116,9 @@ void warn_of_gaps(const std::vector<GapEntry>& ledger, WallTime now, LinkStatus&
             if (gap.link != status.link ||
                 (gap.cause == mirror::name_of(Cause::kPurged)) != of_tombstones)
                 continue;
-            offsets += gap.to - gap.from;
+            const std::int64_t resent = exchange.resent_in(gap);
+            if (resent > 0 && resent == gap.to - gap.from) continue;
+            offsets += gap.to - gap.from - resent;
             if (latest == nullptr || latest->noted <= gap.noted) latest = &gap;
         }
         if (latest == nullptr || now.ms - latest->noted.ms > to_ms(kWarnsFor)) continue;
@@ -313,7 +320,7 @@ LinkStatus ProducerHalf::status() const {
         add_standby_role(status);
         return status;
     }
-    warn_of_gaps(ledger_.entries(), board_.world().wall(), status);
+    warn_of_gaps(ledger_.entries(), gaps_, board_.world().wall(), status);
     if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
         const bool waits = targets_->role() == TargetRole::kUndecided;
         status.add({waits ? Verdict::kStarting : Verdict::kStandby, targets_->why_idle()});

@@ -13,9 +13,10 @@ constexpr Duration kProgressIdleWait = 5s;
 constexpr std::size_t kMostRelayedRoutes = 10'000;
 }  // namespace
 
-ProgressKeeper::ProgressKeeper(LinkBoard& board, const GapLedger& ledger)
+ProgressKeeper::ProgressKeeper(LinkBoard& board, const GapLedger& ledger, const GapExchange& gaps)
     : board_(board),
       ledger_(ledger),
+      gaps_(gaps),
       filter_(board.context.half.topics_include, board.context.half.topics_exclude),
       woken_(board.world().waits()) {}
 
@@ -51,8 +52,10 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
     for (const GapEntry& gap : ledger_.entries())
         if (gap.link == half.link && gap.source_topic == source_topic &&
             gap.cause != name_of(Cause::kPurged)) {
-            target.lost += gap.to - gap.from;
-            target.lost_ms = std::max(target.lost_ms, gap.noted.ms);
+            const std::int64_t resent = gaps_.resent_in(gap);
+            target.resent += resent;
+            target.lost += gap.to - gap.from - resent;
+            if (resent < gap.to - gap.from) target.lost_ms = std::max(target.lost_ms, gap.noted.ms);
         }
     if (topic == board_.topics.end() || !topic->second.ready ||
         topic->second.target_id != target.id)

@@ -6,13 +6,14 @@
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/link/progress_tracker.hpp"
+#include "mirror/target/gap_exchange.hpp"
 #include "mirror/target/link_board.hpp"
 
 namespace sealane::mirror {
 
 class ProgressKeeper {
  public:
-    ProgressKeeper(LinkBoard& board, const GapLedger& ledger);
+    ProgressKeeper(LinkBoard& board, const GapLedger& ledger, const GapExchange& gaps);
 
     [[nodiscard]] bool is_supported() const {
         return board_.context.half.kind == LinkKind::kAggregate && board_.foreign == nullptr;
@@ -34,6 +35,7 @@ class ProgressKeeper {
 
     LinkBoard& board_;
     const GapLedger& ledger_;
+    const GapExchange& gaps_;
     NameFilter filter_;
     ProgressTracker tracker_;
     std::function<bool()> is_active_;

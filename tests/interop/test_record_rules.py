@@ -421,3 +421,34 @@ def test_skipped_records_are_sent_again_once_and_never_over_newer_ones(crossing)
     assert crossing.ids() == [0, 5, 6, 7, 1, 4, 2, 8]
     assert not any(SECRET.encode() in one.value() for one in crossing.arrived())
     assert "of which 3 were sent again" in crossing.sealane("link", "verify")[1]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("crossing", ["sealane"], indirect=True)
+def test_records_that_were_sent_again_no_longer_count_as_lost(crossing):
+    def wait_lost(count):
+        def is_reported():
+            site = json.loads(crossing.sealane("topic", "origins", "orders", "--cluster=hub", "--output=json")[1])["sites"][0]
+            warned = re.findall(r"the gap ledger has (\d+) offsets", crossing.sealane("link", "status")[1])
+            return (site["lost"], site["possibly_lost"], warned) == (count, 0, [str(count)] if count else [])
+        wait_for(f"{count} records count as lost", is_reported, 60, pause=0.5)
+
+    def resend(rule, number):
+        crossing.apply(rule)
+        crossing.write((number, {"id": number}))
+        crossing.wait_verified(1)
+        return crossing.sealane("link", "resend", "site->hub", "--yes")
+
+    crossing.write((0, {"id": 0}), (1, {"id": 1, "amount": {"value": 5}}), ("stray", b"stray"), (3, {"id": 3}))
+    crossing.apply(SALES_RULE, on_gap="ledger")
+    crossing.wait_verified(2)
+    wait_for("the ledger is stored", lambda: "offsets 1 to 2" in crossing.sealane("link", "verify")[1])
+    wait_lost(2)
+    corrected = SALES_RULE | {"keep": ["id", "amount.*"]}
+    code, out = resend(corrected, 4)
+    assert code == 3 and "1 sent" in out, out
+    wait_lost(1)
+    code, out = resend(corrected | {"where": {"part": "key", "in": ["?"]}}, 5)
+    assert code == 0 and "1 withheld by the filter" in out, out
+    wait_lost(0)
+    assert crossing.ids() == [0, 3, 4, 1, 5]

@@ -21,6 +21,7 @@ using runtime::Task;
 constexpr std::size_t kResendHeldBytesMax = 256U << 20U;  // for one partition
 constexpr std::size_t kResendBatchBytes = 256U << 10U;
 constexpr std::size_t kResendBytesPerRecord = 256;  // for its fixed parts, and its note
+constexpr std::size_t kResendNotesMax = kResendBatchBytes / kResendBytesPerRecord;
 constexpr Duration kResendTransactionTimeout = 60s;
 
 std::size_t resend_size_of(const kafka::Record& record) {
@@ -67,6 +68,7 @@ struct SkippedPartition {
     Uuid topic_id;
     OffsetSet skipped;
     OffsetSet at_target;  // they were sent again, or the link has read them again under new rules
+    OffsetSet unneeded;   // the filter withholds them, or the link has read them again
     TopicPartition target;
     kafka::MirrorOrigin origin;
     Offset position = kNoOffset;  // of the link
@@ -136,7 +138,7 @@ class Resender {
             report[one.source] = one.counts;
         }
         std::erase_if(report, [](const auto& row) {
-            return row.second.is_complete() && row.second.sent + row.second.filtered == 0;
+            return row.second.is_complete() && row.second.settled() == 0;
         });
         co_return report;
     }
@@ -168,8 +170,13 @@ class Resender {
         SEALANE_CO_CHECK(co_await read_source(one));
         hold_back_superseded(one);
         one.counts.sent += std::ssize(one.records);
-        if (!producer_ || one.records.empty()) co_return Status{};
-        co_return co_await write_all(one);
+        if (!producer_) co_return Status{};
+        Status written = co_await write_all(one);
+        if (written) written = co_await note_unneeded(one);
+        if (written) co_return written;
+        // An open transaction would block the target's consumers until its timeout.
+        (void)co_await producer_->begin_anew(deadline());
+        co_return fail(written.error().in("writing to " + one.target.to_string()));
     }
 
     Task<Status> read_position(SkippedPartition& one) {
@@ -230,6 +237,10 @@ class Resender {
         Status read;
         while ((read = co_await cursor.fill()) && cursor.front() != nullptr) {
             const Offset offset = cursor.front()->offset - shift;
+            if (one.is_due(offset)) {
+                one.unneeded.add(offset, offset + 1);
+                ++one.counts.delivered;
+            }
             one.at_target.add(offset, offset + 1);
             cursor.pop();
         }
@@ -281,6 +292,7 @@ class Resender {
         SEALANE_CO_TRY(auto result, co_await transforms_.apply_to_record(transform, record));
         if (result.records.empty()) {
             ++(result.undecodable.empty() ? one.counts.filtered : one.counts.undecodable);
+            if (result.undecodable.empty()) one.unneeded.add(record.offset, record.offset + 1);
             co_return Status{};
         }
         const kafka::Record& kept = one.records.emplace_back(std::move(result.records.front()));
@@ -313,30 +325,41 @@ class Resender {
                 bytes += resend_size_of(rest[count]);
                 if (bytes > kResendBatchBytes) break;
             }
-            const Status written = co_await write_transaction(one, rest.first(count));
-            if (!written) {
-                // An open transaction would block the target's consumers until its timeout.
-                (void)co_await producer_->begin_anew(deadline());
-                co_return fail(written.error().in("writing to " + one.target.to_string()));
-            }
+            OffsetSet offsets;
+            for (const kafka::Record& record : rest.first(count))
+                offsets.add(record.offset, record.offset + 1);
+            SEALANE_CO_CHECK(co_await write_transaction(one, rest.first(count), offsets));
             rest = rest.subspan(count);
         }
         co_return Status{};
     }
 
-    Task<Status> write_transaction(SkippedPartition& one, std::span<const kafka::Record> records) {
-        OffsetSet offsets;
-        for (const kafka::Record& record : records) offsets.add(record.offset, record.offset + 1);
+    Task<Status> note_unneeded(SkippedPartition& one) {
+        const auto& ranges = one.unneeded.ranges();
+        for (auto next = ranges.begin(); next != ranges.end();) {
+            OffsetSet offsets;
+            for (; next != ranges.end() && offsets.ranges().size() < kResendNotesMax; ++next)
+                offsets.add(next->first, next->second);
+            SEALANE_CO_CHECK(co_await write_transaction(one, {}, offsets));
+        }
+        co_return Status{};
+    }
+
+    Task<Status> write_transaction(
+        SkippedPartition& one, std::span<const kafka::Record> records, const OffsetSet& offsets
+    ) {
         std::vector<kafka::Record> notes;
         for (const auto& [from, to] : offsets.ranges()) {
             const kafka::LinkResent resent{one.topic_id, one.source.partition, from, to, by_};
             SEALANE_CO_TRY(notes.emplace_back(), kafka::note_of(resent, target_.world().wall()));
         }
-        std::vector<client::TransactionalProducer::Batches> parts(2);
-        parts[0].partition = one.target;
-        SEALANE_CO_TRY(parts[0].batches.emplace_back(), resend_batch_of(records));
-        parts[1].partition = {kafka::positions_topic_of(link_.name.value), kafka::kLinkNotes};
-        SEALANE_CO_TRY(parts[1].batches.emplace_back(), resend_batch_of(notes));
+        std::vector<client::TransactionalProducer::Batches> parts(records.empty() ? 1 : 2);
+        parts.back().partition = {kafka::positions_topic_of(link_.name.value), kafka::kLinkNotes};
+        SEALANE_CO_TRY(parts.back().batches.emplace_back(), resend_batch_of(notes));
+        if (!records.empty()) {
+            parts.front().partition = one.target;
+            SEALANE_CO_TRY(parts.front().batches.emplace_back(), resend_batch_of(records));
+        }
         SEALANE_CO_TRY(const auto written, co_await producer_->write(std::move(parts), deadline()));
         for (const auto& part : written)
             if (part.error) co_return fail(*part.error);

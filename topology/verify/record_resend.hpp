@@ -1,7 +1,8 @@
 #pragma once
 // Sends the records that a link has skipped as undecodable, after its rules were corrected. They
 // pass through the present rules, and are appended to the target like a producer's records. Each
-// transaction also notes their source offsets, so that no run sends one twice.
+// transaction also notes their source offsets, so that no run sends one twice, and the status no
+// longer counts them as lost. The records that need no sending get such notes too.
 
 #include "topology/links/link_status.hpp"
 
@@ -16,11 +17,14 @@ struct ResendOptions {
 struct ResendCounts {
     std::int64_t sent = 0;
     std::int64_t filtered = 0;
+    std::int64_t delivered = 0;  // the link has read them again under new rules
     std::int64_t superseded = 0;
     std::int64_t undecodable = 0;
     std::int64_t missing = 0;   // the source no longer has them
     std::int64_t deferred = 0;  // they exceed the memory of one run
     std::int64_t unpassed = 0;  // the link has not stored a position after them, and may read them
+    // The records that no longer count as lost after the run.
+    [[nodiscard]] std::int64_t settled() const { return sent + filtered + delivered; }
     [[nodiscard]] bool is_complete() const {
         return superseded + undecodable + missing + deferred + unpassed == 0;
     }

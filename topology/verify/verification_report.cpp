@@ -320,7 +320,7 @@ std::string ledgered_gaps_text(const LinkVerdict& verdict) {
             verdict.link,
             ": the gap ledger has up to ",
             count_text(gap.to - gap.from),
-            " lost records of ",
+            gap.resent.count() == 0 ? " lost records of " : " skipped records of ",
             gap.source.to_string(),
             ", at offsets ",
             gap.from.value,

@@ -233,6 +233,7 @@ struct ResendColumn {
 };
 constexpr std::array kResendColumns{
     ResendColumn{&ResendCounts::filtered, "filtered", "withheld by the filter"},
+    ResendColumn{&ResendCounts::delivered, "delivered", "already at the target"},
     ResendColumn{
         &ResendCounts::superseded,
         "superseded",
@@ -275,7 +276,7 @@ boost::json::object resend_json(const ResendReport& report) {
 Task<Result<ExitCode>> resend_command(RuleCommand command) {
     const ResendOptions options{command.context.invocation.enabled("overwrite"), command.timeout};
     SEALANE_CO_TRY(ResendReport report, co_await plan_resend(command.pool, command.link, options));
-    if (std::ranges::any_of(report, [](const auto& row) { return row.second.sent > 0; })) {
+    if (std::ranges::any_of(report, [](const auto& row) { return row.second.settled() > 0; })) {
         note(
             resend_text(report, "to send") +
             "The link is paused while they are sent. If this command is interrupted, run: " +
