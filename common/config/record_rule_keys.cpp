@@ -14,8 +14,12 @@ constexpr auto config_names(KeyAction) {
     return std::array{
         EnumName{KeyAction::kKeep, "keep"},
         EnumName{KeyAction::kHash, "hash"},
+        EnumName{KeyAction::kHashFields, "hash_fields"},
         EnumName{KeyAction::kDrop, "drop"}
     };
+}
+constexpr auto config_names(MaskedSchema) {
+    return std::array{EnumName{MaskedSchema::kReduced, "reduced"}};
 }
 constexpr auto config_names(RecordCondition::Part) {
     return std::array{
@@ -209,7 +213,12 @@ struct RecordRuleReader {
         reader.optional(key("allow stale values"), rule.allows_stale_values);
         read_rule_deletions(reader, rule);
         const bool has_envelope = rule.envelope != Envelope::kNone;
-        if ((tests_fields || rule.keep || !rule.hash.empty() || has_envelope) &&
+        if (reader.optional("schema", rule.schema) && !rule.keep && !has_envelope)
+            reader.wrong(
+                "schema", "without keep, no field is removed", "add keep, or remove the key"
+            );
+        if ((tests_fields || rule.keep || !rule.hash.empty() || has_envelope ||
+             rule.key == KeyAction::kHashFields) &&
             reader.peek("format") == nullptr)
             reader.wrong(
                 "format",

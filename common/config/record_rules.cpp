@@ -70,7 +70,8 @@ std::string rule_lines(const RecordRule& rule, char separator) {
         add("key",
             rule.key == KeyAction::kKeep   ? "keep"
             : rule.key == KeyAction::kHash ? "hash"
-                                           : "drop");
+            : rule.key == KeyAction::kDrop ? "drop"
+                                           : "hash_fields");
         add("headers", rule_list(rule.headers));
     }
     if (!rule.added_headers.empty()) add("add headers", rule_list(rule.added_headers, header_text));
@@ -81,6 +82,7 @@ std::string rule_lines(const RecordRule& rule, char separator) {
             rule.deletions == Deletions::kWithhold     ? "withhold"
             : rule.deletions == Deletions::kTombstones ? "tombstones"
                                                        : "all_keys");
+    if (rule.schema == MaskedSchema::kReduced) add("schema", "reduced");
     return out;
 }
 
@@ -150,7 +152,14 @@ bool needs_registry(const RecordRules& rules) {
     return std::ranges::count(rules, ValueFormat::kAvro, &RecordRule::format) > 0;
 }
 
+bool reduces_schemas(const RecordRules& rules) {
+    return std::ranges::any_of(rules, [](const RecordRule& rule) {
+        return rule.reduces_schema_of(true) || rule.reduces_schema_of(false);
+    });
+}
+
 bool needs_table_rules(const RecordRules& rules) {
+    if (reduces_schemas(rules)) return true;
     const auto has_group = [](const auto& owner) {
         return std::ranges::any_of(owner.where, &RecordCondition::is_group);
     };

@@ -37,7 +37,9 @@ struct AddedHeader {
 };
 
 enum class ValueFormat : std::uint8_t { kBytes, kJson, kAvro };
-enum class KeyAction : std::uint8_t { kKeep, kHash, kDrop };
+enum class KeyAction : std::uint8_t { kKeep, kHash, kDrop, kHashFields };
+// The schema that a masked value has at the target.
+enum class MaskedSchema : std::uint8_t { kOriginal, kReduced };
 enum class Envelope : std::uint8_t { kNone, kDebezium };
 
 // How the target learns that a row was deleted, or has stopped meeting the filter.
@@ -62,9 +64,22 @@ struct RecordRule {
     bool allows_stale_values = false;     // a compacted topic may be filtered by more than its keys
     Envelope envelope = Envelope::kNone;  // with one, the paths of fields name a row's columns
     Deletions deletions = Deletions::kUnstated;
+    MaskedSchema schema = MaskedSchema::kOriginal;
 
     [[nodiscard]] bool selects(std::string_view topic) const;
-    [[nodiscard]] bool hashes() const { return !hash.empty() || key == KeyAction::kHash; }
+    [[nodiscard]] bool hashes() const { return !hash.empty() || hashes_keys(); }
+    [[nodiscard]] bool hashes_keys() const {
+        return key == KeyAction::kHash || key == KeyAction::kHashFields;
+    }
+    // Whether the keys or the values cross under another schema than the source's.
+    [[nodiscard]] bool reduces_schema_of(bool is_key) const {
+        return is_key ? key == KeyAction::kHashFields : schema == MaskedSchema::kReduced;
+    }
+    // Whether that part would be unreadable unless the link translates its schema ID. JSON needs
+    // no schema, so its keys may have none.
+    [[nodiscard]] bool needs_translation_of(bool is_key) const {
+        return reduces_schema_of(is_key) && (!is_key || format == ValueFormat::kAvro);
+    }
     // Whether it removes or replaces parts of a record.
     [[nodiscard]] bool masks() const;
     // The paths of the fields that `where` tests.
@@ -93,6 +108,7 @@ using RecordRules = std::vector<RecordRule>;
 [[nodiscard]] RecordRules rules_of_topic(const RecordRules& rules, std::string_view topic);
 [[nodiscard]] bool needs_hash_key(const RecordRules& rules);
 [[nodiscard]] bool needs_registry(const RecordRules& rules);
+[[nodiscard]] bool reduces_schemas(const RecordRules& rules);
 // Whether they use a key that version 0.4.0 refuses.
 [[nodiscard]] bool needs_table_rules(const RecordRules& rules);
 [[nodiscard]] bool filters_topic(const RecordRules& rules, std::string_view topic);

@@ -1,3 +1,4 @@
+#include "common/masking/avro_reduction.hpp"
 #include "common/masking/field_tree.hpp"
 #include "common/schemas/avro_input.hpp"
 
@@ -35,14 +36,24 @@ class AvroRewriter : schemas::AvroInput {
     Result<std::string> run(std::size_t root, const FieldTree& tree) {
         SEALANE_CHECK(check_value_limits(0, rest().size()));
         SEALANE_CHECK(value(types_[root], tree, 0));
+        return finish();
+    }
+
+    Result<std::string> run(const AvroReduction& reduction) {
+        SEALANE_CHECK(check_value_limits(0, rest().size()));
+        SEALANE_CHECK(reduce(reduction, reduction.root, 0));
+        return finish();
+    }
+
+ private:
+    using enum AvroType::Kind;
+
+    Result<std::string> finish() {
         if (!rest().empty())
             return fail(ErrorCode::kMalformed, "it is longer than its schema allows");
         SEALANE_CHECK(check_value_limits(0, out_.size()));
         return std::move(out_);
     }
-
- private:
-    using enum AvroType::Kind;
 
     Status step(std::size_t depth) {
         if (steps_left_-- == 0) return fail(ErrorCode::kMalformed, "it has too many empty values");
@@ -62,7 +73,7 @@ class AvroRewriter : schemas::AvroInput {
         if (field.is_visited() && type.kind != kArray) return visit(type, field);
         if (field.action == FieldAction::kKeepScalar && (type.kind == kRecord || type.kind == kMap))
             return wrong_field_type(field);
-        if (type.kind == kArray || type.kind == kMap) return blocks(type, field, depth + 1);
+        if (type.kind == kArray || type.kind == kMap) return items(type, field, depth + 1);
         if (type.kind == kRecord) return members(type, field, depth + 1);
         if (field.action == FieldAction::kMask) return mask(type, depth);
         const char* const start = rest().data();
@@ -81,8 +92,9 @@ class AvroRewriter : schemas::AvroInput {
         return {};
     }
 
-    // Writes one block, because the sizes of the original ones no longer hold.
-    Status blocks(const AvroType& type, const FieldTree& field, std::size_t depth) {
+    // Writes one block, because the sizes of the original ones no longer hold. `item` rewrites one
+    // item, and returns whether it stays.
+    Status blocks(const auto& item) {
         const std::size_t start = out_.size();
         std::int64_t kept = 0;
         while (true) {
@@ -91,27 +103,34 @@ class AvroRewriter : schemas::AvroInput {
             if (count < 0) SEALANE_CHECK(take_number());
             for (; count != 0; count += count < 0 ? 1 : -1) {
                 const std::size_t before = out_.size();
-                const FieldTree* entry = &field;
-                if (type.kind == kMap) {
-                    SEALANE_TRY(const std::string_view key, take_sized());
-                    entry = &field.child(key);
-                    write_sized(key);
-                }
-                const bool is_removed = entry->is_all(FieldAction::kMask);
-                const std::size_t visits = visits_;
-                SEALANE_CHECK(value(
-                    types_[type.children.front()],
-                    is_removed ? FieldTree::all(FieldAction::kKeep) : *entry,
-                    depth
-                ));
-                if (visits == visits_ && entry->is_on_path()) visit_(std::nullopt);
-                if (is_removed) out_.resize(before);
-                if (!is_removed) ++kept;
+                SEALANE_TRY(const bool is_kept, item());
+                if (is_kept) ++kept;
+                if (!is_kept) out_.resize(before);
             }
         }
         if (kept > 0) out_.insert(start, avro_number(kept));
         out_ += '\0';
         return {};
+    }
+
+    Status items(const AvroType& type, const FieldTree& field, std::size_t depth) {
+        return blocks([&]() -> Result<bool> {
+            const FieldTree* entry = &field;
+            if (type.kind == kMap) {
+                SEALANE_TRY(const std::string_view key, take_sized());
+                entry = &field.child(key);
+                write_sized(key);
+            }
+            const bool is_removed = entry->is_all(FieldAction::kMask);
+            const std::size_t visits = visits_;
+            SEALANE_CHECK(value(
+                types_[type.children.front()],
+                is_removed ? FieldTree::all(FieldAction::kKeep) : *entry,
+                depth
+            ));
+            if (visits == visits_ && entry->is_on_path()) visit_(std::nullopt);
+            return !is_removed;
+        });
     }
 
     Status visit(const AvroType& type, const FieldTree& field) {
@@ -120,19 +139,77 @@ class AvroRewriter : schemas::AvroInput {
             type.kind == kInt || type.kind == kLong || type.kind == kBoolean || type.kind == kEnum;
         if (!is_text && !(is_comparable && field.action == FieldAction::kRead))
             return wrong_field_type(field);
+        if (field.action == FieldAction::kHash && type.attributes.contains(R"("logicalType")"))
+            note_made_up();
         SEALANE_TRY(const std::string_view text, take_scalar(type));
         ++visits_;
         write_sized(visit_(text));
         return {};
     }
 
-    Status mask(const AvroType& type, std::size_t depth) {
+    Status reduce(const AvroReduction& reduction, std::size_t index, std::size_t depth) {
+        using Kind = AvroReduction::Step::Kind;
+        SEALANE_CHECK(step(depth));
+        const AvroReduction::Step& one = reduction.steps[index];
+        const AvroType& type = types_[one.type];
+        if (one.kind == Kind::kCopy) return value(type, *one.field, depth);
+        if (one.kind == Kind::kRemove) return skip(type, depth);
+        if (one.kind == Kind::kHash) return hash_scalar(type, *one.field);
+        if (one.kind == Kind::kChoose) {
+            std::size_t branch = 0;
+            if (type.kind == kUnion) {
+                SEALANE_TRY(branch, take_index(type.children.size()));
+            }
+            out_ += avro_number(one.branches[branch]);
+            return reduce(reduction, one.children[branch], depth + 1);
+        }
+        if (type.kind == kRecord) {
+            for (const std::size_t child : one.children)
+                SEALANE_CHECK(reduce(reduction, child, depth + 1));
+            return {};
+        }
+        const AvroReduction::Step& item = reduction.steps[one.children.front()];
+        return blocks([&]() -> Result<bool> {
+            bool is_kept = true;
+            if (type.kind == kMap) {
+                SEALANE_TRY(const std::string_view key, take_sized());
+                is_kept = item.kind != Kind::kRemove && one.field->child(key).is_like(*item.field);
+                write_sized(key);
+            }
+            SEALANE_CHECK(
+                is_kept ? reduce(reduction, one.children.front(), depth + 1)
+                        : skip(types_[type.children.front()], depth + 1)
+            );
+            return is_kept;
+        });
+    }
+
+    // A number is hashed as its digits, so it joins with the same number in JSON or in a string.
+    Status hash_scalar(const AvroType& type, const FieldTree& field) {
+        if (!type.children.empty() || type.kind == kRecord || type.kind == kUnion ||
+            type.kind == kNull || type.kind == kFloat || type.kind == kDouble)
+            return wrong_field_type(field);
+        SEALANE_TRY(const std::string_view text, take_scalar(type));
+        write_sized(visit_(text));
+        return {};
+    }
+
+    Status skip(const AvroType& type, std::size_t depth) {
         const std::size_t before = out_.size();
         SEALANE_CHECK(value(type, FieldTree::all(FieldAction::kKeep), depth));
         out_.resize(before);
-        if (made_up_ != nullptr && !may_be_null(type) && !made_up_->contains(path_) &&
+        return {};
+    }
+
+    void note_made_up() {
+        if (made_up_ != nullptr && !made_up_->contains(path_) &&
             made_up_->size() < kMadeUpFieldsMax)
             made_up_->insert(path_);
+    }
+
+    Status mask(const AvroType& type, std::size_t depth) {
+        SEALANE_CHECK(skip(type, depth));
+        if (!may_be_null(type)) note_made_up();
         return write_blank(type, depth);
     }
 
@@ -232,6 +309,15 @@ Result<std::string> rewrite_avro(
     FieldPaths* made_up
 ) {
     return AvroRewriter(schema, value, visit, made_up).run(schema.root, tree);
+}
+
+Result<std::string> reduce_avro_value(
+    const schemas::AvroSchema& schema,
+    const AvroReduction& reduction,
+    std::string_view value,
+    const FieldVisitor& visit
+) {
+    return AvroRewriter(schema, value, visit, nullptr).run(reduction);
 }
 
 }  // namespace sealane::masking

@@ -28,6 +28,13 @@ const FieldTree& FieldTree::child(std::string_view field) const {
     return found->children.empty() ? all(action) : found->child(field.substr(dot + 1));
 }
 
+bool FieldTree::is_like(const FieldTree& other) const {
+    const auto is_same = [](const FieldTree& one, const FieldTree& two) {
+        return one.name == two.name && one.is_like(two);
+    };
+    return action == other.action && std::ranges::equal(children, other.children, is_same);
+}
+
 const FieldTree& FieldTree::all(FieldAction action) {
     using enum FieldAction;
     static const std::array<FieldTree, 6> kLeaves{
@@ -59,6 +66,10 @@ std::unexpected<Error> wrong_field_type(const FieldTree& field) {
     return fail(
         ErrorCode::kMalformed, (field.name.empty() ? "it" : "its field " + field.name) + problem
     );
+}
+
+std::unexpected<Error> oversized_schema() {
+    return fail(ErrorCode::kMalformed, "its reduced schema would be too large or too deep");
 }
 
 }  // namespace sealane::masking

@@ -10,7 +10,8 @@
 namespace sealane::masking {
 
 inline constexpr std::size_t kValueDepthMax = 128;
-inline constexpr std::size_t kValueBytesMax = 16U << 20U;  // before and after the rewriting
+inline constexpr std::size_t kValueBytesMax = 16U << 20U;         // before and after the rewriting
+inline constexpr std::size_t kReducedSchemaBytesMax = 2U << 20U;  // without its punctuation
 
 // kKeep includes all fields inside. kKeepScalar refuses a value that has fields. kClear
 // replaces a value of any type with null, or masks it if its Avro type has no null.
@@ -27,6 +28,11 @@ struct FieldTree {
     [[nodiscard]] const FieldTree& child(std::string_view field) const;
     [[nodiscard]] bool is_all(FieldAction one) const { return action == one && children.empty(); }
     [[nodiscard]] bool is_visited() const { return action >= FieldAction::kHash; }
+    [[nodiscard]] bool is_kept() const {
+        return is_all(FieldAction::kKeep) || is_all(FieldAction::kKeepScalar);
+    }
+    // Whether the same happens to both fields, whatever their own names are.
+    [[nodiscard]] bool is_like(const FieldTree& other) const;
     // Whether a path ends here with kHash or kRead, or continues below.
     [[nodiscard]] bool is_on_path() const { return is_visited() || !children.empty(); }
     [[nodiscard]] static const FieldTree& all(FieldAction action);
@@ -44,7 +50,7 @@ using FieldPaths = std::set<std::string, std::less<>>;
     std::string_view value, const FieldTree& tree, const FieldVisitor& visit
 );
 // Masked fields become null, empty or zero, so that the writer's schema still fits. Those that
-// cannot be null are added to `made_up`.
+// cannot be null are added to `made_up`, and so are the hashed ones that have a logical type.
 [[nodiscard]] Result<std::string> rewrite_avro(
     const schemas::AvroSchema& schema,
     std::string_view value,
@@ -56,5 +62,6 @@ using FieldPaths = std::set<std::string, std::less<>>;
 // The errors that both formats share.
 [[nodiscard]] Status check_value_limits(std::size_t depth, std::size_t bytes);
 [[nodiscard]] std::unexpected<Error> wrong_field_type(const FieldTree& field);
+[[nodiscard]] std::unexpected<Error> oversized_schema();
 
 }  // namespace sealane::masking

@@ -46,8 +46,7 @@ class JsonRewriter {
             return invalid();
         const std::string_view raw(start, rest_.data());
         if (raw == "null" && field.is_on_path()) visit_(std::nullopt);
-        if (raw == "null" || field.is_all(FieldAction::kKeep) ||
-            field.is_all(FieldAction::kKeepScalar)) {
+        if (raw == "null" || field.is_kept()) {
             out_ += raw;
         } else if (field.is_visited()) {
             ++visits_;
@@ -71,7 +70,8 @@ class JsonRewriter {
     }
 
     Status members(const FieldTree& object, std::size_t depth) {
-        if (object.is_visited() || object.action == FieldAction::kKeepScalar)
+        if ((object.is_visited() && object.children.empty()) ||
+            object.action == FieldAction::kKeepScalar)
             return wrong_field_type(object);
         out_ += '{';
         const std::size_t empty_size = out_.size();

@@ -3,20 +3,12 @@
 #include "common/base/text.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/masking/rule_fields.hpp"
 
 namespace sealane::masking {
 namespace {
 
 constexpr std::size_t kHashKeyBytesMin = 32;
-
-// The errors reach the target's domain, so they quote nothing of the schema.
-Result<schemas::AvroSchema> parse_fetched_schema(const std::vector<schemas::Schema>& fetched) {
-    std::vector<std::string> texts;
-    for (const schemas::Schema& schema : fetched) texts.push_back(schema.text);
-    auto parsed = schemas::parse_avro_schema(texts);
-    if (fetched.back().type == "AVRO" && parsed) return parsed;
-    return fail(ErrorCode::kMalformed, "its schema is not a valid Avro schema");
-}
 
 }  // namespace
 
@@ -63,6 +55,12 @@ Result<const RecordTransform*> LinkTransforms::of(const std::string& topic) {
     if (rules.empty()) return nullptr;
     if (config::needs_registry(rules) && !registry_)
         return fail(ErrorCode::kBadConfig, "format: avro needs the source's schema registry");
+    if (config::reduces_schemas(rules) &&
+        std::ranges::count_if(rules, &config::RecordRule::masks) > 1)
+        return fail(
+            ErrorCode::kBadConfig,
+            "two record rules mask the topic, and one reduces its schema; merge them"
+        );
     if (config::needs_hash_key(rules) && hash_key_.empty()) {
         SEALANE_TRY(hash_key_, read_hash_key(settings_.hash_key_file));
     }
@@ -78,7 +76,7 @@ runtime::Task<Status> LinkTransforms::fetch_schema(schemas::SchemaId id) {
     auto earlier = expired_.extract(id);
     const bool is_unknown = !fetched && fetched.error().code() == ErrorCode::kNotFound;
     if (fetched) {
-        avro_.emplace(id, parse_fetched_schema(*fetched));
+        avro_.emplace(id, parse_fetched_avro(*fetched));
     } else if (earlier) {
         avro_.insert(std::move(earlier));
     } else if (is_unknown && std::ranges::count(settings_.deleted_ids, id) > 0) {

@@ -6,6 +6,7 @@
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
 #include "common/masking/record_conditions.hpp"
+#include "common/masking/rule_fields.hpp"
 
 #include <openssl/hmac.h>
 
@@ -18,20 +19,6 @@ using config::KeyAction;
 using config::RecordCondition;
 
 constexpr std::size_t kRulesDigestLength = 32;
-
-FieldTree field_allowlist_of(const config::RecordRule& rule) {
-    if (!rule.keep && rule.hash.empty()) return FieldTree::all(FieldAction::kKeep);
-    FieldTree fields;
-    for (const std::string& path : rule.keep.value_or(std::vector<std::string>{})) {
-        if (path.ends_with(".*")) {
-            fields.set(path.substr(0, path.size() - 2), FieldAction::kKeep);
-        } else {
-            fields.set(path, FieldAction::kKeepScalar);
-        }
-    }
-    for (const std::string& path : rule.hash) fields.set(path, FieldAction::kHash);
-    return fields;
-}
 
 Result<FilterOutcome> filter_record(
     const config::RecordRule& rule, const ValueFields& fields, kafka::Record& record
@@ -88,12 +75,12 @@ RecordTransform::RecordTransform(
     };
     digest_ = digest_of(text_for_digest(rules) + fingerprint);
     for (const config::RecordRule& rule : rules) {
-        FieldTree fields = field_allowlist_of(rule);
-        if (rule.envelope != config::Envelope::kNone) fields = change_event_fields(fields);
-        steps_.push_back({rule, std::move(fields), rule.masks()});
+        steps_.push_back({rule, value_fields_of(rule), rule.masks()});
         if (rule.masks() || !rule.added_headers.empty() || rule.passes_tombstones())
             only_filters_ = false;
         if (rule.key == KeyAction::kHash) key_digest_ = digest_of(key_digest_ + fingerprint);
+        if (rule.key == KeyAction::kHashFields)
+            key_digest_ = digest_of(key_digest_ + fingerprint + "fields");
     }
 }
 
@@ -119,11 +106,13 @@ std::string RecordTransform::hash(std::string_view text) const {
 
 Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths& made_up) const {
     const config::RecordRule& rule = step.rule;
+    const auto hashed = [this](std::optional<std::string_view> text) {
+        return text ? hash(*text) : std::string();
+    };
     if (has_fields(record) && !step.fields.is_all(FieldAction::kKeep)) {
-        const auto hashed = [this](std::optional<std::string_view> text) {
-            return text ? hash(*text) : std::string();
+        const ValueFields fields{
+            rule.format, avro_, rule.reduces_schema_of(false) ? &reduced_values_ : nullptr
         };
-        const ValueFields fields{rule.format, avro_};
         FieldPaths paths;
         SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &paths));
         for (const std::string& path : paths) made_up.emplace(path_in_rule(rule, path));
@@ -132,6 +121,12 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
     if (rule.key == KeyAction::kDrop) record.key.reset();
     if (rule.key == KeyAction::kHash && record.key)
         record.key = BufferSlice::copy_of(hash(record.key->text()));
+    if (rule.key == KeyAction::kHashFields && record.key && !record.key->empty()) {
+        const ValueFields fields{rule.format, avro_, &reduced_keys_, true};
+        const auto key = fields.rewrite(record, hashed_key_fields(), hashed);
+        if (!key) return fail(key.error().code(), "in its key, " + key.error().detail());
+        record.key = BufferSlice::copy_of(*key);
+    }
     std::erase_if(record.headers, [&rule](const kafka::RecordHeader& header) {
         return !matches_any_glob(rule.headers, header.key);
     });
@@ -140,9 +135,10 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
 
 Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch& batch) const {
     using enum FilterOutcome;
-    bool is_deletion = false;  // an earlier rule has let it cross as a tombstone
+    bool is_deletion = false;          // an earlier rule has let it cross as a tombstone
+    const AvroSchemas* avro = &avro_;  // those of the value in its present form
     for (const Step& step : steps_) {
-        const ValueFields fields{step.rule.format, avro_};
+        const ValueFields fields{step.rule.format, *avro};
         SEALANE_TRY(const FilterOutcome outcome, filter_record(step.rule, fields, record));
         if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record, is_deletion)) {
             if (!record.value && record.key && step.rule.lacks_choice_of_deletions())
@@ -161,7 +157,10 @@ Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch&
         }
         if (step.masks) SEALANE_CHECK(mask(step, record, batch.made_up_fields));
         const bool has_envelope = step.rule.envelope != config::Envelope::kNone;
-        const ConditionJudge judge{fields, record, has_envelope ? "after." : ""};
+        if (step.rule.reduces_schema_of(false) && step.rule.format == config::ValueFormat::kAvro)
+            avro = &reduced_values_.schemas();
+        const ValueFields masked{step.rule.format, *avro};
+        const ConditionJudge judge{masked, record, has_envelope ? "after." : ""};
         for (const config::AddedHeader& header : step.rule.added_headers) {
             SEALANE_TRY(const bool is_due, judge.meets_all(header.where));
             if (is_due) record.headers.push_back({header.name, BufferSlice::copy_of(header.value)});
@@ -188,7 +187,10 @@ Result<TransformedBatch> RecordTransform::apply(const kafka::RecordBatch& batch,
         if (passes) {
             if (*passes) result.records.push_back(*std::move(record));
         } else if (passes.error().code() == ErrorCode::kNotFound) {
-            result.missing_schema = schemas::schema_id_of(*record, false);
+            const auto id = schemas::schema_id_of(*record, false);
+            result.missing_schema =
+                id && !avro_.contains(*id) ? id : schemas::schema_id_of(*record, true);
+            SEALANE_ASSERT(result.missing_schema.has_value());
             break;
         } else {
             result.undecodable.push_back({record->offset, passes.error().detail()});

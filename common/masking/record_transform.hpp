@@ -23,10 +23,13 @@ struct TransformedBatch {
 
 class RecordTransform {
  public:
-    // `rules` come from config::rules_of_topic(). `avro` must outlive this object.
+    // `rules` come from config::rules_of_topic(). If one reduces a schema, no other may mask.
+    // `avro` must outlive this object.
     RecordTransform(
         const config::RecordRules& rules, std::string hash_key, const AvroSchemas& avro
     );
+    RecordTransform(const RecordTransform&) = delete;
+    RecordTransform& operator=(const RecordTransform&) = delete;
 
     // Transforms the records of a data batch from offset `from` on. It fails if the batch is
     // corrupt.
@@ -38,6 +41,10 @@ class RecordTransform {
     // The same for what happens to keys. It is empty unless they are hashed.
     [[nodiscard]] const std::string& key_digest() const { return key_digest_; }
     [[nodiscard]] bool suits_compaction() const;
+    // The Avro schemas of the keys or the values that have left under a reduced one.
+    [[nodiscard]] const AvroSchemas& reduced_schemas(bool is_key) const {
+        return (is_key ? reduced_keys_ : reduced_values_).schemas();
+    }
 
  private:
     struct Step {
@@ -53,6 +60,8 @@ class RecordTransform {
     std::vector<Step> steps_;
     std::string hash_key_;
     const AvroSchemas& avro_;
+    mutable ReducedAvroSchemas reduced_keys_;
+    mutable ReducedAvroSchemas reduced_values_;
     std::string digest_;
     std::string key_digest_;
     bool only_filters_ = true;

@@ -45,10 +45,9 @@ std::vector<std::string> RuleWarnings::texts() const {
             fields += (fields.empty() ? "" : ", ") + path;
         if (!fields.empty())
             texts.push_back(
-                "the record rules write made-up values (zero, empty or an enum's first symbol) "
+                "the record rules write made-up values, such as zero or an enum's first symbol, "
                 "into these fields of " +
-                name + ": " + fields +
-                "; let the Avro schema allow null or, if they may cross, list them in keep"
+                name + ": " + fields + "; add schema: reduced to the rule"
             );
     }
     return texts;

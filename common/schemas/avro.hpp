@@ -44,11 +44,16 @@ struct AvroType {
     std::vector<std::string> labels = {};  // the names of fields, or symbols
     std::int64_t size = 0;                 // of kFixed
     std::int32_t scale = -1;  // of kBytes and kFixed; negative unless the type is a decimal
+    // What does not affect the encoding, such as logicalType and default. Each is a JSON object, or
+    // empty.
+    std::string attributes = {};
+    std::vector<std::string> field_attributes = {};
 };
 
 struct AvroSchema {
     std::vector<AvroType> types;
     std::size_t root = 0;
+    std::size_t fingerprint = 0;  // of the texts; it holds only within a process
 };
 
 // The last text is the schema, and the others define the types that it refers to. Both functions

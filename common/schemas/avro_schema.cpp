@@ -2,8 +2,10 @@
 #include "common/schemas/avro.hpp"
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 namespace sealane::schemas {
@@ -32,6 +34,17 @@ std::int32_t avro_decimal_scale(const boost::json::value& type) {
     const bool is_valid =
         scale != nullptr && *scale >= 0 && *scale <= std::min(*precision, kAvroDecimalDigitsMax);
     return is_valid ? static_cast<std::int32_t>(*scale) : -1;
+}
+
+std::string avro_attributes(const boost::json::value& json) {
+    constexpr std::array<std::string_view, 8> kStructure{
+        "type", "name", "namespace", "fields", "symbols", "items", "values", "size"
+    };
+    boost::json::object others;
+    for (const auto& member : json.get_object())
+        if (std::ranges::count(kStructure, std::string_view(member.key())) == 0)
+            others.emplace(member.key(), member.value());
+    return others.empty() ? "" : boost::json::serialize(others);
 }
 
 class AvroSchemaParser {
@@ -63,14 +76,10 @@ class AvroSchemaParser {
         if (type == "record" || type == "error") return parse_record(json, space);
         if (type == "enum") return parse_enum(json, space);
         if (type == "fixed") return parse_fixed(json, space);
-        if (type == "bytes" && avro_decimal_scale(json) >= 0) {
-            const std::size_t index = add(Kind::kBytes, "bytes");
-            types_[index].scale = avro_decimal_scale(json);
-            return index;
-        }
-        if (type != "array" && type != "map") return parse(type, space);
+        if (type != "array" && type != "map") return parse_annotated(json, space);
         const bool is_map = type == "map";
         const std::size_t index = is_map ? add(Kind::kMap, "map") : add(Kind::kArray, "array");
+        types_[index].attributes = avro_attributes(json);
         SEALANE_CHECK(add_child(index, avro_member(json, is_map ? "values" : "items"), space));
         return index;
     }
@@ -106,7 +115,22 @@ class AvroSchemaParser {
             if (!space.empty()) space += '.';
         }
         if (!name.contains('.')) name.insert(0, space);
-        return named_[name] = add(kind, name);
+        const std::size_t index = named_[name] = add(kind, name);
+        types_[index].attributes = avro_attributes(json);
+        return index;
+    }
+
+    // A primitive with attributes is a type of its own.
+    Result<std::size_t> parse_annotated(const Json& json, const std::string& space) {
+        const Json& name = avro_member(json, "type");
+        SEALANE_TRY(const std::size_t plain, parse(name, space));
+        std::string attributes = avro_attributes(json);
+        if (attributes.empty() || !name.is_string() || types_[plain].kind > Kind::kString)
+            return plain;
+        const std::size_t index = add(types_[plain].kind, types_[plain].name);
+        types_[index].attributes = std::move(attributes);
+        if (name == "bytes") types_[index].scale = avro_decimal_scale(json);
+        return index;
     }
 
     Result<std::size_t> parse_record(const Json& json, const std::string& space) {
@@ -117,6 +141,7 @@ class AvroSchemaParser {
         for (const Json& field : *fields) {
             SEALANE_TRY(std::string label, avro_name(avro_member(field, "name")));
             types_[index].labels.push_back(std::move(label));
+            types_[index].field_attributes.push_back(avro_attributes(field));
             SEALANE_CHECK(add_child(index, avro_member(field, "type"), inner));
         }
         return index;
@@ -155,13 +180,15 @@ Result<AvroSchema> parse_avro_schema(const std::vector<std::string>& texts) {
     options.max_depth = kAvroDepthMax;
     AvroSchemaParser parser;
     std::size_t root = 0;
+    std::size_t fingerprint = 0;
     for (const std::string& text : texts) {
+        fingerprint = fingerprint * 31 + std::hash<std::string>{}(text);
         boost::system::error_code broken;
         const boost::json::value json = boost::json::parse(text, broken, {}, options);
         if (broken) return fail(ErrorCode::kMalformed, "it is not valid JSON: " + broken.message());
         SEALANE_TRY(root, parser.parse(json, ""));
     }
-    return AvroSchema{parser.take_types(), root};
+    return AvroSchema{parser.take_types(), root, fingerprint};
 }
 
 }  // namespace sealane::schemas

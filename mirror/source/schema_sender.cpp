@@ -1,6 +1,7 @@
 #include "mirror/source/schema_sender.hpp"
 
 #include "common/base/text.hpp"
+#include "common/masking/rule_fields.hpp"
 #include "common/schemas/subjects.hpp"
 #include "mirror/link/schema_intervals.hpp"
 
@@ -73,7 +74,10 @@ Task<Result<schemas::IdCandidates>> SchemaSender::ids_to_translate(
                     " has its schema ID in a header, which the link cannot translate; set "
                     "schemas.copy_unframed to replicate such records unchanged"
             );
-        if (uses.empty()) continue;
+        const auto is_reduced = [&](const config::RecordRule& rule) {
+            return rule.reduces_schema_of(is_key) && rule.selects(topic);
+        };
+        if (uses.empty() || std::ranges::any_of(context_.half.records, is_reduced)) continue;
         SEALANE_CO_TRY(const bool has_ids, co_await detect(topic, is_key, uses));
         if (!has_ids) uses.clear();
     }
@@ -154,8 +158,12 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
     if (!found && (found.error().code() == ErrorCode::kNetworkException ||
                    context_.half.schemas.framing_of(used.topic).is_detected))
         co_return fail(found.error());
-    std::vector<Schema> own =
-        with_roles(fetched_.at(used.id).all, used.is_key ? Schema::kOfKeys : Schema::kOfValues);
+    const config::RecordRules rules = config::rules_of_topic(context_.half.records, used.topic);
+    SEALANE_CO_TRY(
+        std::vector<Schema> own,
+        masking::schemas_after_rules(rules, used.is_key, fetched_.at(used.id).all)
+    );
+    own = with_roles(std::move(own), used.is_key ? Schema::kOfKeys : Schema::kOfValues);
     Schema& schema = own.back();
     schema.subject = schemas::topic_subject(used.topic, used.is_key);
     std::vector<Schema> package;
@@ -165,9 +173,7 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
     }
     // Earlier versions must not show masked fields, or the schemas of other topics.
     if (schema.version > 1 && schema.subject.starts_with(used.topic + "-") &&
-        std::ranges::none_of(
-            config::rules_of_topic(context_.half.records, used.topic), &config::RecordRule::masks
-        )) {
+        std::ranges::none_of(rules, &config::RecordRule::masks)) {
         SEALANE_CO_TRY(package, co_await earlier_versions(schema.subject, schema.version));
     }
     std::ranges::move(own, std::back_inserter(package));

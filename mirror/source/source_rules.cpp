@@ -41,6 +41,15 @@ std::optional<Stopped> stop_at_undecodable(
     );
 }
 
+// Consumers would decode a reduced record with the schema of its original ID.
+bool lacks_translation(const HalfConfig& half, const std::string& topic) {
+    const config::SchemaFraming framing = half.schemas.framing_of(topic);
+    return std::ranges::any_of(half.records, [&](const config::RecordRule& rule) {
+        return rule.selects(topic) && ((rule.needs_translation_of(true) && !framing.keys) ||
+                                       (rule.needs_translation_of(false) && !framing.values));
+    });
+}
+
 Stopped stop_at_batch(const Error& error, Offset offset) {
     return stopped(
         error.code() == ErrorCode::kBusy ? Cause::kRules : Cause::kCorrupt, error.detail(), offset
@@ -72,6 +81,16 @@ void RecordFeed::attach_rules(Assigned& assigned) {
             what.assignment, stopped(Cause::kRules, transform.error().detail(), what.offset)
         );
     if (*transform == nullptr) return;
+    if (lacks_translation(context_.half, what.topic))
+        return stop_assignment(
+            what.assignment,
+            stopped(
+                Cause::kRules,
+                "the record rules reduce the topic's schemas, so the link must translate their "
+                "IDs; add schemas: true to the link",
+                what.offset
+            )
+        );
     assigned.gate.emplace(**transform);
     // Checking a checksum would confirm the target's guess about an original record.
     if (what.mark.crc >= 0 || what.mark.records_crc >= 0) what.mark = {};

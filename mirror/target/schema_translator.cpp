@@ -15,6 +15,24 @@ namespace sealane::mirror {
 
 using runtime::Task;
 
+namespace {
+
+// A source ID has one translation in each target topic.
+Error conflicting_reductions(schemas::SchemaId id, const std::string& topic) {
+    return {
+        ErrorCode::kInvalidRecord,
+        concat(
+            "the record rules give the source's schema ",
+            id,
+            " two forms in ",
+            topic,
+            "; give its keys and values different schemas, and its source topics the same rules"
+        )
+    };
+}
+
+}  // namespace
+
 bool SchemaTranslator::is_ready(const std::string& topic, const std::vector<schemas::Schema>& sent)
     const {
     const auto found = topics_.find(topic);
@@ -227,6 +245,9 @@ Task<Status> SchemaTranslator::prepare(
         std::vector<Schema> its_earlier = std::exchange(earlier, {});
         const schemas::UsedId used{source_topic, role == Schema::kOfKeys, schema.id};
         if (state.registered.contains(used)) continue;
+        if (config::reduces_schemas(context_.half.records) && !schema.text.empty() &&
+            state.texts.try_emplace(schema.id, schema.text).first->second != schema.text)
+            co_return fail(conflicting_reductions(schema.id, topic));
         // A registry that has lost the topic's schemas would assign their IDs again.
         if (!std::exchange(is_just_checked, true)) SEALANE_CO_CHECK(co_await check_used(topic));
         const auto added = co_await add(topic, copier, schema, std::move(its_earlier));

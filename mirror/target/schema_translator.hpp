@@ -43,6 +43,7 @@ class SchemaTranslator {
         // These two go by the source's IDs.
         std::set<schemas::UsedId> registered;
         schemas::IdMap ids;
+        std::map<schemas::SchemaId, std::string> texts;  // only if record rules reduce schemas
         std::optional<client::CopyNotes> notes;
         // Source IDs that would change the identity of a key in a compacted topic.
         std::set<schemas::SchemaId> unfit_for_keys;

@@ -10,6 +10,7 @@ import shlex
 import shutil
 import socket
 import socketserver
+import subprocess
 import threading
 
 import pytest
@@ -17,8 +18,10 @@ import yaml
 from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.certificates import Authority
 from harness.clouds import WebServer
+from harness.setting_up import CLIENTS, python
 from harness.waiting import wait_for
 from support.estate import Estate
+from support.schema_registry import MockRegistry
 
 SECRET, HASH_KEY = "planted-secret", "0123456789abcdef" * 4
 RULE = {"where": {"header": "region", "in": ["KR"]}, "format": "json", "keep": ["id"], "hash": ["email"], "key": "hash",
@@ -56,6 +59,7 @@ class Crossing(Estate):
         super().__init__(space)
         self.site, self.hub = self.start_broker("site", "sealane"), self.start_broker("hub", target)
         self.tap, self.mirrors, self.site_keys, self.hub_kind = Tap(space.path("tap")), [], {}, target
+        self.hub_keys = {}
         self.secret("hash.key", HASH_KEY + "\n")
 
     def start_broker(self, name, kind):
@@ -76,8 +80,8 @@ class Crossing(Estate):
             "domains": [{"name": "site", "secrets": "pki-site", "hash_key": "hash.key"}, {"name": "hub", "secrets": "pki-hub"}],
             "mirrors": [{"domain": "site", "admin": "127.0.0.1:0"}, {"domain": "hub", "admin": self.admin}],
             "clusters": [{"name": name, "kind": "kafka", "domain": name, "bootstrap": broker.address("tls")} | keys
-                         for name, broker, keys in (("site", self.site, self.site_keys), ("hub", self.hub, {}))],
-            "crossings": [ends | {"why": "reports"} | ({"records": [rule]} if rule else {})],
+                         for name, broker, keys in (("site", self.site, self.site_keys), ("hub", self.hub, self.hub_keys))],
+            "crossings": [ends | {"why": "reports", "schemas": "schemas" in link} | ({"records": [rule]} if rule else {})],
             "links": [ends | {"kind": "aggregate"} | link]}))
 
     def stop_mirrors(self):
@@ -119,7 +123,8 @@ class Crossing(Estate):
         producer = Producer({"bootstrap.servers": self.site.address(), "linger.ms": 1000})
         producer.list_topics("orders", 30)
         for key, value in pairs:
-            producer.produce("orders", value if value is None or isinstance(value, bytes) else json.dumps(value), str(key), partition=0)
+            producer.produce("orders", value if value is None or isinstance(value, bytes) else json.dumps(value),
+                             key if isinstance(key, bytes) else str(key), partition=0)
         assert producer.flush(30) == 0
 
     def arrived(self, offset=0):
@@ -283,7 +288,107 @@ def test_avro_waits_for_its_registry_even_with_a_ledger(crossing, workspace):
     assert f'value={{"id":1,"email":"{hashed(SECRET)}","card":null}}' in crossing.sealane("link", "preview", "site->hub", "orders")[1]
     crossing.apply(RULE | {"format": "avro", "keep": []})
     crossing.produce(("KR", start + text + b"\0"))
-    crossing.wait_status("made-up values", "orders: id;")
+    crossing.wait_status("made-up values", "orders: id; add schema: reduced to the rule")
+
+
+class StockSerdes:
+    """Gives both clusters of a crossing a registry, and uses them with Confluent's serializers and deserializers."""
+
+    def __init__(self, crossing, kind):
+        self.crossing, self.kind = crossing, kind
+        self.site, self.hub = (crossing.space.add(MockRegistry()) for _ in range(2))
+        self.hub.add("other", "the hub's own")
+        crossing.site_keys, crossing.hub_keys = ({"schema_registry": {"url": one.endpoint}} for one in (self.site, self.hub))
+
+    def run(self, what, registry, items):
+        command = [python("registry", CLIENTS / "registry/requirements.txt"), CLIENTS / "registry/serdes.py"]
+        command += [what, self.kind, registry.endpoint, "orders"]
+        return json.loads(subprocess.check_output(command, input=json.dumps(items), text=True))
+
+    def write(self, key_schema, *records):
+        """A record is a key, the schema of its value, and the value."""
+        items = [item for key, schema, value in records for item in (("key", key_schema, key), ("value", schema, value))]
+        parts = [bytes.fromhex(part) for part in self.run("encode", self.site, items)]
+        self.crossing.write(*zip(parts[::2], parts[1::2], strict=True))
+
+    def read(self):
+        items = [item for one in self.crossing.arrived() for item in (("key", one.key().hex()), ("value", one.value().hex()))]
+        parts = self.run("decode", self.hub, items)
+        return list(zip(parts[::2], parts[1::2], strict=True))
+
+
+UUID = "123e4567-e89b-12d3-a456-426614174000"
+
+
+def avro_record(name, **types):
+    return {"type": "record", "name": name, "fields": [{"name": field, "type": one} for field, one in types.items()]}
+
+
+@pytest.mark.long
+def test_a_stock_deserializer_reads_avro_change_events_under_reduced_schemas(crossing):
+    def event(row_schema, before, after):
+        schema = avro_record("Envelope", before=["null", row_schema], after=["null", "Value"], op="string")
+        return {"id": (before or after)["id"]}, schema, {"before": before, "after": after, "op": "u" if before else "c"}
+
+    serdes, uuid = StockSerdes(crossing, "AVRO"), {"type": "string", "logicalType": "uuid"}
+    tier = {"type": "enum", "name": "Tier", "symbols": ["GOLD", "TIN"]}
+    first = avro_record("Value", id="long", country="string", device=uuid, session=uuid, tier=tier, planted_name="string")
+    added = [{"name": name, "type": "string", "default": "none"} for name in ("note", "email", "planted_too")]
+    second = first | {"fields": first["fields"] + added}
+    row = {"id": 7, "country": "KR", "device": UUID, "session": UUID, "tier": "TIN", "planted_name": SECRET}
+    later = row | {"note": "n", "email": SECRET, "planted_too": SECRET}
+    rule = debezium_recipe() | {"format": "avro", "keep": ["country", "note"], "hash": ["id", "device", "email"], "key": "hash_fields",
+                                "schema": "reduced"}
+    serdes.write(avro_record("Key", id="long"), event(first, None, row))
+    crossing.declare(rule)
+    assert "does not translate their schema IDs" in crossing.sealane("topology", "validate")[1]
+    serdes.hub.rewrite = lambda text: json.dumps(json.loads(text) | {"doc": "normalized"})
+    crossing.apply(rule, schemas=True)
+    crossing.wait_verified(1)
+    serdes.write(avro_record("Key", id="long"), event(second, later, later), event(second, later, later | {"country": "EU"}))
+    crossing.wait_verified(3)
+
+    key, old = {"id": hashed("7")}, {"id": hashed("7"), "country": "KR", "device": hashed(UUID), "note": "none", "email": None}
+    new = old | {"note": "n", "email": hashed(SECRET)}
+    assert serdes.read() == [(key, {"before": None, "after": old, "op": "c"}), (key, {"before": new, "after": new, "op": "u"}),
+                             (key, {"before": new, "after": None, "op": "d"})]
+    assert "made-up" not in crossing.sealane("link", "status")[1]
+    assert b"planted" not in b"".join([*crossing.tap.streams, *(request.body for request in serdes.hub.requests)])
+    preview = crossing.sealane("link", "preview", "site->hub", "orders")[1]
+    assert f'key={{"id":{{"string":"{hashed("7")}"}}}}' in preview and '"country":"KR"' in preview, preview
+
+    latest = serdes.hub.schemas[serdes.hub.subjects["orders-value"][-1] - 1]
+    latest["schema"] = latest["schema"].replace("country", "city")
+    serdes.hub.rewrite = lambda text: text
+    assert crossing.sealane("link", "verify")[0] == 65
+
+
+@pytest.mark.long
+def test_one_line_makes_masked_json_fit_its_schema(crossing):
+    def schema(title, **types):
+        return {"title": title, "type": "object", "required": list(types), "additionalProperties": False,
+                "properties": {name: {"type": one} for name, one in types.items()}}
+
+    def write(number):
+        order = schema("Order", id="integer", amount="number", card="string")
+        serdes.write(schema("Key", n="integer"), ({"n": number}, order, {"id": number, "amount": 2.5, "card": SECRET}))
+
+    serdes, rule = StockSerdes(crossing, "JSON"), {"format": "json", "keep": ["amount"], "hash": ["id"], "key": "keep"}
+    write(1)
+    crossing.apply(rule, schemas=True)
+    crossing.wait_verified(1)
+    assert serdes.read() == [({"n": 1}, "SerializationError")]
+    crossing.apply(rule | {"schema": "reduced"}, schemas=True)
+    write(2)
+    crossing.wait_verified(1)
+    assert serdes.read() == [({"n": number}, {"id": hashed(str(number)), "amount": 2.5}) for number in (1, 2)]
+
+    # A hand-written file of the source's mirror must not send reduced records under their original IDs.
+    site = crossing.mirrors[0]
+    site.stop()
+    site.config.write_text(re.sub(r"(?m)^    schemas: .*\n", "", site.config.read_text()))
+    site.start()
+    crossing.wait_status("STALLED", "the link must translate their IDs")
 
 
 def debezium_recipe():

@@ -41,7 +41,7 @@ folders:
   common/backup: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/runtime, common/store], external: [openssl]}
   common/login: {allow: [common/base, common/client, common/config, common/identity, common/runtime, common/store]}
   common/schemas: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/login, common/runtime, common/store], external: [boost]}
-  common/masking: {allow: [common/base, common/config, common/identity, common/kafka, common/runtime, common/schemas], external: [openssl]}
+  common/masking: {allow: [common/base, common/config, common/identity, common/kafka, common/runtime, common/schemas], external: [boost, openssl]}
   common/audit: {allow: [common/base], external: [boost]}
   broker/log: {allow: [common/base, common/kafka, common/runtime], external: [boost, isal]}
   broker/transactions: {allow: [common/base, common/kafka, common/runtime, broker/log, broker/coordinator], external: [boost]}

@@ -55,7 +55,7 @@ void judge_order_of_rules(Judgement& judgement, const Link& link) {
             shared_with({link.schemas.keys, {}}))
             find(
                 "a hashed key has no schema ID to translate",
-                "remove those topics from schemas.keys"
+                "use key: hash_fields, or remove those topics from schemas.keys"
             );
         if (!rule->masks()) continue;
         for (auto later = rule + 1; later != link.records.end(); ++later)
@@ -66,6 +66,32 @@ void judge_order_of_rules(Judgement& judgement, const Link& link) {
                         "' would see records that an earlier rule has masked",
                     "merge the two rules, or give them different topics"
                 );
+    }
+}
+
+void judge_translation_for_rules(Judgement& judgement, const Link& link) {
+    const config::SchemaTopics& schemas = link.schemas;
+    for (const bool is_key : {false, true}) {
+        std::vector<NameSet> translated{{is_key ? schemas.keys : schemas.values, {}}};
+        // The link detects IDs only in the topics that none of its lists names.
+        NameSet detected{{"*"}, schemas.excluded};
+        std::ranges::copy(
+            is_key ? schemas.values : schemas.keys, std::back_inserter(detected.exclude)
+        );
+        if (schemas.detects) translated.push_back(std::move(detected));
+        for (const config::RecordRule& rule : link.records) {
+            if (!rule.needs_translation_of(is_key)) continue;
+            if (const auto topic =
+                    find_name({source_topics(link), topics_of_rule(rule)}, translated))
+                return judgement.find(
+                    link.mark,
+                    "link " + link.name.value,
+                    std::string("a record rule gives the ") + (is_key ? "keys" : "values") +
+                        " of topics such as '" + *topic +
+                        "' a reduced schema, but the link does not translate their schema IDs",
+                    "add schemas: true to the link, and to its crossing if it has one"
+                );
+        }
     }
 }
 
@@ -242,6 +268,7 @@ void judge_unusable_record_rules(Judgement& judgement) {
         if (link.records.empty()) continue;
         judge_sources_of_rules(judgement, link);
         judge_order_of_rules(judgement, link);
+        judge_translation_for_rules(judgement, link);
     }
 }
 

@@ -124,19 +124,26 @@ class RulePreviewer {
             } else {
                 shown.record = result.records.front();
             }
-            convert_avro(shown.record);
+            for (const bool is_key : {true, false})
+                convert_avro(shown.record, is_key, shown.outcome);
         }
         preview_.records.push_back(std::move(shown));
         co_return Status{};
     }
 
-    void convert_avro(kafka::Record& record) const {
-        const auto id = schemas::schema_id_of(record, false);
-        const auto schema = id ? transforms_.schemas().find(*id) : transforms_.schemas().end();
-        if (schema == transforms_.schemas().end() || !schema->second) return;
+    void convert_avro(kafka::Record& record, bool is_key, PreviewedRecord::Outcome outcome) const {
+        const auto id = schemas::schema_id_of(record, is_key);
+        if (!id) return;
+        const masking::AvroSchemas& reduced = transform_->reduced_schemas(is_key);
+        const bool is_reduced =
+            outcome == PreviewedRecord::Outcome::kCrosses && reduced.contains(*id);
+        const masking::AvroSchemas& known = is_reduced ? reduced : transforms_.schemas();
+        const auto schema = known.find(*id);
+        if (schema == known.end() || !schema->second) return;
+        std::optional<BufferSlice>& part = is_key ? record.key : record.value;
         const auto json =
-            schemas::avro_to_json(*schema->second, record.value->text().substr(1 + sizeof(*id)));
-        if (json) record.value = BufferSlice::copy_of(*json);
+            schemas::avro_to_json(*schema->second, part->text().substr(1 + sizeof(*id)));
+        if (json) part = BufferSlice::copy_of(*json);
     }
 
     client::ClusterClient& source_;

@@ -1,5 +1,6 @@
 #include "topology/verify/schema_comparison.hpp"
 
+#include "common/masking/rule_fields.hpp"
 #include "common/schemas/id_check.hpp"
 #include "topology/links/link_topics.hpp"
 
@@ -65,14 +66,57 @@ runtime::Task<Status> SchemaComparison::learn_translation(
         source_.numbers[id] = deleted_.emplace(number, -id).first->second;
         co_return Status{};
     }
-    // The target's registry may have rewritten the text.
+    if (config::reduces_schemas(link_.records)) co_return Status{};
     schemas::IdMeaning meaning;
     SEALANE_CO_TRY(meaning.schemas, co_await source_.registry.fetch(id));
     meaning.digest = schemas::digests_of(meaning.schemas).at(id);
-    const schemas::IdAtTarget at{link_.to.value, topic, used.latest};
+    SEALANE_CO_TRY(const bool is_same, co_await is_same_at_target(meaning, topic, used.latest));
+    if (is_same) source_.numbers[id] = number;
+    co_return Status{};
+}
+
+runtime::Task<Result<bool>> SchemaComparison::is_same_at_target(
+    schemas::IdMeaning meaning, std::string topic, schemas::SchemaId id
+) {
+    const schemas::IdAtTarget at{link_.to.value, std::move(topic), id};
     const auto verdict = co_await schemas::check_id(&target_.registry, std::move(meaning), at);
     if (verdict.is_target_silent) co_return fail(ErrorCode::kNetworkException, verdict.text);
-    if (verdict.match == schemas::IdMatch::kSame) source_.numbers[id] = number;
+    co_return verdict.match == schemas::IdMatch::kSame;
+}
+
+Status SchemaComparison::apply_rules(schemas::IdMeaning& meaning) const {
+    if (meaning.schemas.empty()) return {};
+    const config::RecordRules rules = config::rules_of_topic(link_.records, meaning.used.topic);
+    SEALANE_TRY(
+        meaning.schemas, masking::schemas_after_rules(rules, meaning.used.is_key, meaning.schemas)
+    );
+    meaning.digest = schemas::digests_of(meaning.schemas).at(meaning.used.id);
+    return {};
+}
+
+runtime::Task<Status> SchemaComparison::learn_after_rules(schemas::UsedId used) {
+    SEALANE_CO_CHECK(co_await learn(source_, used.id));
+    const auto lock = lock_;
+    const auto turn = co_await lock->take();
+    schemas::IdMap& numbers = numbers_after_rules_[used.topic];
+    if (numbers.contains(used.id)) co_return Status{};
+    schemas::SchemaId number = source_.numbers.at(used.id);
+    schemas::IdMeaning meaning{used};
+    if (number > 0) {
+        SEALANE_CO_TRY(meaning.schemas, co_await source_.registry.fetch(used.id));
+    }
+    // No record crosses with a schema that cannot be reduced.
+    if (number > 0 && apply_rules(meaning)) {
+        number = number_of(meaning.digest);
+        const std::string topic = target_topic_of(link_, used.topic);
+        const auto& noted = notes_[topic].ids;
+        const schemas::SchemaId id = noted.contains(used.id) ? noted.at(used.id).latest : 0;
+        if (id > 0 && target_.numbers.at(id) != number) {
+            SEALANE_CO_TRY(const bool is_same, co_await is_same_at_target(meaning, topic, id));
+            if (is_same) number = target_.numbers.at(id);
+        }
+    }
+    numbers[used.id] = number;
     co_return Status{};
 }
 
@@ -121,7 +165,8 @@ runtime::Task<void> SchemaComparison::check_ids(
         auto more = co_await sample.resolve(&source_.registry, is_new);
         std::ranges::move(more, std::back_inserter(meanings));
     }
-    for (const schemas::IdMeaning& meaning : meanings) {
+    for (schemas::IdMeaning& meaning : meanings) {
+        if (!apply_rules(meaning)) continue;  // no record crosses with that schema
         const schemas::UsedId& used = meaning.used;
         schemas::IdAtTarget at{link_.to.value, target_topic_of(link_, used.topic), used.id};
         const config::SchemaFraming framing = framing_of(used.topic);
@@ -147,10 +192,11 @@ runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
 ) {
     const config::SchemaFraming framing = framing_of(topic);
     if (!framing.has_ids()) co_return batch;
+    const bool is_reduced = &side == &source_ && config::reduces_schemas(link_.records);
+    const schemas::IdMap& known = is_reduced ? numbers_after_rules_[topic] : side.numbers;
     const auto apply = [&] {
-        if (deleted_.empty())
-            return schemas::with_ids(batch, framing, side.numbers, kafka::Codec::kNone);
-        schemas::IdMap numbers = side.numbers;
+        if (deleted_.empty()) return schemas::with_ids(batch, framing, known, kafka::Codec::kNone);
+        schemas::IdMap numbers = known;
         for (auto& [id, number] : numbers)
             if (deleted_.contains(number)) number = deleted_.at(number);
         return schemas::with_ids(batch, framing, numbers, kafka::Codec::kNone);
@@ -158,7 +204,10 @@ runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
     auto renumbered = apply();
     if (renumbered || renumbered.error().code() != ErrorCode::kNotFound) co_return renumbered;
     SEALANE_CO_TRY(const auto ids, schemas::ids_in(batch, framing, batch->base_offset()));
-    for (const auto& [id, use] : ids) SEALANE_CO_CHECK(co_await learn(side, id));
+    for (const auto& [id, use] : ids) {
+        const schemas::UsedId used{topic, use.is_key, id};
+        SEALANE_CO_CHECK(co_await (is_reduced ? learn_after_rules(used) : learn(side, id)));
+    }
     co_return apply();
 }
 

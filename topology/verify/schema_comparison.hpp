@@ -55,6 +55,14 @@ class SchemaComparison {
         Side& side, std::string topic, kafka::RecordBatch batch
     );
     [[nodiscard]] runtime::Task<Status> learn(Side& side, schemas::SchemaId id);
+    // Fills `numbers_after_rules_`.
+    [[nodiscard]] runtime::Task<Status> learn_after_rules(schemas::UsedId used);
+    // Gives `meaning` the schemas that its records have after the record rules.
+    [[nodiscard]] Status apply_rules(schemas::IdMeaning& meaning) const;
+    // The target's registry may have rewritten the text.
+    [[nodiscard]] runtime::Task<Result<bool>> is_same_at_target(
+        schemas::IdMeaning meaning, std::string topic, schemas::SchemaId id
+    );
     [[nodiscard]] schemas::SchemaId number_of(const std::string& digest);
 
     Link link_;
@@ -62,6 +70,8 @@ class SchemaComparison {
     Side target_;
     std::shared_ptr<runtime::TurnLock> lock_;           // a task shares the lock that it holds
     std::map<std::string, schemas::SchemaId> numbers_;  // by digest
+    // By source topic. They replace the source's numbers if the link's rules reduce schemas.
+    std::map<std::string, schemas::IdMap> numbers_after_rules_;
     std::set<std::string> topics_;
     client::NotesOfCopies notes_;
     std::set<std::pair<std::string, bool>> detected_;  // a topic, and whether it is its keys

@@ -13,8 +13,11 @@ class MockRegistry(WebServer):
         self.schemas, self.subjects, self.frozen, self.rewrite = [], {}, set(), str
         super().__init__(certificate)
 
-    def add(self, subject, text, references=()):
-        schema, versions = {"schema": self.rewrite(text), "references": list(references)}, self.subjects.setdefault(subject, [])
+    def entry(self, text, references, kind):
+        return {"schema": self.rewrite(text), "references": list(references)} | ({} if kind == "AVRO" else {"schemaType": kind})
+
+    def add(self, subject, text, references=(), kind="AVRO"):
+        schema, versions = self.entry(text, references, kind), self.subjects.setdefault(subject, [])
         if schema not in self.schemas:
             self.schemas.append(schema)
         if (number := self.schemas.index(schema) + 1) not in versions:
@@ -25,13 +28,13 @@ class MockRegistry(WebServer):
         return [self.schemas[number - 1]["schema"] for number in self.subjects[subject]]
 
     def find(self, subject, body):
-        schema = {"schema": self.rewrite(body["schema"]), "references": body["references"]}
+        schema = self.entry(body["schema"], body["references"], body["schemaType"])
         versions = enumerate(self.subjects.get(subject, []), 1)
         found = ({"id": number, "version": version} for version, number in versions if self.schemas[number - 1:number] == [schema])
         return next(found, None)
 
     def respond(self, request):
-        body = json.loads(request.body or "{}")
+        body = {"references": [], "schemaType": "AVRO"} | json.loads(request.body or "{}")
         match request.method, *request.path.split("/")[1:]:
             case "GET", "schemas", "ids", number if 0 < int(number) <= len(self.schemas):
                 return 200, self.schemas[int(number) - 1]
@@ -41,12 +44,13 @@ class MockRegistry(WebServer):
             case "GET", "subjects", subject, "versions" if subject in self.subjects:
                 return 200, json.dumps(list(range(1, len(self.subjects[subject]) + 1)))
             case "GET", "subjects", subject, "versions", version:
-                number = self.subjects[subject][int(version) - 1]
-                return 200, self.schemas[number - 1] | {"id": number}
+                place = len(self.subjects[subject]) if version == "latest" else int(version)
+                number = self.subjects[subject][place - 1]
+                return 200, self.schemas[number - 1] | {"id": number, "subject": subject, "version": place}
             case "POST", "subjects", subject, "versions":
                 if subject in self.frozen and not self.find(subject, body):
                     return 409, {"message": "incompatible"}
-                return 200, {"id": self.add(subject, body["schema"], body["references"])}
+                return 200, {"id": self.add(subject, body["schema"], body["references"], body["schemaType"])}
             case "POST", "subjects", subject if found := self.find(subject, body):
                 return 200, found
         return 404, {"message": "Schema not found"}

@@ -4,6 +4,7 @@
 #include "common/config/yaml.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "common/masking/rule_fields.hpp"
 #include "mirror/source/record_gate.hpp"
 
 #include <gtest/gtest.h>
@@ -27,7 +28,7 @@ Result<config::RecordRules> parse_record_rules(const std::string& text, char sep
 class RecordRulesTest : public testing::Test {
  protected:
     void use(const std::string& rule) {
-        const auto rules = parse_record_rules("records: [{" + rule + "}]").value();
+        rules = parse_record_rules("records: [{" + rule + "}]").value();
         EXPECT_TRUE(
             parse_record_rules(config::record_rules_lines(rules, '.'), '.').value() == rules
         );
@@ -51,13 +52,40 @@ class RecordRulesTest : public testing::Test {
         return outcome(kafka::text_record("k", value));
     }
 
+    // The schema of values after the rules, or the error. The last text is the schema.
+    std::string reduced(const std::vector<std::string>& texts, const char* type = "AVRO") const {
+        std::vector<schemas::Schema> all;
+        for (const std::string& text : texts) {
+            all.push_back({static_cast<schemas::SchemaId>(all.size() + 1), "", type, text, {}});
+            if (all.size() > 1) all.back().references.push_back({"other", all.back().id - 1});
+        }
+        const auto after = masking::schemas_after_rules(rules, false, all);
+        if (!after) return after.error().detail();
+        EXPECT_TRUE(after->size() == 1 && after->front().references.empty());
+        return after->back().text;
+    }
+    // Transforms a value of schema 1, and decodes it with the schema that the target gets.
+    std::string decoded(const std::vector<std::string>& texts, const std::string& payload) {
+        avro.insert_or_assign(1, schemas::parse_avro_schema(texts));
+        std::string value = outcome(std::string("\0\0\0\0\1", 5) + payload);
+        if (!value.starts_with('\0')) return value;
+        const auto schema = schemas::parse_avro_schema({reduced(texts)}).value();
+        return schemas::avro_to_json(schema, value.substr(5)).value();
+    }
+    [[nodiscard]] std::string hashed(const std::string& text) const {
+        const masking::RecordTransform keys({{.key = config::KeyAction::kHash}}, "Jefe", avro);
+        const auto batch = keys.apply(batch_of({kafka::text_record(text, "")}), Offset(0));
+        return '"' + std::string(batch->records.front().key->text()) + '"';
+    }
+
+    config::RecordRules rules;
     masking::AvroSchemas avro;
     std::optional<masking::RecordTransform> transform;
 };
 
 TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
     using std::string_literals::operator""s;
-    for (const char* rules :
+    for (const char* text :
          {"",
           "[]",
           "[{}]",
@@ -76,10 +104,12 @@ TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
           "[{where: {any: [{header: a, in: [b]}], header: c, in: [d]}}]",
           "[{where: {any: [{field: a, in: [b]}]}}]",
           "[{envelope: debezium}]",
+          "[{key: hash_fields}]",
+          "[{format: avro, key: hash, schema: reduced}]",
           "[{key: hash, deletions: all_keys}]",
           "[{where: {header: a, in: [b]}, key: drop, deletions: tombstones}]",
           "[{topics: ['regex:a'], key: drop}]"})
-        EXPECT_FALSE(parse_record_rules("records: "s + rules)) << rules;
+        EXPECT_FALSE(parse_record_rules("records: "s + text)) << text;
 }
 
 TEST_F(RecordRulesTest, AMissingOrContradictoryHeaderDoesNotPass) {
@@ -330,6 +360,144 @@ TEST_F(RecordRulesTest, AnAvroChangeEventIsReducedAndItsMadeUpFieldsAreNamed) {
     EXPECT_TRUE(outcome(id + "\0"s + inside + "\2u").contains("REPLICA IDENTITY FULL"));
     const auto batch = batch_of({kafka::text_record("k", id + inside + inside + "\2u")});
     EXPECT_EQ(transform->apply(batch, Offset(0))->made_up_fields, (masking::FieldPaths{"n"}));
+}
+
+TEST_F(RecordRulesTest, AReducedSchemaLacksRemovedFieldsAndHashesAnyId) {
+    using std::string_literals::operator""s;
+    const std::string schema = R"({"type": "record", "name": "R", "namespace": "n", "fields": [
+        {"name": "id", "type": "long", "default": 3},
+        {"name": "u", "type": ["null", {"type": "string", "logicalType": "uuid"}]},
+        {"name": "tier", "type": {"type": "enum", "name": "T", "symbols": ["GOLD", "TIN"]}},
+        {"name": "day", "type": {"type": "int", "logicalType": "date"}, "default": 1}]})";
+    const std::string payload = "\16\2\2x\2\4";
+    const std::string rule = "format: avro, keep: [day], key: keep, hash: ";
+    use(rule + "[u]");
+    const std::string digest = transform->digest();
+    avro.emplace(1, schemas::parse_avro_schema({schema}));
+    const auto batch = batch_of({kafka::text_record("k", "\0\0\0\0\1"s + payload)});
+    EXPECT_EQ(
+        transform->apply(batch, Offset(0))->made_up_fields, (masking::FieldPaths{"id", "tier", "u"})
+    );
+    use(rule + "[u], schema: reduced");
+    EXPECT_NE(transform->digest(), digest);
+    use(rule + "[id, u], schema: reduced");
+    EXPECT_EQ(
+        reduced({schema}),
+        R"({"type":"record","name":"n.R","fields":[)"
+        R"({"default":null,"name":"id","type":["null","string"]},)"
+        R"({"default":null,"name":"u","type":["null","string"]},)"
+        R"({"default":1,"name":"day","type":{"logicalType":"date","type":"int"}}]})"
+    );
+    EXPECT_EQ(
+        decoded({schema}, payload),
+        R"({"id":{"string":)" + hashed("7") + R"(},"u":{"string":)" + hashed("x") + R"(},"day":2})"
+    );
+    EXPECT_TRUE(transform->apply(batch, Offset(0))->made_up_fields.empty());
+    // A replaced registry has another schema under the same ID.
+    const std::string other = R"({"type": "record", "name": "R", "fields": [
+        {"name": "id", "type": ["double", "null"]}]})";
+    EXPECT_EQ(decoded({other}, "\2"), R"({"id":null})");
+    EXPECT_EQ(decoded({other}, "\00012345678"s), "its field id has a type that cannot be hashed");
+}
+
+TEST_F(RecordRulesTest, AReducedSchemaHasEachFormOfANestedType) {
+    using std::string_literals::operator""s;
+    const std::vector<std::string> texts{
+        R"({"type": "record", "name": "A", "fields": [
+            {"name": "city", "type": "string"}, {"name": "street", "type": "string"}]})",
+        R"({"type": "record", "name": "R", "fields": [
+            {"name": "home", "type": "A", "default": {"city": "c", "street": "s"}},
+            {"name": "work", "type": ["int", "A"], "default": 0}, {"name": "all", "type": "A"},
+            {"name": "ids", "type": {"type": "array", "items": "int"}},
+            {"name": "tags", "type": {"type": "map", "values": "int"}},
+            {"name": "n", "type": "int"}, {"name": "next", "type": ["null", "R"]}]})"
+    };
+    const std::string rule = "format: avro, key: keep, schema: reduced, ";
+    use(rule + "keep: [home.city, work.city, all.*, tags.a.b, n.x, next.n], hash: [ids]");
+    const std::string address = "\2C\2S";
+    const std::string inner = address + "\0\2"s + address + "\0\0\12\0"s;
+    EXPECT_EQ(
+        decoded(texts, address + "\0\2"s + address + "\2\16\0\4\6a.b\2\2z\4\0\6\2"s + inner),
+        R"({"home":{"city":"C"},"work":null,"all":{"city":"C","street":"S"},"ids":{"array":[{"string":)" +
+            hashed("7") + R"(}]},"tags":{"a.b":1},"next":{"R_next":{"n":5}}})"
+    );
+    const std::string text = reduced(texts);
+    for (const char* part :
+         {R"("default":{"city":"c"})", R"({"default":null,"name":"work","type":["null","A"]})"})
+        EXPECT_TRUE(text.contains(part)) << text;
+    use(rule + "keep: [tags.a], hash: [tags.b]");
+    EXPECT_TRUE(decoded(texts, inner).contains("all of their listed keys alike"));
+    use(rule + "keep: [home]");
+    EXPECT_FALSE(reduced(texts).contains("street"));
+    EXPECT_TRUE(decoded(texts, inner).contains("has fields that keep does not list"));
+}
+
+TEST_F(RecordRulesTest, AHeaderIsAddedByTheReducedValue) {
+    use("format: avro, keep: [b], key: keep, schema: reduced}, "
+        "{format: avro, add_headers: {name: h, value: v, where: {field: b, in: [2]}}");
+    avro.emplace(1, schemas::parse_avro_schema({R"({"type": "record", "name": "R", "fields": [
+        {"name": "a", "type": "int"}, {"name": "b", "type": "int"}]})"}));
+    const auto batch = batch_of({kafka::text_record("k", std::string("\0\0\0\0\1\2\4", 7))});
+    EXPECT_EQ(transform->apply(batch, Offset(0))->records.at(0).headers.size(), 1U);
+}
+
+TEST_F(RecordRulesTest, TheFieldsOfAKeyAreHashedLikeThoseOfAValue) {
+    using std::string_literals::operator""s;
+    const auto deletion = [this](const std::string& key) {
+        return outcome(kafka::text_record(key, std::nullopt));
+    };
+    use("key: hash");
+    const std::string whole = transform->key_digest();
+    use("format: json, key: hash_fields");
+    EXPECT_NE(transform->key_digest(), whole);
+    EXPECT_EQ(deletion(R"({"id":7})"), R"(tombstone of {"id":)" + hashed("7") + "}");
+    EXPECT_TRUE(deletion(R"({"id":{"n":7}})").contains("cannot be hashed"));
+    use("format: avro, key: hash_fields");
+    const std::string id = "\0\0\0\0\2"s;
+    const auto batch = batch_of({kafka::text_record(id + "\16", std::nullopt)});
+    EXPECT_EQ(transform->apply(batch, Offset(0))->missing_schema, 2);
+    avro.emplace(2, schemas::parse_avro_schema({R"("long")"}));
+    EXPECT_EQ(deletion(id + "\16"), "tombstone of " + id + "\200\1" + hashed("7").substr(1, 64));
+    EXPECT_EQ(deletion("plain"), "in its key, it does not begin with a schema ID");
+}
+
+TEST_F(RecordRulesTest, AReducedJsonSchemaAcceptsWhatTheMaskLeaves) {
+    use("format: json, keep: [user.age, tree.*], hash: [id], key: keep, schema: reduced");
+    EXPECT_EQ(
+        reduced(
+            {R"({"$defs": {"U": {"type": ["object", "string"], "required": ["age", "mail"],
+                "minProperties": 2, "properties": {"age": {"minimum": 1}, "mail": {}}}}})",
+             R"({"title": "R", "required": ["id", "card"], "additionalProperties": false,
+                "$defs": {"T": {"items": {"$ref": "#/$defs/T"}}}, "properties": {
+                "id": {"oneOf": [{"type": "integer"}, {"type": "string", "format": "uuid"}]},
+                "card": {}, "user": {"$ref": "other#/$defs/U"}, "tree": {"$ref": "#/$defs/T"}}})"},
+            "JSON"
+        ),
+        R"({"title":"R","required":["id"],"additionalProperties":false,"properties":{)"
+        R"("id":{"anyOf":[{"type":"string"},{"type":"string"}]},)"
+        R"("user":{"type":["object","null"],"required":["age"],"properties":{"age":{"minimum":1}}},)"
+        R"("tree":{"items":{}}}})"
+    );
+}
+
+TEST_F(RecordRulesTest, TheReductionOfASchemaIsBounded) {
+    use("format: json, keep: [a.*], key: keep, schema: reduced");
+    std::string doubling = R"({"$ref": "#/0")";
+    std::vector<std::string> chain{R"({"type": "record", "name": "R0", "fields": []})"};
+    for (int i = 0; i < 150; ++i) {
+        const std::string next = R"({"$ref": "#/)" + std::to_string(i + 1) + R"("})";
+        if (i < 40)
+            doubling += ", \"" + std::to_string(i) + R"(": {"allOf": [)" + next + "," + next + "]}";
+        chain.push_back(
+            R"({"type": "record", "name": "R)" + std::to_string(i + 1) +
+            R"(", "fields": [{"name": "a", "type": "R)" + std::to_string(i) + R"("}]})"
+        );
+    }
+    EXPECT_EQ(
+        reduced({doubling + "}"}, "JSON"), "its reduced schema would be too large or too deep"
+    );
+    use("format: avro, keep: [a.*], key: keep, schema: reduced");
+    EXPECT_EQ(reduced(chain), "its reduced schema would be too large or too deep");
 }
 
 TEST_F(RecordRulesTest, AGrownBatchIsSplitAndCoversTheSameOffsets) {

@@ -48,8 +48,27 @@ links:
         "t.yaml:10:5: error[T065]: crossing a->b: with not_in or exists: false, a misspelling "
         "would let every record cross; list what may cross with in, or move the rule to the link "
         "if it protects nothing\n";
+    const std::string reduced = with(
+        with(
+            with(
+                with(good, "{key: hash}]", "{format: avro, key: hash_fields}], schemas: true"),
+                "a, brokers",
+                "a, schema_registry: {url: 'https://a'}, brokers"
+            ),
+            "b, brokers",
+            "b, schema_registry: {url: 'https://b'}, brokers"
+        ),
+        "aggregate",
+        "aggregate, schemas: true"
+    );
     return {
         {"UsableRules", good, ""},
+        {"ReducedKeys", reduced, ""},
+        {"ReducedKeysWithoutTranslation",
+         with(reduced, "aggregate, schemas: true", "aggregate, schemas: {values: [orders]}"),
+         "t.yaml:8:5: error[T064]: link a->b: a record rule gives the keys of topics such as "
+         "'orders' a reduced schema, but the link does not translate their schema IDs; add "
+         "schemas: true to the link, and to its crossing if it has one\n"},
         {"EqualRulesOnTwoPaths", paths, bypass("10:14", "b->c", "o") + bypass("11:14", "a->c", "o")
         },
         {"UnequalRulesOnTwoPaths",
