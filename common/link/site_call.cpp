@@ -2,31 +2,8 @@
 
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
-#include "common/kafka/codec/instantiate.hpp"
 
 #include <array>
-
-namespace sealane::client {
-
-struct SiteReply {
-    static constexpr kafka::MessageSchema kSchema{
-        "SiteReply", kafka::MessageKind::kData, 74, {0, 0}, 0
-    };
-    ErrorCode error_code = ErrorCode::kNone;
-    std::string error_message;
-    static void fields(auto& io, auto& m) {
-        io.field("ErrorCode", m.error_code, kafka::Since{0});
-        io.field("ErrorMessage", m.error_message, kafka::Since{0});
-    }
-    friend bool operator==(const SiteReply&, const SiteReply&) = default;
-};
-
-}  // namespace sealane::client
-
-namespace sealane::kafka {
-template struct MessageCodec<client::SiteCall>;
-template struct MessageCodec<client::SiteReply>;
-}  // namespace sealane::kafka
 
 namespace sealane::client {
 namespace {
@@ -36,32 +13,19 @@ using runtime::Task;
 constexpr std::size_t kSiteReplyBytesMax = 16U << 10U;
 
 template <class Message>
-Result<Message> decode_site_frame(const BufferSlice& frame) {
-    if (frame.empty() || std::to_integer<std::int16_t>(frame.view()[0]) != Message::kSchema.number)
-        return fail(ErrorCode::kMalformed, "the peer is no link port of a mirror");
-    return kafka::decode<Message>(frame.from(1), 0);
-}
-
-template <class Message>
 Task<Status> write_site_frame(runtime::Stream& stream, Message message, Instant deadline) {
-    const std::array type{static_cast<std::byte>(Message::kSchema.number)};
-    SEALANE_CO_TRY(BufferChain bytes, kafka::encode_framed(type, message, 0));
+    SEALANE_CO_TRY(BufferChain bytes, encode_site_frame(message));
     co_return co_await stream.write(std::move(bytes), deadline);
 }
 
 }  // namespace
-
-std::optional<SiteCall> site_call_in(const BufferSlice& frame) {
-    auto call = decode_site_frame<SiteCall>(frame);
-    return call ? std::optional(*std::move(call)) : std::nullopt;
-}
 
 Task<Result<Status>> make_site_call(runtime::Stream& stream, SiteCall call, Instant deadline) {
     SEALANE_CO_CHECK(co_await write_site_frame(stream, std::move(call), deadline));
     SEALANE_CO_TRY(
         const BufferSlice frame, co_await read_sized_message(stream, kSiteReplyBytesMax, deadline)
     );
-    SEALANE_CO_TRY(const SiteReply reply, decode_site_frame<SiteReply>(frame));
+    SEALANE_CO_TRY(const SiteReply reply, site_reply_in(frame));
     Result<Status> outcome(std::in_place);
     if (reply.error_code != ErrorCode::kNone)
         *outcome = fail(reply.error_code, reply.error_message);

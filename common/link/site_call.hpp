@@ -4,10 +4,8 @@
 // dialed. SiteCall and SiteReply are frames of the link protocol. After them, the site's mirror
 // responds like a read-only Kafka cluster with one broker (mirror/source/site_view.hpp).
 
-#include "common/kafka/codec/codec.hpp"
+#include "common/link/site_frames.hpp"
 #include "common/runtime/network.hpp"
-
-#include <string>
 
 namespace sealane::client {
 
@@ -17,24 +15,6 @@ inline constexpr std::size_t kSiteCallsMax = 4;
 inline constexpr Duration kSiteCallIdleTimeout = std::chrono::seconds(60);
 // The one broker has the site's name as its host, and this port. Nothing listens there.
 inline constexpr std::uint16_t kSiteViewPort = 9092;
-
-struct SiteCall {
-    static constexpr kafka::MessageSchema kSchema{
-        "SiteCall", kafka::MessageKind::kData, 73, {0, 0}, 0
-    };
-    std::string link;
-    std::string target;          // the cluster that is written, if the link's target is a pair
-    bool wants_digests = false;  // instead of records, as in common/masking/record_digests.hpp
-    static void fields(auto& io, auto& m) {
-        io.field("Link", m.link, kafka::Since{0});
-        io.field("Target", m.target, kafka::Since{0});
-        io.field("WantsDigests", m.wants_digests, kafka::Since{0});
-    }
-    friend bool operator==(const SiteCall&, const SiteCall&) = default;
-};
-
-// `frame` is the type and the body of any frame. Returns nothing unless it is a valid SiteCall.
-[[nodiscard]] std::optional<SiteCall> site_call_in(const BufferSlice& frame);
 
 // Sends the call and waits for the reply. The outer error is that of the connection, and the inner
 // one is the peer's refusal.

@@ -28,7 +28,7 @@ set(sealane_topology_seldom_units_FOLDERS "audit|backup|console|demo|drill" "cli
 # Libraries that do no work for each record, and each take under 1 % of a profile of the simulation. They compile twice as
 # fast without optimization, so only packages optimize them (SEALANE_OPTIMIZE_COLD).
 set(SEALANE_COLD_LIBRARIES
-    audit certificate_watch client_admin config failover kafka_control link_client link_keys login schemas
+    audit certificate_watch client_admin config failover kafka_control link_client link_keys login schemas site_frames
     broker_api_cluster broker_api_configs broker_api_configs_core broker_api_security broker_api_topics broker_audit
     broker_config broker_config_file broker_failover broker_named_files broker_pair_seldom broker_promotion broker_quorum
     broker_stepdown

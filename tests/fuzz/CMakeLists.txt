@@ -14,7 +14,7 @@ sealane_fuzz(records_fuzz SOURCES records_fuzz.cpp PARSERS sealane_kafka_records
 sealane_fuzz(fields_fuzz SOURCES fields_fuzz.cpp PARSERS sealane_record_transform)
 sealane_fuzz(mirror_fuzz SOURCES mirror_fuzz.cpp
     PARSERS sealane_mirror_frames sealane_mirror_link_core sealane_mirror_ledger sealane_broker_mirrored_core
-            sealane_broker_pair_core)
+            sealane_broker_pair_core sealane_site_frames)
 sealane_fuzz(sasl_fuzz SOURCES sasl_fuzz.cpp PARSERS sealane_sasl sealane_identity_core)
 sealane_fuzz(groups_fuzz SOURCES groups_fuzz.cpp PARSERS sealane_broker_groups_core sealane_broker_coordinator_core)
 sealane_fuzz(backup_fuzz SOURCES backup_fuzz.cpp PARSERS sealane_backup sealane_store)

@@ -7,6 +7,7 @@
 #include "common/base/assert.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/endian.hpp"
+#include "common/link/site_frames.hpp"
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/link_shares.hpp"
 #include "mirror/link/run_splitter.hpp"
@@ -24,6 +25,15 @@ void frame(const BufferSlice& bytes) {
     const auto encoded = mirror::encode_frame(*decoded);
     SEALANE_ASSERT(encoded.has_value());
     const auto again = mirror::decode_frame(encoded->joined().from(mirror::kFrameLengthBytes));
+    SEALANE_ASSERT(again.has_value() && *again == *decoded);
+}
+
+void site_frame(const BufferSlice& bytes, auto decode) {
+    const auto decoded = decode(bytes);
+    if (!decoded) return;
+    const auto encoded = client::encode_site_frame(*decoded);
+    SEALANE_ASSERT(encoded.has_value());
+    const auto again = decode(encoded->joined().from(mirror::kFrameLengthBytes));
     SEALANE_ASSERT(again.has_value() && *again == *decoded);
 }
 
@@ -64,6 +74,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     const std::string_view text(reinterpret_cast<const char*>(bytes), size);
     const BufferSlice all = BufferSlice::copy_of(text);
     frame(all);
+    site_frame(all, client::site_call_in);
+    site_frame(all, client::site_reply_in);
     if (const auto offer = mirror::offer_in(all))
         SEALANE_ASSERT(mirror::offer_in(mirror::to_metadata(*offer)) == offer);
     if (const auto share = mirror::share_in(all))
