@@ -15,33 +15,68 @@ using runtime::Task;
 
 constexpr ResponseTimeout kSiblingRegionTimeout{3s};
 
-// Returns the other Sealane clusters whose topic of this name should have no record that `routes`
-// do not bring too. Only regions are compared, because a later tier gets what any region has.
-std::set<std::string> sibling_regions(
-    const Topology& topology, const std::vector<SiteRoute>& routes, const std::string& topic
-) {
-    std::map<std::pair<std::string, std::string>, const Link*> feeds;  // by site and its topics
-    std::set<std::string> others;
+// The first links of a region's routes, by site and its topics.
+using RegionFeeds = std::map<std::pair<std::string, std::string>, const Link*>;
+
+bool has_refill_link(const SiteRoute& route) {
+    return std::ranges::any_of(route.links, &Link::refill);
+}
+
+// Returns nothing unless the routes lead into a region. A later tier gets what any region has.
+RegionFeeds feeds_of_region(const std::vector<SiteRoute>& routes) {
+    RegionFeeds feeds;
     for (const SiteRoute& route : routes) {
+        if (has_refill_link(route)) continue;
         if (route.links.size() > 1) return {};
         feeds[{route.links.front()->from.value, route.topics}] = route.links.front();
     }
+    return feeds;
+}
+
+// The other Sealane clusters whose topic of this name should have no site's record that the
+// region's feeds do not bring too.
+struct ComparedClusters {
+    std::set<std::string> siblings;
+    std::set<std::string> later_tiers;
+};
+
+ComparedClusters compared_clusters(
+    const Topology& topology, const std::vector<SiteRoute>& routes, const std::string& topic
+) {
+    const RegionFeeds feeds = feeds_of_region(routes);
+    if (feeds.empty()) return {};
+    const std::string& region = feeds.begin()->second->to.value;
+    std::set<std::string> others;
     for (const Link& link : topology.links)
-        if (link.kind == LinkKind::kAggregate && link.to.value != routes.front().links[0]->to.value)
-            others.insert(link.to.value);
+        if (link.kind == LinkKind::kAggregate && link.to != region) others.insert(link.to.value);
     const auto is_shared = [&feeds](const SiteRoute& route) {
         const Link& link = *route.links.front();
         const auto own = feeds.find({link.from.value, route.topics});
-        return route.links.size() == 1 && own != feeds.end() &&
-               own->second->records == link.records;
+        return own != feeds.end() && own->second->records == link.records;
     };
-    std::erase_if(others, [&](const std::string& name) {
+    const auto is_direct = [](const SiteRoute& route) { return route.links.size() == 1; };
+    const auto passes_region = [&region](const SiteRoute& route) {
+        return route.links.front()->to == region;
+    };
+    ComparedClusters compared;
+    for (const std::string& name : others) {
         const Cluster* const cluster = topology.find_cluster(name);
-        const auto theirs = routes_into(topology, name, topic);
-        return cluster == nullptr || cluster->kind == ClusterKind::kKafka || !theirs ||
-               theirs->empty() || !std::ranges::all_of(*theirs, is_shared);
-    });
-    return others;
+        auto theirs = routes_into(topology, name, topic);
+        if (cluster == nullptr || cluster->kind == ClusterKind::kKafka || !theirs ||
+            theirs->empty())
+            continue;
+        if (std::ranges::all_of(*theirs, is_direct)) {
+            if (std::ranges::all_of(*theirs, is_shared) &&
+                std::ranges::none_of(routes, has_refill_link))
+                compared.siblings.insert(name);
+            continue;
+        }
+        std::erase_if(*theirs, is_direct);
+        std::erase_if(*theirs, has_refill_link);
+        if (std::ranges::any_of(*theirs, passes_region) && std::ranges::all_of(*theirs, is_shared))
+            compared.later_tiers.insert(name);
+    }
+    return compared;
 }
 
 struct RootTotals {
@@ -49,6 +84,8 @@ struct RootTotals {
     std::int64_t lost = 0;
     std::int64_t forked = 0;  // offsets that the site has lost and written again
     std::int64_t before_first = 0;
+    std::int64_t max_timestamp_ms = -1;
+    bool is_relayed = false;
 };
 
 RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& origin) {
@@ -59,26 +96,26 @@ RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& or
         totals.lost += held.state.missing(kafka::kHoleInLedger);
         totals.before_first += held.state.missing(kafka::kHoleBeforeFirst);
         for (const kafka::RootFork& fork : held.state.forks) totals.forked += fork.end - fork.from;
+        totals.max_timestamp_ms = std::max(totals.max_timestamp_ms, held.state.max_timestamp_ms);
+        for (const kafka::RootPath& path : held.state.paths)
+            if (path.source != origin) totals.is_relayed = true;
     }
     return totals;
 }
 
-struct OnlyAtSibling {
+struct OnlyElsewhere {
     std::map<std::string, RootCounts> counts;  // by cluster ID
     bool has_expired_records = false;          // the region's own maps count these
 };
 
-Task<Result<OnlyAtSibling>> count_only_at_sibling(
-    ClusterPool& pool, std::string sibling, std::string topic, const TopicRoots& own
+// `links` are those of a region. They tell which roots the sites still have.
+OnlyElsewhere count_only_elsewhere(
+    const TopicRoots& theirs,
+    const TopicRoots& own,
+    const kafka::MirrorLinksResponse& links,
+    const std::string& topic
 ) {
-    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(sibling));
-    const Instant deadline = pool.world().now() + kSiblingRegionTimeout;
-    SEALANE_CO_TRY(const TopicRoots theirs, co_await read_topic_roots(*cluster, topic, deadline));
-    const kafka::MirrorLinksRequest request;
-    SEALANE_CO_TRY(const auto report, co_await cluster->send_any(request, deadline));
-    if (report.error_code != ErrorCode::kNone)
-        co_return fail(report.error_code, "listing its links");
-    OnlyAtSibling found;
+    OnlyElsewhere found;
     std::map<std::string, RootCounts>& counts = found.counts;
     for (const auto& [origin, holders] : theirs) {
         const std::string id = cluster_id_of_root(origin);
@@ -91,14 +128,44 @@ Task<Result<OnlyAtSibling>> count_only_at_sibling(
         };
         const RootTotals there = totals_of_root(theirs, origin);
         const RootTotals here = totals_of_root(own, origin);
-        if (std::ranges::any_of(report.links, reads_it)) {
+        if (std::ranges::any_of(links.links, reads_it)) {
             if (there.forked > here.forked) counts[id].unknown += there.forked - here.forked;
             if (here.before_first > there.before_first) found.has_expired_records = true;
-        } else if (id != report.cluster_id && there.arrived > here.arrived + here.lost) {
+        } else if (id != links.cluster_id && there.arrived > here.arrived + here.lost) {
             counts[id].lost += there.arrived - here.arrived - here.lost;
         }
     }
-    co_return found;
+    return found;
+}
+
+Task<Result<OnlyElsewhere>> compare_with_cluster(
+    ClusterPool& pool,
+    std::string name,
+    const ComparedClusters& compared,
+    const TopicRoots& own,
+    const TopicOrigins& origins
+) {
+    const bool is_sibling = compared.siblings.contains(name);
+    SEALANE_CO_TRY(client::ClusterClient* const other, pool.get(name));
+    SEALANE_CO_TRY(
+        client::ClusterClient* const region, pool.get(is_sibling ? name : origins.cluster)
+    );
+    const Instant deadline = pool.world().now() + kSiblingRegionTimeout;
+    SEALANE_CO_TRY(TopicRoots theirs, co_await read_topic_roots(*other, origins.topic, deadline));
+    const kafka::MirrorLinksRequest request;
+    SEALANE_CO_TRY(const auto links, co_await region->send_any(request, deadline));
+    if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
+    if (is_sibling) co_return count_only_elsewhere(theirs, own, links, origins.topic);
+    // A later tier also has what producers wrote to the regions, and another region may have
+    // brought it a rebuilt site whose link into this region is not renewed yet.
+    TopicRoots of_sites;
+    for (const auto& [origin, holders] : theirs) {
+        const RootTotals totals = totals_of_root(theirs, origin);
+        const bool is_due =
+            own.contains(origin) || totals.max_timestamp_ms < origins.complete_until_ms();
+        if (totals.is_relayed && is_due) of_sites.emplace(origin, holders);
+    }
+    co_return count_only_elsewhere(of_sites, own, links, origins.topic);
 }
 
 }  // namespace
@@ -110,27 +177,33 @@ Task<void> add_sibling_losses(
     TopicOrigins& origins
 ) {
     if (SEALANE_MUTANT("uncompared-sibling")) co_return;
+    const ComparedClusters compared = compared_clusters(pool.topology(), routes, origins.topic);
+    std::vector<std::string> names(compared.siblings.begin(), compared.siblings.end());
+    if (origins.complete_until_ms() >= 0 && !SEALANE_MUTANT("uncompared-later-tier"))
+        names.insert(names.end(), compared.later_tiers.begin(), compared.later_tiers.end());
     std::map<std::string, RootCounts> most;
-    for (const std::string& sibling : sibling_regions(pool.topology(), routes, origins.topic)) {
-        const auto found = co_await count_only_at_sibling(pool, sibling, origins.topic, own);
+    for (const std::string& name : names) {
+        const auto found = co_await compare_with_cluster(pool, name, compared, own, origins);
         if (!found) {
             origins.warnings.push_back(
-                sibling +
-                " could not be compared, so more may be lost: " + found.error().to_string()
+                name + " could not be compared, so more may be lost: " + found.error().to_string()
             );
             continue;
         }
+        const bool is_sibling = compared.siblings.contains(name);
         for (const auto& [id, count] : found->counts) {
+            const bool is_more = count.lost > most[id].lost || count.unknown > most[id].unknown;
             most[id].lost = std::max(most[id].lost, count.lost);
             most[id].unknown = std::max(most[id].unknown, count.unknown);
+            if (!is_sibling && !is_more) continue;
             origins.warnings.push_back(
                 concat("up to ", count.lost + count.unknown, " records of cluster ", id) +
-                concat(" have reached only ", sibling, ", and their site no longer has them")
+                concat(" have reached only ", name, ", and their site no longer has them")
             );
         }
-        if (found->has_expired_records || !found->counts.empty())
+        if (is_sibling && (found->has_expired_records || !found->counts.empty()))
             origins.warnings.push_back(
-                concat("to copy what ", sibling, " still has, add a link from there to ") +
+                concat("to copy what ", name, " still has, add a link from there to ") +
                 origins.cluster + " with `refill: true`, and apply the topology"
             );
     }
