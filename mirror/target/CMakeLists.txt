@@ -13,6 +13,6 @@ sealane_client_library(sealane_mirror_target
            position_restater.cpp site_identity.cpp source_choice.cpp target_leaders.cpp target_pair.cpp topic_beginning.cpp topic_binding.cpp topic_renewal.cpp
            topic_direction.cpp topic_fitting.cpp topic_keeper.cpp topic_notes.cpp topic_removal.cpp view_relay.cpp failover_watch.cpp
            remote_primary.cpp unattended_rejoin.cpp log_start_keeper.cpp change_confirmer.cpp kafka/foreign_shares.cpp gap_exchange.cpp
-           far_fence.cpp refill_wait.cpp barrier_watch.cpp
+           far_fence.cpp placement_guard.cpp refill_wait.cpp barrier_watch.cpp
     DEPS sealane_mirror_link sealane_mirror_witness sealane_mirror_kafka_batches sealane_mirror_offsets
          sealane_mirror_ledger sealane_schemas Boost::json)

@@ -169,12 +169,29 @@ Task<void> Appender::send_loop(Route route, Window& window) {
     }
 }
 
+Task<Appender::Withheld> Appender::withhold_misplaced(Batch& batch) {
+    Withheld withheld;
+    auto key = batch.parts.begin();
+    auto end = batch.ends.begin();
+    for (auto& topic : batch.request.topics)
+        for (auto part = topic.partitions.begin(); part != topic.partitions.end();) {
+            const Status admitted = co_await placement_.admit(topic.name, *part);
+            if (!admitted) withheld.emplace_back(*key, admitted.error());
+            part = admitted ? part + 1 : topic.partitions.erase(part);
+            key = admitted ? key + 1 : batch.parts.erase(key);
+            end = admitted ? end + 1 : batch.ends.erase(end);
+        }
+    std::erase_if(batch.request.topics, [](const auto& topic) { return topic.partitions.empty(); });
+    co_return withheld;
+}
+
 Task<Appender::Sent> Appender::send(Route route, Batch batch) {
     // Other links share the ordinary connection, and their backlogs must not delay waiting writers.
     const bool is_awaited = board_.confirms && (route.channel == kSynchronousChannel ||
                                                 board_.synchronous.include.empty());
     const client::Lane lane = is_awaited ? synchronous_lane_ : client::Lane(client::Lane::kProduce);
     Sent sent;
+    if (board_.context.half.relays) sent.withheld = co_await withhold_misplaced(batch);
     sent.parts = std::move(batch.parts);
     sent.ends = std::move(batch.ends);
     sent.bytes = batch.bytes;
@@ -183,7 +200,7 @@ Task<Appender::Sent> Appender::send(Route route, Batch batch) {
     // Asking for the position finds the leader, and holds up nobody else.
     if (route.broker == kNoBroker)
         sent.failure = Error(ErrorCode::kLeaderNotAvailable, "the partition has no leader");
-    while (route.broker != kNoBroker && !tasks_.stopping()) {
+    while (route.broker != kNoBroker && !sent.parts.empty() && !tasks_.stopping()) {
         const auto connection =
             co_await board_.context.cluster.connection(route.broker, lane, deadline);
         if (!connection) {
@@ -220,6 +237,8 @@ Task<void> Appender::answer_loop(Window& window) {
         if (!answer && tasks_.stopping()) co_return;
         const Sent sent = std::move(window.sent.front());
         window.sent.pop_front();
+        for (const auto& [key, why] : sent.withheld)
+            fail_part(key, {why.code(), why.detail(), kNoOffset});
         const Duration took = board_.world().now() - sent.began;
         if (answer) window.pace.on_done(sent.bytes, took);
         if (!answer && took >= kLate) window.pace.on_late();
@@ -279,12 +298,14 @@ void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendRes
 }
 
 void Appender::fail_parts(const Sent& sent, const PartitionCopy::Answer& why) {
-    for (const Key& key : sent.parts) {
-        const auto carried = board_.copies.find(key);
-        if (carried == board_.copies.end()) continue;
-        carried->second.copy.on_answer(board_.world().now(), why);
-        board_.stir(carried->second);
-    }
+    for (const Key& key : sent.parts) fail_part(key, why);
+}
+
+void Appender::fail_part(const Key& key, const PartitionCopy::Answer& why) {
+    const auto carried = board_.copies.find(key);
+    if (carried == board_.copies.end()) return;
+    carried->second.copy.on_answer(board_.world().now(), why);
+    board_.stir(carried->second);
 }
 
 void Appender::abandon() {

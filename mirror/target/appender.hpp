@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror_append.hpp"
 #include "mirror/link/append_pace.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/target/placement_guard.hpp"
 
 #include <deque>
 
@@ -24,6 +25,8 @@ class Appender {
  private:
     using Key = std::pair<std::string, PartitionId>;
     using Reply = client::Reply<kafka::MirrorAppendResponse>;
+    // Parts that were taken but not sent. They are answered in their turn, like all others.
+    using Withheld = std::vector<std::pair<Key, Error>>;
     struct Sent {
         std::vector<Key> parts;              // in the order of the request
         std::vector<client::EpochEnd> ends;  // of the parts
@@ -31,6 +34,7 @@ class Appender {
         Error failure{ErrorCode::kNone};  // without a reply
         std::size_t bytes = 0;
         Instant began;
+        Withheld withheld;
     };
     struct Batch {
         kafka::MirrorAppendRequest request;
@@ -56,13 +60,17 @@ class Appender {
     [[nodiscard]] Batch collect(Window& window, std::vector<LinkBoard::Copies::iterator> ready);
     [[nodiscard]] runtime::Task<void> send_loop(Route route, Window& window);
     [[nodiscard]] runtime::Task<void> answer_loop(Window& window);
+    // Removes the parts that the PlacementGuard does not admit.
+    [[nodiscard]] runtime::Task<Withheld> withhold_misplaced(Batch& batch);
     [[nodiscard]] runtime::Task<Sent> send(Route route, Batch batch);
     void take_answer(const Sent& sent, const Result<kafka::MirrorAppendResponse>& answer);
     void fail_parts(const Sent& sent, const PartitionCopy::Answer& why);
+    void fail_part(const Key& key, const PartitionCopy::Answer& why);
 
     LinkBoard& board_;
     runtime::TaskGroup& tasks_;
     std::map<Route, Window> windows_;
+    PlacementGuard placement_{board_};
     client::Lane synchronous_lane_ = board_.context.cluster.own_lane(client::Lane::kProduce);
 };
 

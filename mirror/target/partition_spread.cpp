@@ -265,7 +265,7 @@ std::string describe_misplacement(const LinkBoard& board, const Topics::Topic& t
         return "";
     const std::string problem =
         "its partitions stay where the link first placed them, but a rebuilt " + half.cluster +
-        " would place them elsewhere, which duplicates records in later tiers and makes moved "
+        " would place them elsewhere, which stops the links to later tiers and makes moved "
         "groups skip; ";
     const std::int32_t first =
         find_placement_note(board.notebook.notes(), topic.name, half.link, *target).rotation.count;

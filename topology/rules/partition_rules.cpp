@@ -132,7 +132,7 @@ void judge_unstable_spread(Judgement& judgement) {
                     "link " +
                     relying->name.value +
                     (relying->kind == LinkKind::kGroups ? " makes groups skip records"
-                                                        : " duplicates its records"),
+                                                        : " stops at its records"),
                 "set `spread_over` to the partition count with which the link began"
             );
     }

@@ -563,7 +563,17 @@ constexpr Mutant kMutants[] = {
      "Sealane 0.4.0",
      "records that only another region has count as 0 lost",
      "topology/links/sibling_losses.cpp: add_sibling_losses",
-     "simulation_deployments_test --gtest_filter=SavedDeployments.WhatOnly*"},
+     "simulation_deployments_test --gtest_filter=SavedDeployments.WhatOnlyASibling*"},
+    {"uncompared-later-tier",
+     "Sealane 0.4.0",
+     "records that only a later tier has count as 0 lost at a rebuilt region",
+     "topology/links/sibling_losses.cpp: add_sibling_losses",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.WhatOnlyALater*"},
+    {"unguarded-placement",
+     "Sealane 0.4.0",
+     "a region that spreads a site differently duplicates its records in the next tier",
+     "mirror/target/placement_guard.cpp: admit",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.ASiteInOther*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
