@@ -12,6 +12,7 @@
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/link/heartbeat_sender.hpp"
+#include "mirror/link/tls_identities.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/target/producer_half.hpp"
 #include "mirror/transport/link_door.hpp"
@@ -50,14 +51,6 @@ client::ClientOptions client_options(const MirrorConfig& config, const ClusterAc
     options.address_map = access.address_map;
     options.server_name = access.server_name;
     return options;
-}
-
-std::vector<runtime::TlsIdentity> tls_identities_of(const MirrorConfig& config) {
-    std::vector<runtime::TlsIdentity> identities;
-    if (config.links) identities.push_back(config.links->tls);
-    for (const ClusterAccess& cluster : config.clusters)
-        if (cluster.tls) identities.push_back(*cluster.tls);
-    return identities;
 }
 
 LinkStatus to_link_status(

@@ -70,6 +70,8 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     ping.sync = sync_.state();
     ping.bandwidth = {bandwidth_limit(), std::ranges::any_of(feeds_, &RecordFeed::is_throttled)};
     ping.unreadable = permissions_.unreadable();
+    // The operator cannot ask a site behind NAT.
+    if (context_.half.dials()) ping.expiring_certificate = certificates_.expiring();
     ping.schema_ids = schema_survey_.take_changes();
     std::set<std::string> missing;
     for (const RecordFeed& feed : feeds_) missing.merge(feed.missing_fields());

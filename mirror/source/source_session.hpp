@@ -5,8 +5,10 @@
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_settings.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/identity/certificate_watch.hpp"
 #include "common/runtime/turn_lock.hpp"
 #include "mirror/link/cluster_watch.hpp"
+#include "mirror/link/tls_identities.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/source/local_settings.hpp"
 #include "mirror/source/record_feed.hpp"
@@ -135,6 +137,7 @@ class SourceSession {
     SourceFence fence_;
     SourcePermissions permissions_{context_};
     SchemaSurvey schema_survey_{context_};
+    identity::CertificateWatch certificates_{context_.world, tls_identities_of(context_.config)};
     SourceRights rights_;
     bool tells_rights_ = false;
     SourceRejoin rejoin_{context_, topics_, *stream_, tasks_};

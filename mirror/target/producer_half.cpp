@@ -503,6 +503,7 @@ Status ProducerHalf::take(const Frame& frame) {
         if (shares_ && source_) shares_->on_source_silence(source_->silence);
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
+        expiring_certificate_ = ping->expiring_certificate;
         intake_->take_schema_ids(ping->schema_ids);
         missing_fields_ = ping->missing_fields;
         rule_warnings_ = ping->rule_warnings;

@@ -173,6 +173,7 @@ class ProducerHalf {
     std::string source_name_;
     Instant source_told_;
     std::vector<std::string> unreadable_;      // as in Ping
+    std::string expiring_certificate_;         // as in Ping
     std::vector<std::string> missing_fields_;  // as in Ping
     std::vector<std::string> rule_warnings_;   // as in Ping
     LastingError fence_error_;                 // of a Kafka standby with fence: acls

@@ -5,7 +5,9 @@
 #include "common/config/scalar.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_advice.hpp"
+#include "common/link/site_report_codes.hpp"
 #include "mirror/target/producer_half.hpp"
+#include "mirror/target/refill_wait.hpp"
 
 #include <algorithm>
 
@@ -199,6 +201,16 @@ void add_omission(
     if (text != status.cause) status.warnings.push_back(text);
 }
 
+// The warning outlasts the session, because an expired certificate prevents the next one.
+void warn_of_source_certificate(LinkStatus& status, const std::string& expiring) {
+    if (expiring.empty()) return;
+    const std::string& text = status.warnings.emplace_back(
+        "at the source's mirror, the certificate " + expiring +
+        "; renew it there, and with `renewal: hosts`, check sealane-certificates.timer"
+    );
+    status.warning_codes[text].code = report_code::kSourceCertificate;
+}
+
 void add_schema_findings(LinkStatus& status, const SchemaWatch& watch) {
     for (const auto& [topic, text] : watch.faults())
         add_omission(status, report_code::kSchemaMismatch, text, topic);
@@ -326,6 +338,7 @@ LinkStatus ProducerHalf::status() const {
         status.add({waits ? Verdict::kStarting : Verdict::kStandby, targets_->why_idle()});
         return status;
     }
+    warn_of_source_certificate(status, expiring_certificate_);
     add_lack_of_topics(status, topics_, unreadable_);
     if (shares_) shares_->add_warnings(status.warnings);
     add_bandwidth(status);
@@ -455,7 +468,8 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
             status.add(
                 {Verdict::kStalled,
                  topic.source + ": " + topic.blocker,
-                 report_code::kTopicBlocked,
+                 is_refill_wait(topic.blocker) ? report_code::kAwaitsRefill
+                                               : report_code::kTopicBlocked,
                  topic.source}
             );
 }

@@ -25,7 +25,7 @@
 // Changes and ChangesApplied serve a synchronous pair, when asked for in Hello.
 // Offer precedes Hello if the source side dials. Watermark is sent when asked for in Hello.
 // Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
-// Types 73 and 74 open a site call (common/link/site_call.hpp) instead of a session.
+// Types 73 and 74 open a site call (common/link/site_frames.hpp) instead of a session.
 //
 // Flow control is per channel. Data frames cost their record bytes, and the sum sent never exceeds
 // the sum of credit, except that one frame may always be in flight, however large its batch is.
@@ -508,6 +508,7 @@ struct Ping {
     std::vector<std::string> missing_fields = {};  // as in masking::FieldSurvey
     std::vector<std::string> rule_warnings = {};   // how record rules change the meaning of records
     std::vector<schemas::IdMeaning> schema_ids = {};  // those that changed since the last ping
+    std::string expiring_certificate = {};  // from a source side that dials: its file and date
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -525,6 +526,9 @@ struct Ping {
         io.field("MissingFields", m.missing_fields, kafka::Since{0}, kafka::Tagged{566});
         io.field("RuleWarnings", m.rule_warnings, kafka::Since{0}, kafka::Tagged{597});
         io.field("SchemaIds", m.schema_ids, kafka::Since{0}, kafka::Tagged{960});
+        io.field(
+            "ExpiringCertificate", m.expiring_certificate, kafka::Since{0}, kafka::Tagged{973}
+        );
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

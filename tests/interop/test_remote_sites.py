@@ -8,6 +8,7 @@ import time
 import pytest
 import yaml
 from harness import wire
+from harness.certificates import certify, leaf_extensions
 from harness.fleet import Fleet
 from harness.waiting import wait_for
 
@@ -164,6 +165,26 @@ def test_a_store_renews_its_own_certificates(workspace):
         shutil.copy(workspace.path("pki/1") / name, files[0].parent)
     code, output = workspace.sealane("domain", "renew-local", hosts / "1-1", "--within=91d")
     assert code == 10 and "operator.crt was not renewed" in output, output
+
+
+@pytest.mark.long
+def test_the_hub_shows_that_a_store_has_missed_its_renewal(workspace):
+    fleet = Fleet(workspace, 1, renewal="hosts")
+    workspace.must("topic", "create", "sales", "--partitions=1", "--cluster=hub", fleet.outside)
+    fleet.open_store("1", 1)
+    workspace.must(*COMPLETE, fleet.outside)
+
+    def status():
+        return workspace.run(workspace.binaries / "sealane", "status", fleet.outside)[1]
+
+    assert "certificate" not in status()
+    # The link's connections stay open.
+    certify(workspace.path("hosts/mirror-1/pki/1"), "links", "/O=1/CN=links", leaf_extensions(), "ca", days=-1, suffix=".crt", keep_key=True)
+    wait_for("the status names the certificate", lambda: "links.crt expired at" in status(), 60, status, pause=1)
+    print(status())
+    assert "Renew the certificate" in status()
+    workspace.must("domain", "renew-local", workspace.path("hosts/mirror-1"))
+    wait_for("the finding ends", lambda: "certificate" not in status(), 60, status, pause=1)
 
 
 def test_apply_hands_out_the_key_and_renew_leaves_such_a_site_alone(reader):

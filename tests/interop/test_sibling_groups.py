@@ -2,6 +2,7 @@
 import contextlib
 import datetime
 import json
+import secrets
 import shutil
 
 import confluent_kafka as ck
@@ -157,6 +158,29 @@ def test_a_rebuilt_region_is_refilled_from_its_sibling(workspace):
     regions.daemons["japan"].kill()
     regions.restart_mirror_with(topology | {"links": [*topology["links"], refill | {"name": "late"}]})
     regions.write("seoul", "korea")
+
+
+@pytest.mark.long
+def test_the_status_advises_to_wait_for_a_refill(workspace):
+    regions = Regions(workspace)
+    for _ in range(3):
+        kcat.kcat_produce(regions.at["osaka"], "trips", [secrets.token_hex(500) for _ in range(300)])
+    regions.write("osaka", *REGIONS)
+    regions.daemons["korea"].kill()
+    shutil.rmtree(workspace.path("korea-1"))
+    topology = json.loads(workspace.path("topology.yaml").read_text())
+    refill = {"from": "japan", "to": "korea", "kind": "aggregate", "topics": ["trips"], "refill": True, "bandwidth": "4KiB/s"}
+    regions.restart_mirror_with(topology | {"links": [*topology["links"], refill]})
+    regions.start("korea", "korea-1", "sealane-broker", "broker.yaml")
+
+    def advice():
+        return workspace.run(workspace.binaries / "sealane", "status", f"--topology={regions.topology}")[1]
+
+    wait_for("the advice to wait", lambda: "Next:      Wait until korea is refilled" in advice(), 60, advice, pause=1)
+    print(advice())
+    # Waiting does not help once the refill has stopped.
+    regions.daemons["japan"].kill()
+    wait_for("the advice to start japan", lambda: "Next:      Start japan" in advice(), 60, advice, pause=1)
 
 
 @pytest.mark.long

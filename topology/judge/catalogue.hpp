@@ -46,6 +46,7 @@ enum class FindingKind : std::uint8_t {
     kSourceLost,
     kTargetLost,
     kLinkStalled,
+    kAwaitsRefill,
     kSwitchingOver,
     kClusterRefuses,
     kClusterUnreachable,

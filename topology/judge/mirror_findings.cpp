@@ -70,7 +70,7 @@ void judge_served_side(const ServedSide& side, LinkStatus& status) {
         const bool is_explained =
             status.has(FindingKind::kMirrorDown) || status.has(FindingKind::kLinkStalled) ||
             status.has(FindingKind::kSourceLost) || status.has(FindingKind::kTargetLost) ||
-            status.has(FindingKind::kLinkBroken) ||
+            status.has(FindingKind::kLinkBroken) || status.has(FindingKind::kAwaitsRefill) ||
             (side.role == "consumer" && status.has(FindingKind::kTopicHidden));
         if (!is_explained || should_move(status)) judge_side_report(*side.report, status);
         return;

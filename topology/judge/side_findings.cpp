@@ -2,6 +2,7 @@
 
 #include "common/audit/audit_event.hpp"
 #include "common/config/scalar.hpp"
+#include "common/link/site_report_codes.hpp"
 #include "topology/judge/reported_texts.hpp"
 
 #include <algorithm>
@@ -74,6 +75,7 @@ bool may_show_at_clusters(std::string_view code) {
         codes::kAwaitsRejoin,
         codes::kStandbyNotFenced,
         codes::kTopicBlocked,
+        codes::kAwaitsRefill,
         "SOURCE_REFUSED",
         "TARGET_REFUSED",
     };
@@ -156,6 +158,8 @@ void add_reported_faults(const SideReport& report, LinkStatus& status) {
             // What the clusters show remains the link's cause.
             if (may_show_at_clusters(one.code)) continue;
             finding.kind = FindingKind::kOtherWarning;
+        } else if (one.code == kafka::report_code::kAwaitsRefill) {
+            finding = {FindingKind::kAwaitsRefill, status.to, one.text};
         }
         status.add(std::move(finding));
     }
@@ -179,7 +183,10 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
             continue;
         // Both sides may run in one process, and then have the same warning.
         if (std::ranges::count(status.warnings, text) > 0) continue;
-        status.warnings.push_back(text);
+        if (code == kafka::report_code::kSourceCertificate)
+            status.add({FindingKind::kCertificateExpiring, status.from, text});
+        else
+            status.warnings.push_back(text);
         if (code == kafka::report_code::kTlsFiles) status.tls_warnings.push_back(text);
     }
 }
