@@ -4,6 +4,7 @@
 #include "common/base/mutants.hpp"
 #include "tests/simulation/accidents/accident_plan.hpp"
 #include "tests/simulation/deployments/pair_table.hpp"
+#include "tests/simulation/deployments/topology_file.hpp"
 #include "tests/simulation/driver/isolated_run.hpp"
 #include "tests/simulation/driver/mutant_table.hpp"
 #include "tests/simulation/driver/shrink.hpp"
@@ -45,7 +46,12 @@ DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
 DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");
 DEFINE_string(plan, "", "with --scenario deployments: run this plan instead of a drawn one");
-DEFINE_bool(pair_table, false, "with --scenario deployments: print which options and events met");
+DEFINE_bool(
+    pair_table,
+    false,
+    "with --scenario deployments: print which options and events met, and fail if two never did"
+);
+DEFINE_bool(show_topology, false, "with --seed: print the drawn topology file, and run nothing");
 DEFINE_string(history, "", "replicated, --seed: write the clients' history there (sealane-check)");
 DEFINE_int32(shrink_seconds, 120, "time to shrink the first failure; 0: do not");
 DEFINE_bool(show_plan, false, "print what the seed does");
@@ -223,6 +229,13 @@ void print_totals(const Totals& totals, double seconds) {
     );
 }
 
+int show_topology() {
+    const auto plan = request_for(FLAGS_seed).plan.value_or(deployments::draw_plan(FLAGS_seed));
+    const std::string file = deployments::topology_file(deployments::Layout(plan.choices));
+    std::printf("# %s\n%s", plan.text().c_str(), file.c_str());
+    return 0;
+}
+
 int usage() {
     std::fprintf(
         stderr,
@@ -274,6 +287,7 @@ int main(int argc, char** argv) {
         return 64;
     }
     if (FLAGS_hunt) return hunt();
+    if (FLAGS_show_topology) return show_topology();
     const auto start = std::chrono::steady_clock::now();
     const auto elapsed = [start] {
         return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
@@ -292,5 +306,5 @@ int main(int argc, char** argv) {
         return usage();
     }
     print_totals(totals, elapsed());
-    return totals.failed == 0 ? 0 : 1;
+    return totals.failed == 0 && (!FLAGS_pair_table || totals.pairs.missing().empty()) ? 0 : 1;
 }

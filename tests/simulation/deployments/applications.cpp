@@ -189,9 +189,15 @@ void Applications::start_group(const std::string& place) {
     if (member_) member_->kill();
     group_place_ = place;
     is_member_stopping_ = false;
+    has_member_positions_ = false;
     member_ = machines_.start(kGroup, [this](SimWorld& world) -> Task<void> {
         while (!is_member_stopping_) co_await consume(world, layout_.place_of(group_place_));
     });
+}
+
+void Applications::await_group_positions() {
+    Simulator& simulator = machines_.simulator();
+    simulator.run_until([this] { return has_member_positions_; }, simulator.now() + 10s);
 }
 
 void Applications::stop_group() {
@@ -214,12 +220,14 @@ Task<void> Applications::consume(SimWorld& world, const Place& place) {
     client::GroupConsumer member(cluster, options);
     const std::set topics{place.topic};
     while (!is_member_stopping_) {
+        const bool was_assigned = !member.assigned().empty();
         const auto records = co_await member.poll(world.now() + 1s);
         if (!records) {
             world.log("member").info("poll failed", {{"error", records.error()}});
             co_await world.sleep(500ms);
             break;
         }
+        has_member_positions_ = was_assigned;
         for (const client::ConsumerRecord& one : *records) group_.add(seen_record(one.record).id);
         if (!records->empty() || !co_await cluster.refresh(topics, world.now() + 1s)) continue;
         const client::TopicInfo* const topic = cluster.metadata().topic(place.topic);

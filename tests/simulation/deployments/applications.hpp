@@ -24,6 +24,8 @@ class Applications {
 
     // Kills the group's member, if it runs, and starts one at that place.
     void start_group(const std::string& place);
+    // Returns when the member knows where it begins, or after 10 s.
+    void await_group_positions();
     // The member commits and leaves.
     void stop_group();
     [[nodiscard]] const std::string& group_place() const { return group_place_; }
@@ -46,6 +48,7 @@ class Applications {
     GroupHistory group_;
     std::string group_place_;
     bool is_member_stopping_ = false;
+    bool has_member_positions_ = false;
     std::unique_ptr<SimProcess> member_;
 };
 

@@ -217,6 +217,7 @@ void check_quiet_moment(Deployment& deployment) {
     }
     check_verify(deployment);
     check_group(deployment);
+    deployment.has_deleted_topic = false;
     deployment.settled = deployment.applications.ledger().size();
 }
 

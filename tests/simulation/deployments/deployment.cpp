@@ -19,10 +19,11 @@ void Deployment::apply() {
 }
 
 void Deployment::administer_topic(
-    const Place& site, const std::string& verb, const std::string& flags
+    const Place& place, const std::string& verb, const std::string& flags
 ) {
-    const std::string where = (site.is_pair() ? " --pair=" : " --cluster=") + site.name_in_file();
-    const std::string line = concat("sealane topic ", verb, " ", site.topic, where, " ", flags);
+    const std::string where = (place.is_pair() ? " --pair=" : " --cluster=") + place.name_in_file();
+    if (verb == "delete") has_deleted_topic = true;
+    const std::string line = concat("sealane topic ", verb, " ", place.topic, where, " ", flags);
     for (const Instant limit = now() + 30s; !has_failed(); wait(2s)) {
         const Reply reply = shell.run(line, kOnSite);
         if (reply.succeeded()) return;

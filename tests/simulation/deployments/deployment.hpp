@@ -12,8 +12,8 @@ struct Deployment {
 
     // Writes the layout's file, validates it and applies it.
     void apply();
-    // Runs `sealane topic VERB` for the site's topic, at the site.
-    void administer_topic(const Place& site, const std::string& verb, const std::string& flags);
+    // Runs `sealane topic VERB` for the place's topic, at that place.
+    void administer_topic(const Place& place, const std::string& verb, const std::string& flags);
     void create_topic(const Place& site);
     // Switches the cluster off, and gives it empty disks.
     void destroy(const std::string& cluster);
@@ -37,6 +37,10 @@ struct Deployment {
     std::map<std::string, std::set<RecordId>> held;  // by aggregate, at that moment
     std::set<std::string> clones;                    // sites that run on a copy of another's disk
     std::string earlier_placement{layout.choices["partitions"]};  // before its last edit
+    std::optional<Layout> first_layout =
+        layout;                      // until the operator has returned to its placement
+    bool has_deleted_topic = false;  // on purpose, since the last quiet moment
+    std::string notes;               // the costly remedies that the operator has needed
     Violations violations;
 };
 

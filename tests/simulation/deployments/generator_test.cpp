@@ -40,12 +40,17 @@ TEST(DrawnFiles, HaveEveryLinkOptionThatIsNotExempt) {
 }
 
 TEST(DrawnFiles, AreValid) {
-    for (std::uint64_t seed = 1; seed <= 40; ++seed)
-        for (const topology::Finding& finding : findings_for(draw_plan(seed).choices))
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+        const Choices choices = draw_plan(seed).choices;
+        for (const topology::Finding& finding : findings_for(choices)) {
+            // Without a groups link, T070 warns of a stop, from which the operator must recover.
+            if (finding.rule == "T070" && !choices.has("groups-links")) continue;
             EXPECT_TRUE(
                 finding.severity == topology::Severity::kWarning &&
                 std::ranges::count(conflict_table(), finding.rule, &Conflict::rule) == 0
             ) << to_string(finding, concat("seed ", seed));
+        }
+    }
 }
 
 TEST(DrawnFiles, LeaveOutOnlyWhatValidationReports) {

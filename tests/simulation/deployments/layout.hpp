@@ -57,6 +57,7 @@ struct Layout {
 
     Choices choices;
     std::deque<Place> places;
+    int spread_over = 0;  // what the operator has added to `partitions=spread`
 };
 
 }  // namespace sealane::simulation::deployments

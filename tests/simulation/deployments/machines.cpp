@@ -53,22 +53,27 @@ Status Machines::apply(const std::string& file) {
     raise_firewalls();
     std::vector<std::string> clusters = layout_.clusters();
     std::erase_if(clusters, [this](const std::string& cluster) { return !is_on(cluster); });
+    bool has_started = false;
     for (const std::string& cluster : clusters)
         for (std::int32_t id = 1; const std::string& host : layout_.broker_hosts(cluster)) {
             SEALANE_TRY(const std::string text, topology::render_broker(topology, cluster, id++));
+            if (runs_with(host, text)) continue;
             SEALANE_TRY(auto config, broker::parse_broker_config(text, host));
             install(host, text, broker_program(std::move(config)));
+            has_started = true;
         }
-    simulator_.run_for(kApplyStep);
+    if (std::exchange(has_started, false)) simulator_.run_for(kApplyStep);
     for (const std::string& cluster : clusters)
         for (std::size_t i = 0; const std::string& host : layout_.mirror_hosts(cluster)) {
             SEALANE_TRY(
                 const std::string text, topology::render_mirror(topology, cluster, {}, i++)
             );
+            if (runs_with(host, text)) continue;
             SEALANE_TRY(auto config, mirror::parse_config(text, host));
             install(host, text, mirror_program(std::move(config)));
+            has_started = true;
         }
-    simulator_.run_for(kApplyStep);
+    if (has_started) simulator_.run_for(kApplyStep);
     for (const auto& [host, one] : servers_)
         if (one.process->ended() && one.process->failed())
             return fail(one.process->failed()->in(host));
@@ -86,11 +91,15 @@ SimProcess& Machines::server(const std::string& host) {
     return *one.process;
 }
 
+bool Machines::runs_with(const std::string& host, const std::string& config) {
+    const SimProcess& process = server(host);
+    return process.running() && !process.ended() && servers_.at(host).config == config;
+}
+
 void Machines::install(const std::string& host, std::string config, SimProcess::Factory program) {
     SimProcess& process = server(host);
     Server& one = servers_.at(host);
     if (process.running()) {
-        if (!process.ended() && one.config == config) return;
         process.ask_to_stop();
         simulator_.run_until([&process] { return process.ended(); }, simulator_.now() + 30s);
         process.kill();

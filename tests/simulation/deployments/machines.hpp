@@ -51,6 +51,7 @@ class Machines {
         std::unique_ptr<SimProcess> process;
     };
     SimProcess& server(const std::string& host);
+    [[nodiscard]] bool runs_with(const std::string& host, const std::string& config);
     void install(const std::string& host, std::string config, SimProcess::Factory program);
     void raise_firewalls();
 

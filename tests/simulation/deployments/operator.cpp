@@ -30,6 +30,25 @@ void undo_placement_edit(Deployment& deployment) {
     deployment.apply();
 }
 
+// The first remedy fails if the sites began with different counts, or if the region was rebuilt
+// with an edited file before the global cluster was.
+void reunite_partitions(Deployment& deployment) {
+    Layout& layout = deployment.layout;
+    const std::optional<Layout> first = std::exchange(deployment.first_layout, std::nullopt);
+    if (first) {
+        const int declared = first->place_of("east").partitions;
+        layout.choices.set("partitions", first->choices["partitions"]);
+        layout.spread_over = declared != 0 ? declared : first->place_of("store1").partitions;
+        deployment.notes = "rebuilt east again";
+        deployment.destroy("east");
+        return deployment.bring_back("east");
+    }
+    deployment.administer_topic(layout.place_of("global"), "delete", "");
+    deployment.notes = "deleted the topic at global";
+    deployment.held.erase("global");
+    deployment.apply();
+}
+
 // The operator acts on this warning although the status is OK.
 constexpr std::string_view kMisplacementWarning = "would place them elsewhere";
 
@@ -42,6 +61,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"on_gap: ledger", accept_gaps},
     {"with its own data or empty data directories", empty_the_clones},
     {"raise `partitions` in the topology", declare_more_partitions},
+    {"has now spread it differently", reunite_partitions},
     {kMisplacementWarning, undo_placement_edit},
 };
 
@@ -55,9 +75,9 @@ void accept_failover_loss(Deployment& deployment) {
             );
 }
 
-// A finding's text may end with a command.
-std::string command_in(const std::string& findings) {
-    const std::size_t advice = findings.find("run: sealane ");
+// A finding's text may end with a command, which follows these words.
+std::string command_after(const std::string& words, const std::string& findings) {
+    const std::size_t advice = findings.find(words + " sealane ");
     if (advice == std::string::npos) return "";
     const std::size_t start = findings.find("sealane", advice);
     return findings.substr(start, findings.find_first_of(";\n", start) - start);
@@ -104,7 +124,11 @@ ShownStatus read_status(Deployment& deployment) {
                 status.findings += "\n    " + text_of(row.at(name)) + " [" +
                                    text_of(finding.at("code")) + "] " + text_of(finding.at("text"));
             }
-    if (status.command.empty() && !status.is_ok) status.command = command_in(status.findings);
+    if (status.command.empty() && !status.is_ok)
+        status.command = command_after("run:", status.findings);
+    // The status cannot tell a recreated topic from a lost one, and offers a command for each.
+    if (status.command.empty() && deployment.has_deleted_topic)
+        status.command = command_after("to replicate it:", status.findings);
     deployment.machines.say((status.is_ok ? "OK" : "not OK") + status.findings);
     return status;
 }

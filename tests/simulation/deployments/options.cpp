@@ -52,7 +52,7 @@ std::span<const Option> option_table() {
 
 std::span<const Conflict> conflict_table() {
     static const std::vector<Conflict> table{
-        {{"partitions=spread", "global=yes"}, "T070"},
+        {{"partitions=spread", "global=yes", "regions=2"}, "T057"},
         {{"partitions=spread", "groups-links"}, "T070"},
         {{"partitions", "cleanup=compact", "declared-partitions"}, "T067"},
         {{"dial=source", "pair=first-site"}, "T066"},

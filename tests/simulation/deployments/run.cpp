@@ -18,7 +18,7 @@ void set_up(Deployment& deployment) {
     follow_advice(deployment, 30s);
     // The group begins at the end, so it joins before the first record.
     deployment.applications.start_group("east");
-    deployment.wait(10s);
+    deployment.applications.await_group_positions();
     check_quiet_moment(deployment);
     if (!deployment.has_failed() && deployment.applications.group().is_empty())
         deployment.report("no-progress", "the group has read nothing");
@@ -54,6 +54,7 @@ ScenarioResult run_plan(const Plan& plan, std::uint64_t seed, const ScenarioOpti
         std::ranges::count_if(deployment.applications.ledger(), [](const SentRecord& record) {
             return record.fate != SentRecord::Fate::kUnacknowledged;
         });
+    result.notes = deployment.notes;
     result.violations = deployment.violations;
     take_trace(result, deployment.machines.simulator());
     return result;

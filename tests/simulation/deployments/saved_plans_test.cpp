@@ -6,13 +6,12 @@
 namespace sealane::simulation::deployments {
 namespace {
 
-// Returns the hash of the trace.
-std::uint64_t expect_promises_kept(const std::string& text) {
-    const ScenarioResult result = run_plan(parse_plan_text(text).value(), 1, {});
+ScenarioResult expect_promises_kept(const std::string& text) {
+    ScenarioResult result = run_plan(parse_plan_text(text).value(), 1, {});
     for (const auto& [kind, detail] : result.violations)
         ADD_FAILURE() << kind << ": " << detail << "\nreplay: tests/simulation/run --scenario "
                       << "deployments --seed 1 --shards 1 --plan '" << text << "'";
-    return result.hash;
+    return result;
 }
 
 // `conflict` is an option that validation only warns of in this plan.
@@ -90,13 +89,32 @@ TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
     expect_promises_kept("regions=2; restore store1; rebuild west");
 }
 
-// These two do not keep their promises, but the product must not claim that they do.
-TEST(SavedDeployments, VerifyFindsDuplicatesInAnotherPartition) {
-    const std::string plan =
-        "global=yes; declared-partitions=4; grow-declared topology; rebuild east";
-    EXPECT_EQ(broken_promises(plan, "partitions=spread"), "doubled");
+TEST(SavedDeployments, WhatOnlyALaterTierHasIsReported) {
+    expect_promises_kept("global=yes; recreate store1; rebuild east");
+    expect_promises_kept("global=yes; restore store1; rebuild east");
 }
 
+TEST(SavedDeployments, ASiteInOtherPartitionsStopsTheLinkToALaterTier) {
+    const ScenarioResult result = expect_promises_kept(
+        "global=yes; declared-partitions=4; partitions=spread; grow-declared topology; rebuild east"
+    );
+    EXPECT_EQ(result.notes, "rebuilt east again");
+}
+
+// No `spread_over` fits both stores, so the operator ends up deleting the later tier's topic.
+TEST(SavedDeployments, ALaterTierIsFilledAgainIfNoPlacementFits) {
+    const ScenarioResult result = expect_promises_kept(
+        "global=yes; declared-partitions=4; partitions=spread; grow-declared topology; "
+        "add-site topology; rebuild east"
+    );
+    EXPECT_EQ(result.notes, "deleted the topic at global");
+}
+
+TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
+    expect_promises_kept("pair=first-site; far-standby=yes; recreate store1");
+}
+
+// This one does not keep its promises, but the product must not claim that it does.
 TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
     const std::string plan = "regions=2; groups-links=yes; move billing; move billing";
     EXPECT_EQ(broken_promises(plan, "pair=first-region"), "read-again");
@@ -123,7 +141,7 @@ TEST(SavedDeployments, ARegionThatIsAPairChangesItsPrimary) {
 
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
-    EXPECT_EQ(expect_promises_kept(plan), expect_promises_kept(plan));
+    EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);
 }
 
 }  // namespace

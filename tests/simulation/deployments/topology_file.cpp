@@ -105,6 +105,8 @@ class FileWriter {
             for (const Option::Value& value : option.values)
                 if (!value.link_keys.empty() && choices_[option.name] == value.name)
                     keys += concat(", ", value.link_keys);
+        if (choices_.meets("partitions=spread") && layout_.spread_over > 0)
+            keys += concat(", spread_over: ", layout_.spread_over);
         return keys;
     }
 
