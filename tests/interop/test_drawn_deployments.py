@@ -37,6 +37,8 @@ class Deployment:
             for broker in cluster["brokers"]:
                 host = broker["listeners"][0]["address"].partition(":")[0]
                 broker |= {"admin": f"{host}:9644", "data_dir": str(reader.work / "data" / host)}
+        for store in file.get("stores", []):
+            store["url"] = str(reader.work / "data/east-m1/backups")
         members = [site for fleet in fleets for site in fleet["sites"]]
         self.hosts = sorted({host.format(site=site) for host in re.findall(r"'([\w{}-]+):\d+'", text) for site in members or [""]})
         for host in self.hosts:

@@ -135,6 +135,13 @@ std::map<std::string, Admissions> await_completeness(Deployment& deployment) {
     return admitted;
 }
 
+void check_held(Deployment& deployment, const Judge& judge, const Place& place) {
+    for (const RecordId id : deployment.held[place.name])
+        if (const SentRecord& record = deployment.applications.ledger().at(id);
+            !judge.covers(place, record))
+            deployment.report("vanished", record.text() + " is no longer at " + place.name);
+}
+
 void check_place(
     Deployment& deployment, const Judge& judge, const Place& place, const Admissions& admitted
 ) {
@@ -143,10 +150,8 @@ void check_place(
     deployment.report(judge.check_complete(place, admitted));
     deployment.report(judge.check_placement(place, admitted));
     if (!place.is_aggregate()) return;
-    for (const RecordId id : std::exchange(deployment.held[place.name], judge.ids_at(place)))
-        if (const SentRecord& record = deployment.applications.ledger().at(id);
-            !judge.covers(place, record))
-            deployment.report("vanished", record.text() + " is no longer at " + place.name);
+    check_held(deployment, judge, place);
+    deployment.held[place.name] = judge.ids_at(place);
 }
 
 void check_verify(Deployment& deployment) {
@@ -219,6 +224,13 @@ void check_quiet_moment(Deployment& deployment) {
     check_group(deployment);
     deployment.has_deleted_topic = false;
     deployment.settled = deployment.applications.ledger().size();
+}
+
+void check_restored(Deployment& deployment, const Place& place) {
+    const Judge judge = deployment.applications.read_everything();
+    if (!judge.could_read(place)) return deployment.report("unreadable", place.name);
+    deployment.report(judge.check_log(place));
+    check_held(deployment, judge, place);
 }
 
 void check_rehearsal(Deployment& deployment, const Reply& rehearsal) {

@@ -13,6 +13,9 @@ void check_during_fault(Deployment& deployment);
 // must hold, and the status, "complete until" and `verify` must say so.
 void check_quiet_moment(Deployment& deployment);
 
+// A restored aggregate must have what it had at the last quiet moment, before any link adds to it.
+void check_restored(Deployment& deployment, const Place& place);
+
 // Call it after the quiet moment that follows the rehearsed move.
 void check_rehearsal(Deployment& deployment, const Reply& rehearsal);
 

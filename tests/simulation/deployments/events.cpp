@@ -1,6 +1,7 @@
 #include "tests/simulation/deployments/events.hpp"
 
 #include "common/base/text.hpp"
+#include "common/identity/certificate_facts.hpp"
 #include "tests/simulation/accidents/data_directory.hpp"
 #include "tests/simulation/deployments/claims.hpp"
 
@@ -55,6 +56,10 @@ Subjects the_group(const Layout&) {
     return {kGroup};
 }
 
+Subjects the_backed_up_region(const Layout&) {
+    return {"east"};
+}
+
 Subjects the_file(const Layout&) {
     return {"topology"};
 }
@@ -103,6 +108,35 @@ void restore_cluster(Deployment& deployment, const std::string& cluster) {
     for (const auto& [host, snapshot] : snapshots) restore_snapshot(machines.disk(host), snapshot);
     deployment.note_disk_loss(cluster, first_lost);
     deployment.bring_back(cluster);
+}
+
+void run_or_report(
+    Deployment& deployment, const std::string& line, const char* host = kHeadOffice
+) {
+    if (const Reply reply = deployment.shell.run(line, host); !reply.succeeded())
+        deployment.report("refused", line + ": " + reply.summary());
+}
+
+// This is the manual's procedure. The region goes back to the time of the sites' last record.
+void restore_backup(Deployment& deployment, const std::string& name) {
+    Applications& applications = deployment.applications;
+    const Place& region = deployment.layout.place_of(name);
+    const std::string time = identity::to_utc_text({applications.ledger().back().timestamp_ms});
+    applications.write();
+    deployment.wait(3s);
+    if (applications.group_place() == name) applications.stop_group();
+    for (const std::string& site : region.sources)
+        run_or_report(deployment, concat("sealane link pause ", site, "->", name));
+    run_or_report(
+        deployment,
+        concat("sealane backup restore vault --replace --cluster=", name, " --time=", time),
+        kAtBackup
+    );
+    if (deployment.has_failed()) return;
+    check_restored(deployment, region);
+    deployment.note_disk_loss(name, deployment.settled);
+    for (const std::string& site : region.sources)
+        run_or_report(deployment, concat("sealane link resume ", site, "->", name));
 }
 
 void open_site(Deployment& deployment, const std::string&) {
@@ -214,10 +248,9 @@ void evacuate_group(Deployment& deployment, const std::string&) {
 }
 
 void switch_over(Deployment& deployment, const std::string& place) {
-    const std::string line =
-        "sealane switchover " + deployment.layout.place_of(place).name_in_file();
-    if (const Reply reply = deployment.shell.run(line); !reply.succeeded())
-        deployment.report("refused", line + ": " + reply.summary());
+    run_or_report(
+        deployment, "sealane switchover " + deployment.layout.place_of(place).name_in_file()
+    );
 }
 
 constexpr EventKind kEventKinds[] = {
@@ -226,6 +259,7 @@ constexpr EventKind kEventKinds[] = {
     {"rebuild", 4, "", any_cluster, rebuild_cluster},
     {"replace", 4, "regions=2", any_replaceable_region, replace_region},
     {"restore", 2, "", any_restorable, restore_cluster},
+    {"restore-backup", 4, "east-backup", the_backed_up_region, restore_backup},
     {"add-site", 1, "", the_file, open_site},
     {"clone", 1, "", any_single_site, clone_site},
     {"grow", 1, "", any_site, grow_site_topic},

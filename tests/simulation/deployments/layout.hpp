@@ -11,6 +11,7 @@ namespace sealane::simulation::deployments {
 
 inline constexpr const char* kGroup = "billing";
 inline constexpr const char* kBrokerData = "/data";
+inline constexpr const char* kBackupFolder = "/backups";  // on the first mirror's host of east
 inline constexpr std::uint16_t kApplicationPort = 9092;
 inline constexpr std::uint16_t kFirstPairPort = 9095;
 // No record is compacted away before it is this old, so recent ones must all be there.

@@ -2,6 +2,7 @@
 
 #include "broker/app/config_file.hpp"
 #include "mirror/app/config_file.hpp"
+#include "tests/simulation/accidents/data_directory.hpp"
 #include "tests/simulation/scenario/programs.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/model/parse.hpp"
@@ -147,6 +148,10 @@ std::unique_ptr<SimProcess> Machines::start(std::string host, Work work) {
         return std::make_unique<WorkProgram>(world, work);
     };
     auto process = std::make_unique<SimProcess>(simulator_, network_, std::move(host), program);
+    if (process->host() == kAtBackup) {
+        const Disk& of_mirror = disk(layout_.mirror_hosts("east").front());
+        restore_snapshot(process->disk(), take_snapshot(of_mirror, kBackupFolder));
+    }
     process->start();
     return process;
 }

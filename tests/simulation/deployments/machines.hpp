@@ -12,6 +12,8 @@ namespace sealane::simulation::deployments {
 inline constexpr const char* kHeadOffice = "head-office";
 // Stands for a host beside whichever cluster it talks to.
 inline constexpr const char* kOnSite = "on-site";
+// Stands for a shell beside the backup, with a copy of its folder.
+inline constexpr const char* kAtBackup = "at-backup";
 
 class Machines {
  public:

@@ -22,6 +22,8 @@ std::span<const Option> option_table() {
         {"intermittent", {{"no"}, {"yes"}}},
         {"east-brokers", {{"1"}, {"3"}}},
         {"east-mirrors", {{"1"}, {"2"}}},
+        // A pair's backup needs a folder that two hosts share, which the simulation lacks.
+        {"east-backup", {{"no"}, {"yes"}}, "pair=none"},
         // The topic and its producers.
         {"cleanup", {{"delete"}, {"compact"}}},
         {"keys", {{"own"}, {"shared"}}, "sites"},

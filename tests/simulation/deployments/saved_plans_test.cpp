@@ -114,6 +114,10 @@ TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
     expect_promises_kept("pair=first-site; far-standby=yes; recreate store1");
 }
 
+TEST(SavedDeployments, ARegionContinuesFromItsBackup) {
+    expect_promises_kept("global=yes; east-backup=yes; expire store1; restore-backup east");
+}
+
 // This one does not keep its promises, but the product must not claim that it does.
 TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
     const std::string plan = "regions=2; groups-links=yes; move billing; move billing";

@@ -41,6 +41,7 @@ class FileWriter {
         }
         if (!fleet.empty()) add_fleet(fleet);
         if (choices_.has("groups-links")) add_groups_links();
+        if (choices_.has("east-backup")) add_backup(layout_.place_of("east"));
         std::string text = "version: 1\nname: drawn\n";
         for (const auto& [name, entries] : lists_) text += concat(name, ":\n", entries);
         return text;
@@ -131,6 +132,12 @@ class FileWriter {
         if (choices_["pair-mode"] == "automatic")
             keys += ", witness: witness, failover: automatic, lease: 10s";
         add("pairs", keys);
+    }
+
+    void add_backup(const Place& place) {
+        add("stores", concat("name: vault, url: ", kBackupFolder));
+        const std::string scope = "topics: [" + place.topic + "], interval: 2s";
+        add("links", "from: " + place.name + ", to: vault, kind: backup, " + scope);
     }
 
     // A groups link cannot name a pair.
