@@ -135,3 +135,4 @@ def test_pair_upgrade(clients, sandboxed, request, stage, reader, workspace, fir
         trial.check_copy(site, functools.partial(read_copy, sites, site, kafka))
     wait_for("the status is OK", lambda: sites.sealane("status", "--exit-code")[0] == 0, 60, lambda: sites.sealane("status"), 2)
     sites.must("topology", "drift")
+    reader.do(f"{older}/sealane status --exit-code")
