@@ -21,7 +21,9 @@ from manual.reader import Reader
 
 WORK, FAILED = pytest.StashKey[pathlib.Path](), pytest.StashKey[bool]()
 LOGS_SHOWN, LINES_SHOWN = 16, 25
-LONG_SECONDS = 4 * 3600
+# The tests of these files compile the product or run for hours on purpose.
+LONG_SECONDS = {"test_compiled.py": 4 * 3600, "test_scripts.py": 4 * 3600}
+OTHER_LONG_SECONDS = 3600
 
 
 def pytest_addoption(parser):
@@ -45,7 +47,7 @@ def pytest_xdist_auto_num_workers():
 
 def pytest_itemcollected(item):
     if item.get_closest_marker("long"):
-        item.add_marker(pytest.mark.timeout(LONG_SECONDS))
+        item.add_marker(pytest.mark.timeout(LONG_SECONDS.get(item.path.name, OTHER_LONG_SECONDS)))
 
 
 def pytest_collection_modifyitems(items):

@@ -45,8 +45,11 @@ jobs:
             /var/cache/ci/ccache
             /var/cache/ci/sealane/*
             !/var/cache/ci/sealane/soak
-          key: debian-12-${{ github.sha }}
-          restore-keys: debian-12-
+          # A cache is never overwritten, and only the nightly run builds with sanitizers.
+          key: debian-12-${{ github.event_name }}-${{ github.sha }}
+          restore-keys: |
+            debian-12-${{ github.event_name }}-
+            debian-12-
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'
