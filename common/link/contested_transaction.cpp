@@ -2,10 +2,9 @@
 
 namespace sealane::client {
 
-bool is_worth_repeating(ErrorCode code) {
+bool means_aborted_transaction(ErrorCode code) {
     return code == ErrorCode::kProducerFenced || code == ErrorCode::kInvalidProducerEpoch ||
-           code == ErrorCode::kInvalidTxnState || code == ErrorCode::kTransactionAbortable ||
-           is_retriable(code);
+           code == ErrorCode::kInvalidTxnState || code == ErrorCode::kTransactionAbortable;
 }
 
 runtime::Task<Status> repeat_transaction(

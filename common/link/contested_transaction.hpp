@@ -8,8 +8,9 @@
 
 namespace sealane::client {
 
-// Whether a transaction that failed with this code can succeed from its beginning.
-[[nodiscard]] bool is_worth_repeating(ErrorCode code);
+// Whether the error proves that the transaction was aborted. Others, such as a timeout of the
+// commit, leave that open.
+[[nodiscard]] bool means_aborted_transaction(ErrorCode code);
 
 // Calls `transaction` until it succeeds, `should_repeat` rejects its error, or the deadline comes.
 // Each call must take the ID, and check again what it depends on.

@@ -130,9 +130,8 @@ Task<Result<KafkaRoles>> read_roles(ClusterClient& cluster, Instant deadline) {
 
 Task<Status> change_roles_with(ClusterClient& cluster, RoleChange change, Instant deadline) {
     const auto attempt = [&] { return try_role_change(cluster, change, deadline); };
-    // kBusy: the transaction of another writer has not ended yet.
     const auto should_repeat = [](ErrorCode code) {
-        return code == ErrorCode::kBusy || is_worth_repeating(code);
+        return means_aborted_transaction(code) || is_retriable(code);
     };
     co_return co_await repeat_transaction(cluster, attempt, should_repeat, deadline);
 }

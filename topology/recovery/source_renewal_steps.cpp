@@ -269,7 +269,7 @@ Task<Status> renew_at_kafka(
     const Instant deadline = target.world().now() + timeout;
     const auto attempt = [&] { return commit_renewal(target, plan, deadline); };
     co_return co_await client::repeat_transaction(
-        target, attempt, client::is_worth_repeating, deadline
+        target, attempt, client::means_aborted_transaction, deadline
     );
 }
 

@@ -73,12 +73,13 @@ TEST_F(BrokerTest, ConsumersAboveTheirQuotaGetTheirRecordsLater) {
         EXPECT_GT(answer.throttle_time_ms, 0);
         EXPECT_TRUE(answer.responses.empty());
         EXPECT_EQ(answer.error_code, ErrorCode::kNone);
-        // A read would fail at this offset.
-        fetch.topics.front().partitions.front().fetch_offset = Offset(1'000);
-        RawClient beyond = co_await client(broker);
-        answer = co_await beyond.call(fetch, 12);
-        EXPECT_GT(answer.throttle_time_ms, 0);
-        EXPECT_TRUE(answer.responses.empty()) << "nothing is read for a consumer over its quota";
+        // The quota is checked before the read, so a long poll does not begin.
+        fetch.min_bytes = 1 << 20;
+        fetch.max_wait_ms = 5'000;
+        RawClient polling = co_await client(broker);
+        const Instant asked = world_.now();
+        EXPECT_GT((co_await polling.call(fetch, 12)).throttle_time_ms, 0);
+        EXPECT_LT(world_.now() - asked, 4s);
     });
 }
 
