@@ -31,7 +31,10 @@ class SurveyedFleet {
         topology_ = parse_topology(text, "fleet.yaml").value();
         survey_.scope = whole_scope(topology_);
         survey_.replication.depth = SurveyDepth::kAdvice;
-        for (const Cluster& cluster : topology_.clusters) survey_.clusters[cluster.name.value] = {};
+        ClusterState healthy;
+        healthy.brokers.emplace_back().id = BrokerId(1);
+        for (const Cluster& cluster : topology_.clusters)
+            survey_.clusters[cluster.name.value] = healthy;
         for (const Link& link : topology_.links) {
             survey_.replication.shown_links.push_back(link.name.value);
             LinkAtTarget stored;
