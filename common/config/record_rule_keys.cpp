@@ -131,7 +131,7 @@ void read_rule_masks(ObjectReader& reader, RecordRule& rule) {
         reader.wrong(
             "keep",
             "the record's key may hold what this rule hides",
-            "add key: keep, key: hash or key: drop"
+            "add key: keep, key: hash, key: hash_fields or key: drop"
         );
 }
 

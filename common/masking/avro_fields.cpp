@@ -135,8 +135,9 @@ class AvroRewriter : schemas::AvroInput {
 
     Status visit(const AvroType& type, const FieldTree& field) {
         const bool is_text = type.kind == kString || type.kind == kBytes;
-        const bool is_comparable =
-            type.kind == kInt || type.kind == kLong || type.kind == kBoolean || type.kind == kEnum;
+        const bool is_comparable = type.kind == kInt || type.kind == kLong ||
+                                   type.kind == kBoolean || type.kind == kEnum ||
+                                   type.kind == kFixed;
         if (!is_text && !(is_comparable && field.action == FieldAction::kRead))
             return wrong_field_type(field);
         if (field.action == FieldAction::kHash && type.attributes.contains(R"("logicalType")"))

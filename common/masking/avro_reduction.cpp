@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 namespace sealane::masking {
@@ -13,7 +14,9 @@ using schemas::AvroType;
 
 // A hashed part of a default becomes null, because no record has had that value.
 boost::json::value reduced_avro_default(const boost::json::value& given, const FieldTree& field) {
-    if (field.is_kept()) return given;
+    const bool is_scalar_only = field.action == FieldAction::kKeepScalar;
+    if (is_scalar_only && given.is_object()) return boost::json::object();
+    if (field.is_all(FieldAction::kKeep) || (is_scalar_only && !given.is_array())) return given;
     if (given.is_array() && field.action != FieldAction::kHash) {
         boost::json::array items;
         for (const boost::json::value& item : given.get_array())
@@ -32,7 +35,7 @@ class AvroSchemaReducer {
  public:
     explicit AvroSchemaReducer(const schemas::AvroSchema& schema) : types_(schema.types) {
         for (const AvroType& type : types_)
-            if (type.kind <= kString) names_.insert(type.name);
+            if (type.kind <= kString) primitives_.insert(type.name);
     }
 
     Result<AvroReduction> run(std::size_t root, const FieldTree& tree) {
@@ -95,13 +98,23 @@ class AvroSchemaReducer {
         return field.action == FieldAction::kMask && (field.children.empty() || !has_members(type));
     }
 
-    boost::json::object with_attributes(const std::string& text) {
+    // Custom attributes may quote removed fields, so they stay only with a type that is kept whole.
+    boost::json::object attributes_of(
+        const std::string& text, std::size_t type, const FieldTree& field
+    ) {
         bytes_ += text.size();
         boost::system::error_code broken;
         boost::json::parse_options options;
         options.max_depth = schemas::kAvroDepthMax;
         boost::json::value parsed = boost::json::parse(text, broken, {}, options);
-        return parsed.is_object() ? std::move(parsed.get_object()) : boost::json::object();
+        if (!parsed.is_object()) return {};
+        if (field.is_all(FieldAction::kKeep) || (field.is_kept() && !has_members(type)))
+            return std::move(parsed.get_object());
+        boost::json::object safe;
+        for (const char* name : {"aliases", "default", "order", "connect.name", "connect.version"})
+            if (const auto* const value = parsed.get_object().if_contains(name))
+                safe[name] = *value;
+        return safe;
     }
 
     Result<Reduced> reduce(std::size_t index, const FieldTree& field, std::size_t depth) {
@@ -114,8 +127,7 @@ class AvroSchemaReducer {
         if (type.kind == kUnion) return reduce_union(index, field, depth);
         const std::size_t step =
             add({field.is_kept() ? StepKind::kCopy : StepKind::kDescend, index, &field});
-        boost::json::object schema = with_attributes(type.attributes);
-        if (!field.is_kept()) schema.erase("connect.default");
+        boost::json::object schema = attributes_of(type.attributes, index, field);
         if (type.children.empty() && schema.empty())
             return Reduced{step, boost::json::value(type.name)};
         schema["type"] = type.name;
@@ -215,15 +227,19 @@ class AvroSchemaReducer {
                 type.kind == kRecord ? known.step : add({StepKind::kCopy, index, &field});
             return Reduced{step, boost::json::value(known.name)};
         }
-        // A second form is named after the field that has it.
+        if (primitives_.contains(type.name.substr(type.name.rfind('.') + 1)))
+            return fail(ErrorCode::kMalformed, "its schema redefines a primitive type");
+        // A second form is named after the field that has it, which may be any key of a map.
+        std::string suffix = "_" + field.name;
+        std::ranges::replace_if(suffix, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
         std::string name = type.name;
-        while (!names_.insert(name).second) name += "_" + field.name;
+        while (!names_.insert(name).second) name += suffix;
         bytes_ += name.size();
         const std::size_t step =
             add({field.is_kept() ? StepKind::kCopy : StepKind::kDescend, index, &field});
         definitions_[index].push_back({&field, step, name});
-        boost::json::object schema = with_attributes(name == type.name ? type.attributes : "");
-        if (!field.is_kept()) schema.erase("connect.default");
+        boost::json::object schema =
+            attributes_of(name == type.name ? type.attributes : "", index, field);
         schema["type"] = type.kind == kRecord ? "record" : type.kind == kEnum ? "enum" : "fixed";
         schema["name"] = name;
         if (depth > 0 && !name.contains('.')) schema["namespace"] = "";
@@ -256,17 +272,17 @@ class AvroSchemaReducer {
             SEALANE_TRY(Reduced one, reduce(type.children[i], field, depth + 1));
             steps_[step].children.push_back(one.step);
             bytes_ += type.labels[i].size();
-            boost::json::object entry = with_attributes(type.field_attributes[i]);
+            boost::json::object entry =
+                attributes_of(type.field_attributes[i], type.children[i], field);
             // A default has the type of a union's first branch.
             const boost::json::array* const branches = one.schema.if_array();
             const bool begins_with_null =
                 branches != nullptr && !branches->empty() && branches->front() == "null";
             if (field.action == FieldAction::kHash) {
                 entry["default"] = nullptr;
-            } else if (boost::json::value* const given = entry.if_contains("default");
-                       given != nullptr && !field.is_kept()) {
-                *given =
-                    begins_with_null ? boost::json::value() : reduced_avro_default(*given, field);
+            } else if (boost::json::value* const given = entry.if_contains("default")) {
+                *given = begins_with_null && !field.is_kept() ? boost::json::value()
+                                                              : reduced_avro_default(*given, field);
             }
             entry["name"] = type.labels[i];
             entry["type"] = std::move(one.schema);
@@ -278,6 +294,7 @@ class AvroSchemaReducer {
     const std::vector<AvroType>& types_;
     std::vector<Step> steps_;
     std::map<std::size_t, std::vector<Definition>> definitions_;  // by the source's type
+    std::set<std::string> primitives_;
     std::set<std::string> names_;
     std::size_t bytes_ = 0;  // of the parts of the text that can repeat
 };

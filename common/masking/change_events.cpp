@@ -67,8 +67,8 @@ Result<bool> has_old_row(
     return true;
 }
 
-// For an event whose rows both fail the filter. An update whose new row has such values as well is
-// taken for one of a row that really has them.
+// For an event whose rows both fail the filter. If the new row of an update has placeholders too,
+// they count as real values.
 Result<FilterOutcome> outcome_of_unmatched(
     const config::RecordRule& rule,
     const ValueFields& fields,
@@ -80,8 +80,8 @@ Result<FilterOutcome> outcome_of_unmatched(
     };
     if (kind == ChangeKind::kCreate) return FilterOutcome::kWithheld;
     SEALANE_TRY(const bool may_have_crossed, may_match("before."));
-    SEALANE_TRY(const bool is_unchanged, may_match("after."));
-    return may_have_crossed && (kind == ChangeKind::kDelete || !is_unchanged)
+    SEALANE_TRY(const bool has_new_placeholders, may_match("after."));
+    return may_have_crossed && (kind == ChangeKind::kDelete || !has_new_placeholders)
                ? FilterOutcome::kDoubtfulDeletion
                : FilterOutcome::kWithheld;
 }

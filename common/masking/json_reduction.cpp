@@ -17,10 +17,25 @@ bool is_among(std::string_view keyword, std::initializer_list<std::string_view> 
     return std::ranges::count(keywords, keyword) > 0;
 }
 
-// Whether a keyword without subschemas still holds for the field.
-bool keyword_holds(std::string_view keyword, const FieldTree& field) {
+bool contains_json_object(const JsonSchema& value) {
+    return value.is_object() ||
+           (value.is_array() && std::ranges::any_of(value.get_array(), contains_json_object));
+}
+
+// A rule refuses an object where it keeps only a scalar, so none of its members crosses.
+const FieldTree& json_member_of(const FieldTree& object, std::string_view name) {
+    return object.action == FieldAction::kKeepScalar ? FieldTree::all(FieldAction::kMask)
+                                                     : object.child(name);
+}
+
+// Whether a keyword without subschemas still holds for the field, and shows no removed one.
+bool keyword_holds(std::string_view keyword, const JsonSchema& value, const FieldTree& field) {
     if (is_among(keyword, {"title", "description", "connect.index", "minItems", "maxItems"}))
         return !keyword.ends_with("Items") || !field.is_all(FieldAction::kMask);
+    if (field.action == FieldAction::kKeepScalar &&
+        is_among(keyword, {"default", "connect.default", "enum", "const"}) &&
+        contains_json_object(value))
+        return false;
     return field.is_kept() && (keyword.starts_with("connect.") || is_among(
                                                                       keyword,
                                                                       {"default",
@@ -136,6 +151,7 @@ class JsonSchemaReducer {
         for (const auto& entry : given) {
             const std::string_view keyword = entry.key();
             const JsonSchema& value = entry.value();
+            bytes_ += keyword.size() + 1;
             const Place inner{place.document, &value};
             if (keyword == "properties" && value.is_object()) {
                 SEALANE_TRY(reduced[keyword], reduce_properties(inner, field));
@@ -152,14 +168,16 @@ class JsonSchemaReducer {
                 boost::json::array names;
                 for (const JsonSchema& name : value.get_array())
                     if (name.is_string() &&
-                        !field.child(name.get_string()).is_all(FieldAction::kMask))
-                        names.push_back(counted(name));
+                        !json_member_of(field, name.get_string()).is_all(FieldAction::kMask))
+                        names.push_back(name);
+                count(value);
                 if (!names.empty()) reduced[keyword] = std::move(names);
             } else if (keyword == "type") {
-                reduced[keyword] = reduced_json_types(counted(value), field);
-            } else if (keyword_holds(keyword, field)) {
-                bytes_ += keyword.size();
-                reduced[keyword] = counted(value);
+                count(value);
+                reduced[keyword] = reduced_json_types(value, field);
+            } else if (!is_among(keyword, {"definitions", "$defs"})) {
+                count(value);
+                if (keyword_holds(keyword, value, field)) reduced[keyword] = value;
             }
         }
         return JsonSchema(std::move(reduced));
@@ -168,9 +186,9 @@ class JsonSchemaReducer {
     Result<boost::json::object> reduce_properties(Place place, const FieldTree& object) {
         boost::json::object properties;
         for (const auto& property : place.json->get_object()) {
-            const FieldTree& field = object.child(property.key());
+            const FieldTree& field = json_member_of(object, property.key());
+            bytes_ += property.key().size() + 1;
             if (field.is_all(FieldAction::kMask)) continue;
-            bytes_ += property.key().size();
             SEALANE_TRY(
                 properties[property.key()], reduce({place.document, &property.value()}, field)
             );
@@ -188,10 +206,7 @@ class JsonSchemaReducer {
     }
 
     // References can repeat a value many times.
-    const JsonSchema& counted(const JsonSchema& value) {
-        bytes_ += boost::json::serialize(value).size();
-        return value;
-    }
+    void count(const JsonSchema& value) { bytes_ += boost::json::serialize(value).size(); }
 
     std::map<schemas::SchemaId, Document> documents_;
     std::vector<std::pair<const JsonSchema*, const FieldTree*>> open_;  // from the root on

@@ -145,8 +145,9 @@ Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch&
                 batch.withholds_tombstones = true;
             return false;
         }
-        if (outcome == kDoubtfulDeletion && !(step.rule.passes_tombstones() && record.key)) {
-            if (step.rule.deletions == config::Deletions::kUnstated)
+        if (outcome == kDoubtfulDeletion &&
+            !reveals_withheld_key(step.rule, fields, record, false)) {
+            if (step.rule.deletions != config::Deletions::kWithhold)
                 batch.withholds_doubtful_deletions = true;
             return false;
         }
@@ -187,9 +188,13 @@ Result<TransformedBatch> RecordTransform::apply(const kafka::RecordBatch& batch,
         if (passes) {
             if (*passes) result.records.push_back(*std::move(record));
         } else if (passes.error().code() == ErrorCode::kNotFound) {
-            const auto id = schemas::schema_id_of(*record, false);
-            result.missing_schema =
-                id && !avro_.contains(*id) ? id : schemas::schema_id_of(*record, true);
+            const auto reads_keys = [](const Step& step) {
+                return step.rule.needs_translation_of(true);
+            };
+            const auto key_id = schemas::schema_id_of(*record, true);
+            const bool is_key =
+                key_id && !avro_.contains(*key_id) && std::ranges::any_of(steps_, reads_keys);
+            result.missing_schema = schemas::schema_id_of(*record, is_key);
             SEALANE_ASSERT(result.missing_schema.has_value());
             break;
         } else {

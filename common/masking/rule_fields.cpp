@@ -42,7 +42,7 @@ FieldTree value_fields_of(const config::RecordRule& rule) {
     return rule.envelope == config::Envelope::kNone ? fields : change_event_fields(fields);
 }
 
-// Each field that a tree does not list gets the tree's action, so one child stands for all.
+// The child only marks the root as having fields. Each field gets the root's action.
 const FieldTree& hashed_key_fields() {
     static const FieldTree kFields{FieldAction::kHash, "", {FieldTree::all(FieldAction::kHash)}};
     return kFields;

@@ -36,9 +36,8 @@ std::vector<std::string> RuleWarnings::texts() const {
             texts.push_back(
                 "the record rules withhold deletions of " + name +
                 " whose old row is null, empty or zero in a tested column, so the target may keep "
-                "deleted rows; give the table REPLICA IDENTITY FULL, and then add deletions: "
-                "withhold to the rule, or let their keys cross with deletions: tombstones or "
-                "all_keys"
+                "deleted rows; give the table REPLICA IDENTITY FULL, and then set deletions: "
+                "withhold in the rule, or let all keys cross with deletions: all_keys"
             );
         std::string fields;
         for (const std::string& path : topic.made_up_fields)
@@ -47,7 +46,8 @@ std::vector<std::string> RuleWarnings::texts() const {
             texts.push_back(
                 "the record rules write made-up values, such as zero or an enum's first symbol, "
                 "into these fields of " +
-                name + ": " + fields + "; add schema: reduced to the rule"
+                name + ": " + fields +
+                "; add schema: reduced to the rule (the link needs schemas: true)"
             );
     }
     return texts;

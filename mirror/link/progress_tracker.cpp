@@ -128,7 +128,7 @@ void ProgressTracker::advance(
     // A mirror that knows of resent records has also read the gaps of all other mirrors.
     if (target.resent > 0 && target.lost < hop.lost) {
         hop.lost = target.lost;
-        hop.lost_ms = target.lost_ms;
+        if (target.began_late_ms < 0) hop.lost_ms = target.lost_ms;
     }
     // A mirror that has taken the link over has a gap ledger of its own.
     hop.lost = std::max(hop.lost, target.lost);

@@ -159,11 +159,10 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
                    context_.half.schemas.framing_of(used.topic).is_detected))
         co_return fail(found.error());
     const config::RecordRules rules = config::rules_of_topic(context_.half.records, used.topic);
-    SEALANE_CO_TRY(
-        std::vector<Schema> own,
-        masking::schemas_after_rules(rules, used.is_key, fetched_.at(used.id).all)
-    );
-    own = with_roles(std::move(own), used.is_key ? Schema::kOfKeys : Schema::kOfValues);
+    auto ruled = masking::schemas_after_rules(rules, used.is_key, fetched_.at(used.id).all);
+    if (!ruled) co_return fail(ErrorCode::kInvalidRecord, ruled.error().detail());
+    std::vector<Schema> own =
+        with_roles(*std::move(ruled), used.is_key ? Schema::kOfKeys : Schema::kOfValues);
     Schema& schema = own.back();
     schema.subject = schemas::topic_subject(used.topic, used.is_key);
     std::vector<Schema> package;
@@ -206,6 +205,19 @@ Task<Result<std::vector<Schema>>> SchemaSender::earlier_versions(
 }
 
 Error SchemaSender::unreadable(const Error& why, schemas::SchemaId id, Offset offset) const {
+    if (why.code() == ErrorCode::kInvalidRecord)
+        return {
+            why.code(),
+            concat(
+                "cannot reduce schema ",
+                id,
+                " of the record at offset ",
+                offset.value,
+                ": ",
+                why.detail(),
+                "; correct the record rule"
+            )
+        };
     return {
         why.code(),
         concat(

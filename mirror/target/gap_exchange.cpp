@@ -14,6 +14,7 @@ namespace {
 
 constexpr Duration kExchangeGapsEvery = 2s;
 constexpr Duration kReadSkipOrdersEvery = 700ms;
+constexpr Duration kReadResendsEvery = 5s;
 
 std::string subject_of_gap(const GapEntry& gap) {
     return concat(
@@ -71,7 +72,9 @@ std::vector<LinkBoard::Key> GapExchange::stopped_at_undecodable() const {
 }
 
 Task<void> GapExchange::wait_for_work(runtime::TaskGroup& tasks) {
+    const Instant next_resend_check = board_.world().now() + kReadResendsEvery;
     while (!tasks.stopping() && !has_new_gaps()) {
+        if (board_.world().now() >= next_resend_check && awaits_resend()) co_return;
         written_ = ledger_.entries().size();
         if (board_.context.half.on_gap == OnGap::kLedger) {
             co_await board_.changed.wait_until(board_.world().now() + kExchangeGapsEvery);
@@ -88,7 +91,7 @@ Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
     bool has_failed = false;
     for (bool is_first = true; !tasks.stopping(); is_first = false) {
         // A single mirror reads the gaps of its predecessors once, and then waits for its own.
-        if (half.standby || has_failed || is_first || awaits_resend()) {
+        if (half.standby || has_failed || is_first) {
             co_await tasks.sleep(kExchangeGapsEvery);
         } else {
             co_await wait_for_work(tasks);

@@ -22,9 +22,9 @@ Error conflicting_reductions(schemas::SchemaId id, const std::string& topic) {
     return {
         ErrorCode::kInvalidRecord,
         concat(
-            "the record rules give the source's schema ",
+            "the record rules reduce schema ",
             id,
-            " two forms in ",
+            " of the source in two different ways for ",
             topic,
             "; give its keys and values different schemas, and its source topics the same rules"
         )

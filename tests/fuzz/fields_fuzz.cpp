@@ -48,6 +48,10 @@ void check_reduction(
     if (!reduction) return;
     const auto reduced = schemas::parse_avro_schema({reduction->text});
     const auto written = masking::reduce_avro_value(schema, *reduction, value, constant_hash);
+    const auto is_limit = [&](const char* text) { return reduced.error().detail().contains(text); };
+    SEALANE_ASSERT(
+        reduced || is_limit("too deep") || is_limit("too long") || is_limit("more than")
+    );
     if (!reduced || !written) return;
     const auto read = masking::rewrite_avro(
         *reduced, *written, FieldTree::all(FieldAction::kKeep), constant_hash

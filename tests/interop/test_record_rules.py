@@ -79,7 +79,8 @@ class Crossing(Estate):
             "version": 1, "name": "crossing", "paths": {"data": here, "run": here},
             "domains": [{"name": "site", "secrets": "pki-site", "hash_key": "hash.key"}, {"name": "hub", "secrets": "pki-hub"}],
             "mirrors": [{"domain": "site", "admin": "127.0.0.1:0"}, {"domain": "hub", "admin": self.admin}],
-            "clusters": [{"name": name, "kind": "kafka", "domain": name, "bootstrap": broker.address("tls")} | keys
+            "clusters": [{"name": name, "domain": name} | keys
+                         | ({} if "brokers" in keys else {"kind": "kafka", "bootstrap": broker.address("tls")})
                          for name, broker, keys in (("site", self.site, self.site_keys), ("hub", self.hub, self.hub_keys))],
             "crossings": [ends | {"why": "reports", "schemas": "schemas" in link} | ({"records": [rule]} if rule else {})],
             "links": [ends | {"kind": "aggregate"} | link]}))
@@ -462,10 +463,10 @@ def test_deletions_without_their_old_row_are_reported_until_the_rule_chooses(cro
     crossing.apply(debezium_recipe())
     crossing.wait_status("warning", "withhold deletions of orders", "REPLICA IDENTITY FULL")
     crossing.wait_verified(1)
-    crossing.apply(debezium_recipe() | {"deletions": "tombstones"})
+    crossing.apply(debezium_recipe() | {"deletions": "all_keys"})
     insert_and_delete(2)
-    crossing.wait_verified(2)
-    assert [(one.key(), one.value() is None) for one in crossing.arrived()] == [(b"1", False), (b"2", False), (b"2", True)]
+    crossing.wait_verified(3)
+    assert [(one.key(), one.value() is None) for one in crossing.arrived()] == [(b"1", False), (b"2", False), (b"2", True), (b"2", True)]
     assert "deletions" not in crossing.sealane("link", "status")[1]
 
 
@@ -544,6 +545,7 @@ def test_records_that_were_sent_again_no_longer_count_as_lost(crossing):
         crossing.wait_verified(1)
         return crossing.sealane("link", "resend", "site->hub", "--yes")
 
+    crossing.hub_keys = {"brokers": [{"id": 1, "listeners": [{"name": "tls", "address": crossing.hub.address("tls")}]}]}
     crossing.write((0, {"id": 0}), (1, {"id": 1, "amount": {"value": 5}}), ("stray", b"stray"), (3, {"id": 3}))
     crossing.apply(SALES_RULE, on_gap="ledger")
     crossing.wait_verified(2)

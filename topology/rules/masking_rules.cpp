@@ -5,6 +5,7 @@
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace sealane::topology {
 namespace {
@@ -71,6 +72,12 @@ void judge_order_of_rules(Judgement& judgement, const Link& link) {
 
 void judge_translation_for_rules(Judgement& judgement, const Link& link) {
     const config::SchemaTopics& schemas = link.schemas;
+    // Between two registries, JSON keys may have schemas too.
+    const bool has_registries =
+        std::ranges::all_of(std::array{&link.from, &link.to}, [&](const Text* name) {
+            const Cluster* const cluster = judgement.topology().find_cluster(name->value);
+            return cluster != nullptr && cluster->schema_registry.has_value();
+        });
     for (const bool is_key : {false, true}) {
         std::vector<NameSet> translated{{is_key ? schemas.keys : schemas.values, {}}};
         // The link detects IDs only in the topics that none of its lists names.
@@ -80,7 +87,9 @@ void judge_translation_for_rules(Judgement& judgement, const Link& link) {
         );
         if (schemas.detects) translated.push_back(std::move(detected));
         for (const config::RecordRule& rule : link.records) {
-            if (!rule.needs_translation_of(is_key)) continue;
+            if (!rule.needs_translation_of(is_key) &&
+                !(rule.reduces_schema_of(is_key) && has_registries))
+                continue;
             if (const auto topic =
                     find_name({source_topics(link), topics_of_rule(rule)}, translated))
                 return judgement.find(

@@ -331,9 +331,9 @@ std::string ledgered_gaps_text(const LinkVerdict& verdict) {
             ", ",
             utc_text(gap.noted),
             ")",
-            gap.resent.count() == 0
-                ? ""
-                : ", of which " + count_text(gap.resent.count()) + " were sent again",
+            gap.resent.count() == 0 ? ""
+                                    : ", of which " + count_text(gap.resent.count()) +
+                                          " were sent again or need no sending",
             "\n"
         );
     const auto is_open = [](const LedgeredGap& gap) {

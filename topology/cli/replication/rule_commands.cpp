@@ -282,7 +282,9 @@ Task<Result<ExitCode>> resend_command(RuleCommand command) {
             "The link is paused while they are sent. If this command is interrupted, run: " +
             SuggestedCommand{"link resume", {command.link.name.value}}.text()
         );
-        const std::string question = "They arrive after newer records of other keys.";
+        const std::string question =
+            "Sent records arrive after newer ones of other keys. Withheld ones cannot be sent "
+            "later.";
         if (const auto declined = co_await confirm(command.context, question)) co_return *declined;
         SEALANE_CO_TRY(report, co_await resend_records(command.pool, command.link, options));
     }

@@ -315,18 +315,20 @@ TEST_F(RecordRulesTest, TheRuleChoosesForADeletionWithAPlaceholderInItsOldRow) {
         doubtful.push_back(deletion(std::string(R"("t":"a","c":)") + value));
     for (const std::string choice : {"", "withhold", "tombstones", "all_keys"}) {
         use(choice.empty() ? rule : rule + ", deletions: " + choice);
-        const bool is_withheld = choice.empty() || choice == "withhold";
+        const bool is_withheld = choice != "all_keys";
         for (const std::string& event : doubtful) {
             EXPECT_EQ(outcome(event), is_withheld ? "filtered" : "tombstone of k") << event;
-            EXPECT_EQ(warns(event), choice.empty()) << event;
+            EXPECT_EQ(warns(event), choice.empty() || choice == "tombstones") << event;
         }
         const std::string crossed = deletion(R"("t":"a","c":"KR")");
-        EXPECT_EQ(outcome(crossed), is_withheld ? crossed : "tombstone of k");
+        EXPECT_EQ(
+            outcome(crossed), choice.empty() || choice == "withhold" ? crossed : "tombstone of k"
+        );
         for (const std::string& other :
              {deletion(R"("t":"a","c":"EU")"),
               deletion(R"("t":"b","c":null)"),
               std::string(R"({"before":{"t":"a","c":""},"after":{"t":"a","c":""},"op":"u"})")}) {
-            EXPECT_EQ(outcome(other), choice == "all_keys" ? "tombstone of k" : "filtered");
+            EXPECT_EQ(outcome(other), is_withheld ? "filtered" : "tombstone of k");
             EXPECT_FALSE(warns(other)) << other;
         }
     }
@@ -406,7 +408,8 @@ TEST_F(RecordRulesTest, AReducedSchemaHasEachFormOfANestedType) {
         R"({"type": "record", "name": "A", "fields": [
             {"name": "city", "type": "string"}, {"name": "street", "type": "string"}]})",
         R"({"type": "record", "name": "R", "fields": [
-            {"name": "home", "type": "A", "default": {"city": "c", "street": "s"}},
+            {"name": "home", "type": "A", "default": {"city": "c", "street": "s"},
+             "examples": [{"street": "s"}]},
             {"name": "work", "type": ["int", "A"], "default": 0}, {"name": "all", "type": "A"},
             {"name": "ids", "type": {"type": "array", "items": "int"}},
             {"name": "tags", "type": {"type": "map", "values": "int"}},
@@ -458,6 +461,8 @@ TEST_F(RecordRulesTest, TheFieldsOfAKeyAreHashedLikeThoseOfAValue) {
     EXPECT_EQ(transform->apply(batch, Offset(0))->missing_schema, 2);
     avro.emplace(2, schemas::parse_avro_schema({R"("long")"}));
     EXPECT_EQ(deletion(id + "\16"), "tombstone of " + id + "\200\1" + hashed("7").substr(1, 64));
+    const auto number = batch_of({kafka::text_record("\0\0\0\0\3\16"s, "\0\0\0\0\11abc"s)});
+    EXPECT_EQ(transform->apply(number, Offset(0))->missing_schema, 3);
     EXPECT_EQ(deletion("plain"), "in its key, it does not begin with a schema ID");
 }
 
@@ -477,6 +482,15 @@ TEST_F(RecordRulesTest, AReducedJsonSchemaAcceptsWhatTheMaskLeaves) {
         R"("id":{"anyOf":[{"type":"string"},{"type":"string"}]},)"
         R"("user":{"type":["object","null"],"required":["age"],"properties":{"age":{"minimum":1}}},)"
         R"("tree":{"items":{}}}})"
+    );
+    use("format: json, keep: [home], key: keep, schema: reduced");
+    EXPECT_EQ(
+        reduced(
+            {R"({"properties": {"home": {"required": ["street"], "default": {"street": 1},
+                "properties": {"street": {}}}}})"},
+            "JSON"
+        ),
+        R"({"properties":{"home":{"properties":{}}}})"
     );
 }
 
