@@ -289,25 +289,38 @@ bool names_same_half(const config::Node& one, const config::Node& other) {
 }
 
 // Moves the added keys into their halves. A key that a half has itself takes precedence.
-config::Node with_added_keys(config::Node root) {
+config::Node with_added_keys(
+    config::Node root, config::Problems& problems, std::vector<std::string>& notes
+) {
     const auto list =
         std::ranges::find(root.entries, config::kAddedKeysList, &config::NodeEntry::key);
     if (list == root.entries.end()) return root;
-    const std::vector<config::Node> items = std::move(list->value.items);
+    const config::NodeEntry added = std::move(*list);
     root.entries.erase(list);
+    if (added.value.kind != config::Node::Kind::kSequence)
+        problems.add(added.key_mark, added.key, "expected a list");
     const auto halves = std::ranges::find(root.entries, "halves", &config::NodeEntry::key);
     if (halves == root.entries.end()) return root;
-    for (config::Node& half : halves->value.items)
-        for (const config::Node& item : items) {
-            if (!names_same_half(half, item)) continue;
-            for (const config::NodeEntry& entry : item.entries)
-                if (half.find(entry.key) == nullptr) half.entries.push_back(entry);
+    for (const config::Node& item : added.value.items) {
+        const auto half = std::ranges::find_if(halves->value.items, [&item](const auto& one) {
+            return names_same_half(one, item);
+        });
+        if (half == halves->value.items.end()) {
+            notes.push_back(
+                problems.file() + ":" + std::to_string(item.mark.line) + ": this item of " +
+                added.key + " names no half, so it has no effect"
+            );
+            continue;
         }
+        for (const config::NodeEntry& entry : item.entries)
+            if (half->find(entry.key) == nullptr) half->entries.push_back(entry);
+    }
     return root;
 }
 
-MirrorConfig read_own_format(const config::Node& root, config::Problems& problems) {
+MirrorConfig read_own_format(const config::Node& written, config::Problems& problems) {
     MirrorConfig config;
+    const config::Node root = with_added_keys(written, problems, config.notes);
     ObjectReader reader(root, problems);
     reader.required("domain", config.domain, config::not_empty());
     reader.required("data.dir", config.data_dir, config::not_empty());
@@ -338,7 +351,7 @@ Result<MirrorConfig> parse_config(
                                             : config::parse_yaml(text, problems);
     MirrorConfig config = is_properties || is_mirrormaker_document(root)
                               ? read_mirrormaker(root, sources, problems)
-                              : read_own_format(with_added_keys(root), problems);
+                              : read_own_format(root, problems);
     SEALANE_CHECK(problems.status());
     if (const Status valid = validate(config); !valid)
         return fail(valid.error().in(problems.file()));

@@ -149,6 +149,8 @@ Status validate_topic_keys(const HalfConfig& half) {
         return bad(half, "a replica has no local producers; remove alter.shared.topics");
     if (half.kind == LinkKind::kReplica && !half.topic_policy.declared.empty())
         return bad(half, "a replica has the settings of its source; remove declared.topics");
+    if (half.kind == LinkKind::kReplica && !half.topic_policy.declared_partitions.empty())
+        return bad(half, "a replica has the partitions of its source; remove declared.partitions");
     if (half.acls && half.target_topic.contains("{topic}") && half.naming().merges())
         return bad(
             half,

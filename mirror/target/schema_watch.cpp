@@ -26,7 +26,7 @@ std::string remedy_for_wrong_id(const HalfConfig& half, const schemas::IdVerdict
         half.schemas.empty() ? "add schemas: true to the link"
         : id.is_key          ? "list the topic under schemas.keys"
                              : "list the topic under schemas.values",
-        ". Those at the target keep their IDs"
+        ". Records that the target already has keep their IDs"
     );
 }
 
@@ -122,7 +122,7 @@ std::map<std::string, std::string> SchemaWatch::faults() const {
         if (!one.verdict.is_wrong() || by_topic.contains(id.topic)) continue;
         by_topic[id.topic] = concat(
             one.verdict.text,
-            one.verdict.lacks_subject ? ", which fails consumers that look up the subject" : "",
+            one.verdict.lacks_subject ? ", so consumers that look up the subject fail" : "",
             ". Records are still replicated; ",
             remedy_for_wrong_id(half, one.verdict)
         );

@@ -47,8 +47,9 @@ def test_a_command_works_with_a_bad_first_name_server(loopback_names, workspace,
 
 
 @pytest.mark.long
-def test_a_mirror_stops_in_time_while_its_kafka_target_is_frozen(workspace):
-    estate, names = Estate(workspace), [f"orders{number}" for number in range(8)]
+@pytest.mark.parametrize("link_state", ["idle", "writing"])
+def test_a_mirror_stops_in_time_while_its_kafka_target_is_frozen(workspace, link_state):
+    estate, names = Estate(workspace), [f"orders{number}" for number in range(16)]
     site, hub = estate.broker("site").address(), estate.broker("hub")
     for name in names:
         produce(site, b"first", topic=name)
@@ -56,6 +57,9 @@ def test_a_mirror_stops_in_time_while_its_kafka_target_is_frozen(workspace):
     estate.deploy({"site": {"bootstrap": site}, "hub": {"bootstrap": hub.address()}}, links)
     estate.wait_verified(len(names))
     hub.pause()
+    if link_state == "idle":
+        estate.mirror.stop()  # it has to finish without its alarm
+        return
     for name in names:
         produce(site, b"second", topic=name)
     wait_for("the mirror has the records", lambda: estate.mirror.admin("/status").count('"lag_records":1,') == len(names), 30)

@@ -93,7 +93,8 @@ def test_git_shows_what_a_file_descends_from(team):
     team.run("alice", "git revert --no-edit HEAD")
     team.apply("alice")
     team.run("alice", "git checkout -q HEAD~")
-    team.apply("alice", "would undo revision 5", code=78)
+    team.run("alice", "CI=true sealane plan --exit-code", "would undo revision 5", code=10)
+    team.run("alice", "CI= sealane plan --exit-code", "so it undoes revision 5", code=2)
 
 
 def test_two_deployments_of_one_name_share_a_host(team):
@@ -158,6 +159,7 @@ def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
         team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=code)
 
 
+@pytest.mark.long
 def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
     listeners = [{"name": "tls", "address": f"{EAST}:9093"},
                  {"name": "sasl", "address": f"{EAST}:9094", "sasl": {"mechanisms": ["SCRAM-SHA-512"]}}]  # fmt: skip
@@ -169,14 +171,17 @@ def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
     team.save("alice", [{"name": "east"}], [east])
     team.run("alice", "umask 077 && echo first > declared && echo second > other && sealane domain init && sealane apply --yes")
     team.run("alice", "sealane acl add --cluster=east --allow-principal=User:audit --operation=read --topic=orders")
-    assert "not tried" not in team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+    team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
 
     everything = "--cluster=east '--allow-principal=User:*' --operation=all '--topic=*'"
     team.run("alice", f"sealane acl add {everything} && sealane user set shop --cluster=east --password-file=other")
-    found = (r"east has an ACL that the file lacks: allow User:\* ALL on TOPIC \*", "user shop of east has another password than")
+    found = (r"east has an ACL that the file lacks: allow User:\* ALL on TOPIC \*", "user shop of east has a password that differs")
     team.run("alice", "sealane topology drift", *found, "^2 differences, 0 unknown", code=2)
-    team.run("alice", f"sealane acl remove {everything} --yes && cp other declared && sealane apply --yes")
+    team.run("alice", f"sealane acl remove {everything} && cp other declared && sealane apply --yes")
     team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+    listeners[1]["address"] = f"{EAST}:9099"
+    team.save("alice", [{"name": "east"}], [east])
+    team.run("alice", "sealane topology drift", r"^\? the passwords of east were not tried", "1 unknown", code=2)
 
 
 def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(team):

@@ -391,14 +391,16 @@ Task<void> plan_access(runtime::World& world, DeploymentPlan& planned) {
         planned.pairs.refusals.push_back(safe.error().detail());
 }
 
-Task<PlannedAccess> compare_access(
+Task<AccessSurvey> survey_running_access(
     runtime::World& world, const Topology& topology, const std::vector<PlannedProcess>& processes
 ) {
     AccessStage stage;
     stage.ignored = stopped_clusters(processes);
-    co_return describe_access(
-        co_await survey_access(world, topology, processes, std::move(stage)), {}
-    );
+    co_return co_await survey_access(world, topology, processes, std::move(stage));
+}
+
+PlannedAccess compare_access(const AccessSurvey& survey) {
+    return describe_access(survey, {});
 }
 
 Task<Status> prepare_access(

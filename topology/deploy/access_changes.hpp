@@ -9,6 +9,7 @@
 
 namespace sealane::topology {
 
+struct AccessSurvey;
 struct DeploymentPlan;
 
 // Clients that a change takes access from.
@@ -42,10 +43,11 @@ struct PlannedAccess {
 // Sets `planned.access`, and refuses restarts that need a pending change. The steps must be
 // planned.
 [[nodiscard]] runtime::Task<void> plan_access(runtime::World& world, DeploymentPlan& planned);
-// The differences from the file, without regard to any steps.
-[[nodiscard]] runtime::Task<PlannedAccess> compare_access(
+// These two find the differences from the file, without regard to any steps.
+[[nodiscard]] runtime::Task<AccessSurvey> survey_running_access(
     runtime::World& world, const Topology& topology, const std::vector<PlannedProcess>& processes
 );
+[[nodiscard]] PlannedAccess compare_access(const AccessSurvey& survey);
 
 // Fails only if a restart depends on a change that failed, because the steps may fix the cause.
 [[nodiscard]] runtime::Task<Status> prepare_access(

@@ -19,6 +19,7 @@ constexpr Duration kGitTimeout = 60s;
 // after a rebase, a squash, or an `apply` that came before the commit.
 constexpr std::string_view kDescribeLocalFile = R"sh(exec 2>/dev/null
 cd "$folder" || exit 0
+case $CI$JENKINS_URL$TF_BUILD$TEAMCITY_VERSION in "" | 0 | false) ;; *) echo "pipeline yes" ;; esac
 echo "folder_created $(stat -c %.3W . | tr -cd 0-9)"
 echo "written $(stat -L -c %.3Z "$file" | tr -cd 0-9)"
 git ls-files --error-unmatch "$file" >/dev/null && head=$(git rev-parse --verify HEAD) || exit 0
@@ -72,6 +73,7 @@ LocalFile parse_local_file(std::string_view output) {
     };
     LocalFile local;
     local.folder_created_ms = number("folder_created");
+    local.is_in_pipeline = facts.contains("pipeline");
     local.written_ms = number("written");
     if (!is_git_hash(facts["commit"]) || !is_git_hash(facts["blob"])) return local;
     local.checkout.commit = facts["commit"];

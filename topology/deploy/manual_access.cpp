@@ -2,7 +2,6 @@
 
 #include "common/base/text.hpp"
 #include "topology/base/suggested_command.hpp"
-#include "topology/deploy/access_survey.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_access.hpp"
 #include "topology/model/quorum.hpp"
@@ -24,15 +23,13 @@ bool is_sweeping_grant(const identity::AclEntry& acl) {
             acl.resource_name == identity::kWildcard);
 }
 
-// A link may have replicated the ACL from another cluster. One that the file has dropped is among
-// the deployment's changes.
-bool is_known_to_file(
-    const Topology& topology, const SurveyedScope& scope, const identity::AclEntry& acl
-) {
-    const auto declares = [&acl](const auto& owner) { return owner.access.acls.contains(acl); };
-    return std::ranges::any_of(topology.clusters, declares) ||
-           std::ranges::any_of(topology.pairs, declares) ||
-           std::ranges::count(scope.changes.removed_acls, acl) > 0;
+// Returns the links that replicate ACLs into the scope. A pair shares its own between its clusters.
+std::vector<const Link*> acl_links_into(const Topology& topology, const SurveyedScope& scope) {
+    std::vector<const Link*> links;
+    for (const Link& link : topology.links)
+        if (scope.pair == nullptr && link.acls && link.to.value == scope.clusters.front())
+            links.push_back(&link);
+    return links;
 }
 
 SuggestedCommand command_in_scope(SuggestedCommand command, const SurveyedScope& scope) {
@@ -41,14 +38,26 @@ SuggestedCommand command_in_scope(SuggestedCommand command, const SurveyedScope&
 }
 
 void find_sweeping_grants(
-    const Topology& topology, const SurveyedScope& scope, Differences& found
+    const Topology& topology,
+    const SurveyedScope& scope,
+    const DeclaredAccess& declared,
+    Differences& found
 ) {
+    // An ACL that the file has dropped is among the deployment's changes.
+    std::set<identity::AclEntry> known = declared.acls;
+    known.insert(scope.changes.removed_acls.begin(), scope.changes.removed_acls.end());
+    std::string advice = "add it to `access.acls`, or remove it with: " +
+                         command_in_scope({"acl remove"}, scope).text() + " ...";
+    for (const Link* link : acl_links_into(topology, scope)) {
+        if (const Cluster* const source = topology.find_cluster(link->from.value))
+            known.insert(source->access.acls.begin(), source->access.acls.end());
+        advice += concat(" If ", link->from.value, " has it too, remove it there.");
+    }
     for (const identity::AclEntry& acl : scope.acls)
-        if (is_sweeping_grant(acl) && !is_known_to_file(topology, scope, acl))
+        if (is_sweeping_grant(acl) && !known.contains(acl))
             found.push_back(
                 {concat(scope.name(), " has an ACL that the file lacks: ", declared_acl_text(acl)),
-                 "add it to `access.acls`, or remove it with: " +
-                     command_in_scope({"acl remove"}, scope).text() + " ..."}
+                 advice}
             );
 }
 
@@ -126,7 +135,9 @@ Task<void> find_changed_passwords(
         }
         const SuggestedCommand reset{"user set", {user}, {{"password-file", file}}};
         manual.found.push_back(
-            {concat("user ", user, " of ", scope.name(), " has another password than ", file),
+            {concat(
+                 "user ", user, " of ", scope.name(), " has a password that differs from ", file
+             ),
              "write the new password into that file and apply, or set it back: " +
                  command_in_scope(reset, scope).text()}
         );
@@ -136,28 +147,15 @@ Task<void> find_changed_passwords(
 }  // namespace
 
 Task<ManualAccess> find_manual_access(
-    runtime::World& world,
-    const Topology& topology,
-    const std::vector<PlannedProcess>& processes,
-    std::set<std::string> silent
+    runtime::World& world, const Topology& topology, const AccessSurvey& survey
 ) {
     ManualAccess manual;
-    const auto has_entries = [](const auto& owner) {
-        return !owner.access.acls.empty() || !owner.access.password_files.empty();
-    };
-    if (std::ranges::none_of(topology.clusters, has_entries) &&
-        std::ranges::none_of(topology.pairs, has_entries))
-        co_return manual;
-    AccessStage stage;
-    stage.ignored = std::move(silent);
-    const AccessSurvey survey =
-        co_await survey_access(world, topology, processes, std::move(stage));
     for (const SurveyedScope& scope : survey.scopes) {
         if (scope.trouble) continue;
         const DeclaredAccess& declared =
             scope.pair != nullptr ? scope.pair->access
                                   : topology.find_cluster(scope.clusters.front())->access;
-        if (!declared.acls.empty()) find_sweeping_grants(topology, scope, manual.found);
+        if (!declared.acls.empty()) find_sweeping_grants(topology, scope, declared, manual.found);
         co_await find_changed_passwords(world, topology, scope, declared, manual);
     }
     co_return manual;

@@ -2,8 +2,8 @@
 // Finds changes by hand that defeat the users and ACLs of the file. A deployment leaves them alone,
 // because they may be the response to an incident.
 
+#include "topology/deploy/access_survey.hpp"
 #include "topology/deploy/differences.hpp"
-#include "topology/deploy/host_plan.hpp"
 
 namespace sealane::topology {
 
@@ -12,13 +12,9 @@ struct ManualAccess {
     std::vector<std::string> unchecked;  // passwords that this machine could not try
 };
 
-// No API returns a credential, so it logs in once as each declared user. It does not ask the
-// `silent` clusters.
+// No API returns a credential, so it logs in once as each declared user.
 [[nodiscard]] runtime::Task<ManualAccess> find_manual_access(
-    runtime::World& world,
-    const Topology& topology,
-    const std::vector<PlannedProcess>& processes,
-    std::set<std::string> silent
+    runtime::World& world, const Topology& topology, const AccessSurvey& survey
 );
 
 }  // namespace sealane::topology

@@ -25,8 +25,8 @@ std::string file_trial_script(std::string_view file) {
     );
 }
 
-bool is_running_mirror_with_new_file(const PlannedProcess& one) {
-    return one.process.cluster.empty() && !one.is_retired && !one.trouble && one.there.active &&
+bool is_mirror_with_new_file(const PlannedProcess& one) {
+    return one.process.cluster.empty() && !one.is_retired && !one.trouble &&
            one.wanted.front().content != one.configuration_there();
 }
 
@@ -37,7 +37,7 @@ runtime::Task<std::vector<std::string>> find_older_mirrors(
 ) {
     std::vector<const PlannedProcess*> mirrors;
     for (const PlannedProcess& one : all)
-        if (is_running_mirror_with_new_file(one)) mirrors.push_back(&one);
+        if (is_mirror_with_new_file(one)) mirrors.push_back(&one);
     std::set<std::string> refusals;
     const auto ask = [&](const PlannedProcess* one) -> runtime::Task<void> {
         const auto output = co_await run_on_host(
@@ -54,9 +54,9 @@ runtime::Task<std::vector<std::string>> find_older_mirrors(
             one->name,
             " on ",
             one->process.host,
-            " is too old for this file, and would refuse it (",
+            " would refuse its new file (",
             printable(rest.substr(0, rest.find_first_of(";\n"))),
-            "). Upgrade Sealane on that host first"
+            "), so it may be too old. Upgrade Sealane on that host first"
         ));
     };
     co_await runtime::for_each_at_once<const PlannedProcess*>(

@@ -108,16 +108,21 @@ std::size_t count_ancestors(
     return count;
 }
 
-// A checkout that is merely old has not been written since the last revision was applied. The rerun
-// of a pipeline's job writes the file anew, even in the same folder, but lacks the later commits.
+// A checkout that is merely old has not been written since the last revision was applied. A person
+// who goes back to an earlier commit in their own folder means to roll back, but a runner that
+// keeps its folder does the same when it reruns an old job.
 bool is_deliberate_revert(
     const std::vector<UndoneRevision>& undone, const PastRevision& last, const LocalFile& local
 ) {
+    const auto is_own = [&local](const UndoneRevision& one) {
+        return !local.is_in_pipeline && was_applied_from_here(*one.revision, local);
+    };
     const auto is_missing = [&local](const UndoneRevision& one) {
         return is_missing_in_git(*one.revision, local);
     };
-    return local.repeats_a_revision && std::ranges::none_of(undone, is_missing) &&
-           local.written_ms > last.applied_at_ms;
+    return local.repeats_a_revision &&
+           (std::ranges::all_of(undone, is_own) ||
+            (std::ranges::none_of(undone, is_missing) && local.written_ms > last.applied_at_ms));
 }
 
 std::string change_phrase(const ValueChange& change) {

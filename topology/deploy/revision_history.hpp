@@ -38,6 +38,7 @@ struct LocalFile {
     bool is_shallow_clone = false;
     std::int64_t revision_in_git = 0;  // the newest one that git's history contains
     bool repeats_a_revision = false;   // it deploys the same as an earlier revision
+    bool is_in_pipeline = false;       // the environment is that of a CI runner
 };
 
 // An empty side means that the path does not exist there.

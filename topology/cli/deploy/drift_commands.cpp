@@ -93,19 +93,19 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
             drift.found.push_back(difference_of(one));
         }
     }
-    const PlannedAccess access =
-        co_await compare_access(context.world, topology, survey->processes);
+    const AccessSurvey entries =
+        co_await survey_running_access(context.world, topology, survey->processes);
+    const PlannedAccess access = compare_access(entries);
     for (const std::string& change : access.changes)
         drift.found.push_back(
             {"access differs from the file at " + change, SuggestedCommand{"topology apply"}.text()}
         );
     for (const auto& [what, why] : access.pending)
         drift.unknown.push_back(what + ": " + why.detail());
-    ManualAccess manual =
-        co_await find_manual_access(context.world, topology, survey->processes, access.silent);
+    ManualAccess manual = co_await find_manual_access(context.world, topology, entries);
     std::ranges::move(manual.found, std::back_inserter(drift.found));
-    // Firewalls often admit only applications to their listener.
-    for (const std::string& text : manual.unchecked) note(text);
+    // A firewall may admit only applications to their listener, which is no reason for an alert.
+    std::ranges::move(manual.unchecked, std::back_inserter(drift.out_of_reach));
     co_return drift;
 }
 

@@ -143,6 +143,11 @@ links:
     EXPECT_EQ(target.topic_policy.spread_as, "s->a");
     EXPECT_EQ(target.topic_policy.partitions_of("logs"), 6);
 
+    EXPECT_THAT(source.notes, testing::IsEmpty());
+    std::string renamed = render_mirror(*topology, "s").value();
+    renamed.insert(renamed.find("s->a"), "other-");
+    EXPECT_THAT(mirror::parse_config(renamed, "s").value().notes.at(0), HasSubstr("names no half"));
+
     // This version skips a list of another name as 0.4.0 skips this one.
     for (const char* const domain : {"s", "b"}) {
         std::string text = render_mirror(*topology, domain).value();

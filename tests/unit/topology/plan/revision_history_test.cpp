@@ -153,10 +153,14 @@ TEST(RevisionHistory, RefusesTheRerunOfAnOldJobInTheSameFolder) {
             LocalFile job = clone_of("ci@runner", commit, time_s);
             job.checkout.is_committed = is_committed;
             job.written_ms = 1'000'000;
+            job.is_in_pipeline = true;
             return job;
         };
         AppliedFiles applied = with_two_revisions(job_of("c1", 10), job_of("c2", 20));
         EXPECT_NE(applied.apply(kFirstFile, job_of("c1", 10)), "") << is_committed;
+        LocalFile rollback = job_of("c1", 10);
+        rollback.is_in_pipeline = false;
+        EXPECT_EQ(AppliedFiles(applied).apply(kFirstFile, rollback), "") << is_committed;
         LocalFile revert = job_of("c3", 30);
         revert.revision_in_git = is_committed ? 2 : 0;
         EXPECT_EQ(applied.apply(kFirstFile, revert), "") << is_committed;
