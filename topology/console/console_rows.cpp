@@ -6,8 +6,6 @@
 
 #include <boost/json/array.hpp>
 
-#include <array>
-
 namespace sealane::topology {
 namespace {
 
@@ -43,20 +41,6 @@ json::array broker_ids(const std::vector<BrokerId>& brokers) {
     return ids;
 }
 
-// The status prints the findings below its advice, while a page has them in different places.
-std::string advice_for_page(std::string advice) {
-    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> kRewordings{
-        {{", as described below", ""},
-         {" as described below", ""},
-         {" named below", " named in the finding"},
-         {" below", ""}}
-    };
-    for (const auto& [old, replacement] : kRewordings)
-        if (const auto at = advice.find(old); at != std::string::npos)
-            advice.replace(at, old.size(), replacement);
-    return advice;
-}
-
 }  // namespace
 
 json::value number_or_null(const std::optional<std::int64_t>& number) {
@@ -67,7 +51,7 @@ json::value ms_or_null(const std::optional<Duration>& span) {
 }
 
 void put_next_step(json::object& row, const NextStep& step, const OfferedCommands& commands) {
-    row["advice"] = advice_for_page(step.advice);
+    row["advice"] = step.advice;
     row["urgency"] = step.urgency;
     row["next"] = "";
     if (!step.command) return;

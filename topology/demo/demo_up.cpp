@@ -53,7 +53,8 @@ Status refuse_other_topology(const DemoHome& home, const std::string& file) {
         ErrorCode::kBadConfig,
         "the demo in " + home.directory() + " was made from another topology than " + file +
             " holds now, and a demo cannot apply changes.\n"
-            "To run the file beside it, choose another --home. To delete the demo with its data, "
+            "To run a second demo from this file, choose another --home. To delete the demo with "
+            "its data, "
             "so that this command starts a new one, run: " +
             purge_command()
     );

@@ -145,8 +145,9 @@ void check_deployment(const Topology& topology, const RehearsalFacts& facts, Che
     const TopologyAnswer answer = answer_for_deployment(topology, std::move(judged), facts.notes);
     for (const auto& [name, cause] : answer.causes) {
         const StatusFinding& finding = cause.finding;
-        if (finding.row().level == FindingLevel::kWarning && !finding.row().advice.empty())
-            checks.push_back({"status", Verdict::kWarning, name + ": " + finding.text, ""});
+        if (finding.row().level != FindingLevel::kWarning || finding.row().advice.empty()) continue;
+        const SuggestedCommand remedy = finding.remedy.value_or(SuggestedCommand{"status", {name}});
+        checks.push_back({"status", Verdict::kWarning, name + ": " + finding.text, remedy.text()});
     }
 }
 

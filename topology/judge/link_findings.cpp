@@ -309,7 +309,8 @@ SuggestedCommand takeover_command(const std::string& verb, const Link& link) {
 std::string override_advice(const Link& link) {
     const std::string& from = link.from.value;
     const std::string& witness = link.witness->value;
-    return "stop the brokers of " + from + " and " + witness + ", and run: " +
+    return "stop the brokers of " + from + " and " + witness +
+           " (its other pairs and clients lose it too), and run: " +
            takeover_command("failover", link).with({{"down", from + "," + witness}}).text();
 }
 

@@ -107,7 +107,8 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
     // Without a fault, the first warning gives the step.
     for (const NamedCause& one : answer.causes)
         if (answer.next.advice.empty()) answer.next = step_for(one.cause.finding);
-    if (topology.clusters.size() > 1 && facts.are_all_clusters_down()) suspect_own_network(answer);
+    const std::size_t asked = facts.is_whole ? topology.clusters.size() : facts.clusters.size();
+    if (asked > 1 && facts.are_all_clusters_down()) suspect_own_network(answer);
     return answer;
 }
 

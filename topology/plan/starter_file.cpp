@@ -1,6 +1,7 @@
 #include "topology/plan/starter_file.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/service_access.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/ip_address.hpp"
 #include "topology/base/ascii_case.hpp"
@@ -82,7 +83,11 @@ Status check_sites(const Starter& starter) {
     } else if (starter.kind == "cluster") {
         if (count != 1) return refuse("name one cluster, as NAME=HOST,...");
     } else if (starter.kind == "replica") {
-        if (count != 2) return refuse("name the primary and the standby, each as NAME=HOST,...");
+        if (count != 2 || has_kafka)
+            return refuse(
+                "name the primary and the standby, each as NAME=HOST,...; for Apache Kafka, use "
+                "the kind kafka"
+            );
     } else if (starter.kind == "kafka") {
         if (count != 2 || !has_kafka)
             return refuse(
@@ -227,7 +232,10 @@ std::string starter_flow(
 // The schema registries of several sites must not share a topic.
 std::string merged_topics_text(const std::vector<std::string>& topics) {
     if (std::ranges::count(topics, "*") == 0) return starter_list(topics);
-    return "{include: " + starter_list(topics) + ", exclude: [_schemas, kafkasql-journal]}";
+    const std::vector<std::string> registries(
+        config::kRegistryTopics.begin(), config::kRegistryTopics.end()
+    );
+    return "{include: " + starter_list(topics) + ", exclude: " + starter_list(registries) + "}";
 }
 
 std::string starter_pair(const Starter& starter) {

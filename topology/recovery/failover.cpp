@@ -296,6 +296,13 @@ Task<void> add_consequences(
     if (!link.into_kafka) co_await add_unended(pool, link, plan.loss->known, deadline);
 }
 
+// No lease and no witness can stop a primary that is abandoned, so only the operator can confirm
+// that it is off, which --down does.
+FailoverOptions for_abandonment(FailoverOptions options) {
+    options.other_side_is_off |= options.primary_is_down;
+    return options;
+}
+
 }  // namespace
 
 Task<Result<FailoverPlan>> plan_failover(
@@ -313,8 +320,7 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.link = link;
     plan.options = options;
     plan.is_fenced_by_hand = is_fenced_by_hand(pool.topology(), link.from.value);
-    FailoverOptions abandoning = options;
-    abandoning.other_side_is_off |= options.primary_is_down;
+    const FailoverOptions abandoning = for_abandonment(options);
     Source source;
     const auto fetch = [&](FailoverFact fact) -> Task<Status> {
         switch (fact) {
@@ -345,6 +351,8 @@ Task<Result<FailoverPlan>> plan_failover(
     SEALANE_CO_TRY(
         const auto decision, co_await fetch_until_decided<FailoverDecision>(step, fetch)
     );
+    // Without that confirmation, both cases are refused: the first by its plan, and the second, in
+    // which the target has not rejoined since it was replaced, by the target's brokers.
     if ((plan.abandon && !plan.abandon->is_done) || facts.state.role() == ClusterRole::kFenced)
         plan.options = abandoning;
     plan.promotes = decision != FailoverDecision::kOnlyAbandon;
@@ -369,8 +377,10 @@ Task<Result<FailoverPlan>> plan_named_failover(
     plan.link = *abandoned;
     plan.link.name.value = std::move(name);
     std::swap(plan.link.from, plan.link.to);
-    plan.options = options;
-    SEALANE_CO_TRY(plan.abandon, co_await plan_abandon_target(pool, *abandoned, options, deadline));
+    plan.options = for_abandonment(options);
+    SEALANE_CO_TRY(
+        plan.abandon, co_await plan_abandon_target(pool, *abandoned, plan.options, deadline)
+    );
     co_return plan;
 }
 

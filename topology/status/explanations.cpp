@@ -43,9 +43,6 @@ Explanation explain_finding(const CatalogueRow& row, std::string_view page) {
             catalogue_row(kind).code
         );
     std::string fix = step_for({row.kind, "NAME"}).advice;
-    // In the status, the details follow the advice.
-    if (const auto at = fix.find(" below"); at != std::string::npos)
-        fix.replace(at, 6, " in `sealane status`");
     if (!fix.empty()) fix += ".";
     return {
         std::string(row.code),

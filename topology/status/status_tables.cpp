@@ -59,7 +59,9 @@ std::string cluster_table_text(std::vector<CheckedCluster> clusters, StatusLayou
     for (const auto& [name, state, health, judged] : clusters) {
         if (!state) {
             table.row({name, std::string(name_of(ClusterVerdict::kUnavailable)), "-", "-", "-"});
-            notes += name + ": no broker answers: " + state.error().to_string() + "\n";
+            const bool responds = judged.findings.front().kind == FindingKind::kCheckFailed;
+            notes += name + (responds ? ": its health is unknown: " : ": no broker answers: ") +
+                     state.error().to_string() + "\n";
             continue;
         }
         const ClusterCounts counts = counts_of_cluster(*state, layout);

@@ -134,10 +134,10 @@ Task<ExitCode> show_status_view(
         const auto deadline = command_deadline(context);
         if (!deadline) co_return refused(deadline.error());
         ClusterPool pool = open_pool(context, topology);
-        const DeploymentSurvey survey =
-            co_await survey_deployment(pool, scope, *deadline - context.world.now());
-        if (context.world.now() >= *deadline)
-            note("warning: some checks were stopped; to finish them, raise --timeout");
+        const Duration timeout = *deadline - context.world.now();
+        const DeploymentSurvey survey = co_await survey_deployment(pool, scope, timeout);
+        // The first stage of a survey ends after half of the time.
+        const bool may_be_cut = *deadline - context.world.now() <= timeout / 2 + 1ms;
         co_await pool.stop();
         if (invocation.has("to")) {
             std::ofstream file(invocation.text("to"));
@@ -148,8 +148,13 @@ Task<ExitCode> show_status_view(
                     {ErrorCode::kIo, "cannot write the survey to " + invocation.text("to")}
                 );
         }
-        const ExitCode code =
-            print_status_view(invocation, judge_deployment(topology, survey, place), select);
+        const DeploymentStatus status = judge_deployment(topology, survey, place);
+        const ExitCode code = print_status_view(invocation, status, select);
+        if (may_be_cut && !status.answer.causes.empty())
+            note(
+                "warning: responses were slow, so a cluster that runs may be shown as down or "
+                "unchecked; to wait longer, raise --timeout"
+            );
         if (!co_await await_next_status(context)) co_return code;
     }
 }

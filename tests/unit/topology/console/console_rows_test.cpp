@@ -68,17 +68,6 @@ TEST(ConsoleRows, WithoutATopologyCommandsNameTheBootstrapAddress) {
     EXPECT_TRUE(row.at("kind").is_null());
 }
 
-TEST(ConsoleRows, NoAdviceRefersToLinesBelowIt) {
-    const auto advice_for = [](FindingKind kind) {
-        boost::json::object row;
-        put_next_step(row, step_for({kind, "korea"}), {});
-        return std::string(row.at("advice").as_string());
-    };
-    EXPECT_EQ(advice_for(FindingKind::kDiskFull), "Free disk space at korea");
-    for (const CatalogueRow& row : finding_catalogue())
-        EXPECT_FALSE(advice_for(row.kind).contains("below")) << row.code;
-}
-
 // The synchronous pair "shop", whose primary "a" replicates to "b".
 class ConsolePairRow : public ::testing::Test {
  protected:

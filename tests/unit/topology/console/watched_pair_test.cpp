@@ -47,10 +47,8 @@ class WatchedPair : public PairBench {
         const Texts rows = step.urgency == kNeedsNoAction - 1
                                ? Texts{"/answer", "/answer/warnings/0"}
                                : Texts{"/answer", "/pairs/0", "/links/0", "/links/1"};
-        boost::json::object expected;
-        put_next_step(expected, step, state->commands());
         for (const std::string& path : rows) {
-            EXPECT_EQ(all.at_pointer(path).at("advice"), expected.at("advice")) << path;
+            EXPECT_EQ(all.at_pointer(path).at("advice"), step.advice.c_str()) << path;
             EXPECT_EQ(all.at_pointer(path).at("next"), command.c_str()) << path;
         }
         EXPECT_EQ(all.at("answer").at("writes"), writes_line(status.answer).c_str());

@@ -52,6 +52,12 @@ TEST(Catalogue, ALostClusterDoesNotExplainTheMirrorOfAnother) {
     EXPECT_EQ(causes_among({lost, {FindingKind::kMirrorDown, "b"}}).size(), 2U);
 }
 
+// The console and `sealane explain` do not print the findings below the advice.
+TEST(Catalogue, NoAdviceDependsOnTheLayout) {
+    for (const CatalogueRow& row : finding_catalogue())
+        EXPECT_FALSE(row.advice.contains("below") || row.advice.contains("above")) << row.code;
+}
+
 TEST(Catalogue, NoKindExplainsItself) {
     std::set<FindingKind> grounded;
     const auto is_grounded = [&grounded](FindingKind kind) { return grounded.contains(kind); };

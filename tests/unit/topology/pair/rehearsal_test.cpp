@@ -77,6 +77,7 @@ TEST(Rehearsal, WarnsOfAnUnfinishedRestoreAndAnUnfinishedApply) {
             "warning  target: records may be missing because of the unfinished restore of copy"
         );
         expect_line(text, "warning  topology: revision 2 is only partly applied");
+        expect_line(text, "  sealane topology plan\n");
         expect_line(text, "ready: a failover would work");
     });
 }

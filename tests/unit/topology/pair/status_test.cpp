@@ -514,9 +514,9 @@ TEST(StatusOfOneLink, AsksForAReverseLinkBeforeTheRejoin) {
         EXPECT_THAT(
             answer_text(seen.answer),
             ::testing::AllOf(
-                HasSubstr("Add a replica link back to source, apply it, and rejoin: sealane rejoin"
-                ),
+                HasSubstr("Add a replica link back to source, apply the topology, and rejoin:"),
                 HasSubstr("no replica link from target back to source [no-reverse-link]"),
+                HasSubstr("sealane rejoin 'link'"),
                 HasSubstr("[source-fenced")
             )
         );
