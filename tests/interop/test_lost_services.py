@@ -113,11 +113,11 @@ def test_a_mirror_follows_its_bucket_to_another_address(loopback_names, workspac
     write_until("requests without DNS", lambda: len(new.requests) > 2)
 
 
-def sites_with_names(stage, reader):
+def sites_with_names(stage, reader, brokers=1):
     """Returns three sites whose processes know each other by name, and the first of their two name servers."""
-    sites = Sites(reader, brokers=1, witness=True)
+    sites = Sites(reader, brokers=brokers, witness=True)
     names = {address(node): f"host{node}" for node in sites.network.nodes} | {address(CLIENTS): "server"}
-    listeners = [cluster["brokers"][0]["listeners"][0] for cluster in sites.topology["clusters"]]
+    listeners = [broker["listeners"][0] for cluster in sites.topology["clusters"] for broker in cluster["brokers"]]
     for entry in listeners + sites.topology["mirrors"]:
         for key in entry.keys() & {"address", "admin"}:
             host, port = entry[key].split(":")
@@ -150,6 +150,27 @@ def test_twenty_site_losses_take_a_name_server_with_them(sandboxed, stage, reade
         reader.do(f"sealane pair resume {PAIR}")
     assert sorted(map(int, sites.must("topic", "consume", "orders", f"--cluster={primary}", "--exit", "--quiet").split())) == [*range(24)]
     assert max(seconds[True]) <= statistics.median(seconds[False]) + 5
+
+
+@pytest.mark.long
+def test_a_site_returns_while_its_name_server_is_still_silent(sandboxed, stage, reader):
+    sites, first = sites_with_names(stage, reader, brokers=3)
+    sites.become_a_pair({"tls": "none"}, failover="automatic", **SYNCHRONOUS)
+    sites.create_topic("orders")
+    sites.wait_armed()
+    reader.do("echo before | sealane topic produce orders --cluster=korea")
+    first.is_silent, lost = True, time.monotonic()
+    sites.kill("korea")
+    sites.wait_open("tokyo", lost)
+    reader.do("echo after | sealane topic produce orders --cluster=tokyo")
+    returned = time.monotonic()
+    sites.start("korea")
+    reader.do("sealane cluster health --cluster=korea --exit-when-healthy --timeout=60s")
+    print(f"korea is healthy after {time.monotonic() - returned:.1f} s")
+    reader.do(f"sealane pair resume {PAIR}")
+    sites.wait_armed()
+    print(f"the pair would fail over again after {time.monotonic() - returned:.1f} s")
+    assert sorted(sites.must("topic", "consume", "orders", "--cluster=tokyo", "--exit", "--quiet").split()) == ["after", "before"]
 
 
 def add_backup_and_schema_links(sites, store, registry):
