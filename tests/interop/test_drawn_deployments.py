@@ -110,9 +110,9 @@ class Deployment:
         """Returns the values of each key, in the order in which a consumer gets them."""
         topic = "sales.all" if "naming" in self.options else "sales"
         self.reader.do(f"sealane topic origins {topic} --cluster={self.name_in_file(place)} --wait-until=now --timeout=90s")
-        settings = {"bootstrap.servers": self.bootstrap(place), "group.id": "judge", "enable.auto.commit": False, "enable.partition.eof": True}
+        settings = {"bootstrap.servers": self.bootstrap(place), "group.id": "judge", "enable.partition.eof": True}
         values, deadline = collections.defaultdict(list), time.monotonic() + 60
-        with contextlib.closing(ck.Consumer(settings)) as consumer:
+        with contextlib.closing(ck.Consumer(settings | {"enable.auto.commit": False})) as consumer:
             unread = set(consumer.list_topics(topic, 60).topics[topic].partitions)
             consumer.assign([ck.TopicPartition(topic, partition, ck.OFFSET_BEGINNING) for partition in unread])
             while unread:

@@ -179,7 +179,8 @@ def test_the_hub_shows_that_a_store_has_missed_its_renewal(workspace):
 
     assert "certificate" not in status()
     # The link's connections stay open.
-    certify(workspace.path("hosts/mirror-1/pki/1"), "links", "/O=1/CN=links", leaf_extensions(), "ca", days=-1, suffix=".crt", keep_key=True)
+    folder = workspace.path("hosts/mirror-1/pki/1")
+    certify(folder, "links", "/O=1/CN=links", leaf_extensions(), "ca", days=-1, suffix=".crt", keep_key=True)
     wait_for("the status names the certificate", lambda: "links.crt expired at" in status(), 60, status, pause=1)
     print(status())
     assert "Renew the certificate" in status()
