@@ -1,6 +1,9 @@
 #include "mirror/target/appender.hpp"
 
+#include "common/link/many_partitions.hpp"
+
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::mirror {
 
@@ -170,17 +173,37 @@ Task<void> Appender::send_loop(Route route, Window& window) {
 }
 
 Task<Appender::Withheld> Appender::withhold_misplaced(Batch& batch) {
+    struct Check {
+        std::size_t position = 0;  // in the batch
+        kafka::MirrorAppendRequest::Topic* topic = nullptr;
+        std::size_t part = 0;
+        Status outcome = {};
+    };
+    std::vector<Check> checks;
+    for (std::size_t position = 0; auto& topic : batch.request.topics)
+        for (std::size_t part = 0; part < topic.partitions.size(); ++part, ++position)
+            if (placement_.is_due(topic.name, topic.partitions[part]))
+                checks.push_back({position, &topic, part});
     Withheld withheld;
-    auto key = batch.parts.begin();
-    auto end = batch.ends.begin();
-    for (auto& topic : batch.request.topics)
-        for (auto part = topic.partitions.begin(); part != topic.partitions.end();) {
-            const Status admitted = co_await placement_.admit(topic.name, *part);
-            if (!admitted) withheld.emplace_back(*key, admitted.error());
-            part = admitted ? part + 1 : topic.partitions.erase(part);
-            key = admitted ? key + 1 : batch.parts.erase(key);
-            end = admitted ? end + 1 : batch.ends.erase(end);
-        }
+    if (checks.empty()) co_return withheld;
+    const auto run = [&](std::size_t i) -> Task<Status> {
+        Check& one = checks[i];
+        one.outcome = co_await placement_.admit(one.topic->name, one.topic->partitions[one.part]);
+        co_return Status{};
+    };
+    // No step fails, so that the others are checked.
+    (void
+    )co_await client::for_each_index(board_.world(), checks.size(), client::kShortReadsAtOnce, run);
+    const auto erase_at = [](auto& all, std::size_t at) {
+        all.erase(all.begin() + static_cast<std::ptrdiff_t>(at));
+    };
+    for (const Check& one : std::views::reverse(checks)) {
+        if (one.outcome) continue;
+        withheld.emplace_back(batch.parts[one.position], one.outcome.error());
+        erase_at(one.topic->partitions, one.part);
+        erase_at(batch.parts, one.position);
+        erase_at(batch.ends, one.position);
+    }
     std::erase_if(batch.request.topics, [](const auto& topic) { return topic.partitions.empty(); });
     co_return withheld;
 }

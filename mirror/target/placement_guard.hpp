@@ -3,19 +3,22 @@
 // region may spread a site over other partitions than before, and the guard refuses those runs.
 
 #include "common/kafka/messages/mirror_append.hpp"
+#include "common/runtime/turn_lock.hpp"
 #include "mirror/target/link_board.hpp"
 
 namespace sealane::mirror {
 
 class PlacementGuard {
  public:
+    using Part = kafka::MirrorAppendRequest::Partition;
+
     explicit PlacementGuard(LinkBoard& board) : board_(board) {}
 
+    // False if the partition is known to have all roots of the part.
+    [[nodiscard]] bool is_due(const std::string& topic, const Part& part) const;
     // kPolicyViolation: the part has a root that is in another partition of the target topic. Any
-    // other error is transient. It reads the target only for a root that is new to the partition.
-    [[nodiscard]] runtime::Task<Status> admit(
-        std::string topic, const kafka::MirrorAppendRequest::Partition& part
-    );
+    // other error is transient. It reads the other partitions only for a root that is new to this.
+    [[nodiscard]] runtime::Task<Status> admit(std::string topic, const Part& part);
 
  private:
     struct Holding {
@@ -24,16 +27,21 @@ class PlacementGuard {
     };
     // The roots of a target topic as they were read, and those that were admitted since.
     struct KnownRoots {
+        explicit KnownRoots(runtime::WaitQueue& waits) : reading(waits) {}
         Uuid topic_id;
         std::int32_t link_epoch = -1;
-        Instant expires;
-        std::map<kafka::MirrorOrigin, std::map<PartitionId, Holding>> holders = {};
-        Status completeness = {};  // an error if a partition could not be read
+        std::map<kafka::MirrorOrigin, std::map<PartitionId, Holding>> holders;
+        runtime::TurnLock reading;  // of all partitions
+        Instant expires;            // when they are to be read again
+        Status completeness;        // an error if one of them did not respond
     };
-    [[nodiscard]] runtime::Task<KnownRoots> read_known_roots(client::TopicInfo topic);
+    [[nodiscard]] bool is_current(const KnownRoots& known, const std::string& topic) const;
+    [[nodiscard]] runtime::Task<Status> forget_outdated(KnownRoots& known, std::string topic);
+    [[nodiscard]] runtime::Task<Status> read_partition(KnownRoots& known, TopicPartition id);
+    [[nodiscard]] runtime::Task<void> read_topic(KnownRoots& known, client::TopicInfo topic);
     [[nodiscard]] Status admit_root(
-        const std::string& topic, PartitionId partition, const kafka::RootRun& root
-    );
+        KnownRoots& known, const TopicPartition& id, const kafka::RootRun& root
+    ) const;
 
     LinkBoard& board_;
     std::map<std::string, KnownRoots> topics_;

@@ -132,7 +132,7 @@ void judge_unstable_spread(Judgement& judgement) {
                     "link " +
                     relying->name.value +
                     (relying->kind == LinkKind::kGroups ? " makes groups skip records"
-                                                        : " stops at its records"),
+                                                        : " stops when it reaches them"),
                 "set `spread_over` to the partition count with which the link began"
             );
     }

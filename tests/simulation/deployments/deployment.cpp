@@ -47,6 +47,7 @@ void Deployment::destroy(const std::string& cluster) {
 
 void Deployment::note_disk_loss(const std::string& cluster, RecordId first) {
     if (layout.place_of(cluster).is_pair()) return;
+    if (layout.place_of(cluster).tier == Tier::kRegion) has_lost_region = true;
     applications.give_up(cluster, SentRecord::Fate::kDestroyed, first);
     std::erase_if(held[cluster], [first](RecordId id) { return id >= first; });
     if (applications.group_place() != cluster) return;

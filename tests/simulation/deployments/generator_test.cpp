@@ -43,8 +43,10 @@ TEST(DrawnFiles, AreValid) {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         const Choices choices = draw_plan(seed).choices;
         for (const topology::Finding& finding : findings_for(choices)) {
-            // Without a groups link, T070 warns of a stop, from which the operator must recover.
-            if (finding.rule == "T070" && !choices.has("groups-links")) continue;
+            // There, T070 warns of a stop from which the operator must recover.
+            if (finding.rule == "T070" && choices.meets("partitions=spread") &&
+                choices.has("global"))
+                continue;
             EXPECT_TRUE(
                 finding.severity == topology::Severity::kWarning &&
                 std::ranges::count(conflict_table(), finding.rule, &Conflict::rule) == 0

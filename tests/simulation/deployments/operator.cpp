@@ -30,9 +30,11 @@ void undo_placement_edit(Deployment& deployment) {
     deployment.apply();
 }
 
-// The first remedy fails if the sites began with different counts, or if the region was rebuilt
-// with an edited file before the global cluster was.
+// The first remedy fails if the sites began with different counts, or if the global cluster has
+// got some of them only after an edit.
 void reunite_partitions(Deployment& deployment) {
+    if (!deployment.has_lost_region)
+        return deployment.report("false-alarm", "a link has stopped although no site has moved");
     Layout& layout = deployment.layout;
     const std::optional<Layout> first = std::exchange(deployment.first_layout, std::nullopt);
     if (first) {
@@ -61,7 +63,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"on_gap: ledger", accept_gaps},
     {"with its own data or empty data directories", empty_the_clones},
     {"raise `partitions` in the topology", declare_more_partitions},
-    {"has now spread it differently", reunite_partitions},
+    {"the source has spread it differently", reunite_partitions},
     {kMisplacementWarning, undo_placement_edit},
 };
 
