@@ -33,11 +33,11 @@ RegionFeeds feeds_of_region(const std::vector<SiteRoute>& routes) {
     return feeds;
 }
 
-// The other Sealane clusters whose topic of this name should have no site's record that the
-// region's feeds do not bring too.
+// Other Sealane clusters with a topic of this name.
 struct ComparedClusters {
-    std::set<std::string> siblings;
-    std::set<std::string> later_tiers;
+    std::set<std::string> siblings;  // they should have no record that the region's feeds lack
+    // The region feeds these. The value tells whether it has all the sites of their other regions.
+    std::map<std::string, bool> later_tiers;
 };
 
 ComparedClusters compared_clusters(
@@ -73,8 +73,8 @@ ComparedClusters compared_clusters(
         }
         std::erase_if(*theirs, is_direct);
         std::erase_if(*theirs, has_refill_link);
-        if (std::ranges::any_of(*theirs, passes_region) && std::ranges::all_of(*theirs, is_shared))
-            compared.later_tiers.insert(name);
+        if (std::ranges::any_of(*theirs, passes_region))
+            compared.later_tiers[name] = std::ranges::all_of(*theirs, is_shared);
     }
     return compared;
 }
@@ -86,6 +86,7 @@ struct RootTotals {
     std::int64_t before_first = 0;
     std::int64_t max_timestamp_ms = -1;
     bool is_relayed = false;
+    bool is_retained = false;
 };
 
 RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& origin) {
@@ -97,6 +98,7 @@ RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& or
         totals.before_first += held.state.missing(kafka::kHoleBeforeFirst);
         for (const kafka::RootFork& fork : held.state.forks) totals.forked += fork.end - fork.from;
         totals.max_timestamp_ms = std::max(totals.max_timestamp_ms, held.state.max_timestamp_ms);
+        totals.is_retained = totals.is_retained || held.is_retained;
         for (const kafka::RootPath& path : held.state.paths)
             if (path.source != origin) totals.is_relayed = true;
     }
@@ -106,6 +108,8 @@ RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& or
 struct OnlyElsewhere {
     std::map<std::string, RootCounts> counts;  // by cluster ID
     bool has_expired_records = false;          // the region's own maps count these
+    // Records of clusters that are no site now, by ID. They may have been another region's.
+    std::map<std::string, std::int64_t> unattributed;
 };
 
 // `links` are those of a region. They tell which roots the sites still have.
@@ -156,16 +160,25 @@ Task<Result<OnlyElsewhere>> compare_with_cluster(
     SEALANE_CO_TRY(const auto links, co_await region->send_any(request, deadline));
     if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
     if (is_sibling) co_return count_only_elsewhere(theirs, own, links, origins.topic);
-    // A later tier also has what producers wrote to the regions, and another region may have
-    // brought it a rebuilt site whose link into this region is not renewed yet.
     TopicRoots of_sites;
+    std::map<std::string, std::int64_t> unattributed;
     for (const auto& [origin, holders] : theirs) {
         const RootTotals totals = totals_of_root(theirs, origin);
-        const bool is_due =
-            own.contains(origin) || totals.max_timestamp_ms < origins.complete_until_ms();
-        if (totals.is_relayed && is_due) of_sites.emplace(origin, holders);
+        // A later tier also has what producers wrote to the regions.
+        if (!totals.is_relayed) continue;
+        // Another region may have brought it a source whose link into this one is not renewed yet.
+        if (!own.contains(origin) && totals.max_timestamp_ms >= origins.complete_until_ms())
+            continue;
+        const std::string id = cluster_id_of_root(origin);
+        if (own.contains(origin) ||
+            std::ranges::count(origins.sites, id, &SiteProgress::cluster_id) > 0)
+            of_sites.emplace(origin, holders);
+        else if (compared.later_tiers.at(name) && totals.is_retained && id != links.cluster_id)
+            unattributed[id] += totals.arrived;
     }
-    co_return count_only_elsewhere(of_sites, own, links, origins.topic);
+    OnlyElsewhere found = count_only_elsewhere(of_sites, own, links, origins.topic);
+    found.unattributed = std::move(unattributed);
+    co_return found;
 }
 
 }  // namespace
@@ -180,7 +193,7 @@ Task<void> add_sibling_losses(
     const ComparedClusters compared = compared_clusters(pool.topology(), routes, origins.topic);
     std::vector<std::string> names(compared.siblings.begin(), compared.siblings.end());
     if (origins.complete_until_ms() >= 0 && !SEALANE_MUTANT("uncompared-later-tier"))
-        names.insert(names.end(), compared.later_tiers.begin(), compared.later_tiers.end());
+        for (const auto& [name, has_same_sites] : compared.later_tiers) names.push_back(name);
     std::map<std::string, RootCounts> most;
     for (const std::string& name : names) {
         const auto found = co_await compare_with_cluster(pool, name, compared, own, origins);
@@ -201,6 +214,12 @@ Task<void> add_sibling_losses(
                 concat(" have reached only ", name, ", and their site no longer has them")
             );
         }
+        for (const auto& [id, records] : found->unattributed)
+            if (!most.contains(id))
+                origins.warnings.push_back(
+                    concat(name, " has got ", records, " records of cluster ", id) +
+                    "; if that was an earlier cluster of one of these sites, they are lost here"
+                );
         if (is_sibling && (found->has_expired_records || !found->counts.empty()))
             origins.warnings.push_back(
                 concat("to copy what ", name, " still has, add a link from there to ") +

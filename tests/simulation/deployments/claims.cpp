@@ -43,6 +43,9 @@ Completeness completeness_in(const Layout& layout, const Reply& origins) {
                     number(site, "lost"), number(site, "lost") + number(site, "possibly_lost")
                 };
     claim.admitted.has_uncounted_loss = !origins.json.at("other_clusters").as_array().empty();
+    for (const auto& warning : origins.json.at("warnings").as_array())
+        if (text_of(warning).contains("they are lost here"))
+            claim.admitted.has_uncounted_loss = true;
     return claim;
 }
 

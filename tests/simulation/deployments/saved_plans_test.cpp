@@ -92,6 +92,7 @@ TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
 TEST(SavedDeployments, WhatOnlyALaterTierHasIsReported) {
     expect_promises_kept("global=yes; recreate store1; rebuild east");
     expect_promises_kept("global=yes; restore store1; rebuild east");
+    expect_promises_kept("global=yes; rebuild store1; rebuild east");
 }
 
 TEST(SavedDeployments, ASiteInOtherPartitionsStopsTheLinkToALaterTier) {
