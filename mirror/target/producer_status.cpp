@@ -206,7 +206,8 @@ void warn_of_source_certificate(LinkStatus& status, const std::string& expiring)
     if (expiring.empty()) return;
     const std::string& text = status.warnings.emplace_back(
         "at the source's mirror, the certificate " + expiring +
-        "; renew it there, and with `renewal: hosts`, check sealane-certificates.timer"
+        "; renew it there. With `renewal: hosts`, sealane-certificates.timer should have run "
+        "`sealane domain renew-local` on that host"
     );
     status.warning_codes[text].code = report_code::kSourceCertificate;
 }

@@ -183,10 +183,12 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
             continue;
         // Both sides may run in one process, and then have the same warning.
         if (std::ranges::count(status.warnings, text) > 0) continue;
-        if (code == kafka::report_code::kSourceCertificate)
-            status.add({FindingKind::kCertificateExpiring, status.from, text});
-        else
-            status.warnings.push_back(text);
+        if (code == kafka::report_code::kSourceCertificate) {
+            if (!status.has(FindingKind::kCertificateExpiring))
+                status.add({FindingKind::kCertificateExpiring, status.from, text});
+            continue;
+        }
+        status.warnings.push_back(text);
         if (code == kafka::report_code::kTlsFiles) status.tls_warnings.push_back(text);
     }
 }
