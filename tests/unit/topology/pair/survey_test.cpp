@@ -215,6 +215,8 @@ TEST(SurveyDeployment, EndsWithinItsTimeoutHoweverSlowTheClustersAre) {
                     co_await survey_deployment(pool, whole_scope(b.topology), timeout);
                 co_await pool.stop();
                 EXPECT_LE(to_ms(b.world().now() - began), to_ms(timeout + 100ms)) << to_ms(delay);
+                // A cluster without a handshake within 2 s counts as down, whatever time is left.
+                if (delay > 1s) continue;
                 // The command warns once half of the time has passed.
                 const bool may_be_cut = delay > 0ms && b.world().now() - began >= timeout / 2 - 1ms;
                 EXPECT_TRUE(may_be_cut || judge_deployment(b.topology, survey).is_ok())
