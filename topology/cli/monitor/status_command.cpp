@@ -16,6 +16,7 @@
 #include "topology/status/answer_lines.hpp"
 #include "topology/status/saved_deployment.hpp"
 
+#include <algorithm>
 #include <fstream>
 
 namespace sealane::topology {
@@ -24,6 +25,9 @@ namespace {
 using runtime::Task;
 
 constexpr std::size_t kSavedSurveyBytesMax = 1U << 30U;
+// A survey divides its time among stages. With less, one cluster that is down would leave no time
+// for those that run.
+constexpr Duration kShortestSurvey = 4s;
 
 ExitCode print_status_view(
     const Invocation& invocation, const DeploymentStatus& status, const SelectView& select
@@ -134,10 +138,11 @@ Task<ExitCode> show_status_view(
         const auto deadline = command_deadline(context);
         if (!deadline) co_return refused(deadline.error());
         ClusterPool pool = open_pool(context, topology);
-        const Duration timeout = *deadline - context.world.now();
+        const Instant began = context.world.now();
+        const Duration timeout = std::max(*deadline - began, kShortestSurvey);
         const DeploymentSurvey survey = co_await survey_deployment(pool, scope, timeout);
         // The first stage of a survey ends after half of the time.
-        const bool may_be_cut = *deadline - context.world.now() <= timeout / 2 + 1ms;
+        const bool may_be_cut = context.world.now() - began >= timeout / 2;
         co_await pool.stop();
         if (invocation.has("to")) {
             std::ofstream file(invocation.text("to"));
