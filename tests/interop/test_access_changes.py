@@ -117,6 +117,10 @@ def rotate_and_remove_a_user(deployment):
         deployment.sealane("topology drift", "password of user shop", code=2)
         deployment.apply_without_restart()
         assert probe(confluent_kafka.Producer(deployment.password("second"))) is None
+        deployment.sealane("topology drift", "^0 differences, 0 unknown")
+        deployment.reader.do("(umask 077; echo third > other.password)")
+        deployment.sealane("user set shop --pair=main --password-file=other.password")
+        deployment.sealane("topology drift", "user shop of pair main has a password that differs", code=2)
         deployment.pair["access"] = {"acls": [APPLICATION]}
         deployment.apply_without_restart("- user shop: done", "- allow User:shop WRITE on TOPIC probe: done")
 

@@ -51,6 +51,8 @@ def add_tiers(sites, kafka):
     for cluster in topology["clusters"]:
         if cluster["name"] not in SITES:
             cluster["topics"] = [{"name": applications.TOPIC, "partitions": 3}]
+            # `apply` has to be rerun if a new link creates the topic a moment before it does.
+            sites.must("topic", "create", applications.TOPIC, "--partitions=3", f"--cluster={cluster['name']}")
     topology["clusters"].append({"name": KAFKA, "domain": TOP, "datacenter": TOP, "kind": "kafka", "tls": "none", "bootstrap": [kafka]})
     ways = [(site, WITNESS) for site in SITES] + [(WITNESS, TOP)]
     topology["crossings"] += [{"from": one, "to": other, "topics": topics, "why": "reports"} for one, other in ways]
