@@ -143,6 +143,24 @@ struct Change {
     }
 };
 
+Task<Status> make_changes(
+    OperationContext context,
+    client::ClusterClient& client,
+    const Cluster& cluster,
+    ContentPlan plan,
+    ProgressSink& progress,
+    Instant deadline
+) {
+    for (ContentChange& one : plan.changes) {
+        if (context.interrupted()) co_return fail(Error::stopped());
+        const std::string what = cluster.name.value + ": " + one.text;
+        const Status done = co_await std::visit(Change{client, deadline}, std::move(one.change));
+        if (!done) co_return fail(done.error().in(what));
+        progress.done(what + ": done");
+    }
+    co_return Status{};
+}
+
 }  // namespace
 
 Task<std::vector<PlannedContents>> look_at_contents(
@@ -178,18 +196,24 @@ Task<Status> change_contents(
     ProgressSink& progress,
     Instant deadline
 ) {
-    const std::string& name = planned.cluster;
-    SEALANE_CO_TRY(
-        client::ClientOptions options, client_options(topology, *topology.find_cluster(name))
-    );
+    constexpr Duration kReplanDelay = 200ms;
+    const Cluster& cluster = *topology.find_cluster(planned.cluster);
+    SEALANE_CO_TRY(client::ClientOptions options, client_options(topology, cluster));
     client::ClusterClient client(context.world, std::move(options));
-    Status done{};
-    for (ContentChange& one : planned.plan.changes) {
-        if (context.interrupted()) done = fail(Error::stopped());
-        if (!done) break;
-        done = co_await std::visit(Change{client, deadline}, std::move(one.change));
-        if (done) progress.done(name + ": " + one.text + ": done");
-        if (!done) done = fail(done.error().in(name + ": " + one.text));
+    Status done = co_await make_changes(
+        context, client, cluster, std::move(planned.plan), progress, deadline
+    );
+    // A link or an application can create a declared topic after the plan has found it missing.
+    while (!done && done.error().code() == ErrorCode::kTopicAlreadyExists &&
+           context.world.now() + kReplanDelay < deadline) {
+        co_await context.world.sleep(kReplanDelay);
+        auto plan = co_await plan_of_cluster(client, cluster, planned.placed, deadline);
+        if (!plan) break;
+        const std::vector<std::string> impossible = plan->impossible;
+        done =
+            co_await make_changes(context, client, cluster, *std::move(plan), progress, deadline);
+        if (done && !impossible.empty())
+            done = fail(ErrorCode::kInvalidRequest, impossible.front());
     }
     co_await client.stop();
     co_return done;

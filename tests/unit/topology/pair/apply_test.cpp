@@ -158,6 +158,22 @@ TEST(Apply, RemembersWhatLeavesTheFileAndNoOption) {
     EXPECT_FALSE(parse_applied(applied_json(first)));
 }
 
+TEST(Apply, AdoptsADeclaredTopicThatWasCreatedAfterThePlan) {
+    for (const std::int32_t created : {1, 4})
+        PairBench().run([created](PairBench& b) -> Task<void> {
+            want_at_source(b, {{"orders", 3}, {"orders2", 1}});
+            const DeploymentPlan plan = co_await plan_topics(b);
+            co_await b.bench.create("source", "orders", created);
+            ProgressSink quiet;
+            const Status done = co_await change_contents(
+                b.context(), b.topology, plan.contents.front(), quiet, b.soon()
+            );
+            EXPECT_EQ(done.has_value(), created == 1) << "partitions cannot be removed";
+            const Texts expected{created == 1 ? "orders:3" : "orders:4", "orders2:1"};
+            EXPECT_EQ(co_await topics_at(b, "source"), expected);
+        });
+}
+
 TEST(Apply, NeverFallsBackToTheStandby) {
     for (const bool switched : {false, true})
         PairBench().run([switched](PairBench& b) -> Task<void> {
