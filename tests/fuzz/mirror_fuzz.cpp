@@ -28,13 +28,16 @@ void frame(const BufferSlice& bytes) {
     SEALANE_ASSERT(again.has_value() && *again == *decoded);
 }
 
+// It compares encodings, because an error code that is not for the wire is encoded as another one.
 void site_frame(const BufferSlice& bytes, auto decode) {
     const auto decoded = decode(bytes);
     if (!decoded) return;
     const auto encoded = client::encode_site_frame(*decoded);
     SEALANE_ASSERT(encoded.has_value());
     const auto again = decode(encoded->joined().from(mirror::kFrameLengthBytes));
-    SEALANE_ASSERT(again.has_value() && *again == *decoded);
+    SEALANE_ASSERT(again.has_value());
+    const auto repeated = client::encode_site_frame(*again);
+    SEALANE_ASSERT(repeated.has_value() && repeated->joined().text() == encoded->joined().text());
 }
 
 void chain(Offset next, const mirror::RunSplitter::Outcome& outcome) {
