@@ -65,9 +65,8 @@ links:
         {"ALaterTierNeedsAFixedCount",
          open_spread + "  - {from: a, to: b, kind: aggregate, topics: [t]}\n",
          "t.yaml:10:5: warning[T070]: link s1->a: if a is rebuilt after its topic has grown, the "
-         "site gets other partitions, and link a->b stops when it reaches them; set `spread_over` "
-         "to "
-         "the partition count with which the link began\n"},
+         "site gets other partitions, and link a->b stops when it reaches them; set "
+         "`spread_over` to the partition count with which the link began\n"},
         {"RefillBesideAGroupsLink",
          spread + "  - {from: a, to: b, kind: aggregate, topics: [t], refill: true}\n",
          ""},
