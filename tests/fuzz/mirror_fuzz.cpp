@@ -19,16 +19,19 @@ namespace {
 
 using namespace sealane;
 
+// The checks of frames compare encodings, because an error code that is not for the wire is encoded
+// as another one.
 void frame(const BufferSlice& bytes) {
     const auto decoded = mirror::decode_frame(bytes);
     if (!decoded) return;
     const auto encoded = mirror::encode_frame(*decoded);
     SEALANE_ASSERT(encoded.has_value());
     const auto again = mirror::decode_frame(encoded->joined().from(mirror::kFrameLengthBytes));
-    SEALANE_ASSERT(again.has_value() && *again == *decoded);
+    SEALANE_ASSERT(again.has_value());
+    const auto repeated = mirror::encode_frame(*again);
+    SEALANE_ASSERT(repeated.has_value() && repeated->joined().text() == encoded->joined().text());
 }
 
-// It compares encodings, because an error code that is not for the wire is encoded as another one.
 void site_frame(const BufferSlice& bytes, auto decode) {
     const auto decoded = decode(bytes);
     if (!decoded) return;
