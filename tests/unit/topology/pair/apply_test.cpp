@@ -169,7 +169,7 @@ TEST(Apply, AdoptsADeclaredTopicThatWasCreatedAfterThePlan) {
                 b.context(), b.topology, plan.contents.front(), quiet, b.soon()
             );
             EXPECT_EQ(done.has_value(), created == 1) << "partitions cannot be removed";
-            const Texts expected{created == 1 ? "orders:3" : "orders:4", "orders2:1"};
+            const Texts expected{"orders2:1", created == 1 ? "orders:3" : "orders:4"};
             EXPECT_EQ(co_await topics_at(b, "source"), expected);
         });
 }
