@@ -52,6 +52,7 @@ ErrorCode wire_code(ErrorCode code) {
         case kEndOfStream:
         case kConnectionReset:
         case kConnectionRefused:
+        case kUnknownHost:
         case kAddressInUse:
         case kTlsFailed:
             return kNetworkException;

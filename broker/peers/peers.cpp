@@ -75,7 +75,7 @@ Task<bool> Peers::refuses_connections(BrokerId node, Instant deadline) {
     // Plain: a process that is there accepts before it speaks TLS.
     const auto opened = co_await world_.network().connect(all.front(), std::nullopt, deadline);
     if (opened) (*opened)->close();
-    co_return !opened && opened.error().code() == ErrorCode::kConnectionRefused;
+    co_return !opened && is_absent_server(opened.error().code());
 }
 
 void Peers::note(BrokerId node, const std::optional<Error>& error) {
@@ -86,8 +86,7 @@ void Peers::note(BrokerId node, const std::optional<Error>& error) {
         return give_up(node);
     }
     const bool broken = error->code() == ErrorCode::kConnectionReset ||
-                        error->code() == ErrorCode::kConnectionRefused ||
-                        error->code() == ErrorCode::kEndOfStream;
+                        is_absent_server(error->code()) || error->code() == ErrorCode::kEndOfStream;
     if (!broken || error->detail() == kClosedHere) return;
     if (answering_.erase(node) != 0) vanished_.insert_or_assign(node, world_.now());
 }

@@ -57,8 +57,8 @@ SnapshotAnswer answer_of(const FetchPlan& plan, const kafka::FetchSnapshotRespon
 
 // The peer's process is gone, as opposed to slow or behind a cut.
 bool is_unreachable(const Error& error) {
-    return error.code() == ErrorCode::kConnectionRefused ||
-           error.code() == ErrorCode::kConnectionReset || error.code() == ErrorCode::kEndOfStream;
+    return is_absent_server(error.code()) || error.code() == ErrorCode::kConnectionReset ||
+           error.code() == ErrorCode::kEndOfStream;
 }
 
 }  // namespace

@@ -129,7 +129,7 @@ Task<bool> StatusExchange::exchange(
         world_.now() + kStatusTimeout
     );
     Peer& peer = peers_.at(id);
-    peer.refuses = !response && response.error().code() == ErrorCode::kConnectionRefused;
+    peer.refuses = !response && is_absent_server(response.error().code());
     if (response) {
         if (response->status.node_id != id || response->status.cluster_id != services_.cluster_id)
             co_return false;

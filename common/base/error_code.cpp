@@ -180,6 +180,7 @@ constexpr std::array kRows{
     Row{ErrorCode::kCorrupt, "CORRUPT", false},
     Row{ErrorCode::kUnsupported, "UNSUPPORTED", false},
     Row{ErrorCode::kBusy, "BUSY", true},
+    Row{ErrorCode::kUnknownHost, "UNKNOWN_HOST", true},
 };
 static_assert(std::ranges::is_sorted(kRows, {}, &Row::code));
 

@@ -167,13 +167,19 @@ enum class ErrorCode : std::int32_t {
     kPermissionDenied = 10'015,
     kCorrupt = 10'016,  // stored bytes that fail their checksum or chain
     kUnsupported = 10'017,
-    kBusy = 10'018,  // a bound is reached; try again
+    kBusy = 10'018,         // a bound is reached; try again
+    kUnknownHost = 10'019,  // a host name has no address that can be found from here
 };
 
 // Kafka's name for a wire code ("OFFSET_OUT_OF_RANGE"), ours in the same style for the others.
 [[nodiscard]] std::string_view name_of(ErrorCode code);
 // True for the codes that Kafka marks retriable, and for transient ones of ours.
 [[nodiscard]] bool is_retriable(ErrorCode code);
+// True if no connection could be opened because the server is absent. Names come and go with their
+// hosts, as in Kubernetes, so a name without an address counts like a refused connection.
+[[nodiscard]] constexpr bool is_absent_server(ErrorCode code) {
+    return code == ErrorCode::kConnectionRefused || code == ErrorCode::kUnknownHost;
+}
 // True when the number may be written into a Kafka response.
 [[nodiscard]] constexpr bool is_wire_code(ErrorCode code) {
     return static_cast<std::int32_t>(code) < 10'000;

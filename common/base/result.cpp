@@ -1,7 +1,5 @@
 #include "common/base/result.hpp"
 
-#include "common/base/unknown_host.hpp"
-
 namespace sealane {
 
 Error::Error(ErrorCode code, std::string detail) : code_(code), detail_(std::move(detail)) {}
@@ -24,9 +22,7 @@ std::unexpected<Error> fail(Error&& error) noexcept {
 }
 
 std::string Error::to_string() const {
-    const bool is_unknown_host =
-        code_ == ErrorCode::kConnectionRefused && detail_.contains(kCannotResolveHost);
-    std::string text(is_unknown_host ? "UNKNOWN_HOST" : name_of(code_));
+    std::string text(name_of(code_));
     if (!detail_.empty()) text.append(": ").append(detail_);
     return text;
 }

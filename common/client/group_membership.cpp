@@ -45,6 +45,7 @@ GroupMembership::Reaction GroupMembership::reaction_to(ErrorCode error) {
         case ErrorCode::kNotCoordinator:
         case ErrorCode::kConnectionReset:
         case ErrorCode::kConnectionRefused:
+        case ErrorCode::kUnknownHost:
         case ErrorCode::kDeadlineExceeded:
         case ErrorCode::kEndOfStream:
             return Reaction::kFindCoordinator;

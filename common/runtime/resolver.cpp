@@ -1,7 +1,5 @@
 #include "common/runtime/resolver.hpp"
 
-#include "common/base/unknown_host.hpp"
-
 #include <algorithm>
 
 namespace sealane::runtime {
@@ -15,7 +13,7 @@ constexpr Duration kShortestNameServerTimeout = 1s;
 constexpr Duration kWarnOfLookupsEvery = 1min;
 
 Error unresolved(ErrorCode code, const std::string& host, const std::string& why) {
-    return Error(code, std::string(kCannotResolveHost) + host + "': " + why);
+    return Error(code, "cannot resolve '" + host + "': " + why);
 }
 
 }  // namespace
@@ -43,9 +41,7 @@ Task<Result<Addresses>> Resolver::addresses(std::string host, Instant deadline) 
     if (after.known && *after.known) co_return *after.known;
     // Names come and go with the network, so callers retry as after a refused connection.
     if (after.version > before.version)
-        co_return fail(
-            unresolved(ErrorCode::kConnectionRefused, host, after.known->error().detail())
-        );
+        co_return fail(unresolved(ErrorCode::kUnknownHost, host, after.known->error().detail()));
     co_return fail(
         unresolved(ErrorCode::kDeadlineExceeded, host, "no name server responded in time")
     );

@@ -45,7 +45,7 @@ class Resolver {
 
     Resolver(NameService& service, WaitQueue& waits, std::function<Instant()> now, LogSink& sink);
 
-    // Never empty. kConnectionRefused: the host has no address that can be found from here.
+    // Never empty. kUnknownHost: the host has no address that can be found from here.
     [[nodiscard]] Task<Result<Addresses>> addresses(std::string host, Instant deadline);
     // Starts to look up all new names, and returns once a lookup of any of the names has ended.
     // Slow name servers then cost a process their delay once, and one lost zone costs nothing.

@@ -51,9 +51,10 @@ std::string curl_resolve_entry(const HttpHost& host, const runtime::Addresses& a
 ErrorCode code_of_curl_error(CURLcode code) {
     switch (code) {
         case CURLE_COULDNT_CONNECT:
+            return ErrorCode::kConnectionRefused;
         case CURLE_COULDNT_RESOLVE_HOST:
         case CURLE_COULDNT_RESOLVE_PROXY:
-            return ErrorCode::kConnectionRefused;
+            return ErrorCode::kUnknownHost;
         case CURLE_OPERATION_TIMEDOUT:
             return ErrorCode::kDeadlineExceeded;
         case CURLE_PEER_FAILED_VERIFICATION:

@@ -253,7 +253,7 @@ class BucketStore final : public Store {
             if (waits_.stopping()) co_return fail(Error::stopped());
             const ErrorCode code = reply.error().code();
             if (!is_transient_store_error(code)) co_return reply;
-            const bool is_absent = !has_responded_ && code == ErrorCode::kConnectionRefused;
+            const bool is_absent = !has_responded_ && is_absent_server(code);
             const Duration limit =
                 is_absent ? std::min(retry_for_, kFirstContactWithin) : retry_for_;
             // A timeout can last the whole period, and the request must still be repeated.

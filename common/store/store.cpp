@@ -30,7 +30,7 @@ Task<Result<std::vector<StoredObject>>> Store::list(std::string prefix) {
 }
 
 bool is_transient_store_error(ErrorCode code) {
-    return code == ErrorCode::kBusy || code == ErrorCode::kConnectionRefused ||
+    return code == ErrorCode::kBusy || is_absent_server(code) ||
            code == ErrorCode::kConnectionReset || code == ErrorCode::kEndOfStream ||
            code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kNetworkException;
 }

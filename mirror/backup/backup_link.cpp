@@ -39,7 +39,7 @@ HalfContext named_after(HalfContext process, const std::string& link) {
 }
 
 bool means_unreachable(ErrorCode code) {
-    return code == ErrorCode::kConnectionRefused || code == ErrorCode::kConnectionReset ||
+    return is_absent_server(code) || code == ErrorCode::kConnectionReset ||
            code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kEndOfStream ||
            code == ErrorCode::kNetworkException || code == ErrorCode::kRequestTimedOut;
 }

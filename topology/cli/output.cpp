@@ -152,6 +152,7 @@ ExitCode exit_code_for(const Error& error) {
             return ExitCode::kInterrupted;
         case ErrorCode::kDeadlineExceeded:
         case ErrorCode::kConnectionRefused:
+        case ErrorCode::kUnknownHost:
         case ErrorCode::kConnectionReset:
         case ErrorCode::kEndOfStream:
         case ErrorCode::kRequestTimedOut:

@@ -27,6 +27,7 @@ TrialOutcome outcome_of_failure(const Error& error) {
     if (runtime::is_refusal_by_peer(error)) return {IsolationResult::kRefused, error.detail()};
     switch (error.code()) {
         case ErrorCode::kConnectionRefused:
+        case ErrorCode::kUnknownHost:
         case ErrorCode::kDeadlineExceeded:
         case ErrorCode::kNetworkException:
             return {IsolationResult::kUnreachable, error.detail()};

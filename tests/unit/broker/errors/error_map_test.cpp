@@ -6,7 +6,7 @@ namespace sealane::broker {
 namespace {
 
 TEST(ErrorMap, EveryErrorOfOursHasAWireCode) {
-    for (std::int32_t code = 10'000; code <= 10'018; ++code) {
+    for (std::int32_t code = 10'000; code <= 10'019; ++code) {
         const ErrorCode wire = wire_code(ErrorCode{code});
         EXPECT_TRUE(is_wire_code(wire)) << code;
         EXPECT_NE(wire, ErrorCode::kNone) << code;

@@ -251,7 +251,7 @@ TEST_P(Sockets, RefusalsNameTheAddress) {
         auto unknown = co_await world_.network().connect(
             {.host = "no-such-host.invalid", .port = 1, .unix_path = {}}, std::nullopt, soon()
         );
-        EXPECT_EQ(unknown.error().code(), ErrorCode::kConnectionRefused);
+        EXPECT_EQ(unknown.error().code(), ErrorCode::kUnknownHost);
         auto foreign = co_await world_.network().listen(
             {.host = "192.0.2.1", .port = 0, .unix_path = {}}, std::nullopt
         );
