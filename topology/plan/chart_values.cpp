@@ -4,24 +4,47 @@
 #include "common/base/base64.hpp"
 #include "common/base/text.hpp"
 #include "common/config/yaml.hpp"
+#include "topology/model/access_files.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair.hpp"
+#include "topology/model/parse.hpp"
 #include "topology/model/quorum.hpp"
 
 #include <algorithm>
+#include <cctype>
+#include <filesystem>
 #include <ranges>
+#include <set>
 
 namespace sealane::topology {
 
 namespace {
 
-std::string block_scalar(std::string_view text, std::string_view indent) {
-    std::string out = "|\n";
+constexpr std::string_view kApplyJobNamespace = "sealane-apply";
+
+std::string indented_yaml(std::string_view text, std::string_view indent) {
+    std::string out;
     if (text.ends_with('\n')) text.remove_suffix(1);
     for (const auto line : std::views::split(text, '\n'))
         out += concat(indent, std::string_view(line), "\n");
     return out;
+}
+
+std::string block_scalar(std::string_view text, std::string_view indent) {
+    return "|\n" + indented_yaml(text, indent);
+}
+
+std::string values_heading(const Topology& topology, std::string_view where) {
+    return concat(
+        "# Rendered from topology ", topology.name.value, ", for namespace ", where, ".\n"
+    );
+}
+
+std::string key_item(std::string_view key, std::string_view path) {
+    return concat(
+        "    - {key: ", config::yaml_quote(key), ", path: ", config::yaml_quote(path), "}\n"
+    );
 }
 
 ChartRelease begin_release(
@@ -32,13 +55,13 @@ ChartRelease begin_release(
         .name = name,
         .namespace_name = where,
         .values = concat(
-            concat(
-                "# Rendered from topology ", topology.name.value, ", for namespace ", where, ".\n"
-            ),
+            values_heading(topology, where),
             concat("fullnameOverride: ", config::yaml_quote(name), "\n"),
             concat("clusterDomain: ", config::yaml_quote(place.cluster_domain), "\n")
         ),
         .secrets = {},
+        .values_file = name + "/values.yaml",
+        .secrets_file = name + "/secrets.yaml",
     };
 }
 
@@ -53,9 +76,7 @@ std::string mount_keys(ChartRelease& release, std::vector<CopiedFile> keys) {
         std::string name = key.to;
         std::ranges::replace(name, '/', '.');
         if (const int before = seen[name]++; before > 0) name += concat(".", before);
-        values += concat(
-            "    - {key: ", config::yaml_quote(name), ", path: ", config::yaml_quote(key.to), "}\n"
-        );
+        values += key_item(name, key.to);
         key.to = name;
     }
     release.secrets.push_back({secret, std::move(keys)});
@@ -179,6 +200,50 @@ void describe_mirror(
     release.values += values + "  config: " + block_scalar(folder.configuration.content, "    ");
 }
 
+// Different paths get different keys, so that an outdated Secret never supplies another user's
+// password. "pki/korea/ca.crt" becomes "file.pki_korea_ca.crt".
+std::string secret_key_of_path(std::string_view path) {
+    std::string key = "file.";
+    for (const char c : path) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (std::isalnum(byte) != 0 || c == '.') {
+            key += c;
+        } else {
+            key += c == '/' ? "_" : concat("-", static_cast<int>(byte), "-");
+        }
+    }
+    return key;
+}
+
+// What `sealane apply` reads if no process runs on a host.
+std::set<std::string> files_read_by_apply(const Topology& topology) {
+    std::vector<std::string> files;
+    for (const Domain& domain : topology.domains) {
+        const auto uses_ca = [&domain](const Cluster& cluster) {
+            return cluster.domain.value == domain.name.value && cluster.uses_domain_ca();
+        };
+        const IdentityFiles identity = operator_identity(domain);
+        files.push_back(identity.ca);
+        if (!domain.chain_file.empty()) files.push_back(authority_chain_file(domain));
+        if (std::ranges::any_of(topology.clusters, uses_ca))
+            files.insert(files.end(), {identity.certificate, identity.key});
+    }
+    const auto add_passwords = [&files](const DeclaredAccess& access) {
+        for (const auto& [user, file] : access.password_files) files.push_back(file);
+    };
+    for (const Cluster& cluster : topology.clusters) {
+        add_passwords(cluster.access);
+        for_each_access_file(cluster, [&](const std::string& file, std::string_view, bool) {
+            if (file != cluster.hash_key_file) files.push_back(file);
+        });
+    }
+    for (const Pair& pair : topology.pairs) add_passwords(pair.access);
+    std::set<std::string> paths;
+    for (const std::string& file : files)
+        paths.insert(std::filesystem::path(file).lexically_normal().string());
+    return paths;
+}
+
 }  // namespace
 
 std::vector<ChartRelease> chart_releases(
@@ -202,6 +267,67 @@ std::vector<ChartRelease> chart_releases(
         }
     }
     return releases;
+}
+
+std::vector<ChartRelease> site_releases(
+    const Topology& topology, const std::vector<ChartRelease>& releases
+) {
+    std::vector<ChartRelease> sites;
+    std::set<std::string> domains;
+    for (const Cluster& cluster : topology.clusters) {
+        const bool has_mirrors = domains.insert(cluster.domain.value).second;
+        if (kubernetes_of(topology, cluster) == nullptr) continue;
+        ChartRelease site = *std::ranges::find(releases, cluster.name.value, &ChartRelease::name);
+        site.values_file = site.name + "/site.yaml";
+        site.secrets_file = site.name + "/site-secrets.yaml";
+        std::string mirrors;
+        for (const MirrorProcess* mirror : topology.mirrors_of(cluster.domain.value)) {
+            const auto own = std::ranges::find(
+                releases, release_name_of(topology, *mirror), &ChartRelease::name
+            );
+            if (!has_mirrors || own == releases.end()) continue;
+            mirrors += concat("  ", own->name, ":\n", indented_yaml(own->values, "    "));
+            std::ranges::copy(own->secrets, std::back_inserter(site.secrets));
+        }
+        if (!mirrors.empty()) site.values += "mirrors:\n" + mirrors;
+        sites.push_back(std::move(site));
+    }
+    return sites;
+}
+
+Result<ChartRelease> apply_release(const Topology& topology, std::string_view text) {
+    // Helm refuses a byte order mark in the middle of a file.
+    if (constexpr std::string_view kMark = "\xEF\xBB\xBF"; text.starts_with(kMark))
+        text.remove_prefix(kMark.size());
+    SEALANE_TRY(Topology as_written, parse_topology(text, topology.file));
+    for (Domain& domain : as_written.domains)
+        if (const Domain* const loaded = topology.find_domain(domain.name.value))
+            domain.chain_file = loaded->chain_file;
+    // The name differs from that of another deployment in the same Kubernetes cluster.
+    ChartSecret secret{"apply", {}};
+    for (const Cluster& cluster : topology.clusters) {
+        const KubernetesPlace* const place = kubernetes_of(topology, cluster);
+        if (place == nullptr) continue;
+        secret.name += concat(".", place->namespace_name.value, ".", cluster.name.value);
+        break;
+    }
+    std::string values = values_heading(topology, kApplyJobNamespace);
+    values += concat("brokers:\n  enabled: false\napply:\n  keysSecret: ", secret.name, "\n");
+    values += "  keys:\n";
+    const std::filesystem::path folder = std::filesystem::path(topology.file).parent_path();
+    for (const std::string& path : files_read_by_apply(as_written)) {
+        const std::string key = secret_key_of_path(path);
+        values += key_item(key, path);
+        secret.files.push_back({{(folder / path).lexically_normal().string()}, key, true});
+    }
+    return ChartRelease{
+        .name = "apply",
+        .namespace_name = std::string(kApplyJobNamespace),
+        .values = values + "  topology: |2\n" + indented_yaml(text, "    "),
+        .secrets = {std::move(secret)},
+        .values_file = "apply.yaml",
+        .secrets_file = "apply-secrets.yaml",
+    };
 }
 
 Result<std::string> secret_manifests(

@@ -1,5 +1,7 @@
 // sealane topology render: the configuration of every process as files to copy to its host.
 
+#include "common/base/text.hpp"
+#include "common/config/yaml.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/deploy/option_check.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -91,10 +93,10 @@ Result<Written> write_folder(const HostFolder& folder, const fs::path& into) {
 }
 
 // values.yaml holds no key, so it can be kept in version control. secrets.yaml cannot.
-Result<Written> write_release(const ChartRelease& release, const fs::path& place) {
+Result<Written> write_release(const ChartRelease& release, const fs::path& into) {
     Written written;
     SEALANE_TRY(
-        const bool changed, write_changed(place / "values.yaml", release.values, std::nullopt)
+        const bool changed, write_changed(into / release.values_file, release.values, std::nullopt)
     );
     written.changed += changed ? 1 : 0;
     for (const ChartSecret& secret : release.secrets) {
@@ -108,8 +110,35 @@ Result<Written> write_release(const ChartRelease& release, const fs::path& place
     }
     if (!written.missing.empty() || release.secrets.empty()) return written;
     SEALANE_TRY(const std::string manifests, secret_manifests(release, read_copied));
-    SEALANE_TRY(const bool renewed, write_changed(place / "secrets.yaml", manifests, kSecret));
+    SEALANE_TRY(const bool renewed, write_changed(into / release.secrets_file, manifests, kSecret));
     written.changed += renewed ? 1 : 0;
+    return written;
+}
+
+std::size_t files_of_release(const ChartRelease& release, const Written& written) {
+    return written.missing.empty() && !release.secrets.empty() ? 2 : 1;
+}
+
+// The job cannot log in to hosts, and a pipe cannot be read again.
+bool fits_apply_job(const Topology& topology, const std::vector<HostFolder>& folders) {
+    std::error_code unknown;
+    return !folders.empty() && std::ranges::all_of(folders, &HostFolder::in_pod) &&
+           fs::is_regular_file(topology.file, unknown);
+}
+
+// The job is optional, so a file that only the job needs does not fail the command.
+Result<Written> write_apply_job(const Topology& topology, const fs::path& into) {
+    SEALANE_TRY(const std::string text, read_text_file(topology.file, config::kYamlBytesMax));
+    SEALANE_TRY(const ChartRelease release, apply_release(topology, text));
+    SEALANE_TRY(Written written, write_release(release, into));
+    if (!written.missing.empty())
+        note(concat(
+            "warning: ",
+            release.secrets_file,
+            " was not written, because ",
+            written.missing.front(),
+            " is missing"
+        ));
     return written;
 }
 
@@ -148,11 +177,25 @@ Task<ExitCode> render(CommandContext context) {
         if (!written) co_return refused(written.error());
         report(into / folder.name, 1 + folder.keys.size() - written->missing.size(), *written);
     }
-    for (const ChartRelease& release : chart_releases(*topology, *folders)) {
-        const auto written = write_release(release, into / release.name);
+    const std::vector<ChartRelease> releases = chart_releases(*topology, *folders);
+    const std::vector<ChartRelease> sites = site_releases(*topology, releases);
+    for (const ChartRelease& release : releases) {
+        auto written = write_release(release, into);
         if (!written) co_return refused(written.error());
-        const bool has_secrets = written->missing.empty() && !release.secrets.empty();
-        report(into / release.name, has_secrets ? 2 : 1, *written);
+        std::size_t files = files_of_release(release, *written);
+        if (const auto site = std::ranges::find(sites, release.name, &ChartRelease::name);
+            site != sites.end()) {
+            const auto more = write_release(*site, into);
+            if (!more) co_return refused(more.error());
+            files += files_of_release(*site, *more);
+            written->changed += more->changed;
+        }
+        report(into / release.name, files, *written);
+    }
+    if (fits_apply_job(*topology, *folders)) {
+        const auto written = write_apply_job(*topology, into);
+        if (!written) co_return refused(written.error());
+        report(into, written->missing.empty() ? 2 : 1, {written->changed, {}});
     }
     print(table.text());
     if (whole) co_return ExitCode::kOk;
@@ -172,7 +215,10 @@ std::vector<CommandSpec> render_commands() {
                     "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
                     "In a datacenter on Kubernetes, each cluster and mirror gets a folder with "
                     "values.yaml for the\n"
-                    "Helm chart, and secrets.yaml with its keys.\n"
+                    "Helm chart, and secrets.yaml with its keys. A cluster's site.yaml and "
+                    "site-secrets.yaml also\n"
+                    "hold its mirrors. apply.yaml and apply-secrets.yaml are for the job that runs "
+                    "`sealane apply`.\n"
                     "Unchanged files are not rewritten. A domain's CA key is never copied.",
          .flags = {"topology", "to"},
          .arguments_min = 0,
