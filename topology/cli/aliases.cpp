@@ -40,6 +40,8 @@ constexpr auto kCommandAliases = std::to_array<CommandAlias>({
     {"link failback", "failback", "LINK", "topology yes abort delete-stale-copies"},
     {"site failback", "failback", "DATACENTER", "topology yes delete-stale-copies"},
     {"pair verify", "link verify", "PAIR", "topology records since until"},
+    {"pair list", "pair status"},
+    {"cluster list", "status"},
     {"topic info", "topic describe"},
     {"topic alter-config", "topic set"},
     {"topic add-partitions", "topic grow"},

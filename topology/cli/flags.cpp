@@ -45,12 +45,15 @@ DEFINE_int64(brokers, 1, "COUNT: brokers in each cluster, 1 to 7");
 DEFINE_bool(
     tls_only, false, "omit the plaintext listeners, which every user of this machine could use"
 );
-DEFINE_bool(exit_when_healthy, false, "wait for up to --timeout until the cluster is healthy");
+DEFINE_bool(
+    exit_when_healthy, false, "wait for up to --timeout until there is no fault, or exit 10"
+);
 DEFINE_string(exclude, "", "BROKER,...: brokers that should hold no replicas");
 DEFINE_string(topic, "", "TOPIC: only this topic; repeatable");
 DEFINE_bool(voter, false, "also remove the broker from the metadata quorum");
 DEFINE_bool(unclean, false, "elect an out-of-sync replica; acknowledged records may be lost");
 DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, and CONT resumes it");
+DEFINE_bool(tour, false, "run the tour's demo: seoul and busan feed the synchronous pair orders");
 DEFINE_bool(backup, false, "also back up korea, tokyo and the pair shop, each to a folder");
 DEFINE_string(
     time,
@@ -157,8 +160,15 @@ DEFINE_string(
     input, "text", "text|json: json reads the lines that `topic consume --output=json` prints"
 );
 DEFINE_string(decode, "", "key,value: print these parts as JSON if they begin with a schema ID");
+DEFINE_string(registry, "", "URL: the schema registry; default: the cluster's schema_registry");
 DEFINE_string(
-    registry, "", "URL: decode with this schema registry; default: the cluster's schema_registry"
+    schema, "", "FILE: register this Avro schema as TOPIC-value, and write values with it"
+);
+DEFINE_string(
+    schema_id, "", "ID|topic: write values with this schema, or with the latest of TOPIC-value"
+);
+DEFINE_string(
+    schema_key_id, "", "ID|topic: write keys with this schema, or with the latest of TOPIC-key"
 );
 DEFINE_string(registry_user, "", "USER: log in to the schema registry as this user");
 DEFINE_string(registry_secret_file, "", "FILE: the password of --registry-user (mode 0600)");
@@ -328,6 +338,9 @@ constexpr std::array kNames = {
     "shift_by",
     "input",
     "decode",
+    "schema",
+    "schema_id",
+    "schema_key_id",
     "registry",
     "registry_user",
     "registry_secret_file",
@@ -409,6 +422,7 @@ constexpr std::array kNames = {
     "operation",
     "pair",
     "reason",
+    "tour",
     "automatic_failover",
     "backup",
     "time",

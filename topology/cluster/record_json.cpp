@@ -45,21 +45,6 @@ Result<std::optional<BufferSlice>> bytes_in_json(
     return BufferSlice::copy_of(*bytes);
 }
 
-// A parsed element takes many times the memory of its text, so they are counted first.
-bool has_too_many_elements(std::string_view line) {
-    constexpr std::size_t kMostElements = 200'000;
-    if (line.size() <= kMostElements) return false;
-    std::size_t elements = 0;
-    bool is_quoted = false;
-    for (std::size_t i = 0; i < line.size() && elements <= kMostElements; ++i) {
-        const char letter = line[i];
-        if (letter == '\\') ++i;
-        if (letter == '"') is_quoted = !is_quoted;
-        if (!is_quoted && (letter == ',' || letter == '[' || letter == '{')) ++elements;
-    }
-    return elements > kMostElements;
-}
-
 // kcat lists names and values in turn.
 Result<std::vector<kafka::RecordHeader>> headers_in_json(const boost::json::array& list) {
     std::vector<kafka::RecordHeader> headers;
@@ -109,6 +94,20 @@ void add_ignored_members(
 }
 
 }  // namespace
+
+bool has_too_many_elements(std::string_view line) {
+    constexpr std::size_t kMostElements = 200'000;
+    if (line.size() <= kMostElements) return false;
+    std::size_t elements = 0;
+    bool is_quoted = false;
+    for (std::size_t i = 0; i < line.size() && elements <= kMostElements; ++i) {
+        const char letter = line[i];
+        if (letter == '\\') ++i;
+        if (letter == '"') is_quoted = !is_quoted;
+        if (!is_quoted && (letter == ',' || letter == '[' || letter == '{')) ++elements;
+    }
+    return elements > kMostElements;
+}
 
 Result<kafka::Record> parse_record_json(std::string_view line) {
     std::set<std::string> ignored;

@@ -21,5 +21,7 @@ namespace sealane::topology {
 [[nodiscard]] Result<kafka::Record> parse_record_json(
     std::string_view line, std::set<std::string>& ignored
 );
+// A parsed element takes many times the memory of its text, so this counts them before parsing.
+[[nodiscard]] bool has_too_many_elements(std::string_view line);
 
 }  // namespace sealane::topology

@@ -1,6 +1,8 @@
-# The shipped topology becomes part of the program.
+# The shipped topologies become part of the program.
 file(READ ${CMAKE_SOURCE_DIR}/ops/demo/topology.yaml SHIPPED_TOPOLOGY)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/ops/demo/topology.yaml)
+file(READ ${CMAKE_SOURCE_DIR}/ops/demo/tour.yaml TOUR_TOPOLOGY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
+    ${CMAKE_SOURCE_DIR}/ops/demo/topology.yaml ${CMAKE_SOURCE_DIR}/ops/demo/tour.yaml)
 configure_file(shipped_topology.hpp.in ${CMAKE_BINARY_DIR}/generated/topology/demo/shipped_topology.hpp @ONLY)
 
 sealane_client_library(sealane_topology_demo

@@ -15,7 +15,8 @@ namespace {
 
 constexpr uid_t kFirstUser = 60'001;
 constexpr gid_t kSharedGroup = 60'000;  // for the sockets where two domains' halves meet
-constexpr int kValidDays = 30;
+// A rehearsal warns of a certificate that has fewer than 30 days left.
+constexpr int kValidDays = 90;
 
 Status give_to(const std::string& path, const DomainUser& user) {
     if (user.separate && chown(path.c_str(), user.user, user.group) != 0) {

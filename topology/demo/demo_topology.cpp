@@ -246,6 +246,10 @@ std::string shipped_topology() {
     return kShippedTopology;
 }
 
+std::string tour_topology() {
+    return kTourTopology;
+}
+
 std::string shipped_automatic_topology() {
     config::Problems problems("ops/demo/topology.yaml");
     Node tree = config::parse_yaml(kShippedTopology, problems);

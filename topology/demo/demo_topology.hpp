@@ -1,5 +1,5 @@
 #pragma once
-// The demo's topology: a shipped file (ops/demo/topology.yaml, built into the program) or a file
+// The demo's topology: a shipped file (in ops/demo, built into the program) or a file
 // that a person names, completed with addresses and folders of this machine.
 
 #include "common/base/ids.hpp"
@@ -17,6 +17,8 @@ namespace sealane::topology {
 [[nodiscard]] std::string shipped_automatic_topology();
 // One of those two with backups of korea, tokyo and the pair, in folders.
 [[nodiscard]] std::string with_demo_backups(const std::string& shipped);
+// ops/demo/tour.yaml, which has the names and roles of the manual.
+[[nodiscard]] std::string tour_topology();
 
 struct DemoScale {
     // Of each cluster; 0: as the file says. Else the file's one broker is the model of all.

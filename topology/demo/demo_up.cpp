@@ -69,7 +69,10 @@ Status make_topology_file(DemoRun& run) {
         run.options.automatic_failover ? shipped_automatic_topology() : shipped_topology();
     if (run.options.backup) text = with_demo_backups(text);
     std::string name = "ops/demo/topology.yaml";
-    if (run.options.topology_file) {
+    if (run.options.tour) {
+        name = "ops/demo/tour.yaml";
+        text = tour_topology();
+    } else if (run.options.topology_file) {
         name = *run.options.topology_file;
         SEALANE_TRY(text, read_text_file(name));
     }
@@ -95,6 +98,12 @@ Status refuse_bad_topology(const Topology& topology) {
 
 // A demo keeps its size and its listeners: data, voters and links are there already.
 Status refuse_other_shape(const DemoRun& run) {
+    if (run.options.tour && !is_tour(run.topology))
+        return fail(
+            ErrorCode::kBadConfig,
+            "the demo in " + run.home.directory() +
+                " is not that of the tour; remove it first: " + purge_command()
+        );
     if (run.options.tls_only && has_plain_listeners(run.topology)) {
         return fail(
             ErrorCode::kBadConfig,
@@ -242,6 +251,10 @@ Task<Status> start_all(DemoRun& run, DemoProcess::Kind kind, Instant deadline) {
 }
 
 }  // namespace
+
+bool is_tour(const Topology& topology) {
+    return topology.name == "tour";
+}
 
 bool has_plain_listeners(const Topology& topology) {
     return std::ranges::any_of(topology.clusters, [](const Cluster& cluster) {

@@ -13,6 +13,7 @@ namespace sealane::topology {
 struct DemoOptions {
     std::optional<std::string> topology_file;  // instead of the shipped topology
     std::optional<std::int32_t> brokers;       // in each cluster
+    bool tour = false;                         // the tour's topology instead of the shipped one
     bool tls_only = false;
     bool automatic_failover = false;  // of the shipped topology's pair
     bool backup = false;              // adds backup links to the shipped topology
@@ -27,6 +28,7 @@ struct DemoRun {
     DemoState state;
 };
 
+[[nodiscard]] bool is_tour(const Topology& topology);
 // Whether anybody on this machine gets in without a certificate.
 [[nodiscard]] bool has_plain_listeners(const Topology& topology);
 // Two commands that start or stop processes at once would lose each other's process IDs.

@@ -115,12 +115,16 @@ Task<Survey> survey_started_mirrors(
 
 }  // namespace
 
-Task<Survey> take_survey(ClusterPool& pool, StatusScope scope, Instant deadline) {
+Task<TakenSurvey> take_survey(ClusterPool& pool, StatusScope scope, Instant deadline) {
     // A lost site must not use up the time of the others.
     const Instant now = pool.world().now();
-    co_await pool.survey(clusters_in_scope(pool.topology(), scope), now + (deadline - now) * 3 / 4);
+    const Instant contacted_by = now + (deadline - now) * 3 / 4;
+    co_await pool.survey(clusters_in_scope(pool.topology(), scope), contacted_by);
+    const bool was_contact_cut = pool.world().now() >= contacted_by;
     StatusOverview seen;
-    co_return co_await survey_started_mirrors(pool, scope, SurveyDepth::kAdvice, seen, deadline);
+    Survey survey =
+        co_await survey_started_mirrors(pool, scope, SurveyDepth::kAdvice, seen, deadline);
+    co_return TakenSurvey{std::move(survey), was_contact_cut || pool.world().now() >= deadline};
 }
 
 Task<StatusOverview> survey_and_judge(

@@ -6,9 +6,14 @@
 
 namespace sealane::topology {
 
+struct TakenSurvey {
+    Survey survey;
+    bool was_cut_short = false;  // a stage has used up its share of the time
+};
+
 // For a status command. Use a new pool each time, because it gives up on the clusters that do not
 // respond.
-[[nodiscard]] runtime::Task<Survey> take_survey(
+[[nodiscard]] runtime::Task<TakenSurvey> take_survey(
     ClusterPool& pool, StatusScope scope, Instant deadline
 );
 

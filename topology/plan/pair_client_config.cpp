@@ -9,14 +9,16 @@
 namespace sealane::topology {
 namespace {
 
-std::string client_tls_lines(const Pair& pair, const Domain& domain, ClientLibrary library) {
+std::string client_tls_lines(
+    const Domain& domain, bool has_sasl, ClientAuth client_auth, ClientLibrary library
+) {
     const IdentityFiles files = client_identity(domain);
     const bool is_java = library == ClientLibrary::kJava;
-    std::string out = pair.sasl ? "security.protocol=SASL_SSL\n" : "security.protocol=SSL\n";
+    std::string out = has_sasl ? "security.protocol=SASL_SSL\n" : "security.protocol=SSL\n";
     out += is_java ? "ssl.truststore.type=PEM\nssl.truststore.location=" : "ssl.ca.location=";
     // OpenSSL accepts an intermediate CA only together with its root.
     out += (is_java || domain.chain_file.empty() ? files.ca : domain.chain_file) + "\n";
-    if (pair.client_auth == ClientAuth::kNone) return out;
+    if (client_auth == ClientAuth::kNone) return out;
     out += "# To give an application its own certificate: sealane domain issue " +
            domain.name.value + " NAME\n";
     if (!is_java)
@@ -29,8 +31,14 @@ std::string client_tls_lines(const Pair& pair, const Domain& domain, ClientLibra
 }
 
 // The lines that an application's owner has to complete are comments: there is no default login.
-std::string client_login_lines(const Pair& pair, ClientLibrary library) {
-    const identity::SaslMechanism mechanism = pair.sasl->mechanisms.front();
+// `noun` is "pair" or "cluster".
+std::string client_login_lines(
+    const ListenerSasl& sasl,
+    const std::string& noun,
+    const std::string& name,
+    ClientLibrary library
+) {
+    const identity::SaslMechanism mechanism = sasl.mechanisms.front();
     const bool is_java = library == ClientLibrary::kJava;
     const bool is_plain = mechanism == identity::SaslMechanism::kPlain;
     const std::string jaas = "#sasl.jaas.config=org.apache.kafka.common.security.";
@@ -57,8 +65,9 @@ std::string client_login_lines(const Pair& pair, ClientLibrary library) {
                "oauthbearer.OAuthBearerLoginModule required clientId=\"ID\" "
                "clientSecret=\"SECRET\";\n";
     }
-    out += is_plain ? "# Add the application to the pair's plain_users_file, and complete this:\n"
-                    : "# Create a user with `sealane user set NAME --pair=" + pair.name.value +
+    out += is_plain ? "# Add the application to the " + noun +
+                          "'s plain_users_file, and complete this:\n"
+                    : "# Create a user with `sealane user set NAME --" + noun + "=" + name +
                           "`, and complete this:\n";
     if (!is_java) return out + "#sasl.username=NAME\n#sasl.password=PASSWORD\n";
     return out + jaas + (is_plain ? "plain.PlainLoginModule" : "scram.ScramLoginModule") +
@@ -114,6 +123,14 @@ std::string client_timeout_lines(
     );
 }
 
+// Only applications can use a listener with SASL, so such a listener is meant for them.
+const Listener* listener_for_applications(const Broker& broker) {
+    const auto best = std::ranges::max_element(broker.listeners, {}, [](const Listener& listener) {
+        return std::pair(listener.sasl.has_value(), listener.security == ListenerSecurity::kTls);
+    });
+    return best == broker.listeners.end() ? nullptr : &*best;
+}
+
 }  // namespace
 
 // The hosts, and not the names with two records: librdkafka picks one record at random, and reports
@@ -131,8 +148,8 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
     std::string out = "bootstrap.servers=" + pair_bootstrap(topology, pair) + "\n";
     out += client_dns_lines(topology, pair);
     if (const Domain* const domain = client_domain_of(topology, pair))
-        out += client_tls_lines(pair, *domain, library);
-    if (pair.sasl) out += client_login_lines(pair, library);
+        out += client_tls_lines(*domain, pair.sasl.has_value(), pair.client_auth, library);
+    if (pair.sasl) out += client_login_lines(*pair.sasl, "pair", pair.name.value, library);
     // This is a comment because librdkafka's consumers warn of producer settings.
     if (library == ClientLibrary::kLibrdkafka)
         out +=
@@ -140,6 +157,37 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
             "# record twice. Consumers ignore it with a warning.\n"
             "#enable.idempotence=true\n";
     return out + client_timeout_lines(topology, pair, library);
+}
+
+Result<std::string> cluster_client_config(
+    const Topology& topology, const std::string& name, ClientLibrary library
+) {
+    const Cluster* const cluster = topology.find_cluster(name);
+    if (cluster == nullptr || cluster->kind != ClusterKind::kSealane)
+        return fail(ErrorCode::kBadConfig, "no Sealane cluster '" + name + "' in " + topology.file);
+    const Listener* first = nullptr;
+    std::string bootstrap;
+    for (const Broker& broker : cluster->brokers) {
+        const Listener* const listener = listener_for_applications(broker);
+        const auto address = listener == nullptr ? std::nullopt : reachable_address(*listener);
+        if (!address || (first != nullptr && first->name.value != listener->name.value)) continue;
+        if (first == nullptr) first = listener;
+        bootstrap += (bootstrap.empty() ? "" : ",") + address->to_string();
+    }
+    if (first == nullptr)
+        return fail(ErrorCode::kBadConfig, "no listener of " + name + " has an address");
+    std::string out = "bootstrap.servers=" + bootstrap + "\n";
+    for (const Pair& pair : topology.pairs)
+        if (pair.clusters[0] == name || pair.clusters[1] == name)
+            out +=
+                "# These settings follow no failover. For the pair's topics: sealane pair "
+                "client-config " +
+                pair.name.value + "\n";
+    const Domain* const domain = topology.find_domain(cluster->domain.value);
+    if (first->security == ListenerSecurity::kTls && domain != nullptr)
+        out += client_tls_lines(*domain, first->sasl.has_value(), first->client_auth, library);
+    if (first->sasl) out += client_login_lines(*first->sasl, "cluster", name, library);
+    return out;
 }
 
 }  // namespace sealane::topology

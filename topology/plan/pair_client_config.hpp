@@ -1,5 +1,5 @@
 #pragma once
-// The settings that an application needs for a pair, as a properties file. Pure.
+// The settings that an application needs for a pair or a cluster, as a properties file. Pure.
 
 #include "topology/model/topology.hpp"
 
@@ -11,6 +11,10 @@ enum class ClientLibrary : std::uint8_t { kJava, kLibrdkafka };
 [[nodiscard]] std::string pair_bootstrap(const Topology& topology, const Pair& pair);
 [[nodiscard]] std::string pair_client_config(
     const Topology& topology, const Pair& pair, ClientLibrary library
+);
+// kBadConfig unless `name` is a Sealane cluster whose listeners have addresses.
+[[nodiscard]] Result<std::string> cluster_client_config(
+    const Topology& topology, const std::string& name, ClientLibrary library
 );
 
 }  // namespace sealane::topology

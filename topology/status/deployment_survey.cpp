@@ -71,16 +71,17 @@ Task<DeploymentSurvey> survey_in_stages(
     const Instant began = pool.world().now();
     DeploymentSurvey survey;
     survey.scope = scope;
-    survey.replication =
+    TakenSurvey taken =
         co_await take_survey(pool, replication_scope(topology, scope), began + timeout * 2 / 3);
+    survey.replication = std::move(taken.survey);
+    const Instant read_by = began + timeout * 9 / 10;
     runtime::TaskGroup requests(pool.world());
     for (const std::string& name : scope.clusters)
         requests.spawn([&]() -> Task<void> {
-            survey.clusters.emplace(
-                name, co_await read_surveyed_cluster(pool, name, began + timeout * 9 / 10)
-            );
+            survey.clusters.emplace(name, co_await read_surveyed_cluster(pool, name, read_by));
         });
     co_await requests.join();
+    survey.was_cut_short = taken.was_cut_short || pool.world().now() >= read_by;
     std::map<std::string, const ClusterState*> responding;
     for (const auto& [name, state] : survey.clusters)
         if (state) responding[name] = &*state;
@@ -107,11 +108,14 @@ Task<DeploymentSurvey> survey_deployment(
 ) {
     // Some checks have timeouts of their own, which add up.
     runtime::TaskGroup timer(pool.world());
+    bool has_timed_out = false;
     timer.spawn([&]() -> Task<void> {
-        if (co_await timer.sleep(timeout)) co_await pool.stop();
+        has_timed_out = co_await timer.sleep(timeout);
+        if (has_timed_out) co_await pool.stop();
     });
     DeploymentSurvey survey = co_await survey_in_stages(pool, std::move(scope), timeout);
     co_await timer.stop_and_join();
+    survey.was_cut_short = survey.was_cut_short || has_timed_out;
     co_return survey;
 }
 

@@ -21,6 +21,7 @@ struct DeploymentSurvey : DeploymentNotes {
     DeploymentScope scope;
     Survey replication;
     std::map<std::string, Result<ClusterState>> clusters;
+    bool was_cut_short = false;  // a stage ran out of time, so a slow cluster may look down
 };
 
 // It ends within `timeout`, and stops the pool if requests are still waiting then. Use a new pool

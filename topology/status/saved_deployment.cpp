@@ -49,7 +49,9 @@ BOOST_DESCRIBE_STRUCT(WaitingSalvage, (), (records, is_upper_bound))
 BOOST_DESCRIBE_STRUCT(DeploymentScope, (), (clusters, links, is_whole))
 // survey_json() saves `replication`.
 BOOST_DESCRIBE_STRUCT(
-    DeploymentSurvey, (), (scope, clusters, completeness, salvage, removed_pairs, unfinished)
+    DeploymentSurvey,
+    (),
+    (scope, clusters, completeness, salvage, removed_pairs, unfinished, was_cut_short)
 )
 
 std::string saved_deployment_text(const Topology& topology, const DeploymentSurvey& survey) {

@@ -3,9 +3,11 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/cli/client_config_command.hpp"
 #include "topology/cli/cluster/cluster_command.hpp"
 #include "topology/cli/cluster/link_hold.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/cluster_report.hpp"
 #include "topology/status/deployment_status.hpp"
@@ -132,6 +134,36 @@ Task<Result<ExitCode>> health(ClusterSession& session) {
     }
 }
 
+// Returns the exit code of the first cluster that fails.
+Task<ExitCode> run_on_demo_clusters(CommandContext context, CommandBody body) {
+    Invocation invocation = context.invocation;
+    const bool wants_whole_demo = has_topology(invocation) && !invocation.has("topology") &&
+                                  !invocation.has("cluster") && !invocation.json() &&
+                                  !invocation.enabled("watch");
+    if (!wants_whole_demo) co_return co_await body(context);
+    const auto topology = command_topology(context);
+    if (!topology) co_return refused(topology.error());
+    ExitCode result = ExitCode::kOk;
+    for (const Cluster& cluster : topology->clusters) {
+        if (context.interrupted()) co_return ExitCode::kInterrupted;
+        if (invocation.has("cluster")) print("\n");
+        invocation.flags["cluster"] = {cluster.name.value};
+        const ExitCode code =
+            co_await body({context.world, invocation, context.interrupted, context.commit});
+        if (result == ExitCode::kOk) result = code;
+    }
+    co_return result;
+}
+
+// In the demo, a report without --cluster covers every cluster.
+CommandSpec cluster_report_command(ClusterCommand report) {
+    CommandSpec command = cluster_command(std::move(report));
+    command.body = [body = command.body](CommandContext context) {
+        return run_on_demo_clusters(std::move(context), body);
+    };
+    return command;
+}
+
 }  // namespace
 
 Result<BrokerId> parse_broker(const std::string& text) {
@@ -159,7 +191,7 @@ CommandSpec cluster_command(ClusterCommand command) {
 
 std::vector<CommandSpec> cluster_commands() {
     std::vector<CommandSpec> all{
-        cluster_command({
+        cluster_report_command({
             .words = "info",
             .summary = "Show a cluster's controller, metadata quorum and brokers",
             .details = "LAG is the number of metadata records that a node of the quorum has not "
@@ -176,7 +208,7 @@ std::vector<CommandSpec> cluster_commands() {
                        "replicas but is not registered.",
             .body = brokers,
         }),
-        cluster_command({
+        cluster_report_command({
             .words = "health",
             .summary = "Report whether a cluster is HEALTHY, DEGRADED or UNAVAILABLE, and why",
             .details = "UNAVAILABLE: a partition has no leader or refuses acks=all, or the "
@@ -189,6 +221,7 @@ std::vector<CommandSpec> cluster_commands() {
             .flags = {"watch", "exit-when-healthy"},
             .body = health,
         }),
+        cluster_client_config_command(),
         release_command(),
     };
     for (auto* rows :

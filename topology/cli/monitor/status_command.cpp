@@ -28,6 +28,31 @@ constexpr std::size_t kSavedSurveyBytesMax = 1U << 30U;
 // A survey divides its time among stages. With less, one cluster that is down would leave no time
 // for those that run.
 constexpr Duration kShortestSurvey = 4s;
+// A wait repeats the survey, rather than let one slow survey use up its time.
+constexpr Duration kLongestSurveyOfWait = 30s;
+
+// With --exit-when-healthy, a status that has a fault is taken again until the deadline.
+bool waits_for_health(const CommandContext& context, bool is_ok, Instant deadline) {
+    return !is_ok && context.invocation.enabled("exit-when-healthy") && !context.interrupted() &&
+           context.world.now() < deadline;
+}
+
+Duration survey_time_in_wait(const CommandContext& context, Instant deadline) {
+    return std::clamp(deadline - context.world.now(), kShortestSurvey, kLongestSurveyOfWait);
+}
+
+Task<void> pause_before_survey(const CommandContext& context, Progress& progress) {
+    progress.update("waiting until the status has no fault");
+    co_await context.world.sleep(500ms);
+}
+
+void warn_if_cut_short(const DeploymentSurvey& survey, const DeploymentStatus& status) {
+    if (survey.was_cut_short && !status.answer.causes.empty())
+        note(
+            "warning: responses were slow, so a cluster that runs may be shown as down or "
+            "unchecked; to wait longer, raise --timeout"
+        );
+}
 
 ExitCode print_status_view(
     const Invocation& invocation, const DeploymentStatus& status, const SelectView& select
@@ -47,7 +72,9 @@ ExitCode print_status_view(
     } else {
         print(answer_text(status.answer) + view.text);
     }
-    return view.is_ok || !invocation.enabled("exit-code") ? ExitCode::kOk : ExitCode::kUnhealthy;
+    const bool reports_faults =
+        invocation.enabled("exit-code") || invocation.enabled("exit-when-healthy");
+    return view.is_ok || !reports_faults ? ExitCode::kOk : ExitCode::kUnhealthy;
 }
 
 SelectView select_everything(const Topology& topology) {
@@ -67,16 +94,54 @@ Task<bool> await_next_status(const CommandContext& context) {
     co_return true;
 }
 
+Task<Result<DeploymentStatus>> take_single_status(ClusterSession& session) {
+    const CommandContext& context = session.context;
+    Progress progress(context.invocation.enabled("quiet"));
+    Instant limit = session.deadline;
+    while (true) {
+        if (context.invocation.enabled("exit-when-healthy"))
+            limit = context.world.now() + survey_time_in_wait(context, session.deadline);
+        const auto state =
+            co_await survey_one_cluster(session.cluster, session.declared_brokers, limit);
+        Result<DeploymentStatus> status = state ? Result<DeploymentStatus>(judge_single_cluster(
+                                                      session.name, *state, session.access_flags
+                                                  ))
+                                                : fail(state.error());
+        if (!waits_for_health(context, status && status->is_ok(), session.deadline))
+            co_return status;
+        co_await pause_before_survey(context, progress);
+    }
+}
+
 Task<Result<ExitCode>> show_single_cluster(ClusterSession& session) {
-    SEALANE_CO_TRY(
-        const auto state,
-        co_await survey_one_cluster(session.cluster, session.declared_brokers, session.deadline)
-    );
-    co_return print_status_view(
-        session.context.invocation,
-        judge_single_cluster(session.name, state, session.access_flags),
-        select_everything({})
-    );
+    SEALANE_CO_TRY(const DeploymentStatus status, co_await take_single_status(session));
+    co_return print_status_view(session.context.invocation, status, select_everything({}));
+}
+
+struct JudgedSurvey {
+    DeploymentSurvey survey;
+    DeploymentStatus status;
+};
+
+Task<JudgedSurvey> take_deployment_status(
+    const CommandContext& context, const Topology& topology, DeploymentScope scope, Instant deadline
+) {
+    const Invocation& invocation = context.invocation;
+    const CommandFlags place =
+        flags_to_repeat(invocation, {invocation.has("topology") ? "topology" : "home"});
+    Progress progress(invocation.enabled("quiet"));
+    while (true) {
+        ClusterPool pool = open_pool(context, topology);
+        const Duration timeout = invocation.enabled("exit-when-healthy")
+                                     ? survey_time_in_wait(context, deadline)
+                                     : std::max(deadline - context.world.now(), kShortestSurvey);
+        JudgedSurvey taken;
+        taken.survey = co_await survey_deployment(pool, scope, timeout);
+        co_await pool.stop();
+        taken.status = judge_deployment(topology, taken.survey, place);
+        if (!waits_for_health(context, taken.status.is_ok(), deadline)) co_return taken;
+        co_await pause_before_survey(context, progress);
+    }
 }
 
 ExitCode show_saved_status(const Invocation& invocation) {
@@ -91,15 +156,19 @@ ExitCode show_saved_status(const Invocation& invocation) {
     const auto saved = parse_saved_deployment(*text);
     if (!saved) return refused({ErrorCode::kBadConfig, file + ": " + saved.error().detail()});
     note("This is the status of " + utc_text(saved->survey.replication.taken_at) + ".");
-    return print_status_view(
-        invocation,
-        judge_deployment(saved->topology, saved->survey),
-        select_everything(saved->topology)
-    );
+    const DeploymentStatus status = judge_deployment(saved->topology, saved->survey);
+    const ExitCode code = print_status_view(invocation, status, select_everything(saved->topology));
+    warn_if_cut_short(saved->survey, status);
+    return code;
 }
 
 Task<ExitCode> show_status(CommandContext context) {
     const Invocation& invocation = context.invocation;
+    if (invocation.enabled("exit-when-healthy") &&
+        (invocation.has("file") || invocation.enabled("watch")))
+        co_return refused(
+            {ErrorCode::kBadConfig, "--exit-when-healthy cannot be combined with --file or --watch"}
+        );
     if (invocation.has("file")) co_return show_saved_status(invocation);
     if (!has_topology(invocation)) {
         if (!invocation.arguments.empty() || invocation.has("to"))
@@ -132,34 +201,22 @@ Task<ExitCode> show_status_view(
     CommandContext context, const Topology& topology, DeploymentScope scope, SelectView select
 ) {
     const Invocation& invocation = context.invocation;
-    const CommandFlags place =
-        flags_to_repeat(invocation, {invocation.has("topology") ? "topology" : "home"});
     while (true) {
         const auto deadline = command_deadline(context);
         if (!deadline) co_return refused(deadline.error());
-        ClusterPool pool = open_pool(context, topology);
-        const Instant began = context.world.now();
-        const Duration timeout = std::max(*deadline - began, kShortestSurvey);
-        const DeploymentSurvey survey = co_await survey_deployment(pool, scope, timeout);
-        // The first stage of a survey ends after half of the time.
-        const bool may_be_cut = context.world.now() - began >= timeout / 2;
-        co_await pool.stop();
+        const JudgedSurvey taken =
+            co_await take_deployment_status(context, topology, scope, *deadline);
         if (invocation.has("to")) {
             std::ofstream file(invocation.text("to"));
-            file << saved_deployment_text(topology, survey);
+            file << saved_deployment_text(topology, taken.survey);
             file.close();
             if (!file)
                 co_return refused(
                     {ErrorCode::kIo, "cannot write the survey to " + invocation.text("to")}
                 );
         }
-        const DeploymentStatus status = judge_deployment(topology, survey, place);
-        const ExitCode code = print_status_view(invocation, status, select);
-        if (may_be_cut && !status.answer.causes.empty())
-            note(
-                "warning: responses were slow, so a cluster that runs may be shown as down or "
-                "unchecked; to wait longer, raise --timeout"
-            );
+        const ExitCode code = print_status_view(invocation, taken.status, select);
+        warn_if_cut_short(taken.survey, taken.status);
         if (!co_await await_next_status(context)) co_return code;
     }
 }
@@ -234,7 +291,8 @@ Task<ExitCode> show_topology_status(CommandContext context) {
 }
 
 std::vector<CommandSpec> status_commands() {
-    std::vector<std::string> flags = with_access({"exit-code", "watch", "to", "file"});
+    std::vector<std::string> flags =
+        with_access({"exit-code", "exit-when-healthy", "watch", "to", "file"});
     std::erase(flags, "cluster");
     std::erase(flags, "listener");
     return {

@@ -73,11 +73,6 @@ Result<const Link*> chosen_replica_link(
     return only;
 }
 
-// A topic can be in only one pair, so each pair has a prefix of its own.
-std::string probe_prefix(const Link& link) {
-    return link.pair.empty() ? "drill." : "drill." + link.pair + ".";
-}
-
 std::string presented_principal(const Topology& topology, const std::string& name) {
     const Cluster* const cluster = topology.find_cluster(name);
     if (cluster == nullptr) return "unknown";
@@ -89,6 +84,10 @@ std::string presented_principal(const Topology& topology, const std::string& nam
 }
 
 }  // namespace
+
+std::string probe_prefix(const Link& link) {
+    return link.pair.empty() ? "drill." : "drill." + link.pair + ".";
+}
 
 runtime::Task<Result<const Link*>> drilled_link(
     ClusterPool& pool, const Invocation& invocation, bool in_demo

@@ -7,6 +7,10 @@
 
 namespace sealane::topology {
 
+// How the names of probe topics begin. A topic can be in only one pair, so each pair has a prefix
+// of its own.
+[[nodiscard]] std::string probe_prefix(const Link& link);
+
 // --link, the link of the topology's first drill, or the only replica link; in the demo the first.
 // For --pair, or where that choice falls on a pair, it is the link from the pair's current primary.
 [[nodiscard]] runtime::Task<Result<const Link*>> drilled_link(

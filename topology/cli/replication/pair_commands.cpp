@@ -1,5 +1,6 @@
 // sealane pair status, client-config, waive, hold, resume.
 
+#include "topology/cli/client_config_command.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -12,9 +13,8 @@
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/pair.hpp"
-#include "topology/plan/pair_client_config.hpp"
 
-#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
 
 #include <algorithm>
 
@@ -22,38 +22,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-Task<ExitCode> print_client_config(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto& words = context.invocation.arguments;
-    const auto pair = named_pair(*topology, words.front());
-    if (!pair) co_return refused(pair.error());
-    const std::string library = words.size() > 1 ? words[1] : "java";
-    if (library != "java" && library != "librdkafka")
-        co_return refused(
-            {ErrorCode::kBadConfig, "no settings for '" + library + "'; write java or librdkafka"}
-        );
-    const std::string properties = pair_client_config(
-        *topology, **pair, library == "java" ? ClientLibrary::kJava : ClientLibrary::kLibrdkafka
-    );
-    if (context.invocation.json()) {
-        boost::json::array dns;
-        for (const SecondAddress& second : second_addresses_of(*topology, **pair))
-            dns.push_back(boost::json::object{
-                {"name", second.name},
-                {"hosts", boost::json::array{second.own_host, second.other_host}}
-            });
-        print_json(boost::json::object{
-            {"bootstrap", pair_bootstrap(*topology, **pair)},
-            {"properties", properties},
-            {"dns", std::move(dns)}
-        });
-    } else {
-        print(properties);
-    }
-    co_return ExitCode::kOk;
-}
 
 Task<ExitCode> waive_standby(CommandContext context) {
     const auto topology = command_topology(context);
@@ -150,19 +118,7 @@ std::vector<CommandSpec> pair_hold_commands() {
 std::vector<CommandSpec> pair_commands() {
     std::vector<CommandSpec> commands{
         pair_status_command(),
-        {.words = "pair client-config",
-         .arguments = "PAIR [java|librdkafka]",
-         .summary = "Print the settings that applications need for a pair",
-         .details =
-             "Prints a properties file with the addresses of both clusters, the TLS and SASL "
-             "settings, and shorter\n"
-             "timeouts. If the pair has `clients.names`, a comment lists the DNS records "
-             "to create. Other libraries\n"
-             "need only the addresses, the TLS files and the login.",
-         .flags = {"topology"},
-         .arguments_min = 1,
-         .arguments_max = 2,
-         .body = print_client_config},
+        pair_client_config_command(),
         pair_import_command(),
         {.words = "pair waive",
          .arguments = "PAIR",

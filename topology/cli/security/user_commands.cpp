@@ -72,6 +72,11 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
         note("warning: other users of this machine can see --password; prefer --password-file");
     } else if (given) {
         SEALANE_CO_TRY(password, read_password_file(invocation.text("password-file")));
+        if (password.ends_with(' ') || password.ends_with('\t'))
+            note(
+                "warning: " + invocation.text("password-file") +
+                " ends in a space or a tab, which becomes part of the password"
+            );
     } else {
         password = unguessable_password(session.context.world);
     }

@@ -8,6 +8,7 @@
 #include "topology/cli/monitor/status_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/profiles.hpp"
+#include "topology/cli/start/demo_advice.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_console.hpp"
@@ -18,7 +19,6 @@
 #include "topology/demo/demo_up.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
-#include "topology/model/reverse_link.hpp"
 #include "topology/report/link_report.hpp"
 #include "topology/verify/verification_report.hpp"
 
@@ -115,27 +115,6 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
     }
 }
 
-// The commands that make the original primary the primary again, if a link has failed over.
-std::string failback_steps(const Topology& topology, const std::vector<LinkStatus>& links) {
-    std::string text;
-    for (const LinkStatus& status : links) {
-        const Link* link = topology.find_link(status.link);
-        const Link* reverse = reverse_link(topology, *link);
-        // The topology names a link before its reverse link.
-        if (!status.writes_at_target() || reverse == nullptr || reverse < link) continue;
-        if (!link->pair.empty()) {
-            text +=
-                "\n" + status.to + " is the primary of pair " + link->pair + ". To fail back:\n";
-            text += "  " + SuggestedCommand{"pair failback", {link->pair}}.text() + "\n";
-            continue;
-        }
-        text += "\n" + status.to + " is the primary. To fail back to " + status.from + ":\n";
-        text += "  " + link_command("failback", status.link) + "\n  " +
-                SuggestedCommand{"link verify"}.text() + "\n";
-    }
-    return text;
-}
-
 // `link verify` counts a partition that the target lacks as behind, but the demo must have them
 // all.
 Result<std::vector<LinkVerdict>> with_all_target_partitions(std::vector<LinkVerdict> verdicts) {
@@ -147,6 +126,21 @@ Result<std::vector<LinkVerdict>> with_all_target_partitions(std::vector<LinkVerd
                     "link " + verdict.link + ": the target lacks " + one.target.to_string()
                 );
     return verdicts;
+}
+
+std::string fed_records_text(const FeedReport& fed) {
+    Table table({"CLUSTER", "TOPIC", "FED RECORDS", "FED BYTES"});
+    for (const auto& [cluster, topics] : fed) {
+        for (const auto& [topic, counts] : topics) {
+            table.row(
+                {cluster,
+                 topic,
+                 count_text(counts.records),
+                 bytes_text(static_cast<double>(counts.bytes))}
+            );
+        }
+    }
+    return fed.empty() ? "" : "\n" + table.text();
 }
 
 Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) {
@@ -171,60 +165,22 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
     co_await pool.stop();
     if (!links) co_return fail(links.error());
     if (!verdicts) co_return fail(verdicts.error());
-    Table table({"CLUSTER", "TOPIC", "FED RECORDS", "FED BYTES"});
-    for (const auto& [cluster, topics] : fed) {
-        for (const auto& [topic, counts] : topics) {
-            table.row(
-                {cluster,
-                 topic,
-                 count_text(counts.records),
-                 bytes_text(static_cast<double>(counts.bytes))}
-            );
-        }
-    }
-    if (!fed.empty()) print("\n" + table.text());
-    print("\n" + link_status_text(*links) + "\n" + link_verdicts_text(*verdicts));
+    // The progress lines have the totals, which are enough for a first look.
+    if (!is_tour(run.topology))
+        print(
+            fed_records_text(fed) + "\n" + link_status_text(*links) + "\n" +
+            link_verdicts_text(*verdicts)
+        );
     print(failback_steps(run.topology, *links));
     for (const LinkVerdict& verdict : *verdicts) {
         if (verdict.different() != 0)
             co_return fail(
-                ErrorCode::kCorrupt, "link " + verdict.link + ": source and target differ"
+                ErrorCode::kCorrupt,
+                "link " + verdict.link +
+                    ": source and target differ; see: " + link_command("verify", verdict.link)
             );
     }
     co_return Status{};
-}
-
-std::string next_steps(const Topology& topology, const std::string& console) {
-    std::string text = "\nNext\n";
-    if (!console.empty()) text += "  " + console + "\n      the web console\n";
-    text +=
-        "  sealane demo status                 processes and links\n"
-        "  sealane demo env                    addresses and certificates for kcat and other "
-        "clients\n";
-    if (!topology.links.empty()) {
-        const std::string cluster = topology.links.front().to.value;
-        text += "  sealane topic list --cluster=" + cluster + "\n";
-        const Cluster* found = topology.find_cluster(cluster);
-        if (found != nullptr && found->brokers.size() > 1) {
-            text += "  sealane status " + cluster + "\n  sealane demo kill " + cluster + "-" +
-                    std::to_string(found->brokers.back().id) +
-                    "            the cluster keeps serving without it\n";
-        }
-    }
-    if (!topology.pairs.empty())
-        text +=
-            "  sealane status                      the primaries, and whether they are protected\n";
-    if (!topology.backups.empty())
-        text += "  sealane backup list " + topology.backups.front().to.value + "\n";
-    text +=
-        "  sealane topology graph --format=svg --to=demo.svg\n"
-        "  sealane drill run                   kill a primary and measure the failover\n"
-        "  sealane demo down --purge           stop and remove everything\n";
-    if (!has_plain_listeners(topology)) return text;
-    return text +
-           "\nEvery user of this machine can read and write every domain through the plain "
-           "listeners.\n"
-           "Without them: sealane demo down --purge, then sealane demo up --tls-only\n";
 }
 
 // A standby that has just started or rejoined needs some time to be in sync.
@@ -278,7 +234,7 @@ Task<Status> bring_up(
     SEALANE_CO_CHECK(co_await show_that_it_works(run, std::move(fed), deadline));
     const auto console = co_await start_demo_console(run, deadline);
     if (!console) note(console.error().to_string());
-    print(next_steps(run.topology, console.value_or("")));
+    print(demo_next_steps(run.topology, console.value_or("")));
     if (asked.has("home"))
         print(
             "\nThese commands find this demo after: export SEALANE_DEMO_HOME=" +
@@ -305,6 +261,12 @@ Task<ExitCode> up(CommandContext context) {
     options.tls_only = asked.enabled("tls-only");
     options.automatic_failover = asked.enabled("automatic-failover");
     options.backup = asked.enabled("backup");
+    options.tour = asked.enabled("tour");
+    if (options.tour && (options.backup || options.topology_file)) {
+        print_error({ErrorCode::kBadConfig, "--tour cannot be combined with --backup or --topology"}
+        );
+        co_return ExitCode::kUsage;
+    }
     if (options.backup && options.topology_file) {
         print_error(
             {ErrorCode::kBadConfig,
@@ -508,10 +470,12 @@ std::vector<CommandSpec> demo_commands() {
                     "not running.\n"
                     "With --brokers=3 each cluster has three brokers. A demo keeps the size that "
                     "it was created with.\n"
-                    "Each broker also has a plaintext listener on 127.0.0.1, through which every "
+                    "Without --tour, each broker also has a plaintext listener on 127.0.0.1, "
+                    "through which every "
                     "user of this machine\n"
                     "can read and write every domain; --tls-only omits it.",
-         .flags = {"brokers", "feed", "tls-only", "automatic-failover", "backup", "topology"},
+         .flags =
+             {"tour", "brokers", "feed", "tls-only", "automatic-failover", "backup", "topology"},
          .body = up},
         {.words = "demo status",
          .arguments = "",

@@ -176,7 +176,7 @@ boost::json::array broker_ids_json(const std::vector<BrokerId>& ids) {
     return numbers;
 }
 
-Task<Result<ExitCode>> describe(ClusterSession& session) {
+Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
     client::Admin admin(session.cluster);
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(name, session.deadline));
@@ -326,14 +326,16 @@ std::vector<CommandSpec> topic_commands() {
          .flags = with_access({"all"}),
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = on_cluster(describe)},
+         .body = on_cluster(show_topic_details)},
         {.words = "topic produce",
          .arguments = "TOPIC",
          .summary = "Write lines of a file or of standard input as records",
          .details = "echo paid | sealane topic produce orders --key=1017 --header=source=shop\n"
                     "--input=json keeps each record's key, value and headers. The record gets a "
                     "new timestamp, and its key\n"
-                    "or --partition chooses the partition.",
+                    "or --partition chooses the partition.\n"
+                    "With a schema, each value is JSON and is written as Avro. A field that is "
+                    "left out gets its default.",
          .flags = with_access(
              {"file",
               "input",
@@ -344,7 +346,14 @@ std::vector<CommandSpec> topic_commands() {
               "partition",
               "partitioner",
               "compression",
-              "acks"}
+              "acks",
+              "schema",
+              "schema-id",
+              "schema-key-id",
+              "registry",
+              "registry-user",
+              "registry-secret-file",
+              "registry-ca"}
          ),
          .arguments_min = 1,
          .arguments_max = 1,

@@ -9,6 +9,7 @@
 #include "topology/cli/interruption.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topics/key_partitioner.hpp"
+#include "topology/cli/topics/record_encoder.hpp"
 #include "topology/cli/topics/record_template.hpp"
 #include "topology/cluster/record_json.hpp"
 
@@ -51,11 +52,27 @@ struct RecordShape {
     std::optional<PartitionId> partition;
     KeyPartitioner partitioner = nullptr;
     bool is_json = false;
+    RecordEncoder encoder;
 
     [[nodiscard]] Result<kafka::Record> record_of(
         std::string_view line, WallTime now, std::set<std::string>& ignored
     ) const {
-        if (!is_json) return record_of_text(line, now);
+        SEALANE_TRY(
+            kafka::Record record,
+            is_json ? record_of_json(line, now, ignored) : record_of_text(line, now)
+        );
+        SEALANE_CHECK(encoder.encode(record));
+        return record;
+    }
+
+    // An empty line is no JSON, but it may stand for a tombstone.
+    [[nodiscard]] bool skips(std::string_view line) const {
+        return (is_json || (encoder.values && !empty_is_null)) && trimmed(line).empty();
+    }
+
+    [[nodiscard]] Result<kafka::Record> record_of_json(
+        std::string_view line, WallTime now, std::set<std::string>& ignored
+    ) const {
         SEALANE_TRY(kafka::Record record, parse_record_json(line, ignored));
         record.timestamp = now;
         if (!record.key && key) record.key = BufferSlice::copy_of(*key);
@@ -230,7 +247,7 @@ Task<Status> queue_lines(
         if (session.context.interrupted()) lines.stop_reading();
         SEALANE_CO_TRY(const auto line, lines.next());
         if (!line) co_return Status{};
-        if (shape.is_json && trimmed(*line).empty()) {
+        if (shape.skips(*line)) {
             outcomes.skip_line();
             continue;
         }
@@ -259,7 +276,8 @@ Task<Result<std::int64_t>> send_lines(
     ClusterSession& session, client::Producer& producer, LineReader& lines
 ) {
     runtime::World& world = session.context.world;
-    SEALANE_CO_TRY(const RecordShape shape, record_shape(session.context.invocation));
+    SEALANE_CO_TRY(RecordShape shape, record_shape(session.context.invocation));
+    SEALANE_CO_TRY(shape.encoder, co_await open_record_encoder(session));
     ProducedInput input;
     LineOutcomes& outcomes = input.outcomes;
     Status read{};

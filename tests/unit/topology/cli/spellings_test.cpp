@@ -44,6 +44,8 @@ TEST(Spellings, OfRpkAndKcatBecomeTheTablesOwn) {
         {"group seek g --to 47", "group reset g --offset=47"},
         {"security acl create --cluster --operation all", "acl add --cluster-wide --operation=all"},
         {"acl create --cluster korea", "acl add --cluster=korea"},
+        {"pair ls", "pair status"},
+        {"status -e", "status --exit-when-healthy"},
         {"security user ls", "user list"},
         {"cluster config set log.retention.ms -1", "cluster config set -- log.retention.ms -1"},
         {"link pause korea:tokyo", "link pause 'korea->tokyo'"},
@@ -80,7 +82,7 @@ TEST(Spellings, ThatCannotBeHonouredAreRefused) {
         {"site switchover a --abort", "'site switchover' takes no --abort"},
         {"link failover a b", "usage: sealane link failover LINK"},
         {"failovr shop", "did you mean sealane failover?"},
-        {"pair list", "see: sealane help pair"},
+        {"pair create", "see: sealane help pair"},
     };
     for (const auto& [typed, said] : lines)
         EXPECT_TRUE(translated(typed).contains(said)) << translated(typed);

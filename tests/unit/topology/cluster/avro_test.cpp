@@ -1,5 +1,7 @@
 #include "common/schemas/avro.hpp"
 
+#include "topology/cluster/avro_encoder.hpp"
+
 #include <gtest/gtest.h>
 
 namespace sealane::schemas {
@@ -41,6 +43,77 @@ TEST(Avro, RefusesWhatIsBrokenOrUnbounded) {
     EXPECT_TRUE(avro_text({std::string(1000, '[')}, "").contains("not valid JSON"));
     const std::string nulls = R"({"type":"array","items":"null"})";
     EXPECT_TRUE(avro_text({nulls}, "\xfe\xff\xff\xff\xff\x7f").contains("more than 10000 bytes"));
+}
+
+// Returns the value as it is read back, or why it was refused.
+std::string through_avro(const std::string& schema_text, std::string_view json) {
+    const auto schema = parse_avro_schema({schema_text});
+    if (!schema) return schema.error().detail();
+    const auto bytes = topology::avro_from_json(*schema, json);
+    return bytes ? avro_text({schema_text}, *bytes) : bytes.error().detail();
+}
+
+constexpr const char* kAvroPrice =
+    R"({"type":"bytes","logicalType":"decimal","precision":22,"scale":2})";
+
+TEST(AvroEncoder, WritesWhatIsReadBackUnchanged) {
+    const std::vector<std::pair<std::string, std::string>> values{
+        {R"("long")", "-9223372036854775808"},
+        {R"("int")", "2147483647"},
+        {R"("float")", "0.1"},
+        {R"("double")", "2.2250738585072014e-308"},
+        {R"("double")", "-0.30000000000000004"},
+        {R"("double")", R"("NaN")"},
+        {R"("string")", R"("12")"},
+        {R"("bytes")", "\"z\u00ff\u0080\""},
+        {R"({"type":"enum","name":"E","symbols":["X","Y"]})", R"("Y")"},
+        {R"({"type":"map","values":{"type":"array","items":"boolean"}})",
+         R"({"a":[true,false],"b":[]})"},
+        {R"({"type":"array","items":"long"})", "[0,-1,64]"},
+        {kAvroChain, R"({"next":{"a.Link":{"next":null}}})"},
+        {kAvroPrice, R"("0.00")"},
+        {kAvroPrice, R"("1.28")"},
+        {kAvroPrice, R"("-1.28")"},
+        {kAvroPrice, R"("-1.29")"},
+        {kAvroPrice, R"("-99999999999999999999.99")"},
+        {R"({"type":"fixed","name":"F","size":4,"logicalType":"decimal","precision":9})", R"("-2")"
+        },
+    };
+    for (const auto& [schema, json] : values) EXPECT_EQ(through_avro(schema, json), json) << schema;
+    EXPECT_EQ(topology::avro_from_json(*parse_avro_schema({kAvroPrice}), "123.45"), "\x04\x30\x39");
+}
+
+TEST(AvroEncoder, FillsInDefaultsAndFindsTheBranchOfAUnion) {
+    EXPECT_EQ(
+        through_avro(kAvroChain, R"({"next":{"next":null}})"),
+        R"({"next":{"a.Link":{"next":null}}})"
+    );
+    const std::string order = R"({"type":"record","name":"O","fields":[
+        {"name":"n","type":["int","long"],"default":1},
+        {"name":"p","type":{"type":"bytes","logicalType":"decimal","precision":5,"scale":2},"default":"09"}]})";
+    EXPECT_EQ(through_avro(order, "{}"), R"({"n":{"int":1},"p":"123.45"})");
+    EXPECT_EQ(
+        through_avro(order, R"({"n":4000000000,"p":2})"), R"({"n":{"long":4000000000},"p":"2.00"})"
+    );
+    EXPECT_TRUE(through_avro(order, R"({"n":2})").starts_with(".n fits several of int, long"));
+}
+
+TEST(AvroEncoder, RefusesWhatWouldBeChangedOrIsUnbounded) {
+    EXPECT_EQ(through_avro(R"("int")", "2147483648"), "it is not a valid int");
+    EXPECT_EQ(through_avro(R"("long")", "1.5"), "it is not a valid long");
+    EXPECT_EQ(through_avro(R"("float")", "1e39"), "it is not a valid float");
+    EXPECT_EQ(through_avro(R"("string")", "12"), "it is not a valid string");
+    EXPECT_TRUE(through_avro(R"("long")", "1 2").contains("not valid JSON"));
+    EXPECT_TRUE(through_avro(R"("bytes")", R"("\u0100")").contains("only the characters"));
+    for (const char* number : {"1.234", "1e2", R"("")", R"("-")", "100000000000000000000"})
+        EXPECT_TRUE(through_avro(kAvroPrice, number).contains("20 digits before")) << number;
+    EXPECT_EQ(through_avro(kAvroChain, "{}"), ".next is missing, and has no default");
+    EXPECT_EQ(
+        through_avro(kAvroChain, R"({"next":{"nxt":1}})"), ".next.nxt is not a field of a.Link"
+    );
+    const std::string endless =
+        R"({"type":"record","name":"R","fields":[{"name":"r","type":"R","default":{}}]})";
+    EXPECT_TRUE(through_avro(endless, "{}").ends_with("is nested too deeply"));
 }
 
 TEST(Avro, WritesDecimalsExactly) {

@@ -28,7 +28,7 @@ Task<Survey> survey_bench(PairBench& b, ReportingPath path = ReportingPath::kSto
     ClusterPool pool(b.world(), b.topology, mirrors);
     StatusScope scope;
     for (const Link& link : b.topology.links) scope.links.push_back(&link);
-    Survey survey = co_await take_survey(pool, scope, b.soon());
+    Survey survey = (co_await take_survey(pool, scope, b.soon())).survey;
     co_await pool.stop();
     co_await pages.stop();
     co_return survey;
@@ -217,9 +217,8 @@ TEST(SurveyDeployment, EndsWithinItsTimeoutHoweverSlowTheClustersAre) {
                 EXPECT_LE(to_ms(b.world().now() - began), to_ms(timeout + 100ms)) << to_ms(delay);
                 // A cluster without a handshake within 2 s counts as down, whatever time is left.
                 if (delay > 1s) continue;
-                // The command warns once half of the time has passed.
-                const bool may_be_cut = delay > 0ms && b.world().now() - began >= timeout / 2 - 1ms;
-                EXPECT_TRUE(may_be_cut || judge_deployment(b.topology, survey).is_ok())
+                EXPECT_TRUE(delay > 0ms || !survey.was_cut_short) << to_ms(timeout);
+                EXPECT_TRUE(survey.was_cut_short || judge_deployment(b.topology, survey).is_ok())
                     << to_ms(delay) << " ms of " << to_ms(timeout);
             }
     });

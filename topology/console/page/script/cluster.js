@@ -6,13 +6,13 @@ import { ask, state } from "./live.js";
 import { roleBadge, rolesOf } from "./pairs.js";
 import { clusterColour } from "./problems.js";
 import { topicTable } from "./topic.js";
-import { bytes, count, milliseconds, moment, rate, span } from "./words.js";
+import { bytes, count, milliseconds, moment, placeLabel, rate, span } from "./words.js";
 
 const LOOK_MS = 2500;
 const WAITING = { Fetch: "waits for records as long as its client allows", ConsumerGroupHeartbeat: "", JoinGroup: "waits for the other members" };
 
 function headOf({ cluster, colour, roles }) {
-  const place = [cluster.domain && `domain ${cluster.domain}`, cluster.datacenter === cluster.name ? "" : cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
+  const place = placeLabel(cluster, cluster.domain && `domain ${cluster.domain}`);
   // Findings that one command resolves share a card.
   const byCommand = Map.groupBy(cluster.findings, (one) => one.next || one);
   const cards = [...byCommand.values()].map((same) => node("li", `trouble ${colour === "good" ? "none" : colour}`, ...same.map((one) => node("p", "", [one.what, one.advice].filter(Boolean).join("; "))), command(same[0].next)));

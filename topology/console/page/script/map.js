@@ -6,7 +6,7 @@ import { foldFleets } from "./fleets.js";
 import { state } from "./live.js";
 import { roleBadge, rolesOf } from "./pairs.js";
 import { awaitsRejoin, clusterColour, isIdle, isTrouble, linkColour, pairsOfLink } from "./problems.js";
-import { behind, linkVerdict, verdictText, worstFirst } from "./words.js";
+import { behind, linkVerdict, placeLabel, verdictText, worstFirst } from "./words.js";
 
 const LABELS_UP_TO = 24;  // more would hide the map
 const BROKERS_UP_TO = 12;
@@ -83,8 +83,7 @@ function completeness(untilMs) {
 
 function clusterCard({ cluster, colour, roles, isWritten, untilMs }) {
   if (cluster.members) return fleetCard({ cluster, colour, isWritten });
-  const place = [cluster.datacenter === cluster.name ? "" : cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
-  const card = node("a", `cluster ${colour}`, node("span", "", node("b", "", cluster.name), " ", node("span", "place", place)),
+  const card = node("a", `cluster ${colour}`, node("span", "", node("b", "", cluster.name), " ", node("span", "place", placeLabel(cluster))),
     roles.length ? node("span", "roles", ...roles.map(roleBadge)) : null,
     isWritten ? node("span", "written", "Clients write here") : null, verdict(cluster.verdict, colour), completeness(untilMs), brokerMarks(cluster.brokers));
   card.href = address("cluster", cluster.name);

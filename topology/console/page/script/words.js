@@ -9,6 +9,8 @@ const WORST_FIRST = ["bad", "care", "none", "good", "idle"];
 export const verdictText = (verdict) => verdict?.replaceAll("_", " ") ?? "not asked yet";
 export const linkTitle = (link) => `${link.or_from ? `${link.from} or ${link.or_from}` : link.from} → ${link.writes ?? link.to}`;
 export const pairTitle = (pair) => (pair.declared ? `Pair ${pair.name}` : `${pair.clusters[0]} and ${pair.clusters[1]}`);
+// A datacenter that has its cluster's name is left out.
+export const placeLabel = (cluster, prefix) => [prefix, cluster.datacenter !== cluster.name && cluster.datacenter, cluster.kind === "kafka" && "Apache Kafka"].filter(Boolean).join(" · ");
 export const colourOf = (verdict) => (verdict ? COLOURS[verdict] ?? "bad" : "none");
 // A link that breaks its objective is in trouble whatever its verdict says.
 // An objective of zero is met by acknowledging late, so records in flight do not break it.

@@ -1,0 +1,130 @@
+#include "topology/cli/topics/record_encoder.hpp"
+
+#include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
+#include "common/config/text_file.hpp"
+#include "common/schemas/subjects.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/topics/registry_choice.hpp"
+#include "topology/cluster/avro_encoder.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::size_t kSchemaFileBytesMax = 1U << 20U;
+
+Status encode_as_avro(const RegisteredAvro& format, std::optional<BufferSlice>& part) {
+    if (!part) return {};
+    SEALANE_TRY(const std::string payload, avro_from_json(format.schema, part->text()));
+    std::string framed(1, '\0');
+    for (const unsigned shift : {24U, 16U, 8U, 0U})
+        framed += static_cast<char>(static_cast<std::uint32_t>(format.id) >> shift);
+    part = BufferSlice::copy_of(framed + payload);
+    return {};
+}
+
+Task<Result<RegisteredAvro>> register_schema_file(
+    schemas::Registry& registry, std::string file, std::string subject
+) {
+    schemas::Schema schema;
+    schema.type = "AVRO";
+    SEALANE_CO_TRY(schema.text, config::read_text_file(file, kSchemaFileBytesMax));
+    auto parsed = schemas::parse_avro_schema({schema.text});
+    if (!parsed)
+        co_return fail(
+            ErrorCode::kBadConfig, file + " is not an Avro schema: " + parsed.error().detail()
+        );
+    const schemas::Registrations no_references;
+    const auto added = co_await registry.add(schema, subject, no_references);
+    if (!added) co_return fail(added.error().in("registering " + file));
+    note(concat(file, " is version ", added->version, " of ", subject, ", with ID ", added->id));
+    co_return RegisteredAvro{added->id, *std::move(parsed)};
+}
+
+// `wanted` is an ID, or "topic" for the latest version of `subject`.
+Task<Result<std::vector<schemas::Schema>>> fetch_wanted_schema(
+    schemas::Registry& registry, std::string wanted, std::string subject
+) {
+    if (wanted == "topic") {
+        SEALANE_CO_TRY(const auto versions, co_await registry.versions_of(subject));
+        if (versions.empty())
+            co_return fail(ErrorCode::kNotFound, "the schema registry has no subject " + subject);
+        co_return co_await registry.fetch_version(subject, versions.back());
+    }
+    const std::int64_t id = config::parse_int(wanted).value_or(0);
+    if (id < 1 || id > INT32_MAX)
+        co_return fail(ErrorCode::kBadConfig, "write a schema's ID, or the word topic");
+    co_return co_await registry.fetch(static_cast<schemas::SchemaId>(id));
+}
+
+Task<Result<std::optional<RegisteredAvro>>> schema_of_part(
+    schemas::Registry& registry, const Invocation& invocation, bool is_key
+) {
+    const std::string subject = schemas::topic_subject(invocation.arguments.front(), is_key);
+    if (!is_key && invocation.has("schema"))
+        co_return co_await register_schema_file(registry, invocation.text("schema"), subject);
+    const std::string flag = is_key ? "schema-key-id" : "schema-id";
+    if (!invocation.has(flag)) co_return std::nullopt;
+    const auto found = co_await fetch_wanted_schema(registry, invocation.text(flag), subject);
+    if (!found) co_return fail(found.error().in("--" + flag));
+    const schemas::Schema& own = found->back();
+    if (own.type != "AVRO")
+        co_return fail(
+            ErrorCode::kUnsupported,
+            concat("schema ", own.id, " is ", own.type, ", and this command writes only Avro")
+        );
+    std::vector<std::string> texts;
+    for (const schemas::Schema& schema : *found) texts.push_back(schema.text);
+    auto parsed = schemas::parse_avro_schema(texts);
+    if (!parsed) co_return fail(parsed.error().in(concat("schema ", own.id, " is invalid")));
+    co_return RegisteredAvro{own.id, *std::move(parsed)};
+}
+
+Task<Result<RecordEncoder>> read_encoder_schemas(
+    schemas::Registry& registry, const Invocation& invocation
+) {
+    RecordEncoder encoder;
+    SEALANE_CO_TRY(encoder.keys, co_await schema_of_part(registry, invocation, true));
+    SEALANE_CO_TRY(encoder.values, co_await schema_of_part(registry, invocation, false));
+    co_return encoder;
+}
+
+}  // namespace
+
+Status RecordEncoder::encode(kafka::Record& record) const {
+    for (const bool is_key : {true, false}) {
+        const std::optional<RegisteredAvro>& format = is_key ? keys : values;
+        if (!format) continue;
+        const Status done = encode_as_avro(*format, is_key ? record.key : record.value);
+        if (!done)
+            return fail(done.error().in(
+                concat("the ", is_key ? "key" : "value", " does not fit schema ", format->id)
+            ));
+    }
+    return {};
+}
+
+Task<Result<RecordEncoder>> open_record_encoder(ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    if (invocation.has("schema") && invocation.has("schema-id"))
+        co_return fail(ErrorCode::kBadConfig, "choose one of --schema and --schema-id");
+    if (!invocation.has("schema") && !invocation.has("schema-id") &&
+        !invocation.has("schema-key-id")) {
+        if (!invocation.has("registry")) co_return RecordEncoder{};
+        co_return fail(
+            ErrorCode::kBadConfig, "--registry needs --schema, --schema-id or --schema-key-id"
+        );
+    }
+    SEALANE_CO_TRY(auto access, chosen_registry(session));
+    // A misspelt topic must not leave a subject in the registry.
+    SEALANE_CO_CHECK(co_await session.cluster.topic(invocation.arguments.front(), session.deadline)
+    );
+    schemas::Registry registry(session.context.world, std::move(access));
+    auto encoder = co_await read_encoder_schemas(registry, invocation);
+    registry.stop();
+    co_return encoder;
+}
+
+}  // namespace sealane::topology
