@@ -255,6 +255,9 @@ Task<int> serve(
     telemetry::AdminOptions options;
     if (config.admin_address) options.address = *config.admin_address;
     telemetry::AdminServer admin(world, metrics, options);
+    admin.handle(telemetry::kConfigurationPage, [&file](const telemetry::HttpRequest&) {
+        return telemetry::json_response(telemetry::configuration_page(file.digest()));
+    });
     telemetry::MetricRegistry topics;
     topics.add(broker.topic_traffic());
     admin.handle("/metrics/topics", [&topics](const telemetry::HttpRequest&) {
@@ -419,6 +422,9 @@ int main(int argc, char** argv) {
         return complain(levels.error(), kWrongUse);
     }
     log_options.format = FLAGS_log_json ? telemetry::LogFormat::kJson : telemetry::LogFormat::kText;
+    if (!FLAGS_check_settings)
+        for (const std::string& warning : broker::secret_file_warnings(*config))
+            std::fprintf(stderr, "sealane-broker: warning: %s\n", warning.c_str());
     if (FLAGS_check_config || FLAGS_check_settings) {
         const Status read = FLAGS_check_config ? broker::check_named_files(*config) : Status{};
         if (!read) return complain(read.error(), kWrongUse);

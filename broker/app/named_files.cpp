@@ -2,7 +2,7 @@
 
 #include "common/identity/jwt.hpp"
 #include "common/identity/plain_users.hpp"
-#include "common/identity/secret_file.hpp"
+#include "common/identity/secret_text.hpp"
 #include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
 
@@ -49,6 +49,17 @@ Status check_named_files(const BrokerConfig& config) {
             return fail(good.error().in("listener " + listener.name));
     }
     return {};
+}
+
+std::vector<std::string> secret_file_warnings(const BrokerConfig& config) {
+    std::vector<std::string> warnings;
+    for (const ListenerConfig& listener : config.listeners)
+        if (listener.sasl)
+            warnings.push_back(identity::secret_file_warning(
+                listener.sasl->plain_users_file, identity::SecretBlanks::kKept
+            ));
+    std::erase(warnings, "");
+    return warnings;
 }
 
 }  // namespace sealane::broker

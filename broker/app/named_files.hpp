@@ -9,4 +9,7 @@ namespace sealane::broker {
 // file and the way to mend it.
 [[nodiscard]] Status check_named_files(const BrokerConfig& config);
 
+// Returns a warning for each secret file with characters that an editor does not show.
+[[nodiscard]] std::vector<std::string> secret_file_warnings(const BrokerConfig& config);
+
 }  // namespace sealane::broker

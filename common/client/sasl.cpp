@@ -3,7 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/connection.hpp"
 #include "common/identity/sasl_exchange.hpp"
-#include "common/identity/secret_file.hpp"
+#include "common/identity/secret_text.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "common/runtime/kerberos.hpp"
 
@@ -95,10 +95,7 @@ Task<Result<Duration>> by_kerberos(
 
 Result<std::string> read_secret(const std::string& file, const std::string& secret) {
     if (!secret.empty()) return secret;
-    SEALANE_TRY(std::string text, identity::read_small_file(file, identity::FileSecrecy::kSecret));
-    while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
-    if (text.empty()) return fail(ErrorCode::kBadConfig, file + " is empty");
-    return text;
+    return identity::read_secret_text(file);
 }
 
 Task<Result<Duration>> authenticate(

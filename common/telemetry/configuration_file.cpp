@@ -15,6 +15,20 @@ Result<std::string> ConfigurationFile::read() const {
     return text;
 }
 
+void ConfigurationFile::use(std::string text) {
+    config::Problems problems("");
+    const config::Node root = config::parse_yaml(text, problems);
+    digest_ = problems.empty() ? digest_of_configuration(root) : ConfigurationDigest();
+    used_ = std::move(text);
+    refused_.reset();
+}
+
+ConfigurationDigest ConfigurationFile::digest() const {
+    ConfigurationDigest digest = digest_;
+    digest.has_refused_file = refused_ && read().value_or("") == *refused_;
+    return digest;
+}
+
 bool ConfigurationFile::is_outdated() const {
     std::error_code missing;
     if (std::filesystem::file_size(path_, missing) != used_.size() || missing) return true;

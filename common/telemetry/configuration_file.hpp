@@ -4,7 +4,9 @@
 
 #include "common/base/result.hpp"
 #include "common/runtime/metrics.hpp"
+#include "common/telemetry/configuration_digest.hpp"
 
+#include <optional>
 #include <string>
 
 namespace sealane::telemetry {
@@ -16,7 +18,10 @@ class ConfigurationFile final : public runtime::MetricSource {
     // What it says now. Blocks for one small file.
     [[nodiscard]] Result<std::string> read() const;
     // From now on the program runs with this.
-    void use(std::string text) { used_ = std::move(text); }
+    void use(std::string text);
+    // The program has tried to reload this, and continues with what it had.
+    void refuse(std::string text) { refused_ = std::move(text); }
+    [[nodiscard]] ConfigurationDigest digest() const;
     // Also when there is no such file any more.
     [[nodiscard]] bool is_outdated() const;
     void collect(runtime::MetricSink& sink) const override;
@@ -24,6 +29,8 @@ class ConfigurationFile final : public runtime::MetricSource {
  private:
     std::string path_;
     std::string used_;
+    ConfigurationDigest digest_;
+    std::optional<std::string> refused_;
 };
 
 }  // namespace sealane::telemetry

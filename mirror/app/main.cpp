@@ -96,6 +96,8 @@ Result<mirror::MirrorConfig> parse_config(std::string_view text) {
     SEALANE_TRY(config->roster, read_roster());
     for (const std::string& note : config->notes)
         std::fprintf(stderr, "sealane-mirror: %s\n", note.c_str());
+    for (const std::string& warning : mirror::secret_file_warnings(*config))
+        std::fprintf(stderr, "sealane-mirror: warning: %s\n", warning.c_str());
     return config;
 }
 
@@ -135,6 +137,7 @@ Task<void> follow_config(
             file.use(*std::move(text));
             continue;
         }
+        if (text) file.refuse(*std::move(text));
         world.log("mirror").error(
             "the changed configuration is not used",
             {{"file", FLAGS_config}, {"error", changed.error()}}
@@ -160,6 +163,9 @@ Task<int> serve(
     if (config.admin_address) options.address = *config.admin_address;
     telemetry::AdminServer admin(world, metrics, options);
     add_pages(admin, mirror);
+    admin.handle(telemetry::kConfigurationPage, [&file](const telemetry::HttpRequest&) {
+        return telemetry::json_response(telemetry::configuration_page(file.digest()));
+    });
     std::string line = "ready domain=" + config.domain;
     Status started{};
     if (config.admin_address) {

@@ -1,7 +1,7 @@
 #include "mirror/app/named_files.hpp"
 
 #include "common/backup/envelope.hpp"
-#include "common/identity/secret_file.hpp"
+#include "common/identity/secret_text.hpp"
 #include "common/masking/link_transforms.hpp"
 #include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
@@ -63,6 +63,27 @@ Status check_named_files(const MirrorConfig& config) {
             return fail(good.error().in("link " + backup.link));
     }
     return {};
+}
+
+std::vector<std::string> secret_file_warnings(const MirrorConfig& config) {
+    using enum identity::SecretBlanks;
+    std::vector<std::string> warnings;
+    const auto check = [&warnings](const std::string& file, identity::SecretBlanks blanks) {
+        warnings.push_back(identity::secret_file_warning(file, blanks));
+    };
+    for (const ClusterAccess& cluster : config.clusters) {
+        // The secret file of Kerberos is a binary keytab.
+        if (cluster.sasl && cluster.sasl->mechanism != client::SaslMechanism::kGssapi)
+            check(cluster.sasl->secret_file, kKept);
+        if (cluster.schema_registry) check(cluster.schema_registry->secret_file, kKept);
+        check(cluster.hash_key_file, kTrimmed);
+    }
+    for (const BackupConfig& backup : config.backups) {
+        check(backup.store.key_file, kTrimmed);
+        check(backup.store.credentials_file, kTrimmed);
+    }
+    std::erase(warnings, "");
+    return warnings;
 }
 
 }  // namespace sealane::mirror

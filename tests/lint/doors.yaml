@@ -30,7 +30,7 @@ folders:
   common/runtime_asio: {allow: [common/base, common/runtime, common/identity], external: [boost, curl, kerberos, openssl, posix]}
   common/identity: {allow: [common/base, common/runtime], external: [boost, openssl, posix, re2]}  # Boost.JSON for tokens
   common/config: {allow: [common/base, common/runtime], external: [yaml]}
-  common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}
+  common/telemetry: {allow: [common/base, common/runtime, common/config, common/identity], external: [boost, prometheus, spdlog, posix]}
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
   # Roles, loss and rejoin plans: the broker, the mirror and the command line must decide them alike.
   common/failover: {core: true, allow: [common/base, common/kafka]}

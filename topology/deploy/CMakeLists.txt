@@ -14,5 +14,5 @@ sealane_client_library(sealane_topology_deploy
             certificate_delivery.cpp local_renewal.cpp cluster_revision.cpp content_resets.cpp retired_sites.cpp rule_changes.cpp skipped_sites.cpp dropped_disks.cpp git_ignore.cpp protection_wait.cpp
             applied_store.cpp applied_topology.cpp deployment_report.cpp deployment_run.cpp host_survey.cpp pair_offsets.cpp unfinished_mark.cpp
             retired_authorities.cpp deployment_identity.cpp local_file.cpp older_certificates.cpp others_work.cpp broker_options.cpp restriction_survey.cpp
-            harm.cpp manual_access.cpp older_mirrors.cpp viewer_plan.cpp
+            harm.cpp manual_access.cpp older_mirrors.cpp running_configuration.cpp viewer_plan.cpp
     DEPS sealane_topology_access sealane_topology_history sealane_topology_cluster_reader sealane_topology_links sealane_topology_parse sealane_topology_plan sealane_topology_steps)

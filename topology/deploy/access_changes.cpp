@@ -182,8 +182,8 @@ struct Tightening {
     void add(const Topology& topology, const PlannedProcess& broker) {
         const std::string& name = broker.process.cluster;
         const Cluster& cluster = *topology.find_cluster(name);
-        const ConfiguredAccess before = configured_access(broker.configuration_there());
-        ConfiguredAccess after = configured_access(broker.wanted.front().content);
+        const ConfiguredAccess before = configured_access(broker.configured);
+        ConfiguredAccess after = configured_access(broker.rendered);
         for (const auto& [pair, was_on] : before.enforces_acls) {
             const std::string scope = pair.empty() ? name : "pair " + pair;
             if (was_on && after.enforces_acls.contains(pair) && !after.enforces_acls.at(pair))

@@ -1,10 +1,8 @@
 #include "topology/deploy/access_plan.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/yaml.hpp"
 #include "common/identity/scram.hpp"
 #include "common/identity/sha256.hpp"
-#include "topology/deploy/process_file.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
 
@@ -167,9 +165,8 @@ std::string declared_acl_text(const AclEntry& acl) {
     );
 }
 
-ConfiguredAccess configured_access(std::string_view configuration) {
-    config::Problems ignored("");
-    const config::Node root = config::parse_yaml(configuration, ignored);
+ConfiguredAccess configured_access(const ProcessFile& configuration) {
+    const config::Node& root = configuration.root();
     const auto at = [](const config::Node& mapping, std::string_view key) {
         const config::Node* const value = mapping.find(key);
         return value == nullptr ? config::Node() : *value;
@@ -185,10 +182,6 @@ ConfiguredAccess configured_access(std::string_view configuration) {
             access.enforces_acls[at(*pair, "name").scalar] = at(*pair, "acls").scalar == "true";
     }
     return access;
-}
-
-bool is_same_but_for_roles(std::string_view one, std::string_view other) {
-    return ProcessFile(one).change_to(ProcessFile(other)) <= FileChange::kAccessPolicy;
 }
 
 std::vector<const Domain*> admitted_domains(const Topology& topology, const Cluster& cluster) {

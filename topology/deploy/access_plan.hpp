@@ -4,6 +4,7 @@
 // interruption finds it. Entries that the file has never named stay as they are.
 
 #include "common/kafka/messages/access_policy.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/model/topology.hpp"
 
 namespace sealane::topology {
@@ -17,9 +18,7 @@ struct ConfiguredAccess {
     std::map<std::string, bool> enforces_acls;  // by pair, and "" for the cluster
     std::map<std::string, bool> has_sasl;       // by listener
 };
-[[nodiscard]] ConfiguredAccess configured_access(std::string_view configuration);
-// Whether two configurations differ at most in their admins and viewers.
-[[nodiscard]] bool is_same_but_for_roles(std::string_view one, std::string_view other);
+[[nodiscard]] ConfiguredAccess configured_access(const ProcessFile& configuration);
 
 struct PolicyFacts {
     AccessPolicy stored;

@@ -36,8 +36,8 @@ Task<Result<AccessPolicy>> read_newest_policy(
 
 // The heading must follow a new name of the topology or the cluster.
 bool has_same_heading(const PlannedProcess& one) {
-    const auto heading = ProcessFile(one.configuration_there()).heading();
-    return !heading || heading == ProcessFile(one.wanted.front().content).heading();
+    const auto heading = one.configured.heading();
+    return !heading || heading == one.rendered.heading();
 }
 
 class AccessSurveyor {
@@ -79,10 +79,10 @@ class AccessSurveyor {
                 one.configuration_there().empty())
                 continue;
             ConfiguredAccess& broker =
-                facts.brokers.emplace_back(configured_access(one.configuration_there()));
+                facts.brokers.emplace_back(configured_access(one.configured));
             if (!stage_.restarted.contains(name)) continue;
             // The earlier roles still show who has left.
-            ConfiguredAccess now = configured_access(one.wanted.front().content);
+            ConfiguredAccess now = configured_access(one.rendered);
             broker.enforces_acls = std::move(now.enforces_acls);
             broker.has_sasl = std::move(now.has_sasl);
         }
@@ -228,15 +228,13 @@ Task<void> spare_restarts_for_roles(
     for (PlannedProcess& one : processes) {
         if (one.process.cluster.empty() || one.is_retired || !one.there.active || one.there.unread)
             continue;
-        const std::string& wanted = one.wanted.front().content;
-        if (wanted != one.configuration_there() &&
-            is_same_but_for_roles(wanted, one.configuration_there()) && has_same_heading(one))
+        if (one.configured.change_to(one.rendered) == FileChange::kAccessPolicy &&
+            has_same_heading(one))
             spared[one.process.cluster].push_back(&one);
     }
     for (const auto& [cluster, brokers] : spared) {
         if (!co_await read_newest_policy(world, topology, cluster)) continue;
-        for (PlannedProcess* one : brokers)
-            one->wanted.front().content = one->configuration_there();
+        for (PlannedProcess* one : brokers) one->keep_configuration();
     }
 }
 

@@ -29,9 +29,11 @@ bool can_wait_for_own_renewal(const PlannedProcess& process, WallTime now) {
 Status check_renewable(const HostSurvey& survey) {
     const std::string advice =
         ", so no host was changed; see: " + SuggestedCommand{"topology plan"}.text();
-    if (survey.file.processes.empty())
-        return fail(ErrorCode::kBadConfig, "the topology has no hosts; use `sealane domain issue`");
-    if (survey.copies.hosts.empty())
+    const bool has_hosts = !survey.file.processes.empty();
+    // Pods may be deployed by Helm alone, or refuse this machine because its certificate has
+    // expired.
+    if (!has_hosts && survey.copies.newest.revision == 0) return {};
+    if (has_hosts && survey.copies.hosts.empty())
         return fail(ErrorCode::kDeadlineExceeded, "no host answers" + advice);
     if (survey.file.revision != survey.copies.newest.revision)
         return fail(ErrorCode::kBadConfig, "this topology file has not been applied" + advice);

@@ -361,7 +361,7 @@ Result<bool> keep_single_voters(DeploymentPlan& planned) {
     if (!is_needed) return false;
     SEALANE_TRY(const auto processes, wanted_processes(interim));
     for (std::size_t i = 0; i < processes.size() && !processes[i].is_retired; ++i)
-        planned.hosts.processes.at(i).wanted = processes[i].wanted;
+        planned.hosts.processes.at(i).want(processes[i].wanted);
     return true;
 }
 
@@ -394,6 +394,27 @@ void check_secret_files(DeploymentPlan& planned) {
                 check_no_byte_order_mark(source, content).error().detail()
             );
         }
+    }
+}
+
+void warn_of_blanks_in_passwords(DeploymentPlan& planned) {
+    std::set<std::string> files;
+    const auto add_users = [&files](const DeclaredAccess& access) {
+        for (const auto& [user, file] : access.password_files) files.insert(file);
+    };
+    for (const Cluster& cluster : planned.topology.clusters) {
+        add_users(cluster.access);
+        if (cluster.sasl && cluster.sasl->mechanism != identity::SaslMechanism::kGssapi)
+            files.insert(cluster.sasl->secret_file.value);
+    }
+    for (const Pair& pair : planned.topology.pairs) add_users(pair.access);
+    for (const std::string& file : files) {
+        const std::string text = identity::read_secret_text(file).value_or("");
+        std::string warning =
+            identity::invisible_characters_warning(file, text, identity::SecretBlanks::kKept);
+        // A byte order mark has its own checks.
+        if (!warning.empty() && !identity::has_byte_order_mark(text))
+            planned.warnings.push_back(std::move(warning));
     }
 }
 
@@ -469,10 +490,13 @@ Task<Result<DeploymentPlan>> plan_deployment(
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_await plan_access(context.world, planned);
     check_secret_files(planned);
+    warn_of_blanks_in_passwords(planned);
     auto too_old = co_await find_older_mirrors(context, planned.topology, planned.hosts.processes);
     std::ranges::move(too_old, std::back_inserter(planned.pairs.refusals));
     planned.harm = co_await look_for_harm(context.world, planned);
     planned.restrictions = co_await look_at_restrictions(context.world, planned);
+    planned.pods =
+        co_await compare_configurations(context.world, planned.topology, &HostFolder::in_pod);
     co_return planned;
 }
 

@@ -8,6 +8,7 @@
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/restrictions.hpp"
+#include "topology/deploy/running_configuration.hpp"
 #include "topology/deploy/steps.hpp"
 
 namespace sealane::topology {
@@ -35,6 +36,7 @@ struct DeploymentPlan {
     std::vector<std::string> harm;
     Restrictions restrictions;
     std::vector<std::string> warnings;
+    ComparedConfigurations pods;  // which only Helm can change
 };
 
 // Asks every host and cluster, and changes nothing.

@@ -85,10 +85,10 @@ PlanLines record_lines(const DeploymentPlan& planned) {
                 one.process.cluster + " changes " + change +
                 ", and deletes the records that are then not retained"
             );
-    std::vector<std::string_view> mirrors;
+    std::vector<const ProcessFile*> mirrors;
     for (const PlannedProcess& one : planned.hosts.processes) {
         if (!one.process.cluster.empty() || one.trouble) continue;
-        mirrors.push_back(one.configuration_there());
+        mirrors.push_back(&one.configured);
         for (const WantedFile* file : one.changed())
             if (file->path.ends_with(".hash-key") && one.file_there(*file) != nullptr)
                 lines.insert(
@@ -190,9 +190,9 @@ std::string warnings_text(const PlanLines& warnings) {
     return text.empty() ? text : text + "\n";
 }
 
-PlanLines broker_lines(const ViewerPlan& planned) {
+PlanLines difference_lines(const Differences& differences) {
     PlanLines lines;
-    for (const Difference& one : planned.brokers) lines.push_back(one.what);
+    for (const Difference& one : differences) lines.push_back(one.what);
     return lines;
 }
 
@@ -231,13 +231,14 @@ std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
     return revision_text(planned.hosts) + plan_section("Effects", effect_lines(planned)) +
            warnings_text(warning_lines(planned)) +
            plan_section("Restrictions", planned.restrictions.matches) +
-           decisions_text(planned, detail);
+           plan_section("Pods that need a Helm upgrade", difference_lines(planned.pods.found)) +
+           plan_section("Not compared", planned.pods.unknown) + decisions_text(planned, detail);
 }
 
 std::string planned_text(const ViewerPlan& planned) {
     return plan_section("Effects", planned.harm) + warnings_text(planned.restrictions.warnings) +
            plan_section("Restrictions", planned.restrictions.matches) +
-           plan_section("Brokers", broker_lines(planned)) +
+           plan_section("Processes", difference_lines(planned.processes)) +
            plan_section("Not compared", planned.unknown) + contents_text(planned.contents);
 }
 
@@ -246,7 +247,7 @@ boost::json::object planned_json(const ViewerPlan& planned) {
         {"effects", array_of_lines(planned.harm)},
         {"warnings", array_of_lines(planned.restrictions.warnings)},
         {"restrictions", array_of_lines(planned.restrictions.matches)},
-        {"differences", differences_json(planned.brokers)},
+        {"differences", differences_json(planned.processes)},
         {"unknown", array_of_lines(planned.unknown)},
         {"contents", contents_json(planned.contents)}
     };
@@ -296,6 +297,8 @@ boost::json::object planned_json(const DeploymentPlan& planned) {
         {"pending", array_of_lines(pending_lines(planned))},
         {"skipped_sites", array_of_lines(skipped_lines(planned))},
         {"processes", plan_json(planned.hosts.processes)},
+        {"differences", differences_json(planned.pods.found)},
+        {"unknown", array_of_lines(planned.pods.unknown)},
         {"access", array_of_lines(planned.access.changes)},
         {"contents", contents_json(planned.contents)},
         {"pairs", pair_changes_json(planned.pairs)}

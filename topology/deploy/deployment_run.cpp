@@ -52,6 +52,42 @@ std::string script_of_step(StepKind kind, const PlannedProcess& one) {
     );
 }
 
+void add_clusters_of(
+    const Topology& topology, const ProcessFacts& one, std::set<std::string>& all
+) {
+    for (const Cluster& cluster : topology.clusters)
+        if (one.cluster.empty() ? cluster.domain == one.domain : cluster.name == one.cluster)
+            all.insert(cluster.name.value);
+}
+
+// Returns the clusters that may still lack a part of the file when all steps have run.
+std::set<std::string> clusters_left_pending(const DeploymentPlan& planned) {
+    std::set<std::string> clusters = planned.work.unfinished;
+    for (const ProcessFacts& one : planned.situation.processes)
+        if (std::ranges::count(planned.work.pending, one.label(), &PendingChange::what) > 0)
+            add_clusters_of(planned.topology, one, clusters);
+    for (const Cluster& cluster : planned.topology.clusters)
+        for (const std::string& subject : access_subjects(cluster.name.value))
+            if (planned.access.pending.contains(subject)) clusters.insert(cluster.name.value);
+    for (const PlannedContents& one : planned.contents)
+        if (one.trouble) clusters.insert(one.cluster);
+    return clusters;
+}
+
+// Returns the clusters that may lack a part of the file if the deployment is interrupted.
+std::set<std::string> clusters_with_changes(const DeploymentPlan& planned) {
+    std::set<std::string> clusters = clusters_left_pending(planned);
+    if (!planned.access.changes.empty()) clusters.merge(sealane_clusters(planned.topology));
+    for (const DeploymentStep& step : planned.work.steps)
+        if (step.process)
+            add_clusters_of(
+                planned.topology, planned.situation.processes.at(*step.process), clusters
+            );
+    for (const PlannedContents& one : planned.contents)
+        if (one.plan.has_work()) clusters.insert(one.cluster);
+    return clusters;
+}
+
 class Application {
  public:
     Application(
@@ -110,11 +146,19 @@ class Application {
     }
 
     Task<void> mark_finished() {
-        if (any_pending(planned_) || planned_.work.needs_second_round) co_return;
+        if (planned_.work.needs_second_round) co_return;
         std::set<std::string> clusters = planned_.pairs.clusters;
         for (const DeploymentStep& step : planned_.work.steps)
             if (!step.awaited.empty()) clusters.insert(step.cluster);
-        co_await set_unfinished_mark(context_.world, planned_.topology, std::move(clusters), "");
+        const bool is_finished = !any_pending(planned_);
+        const std::set<std::string> left = clusters_left_pending(planned_);
+        const auto narrow = [&](UnfinishedMark mark) {
+            std::erase_if(mark.pending, [&left](const auto& name) { return !left.contains(name); });
+            return is_finished ? UnfinishedMark() : mark;
+        };
+        co_await change_unfinished_marks(
+            context_.world, planned_.topology, std::move(clusters), narrow
+        );
     }
 
     // The record names a process before it starts, and until it is retired, so that any later file
@@ -135,7 +179,7 @@ class Application {
                 context_.world,
                 planned_.topology,
                 planned_.pairs.clusters,
-                "revision " + std::to_string(file.revision)
+                {"revision " + std::to_string(file.revision), clusters_with_changes(planned_)}
             );
         SEALANE_CO_CHECK(co_await prepare_access(context_, planned_, progress_));
         for (const DeploymentStep& step : planned_.work.steps) {

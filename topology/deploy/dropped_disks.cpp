@@ -1,7 +1,6 @@
 #include "topology/deploy/dropped_disks.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/yaml.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "topology/base/response_timeout.hpp"
@@ -56,11 +55,9 @@ std::string why_disk_is_needed(
             one.process.cluster
         );
     };
-    config::Problems ignored("");
-    const config::Node settings = config::parse_yaml(one.configuration_there(), ignored);
     for (const auto& directory : disks.results) {
         if (!is_dropped(directory.log_dir)) continue;
-        if (&directory == &disks.results.front() && settings.find("metadata.log.dir") == nullptr)
+        if (&directory == &disks.results.front() && !one.configured.has("metadata.log.dir"))
             return "has its metadata log. Keep that directory in `data_dir`";
         if (!directory.topics.empty()) return advice("drain");
     }

@@ -1,6 +1,6 @@
 #include "topology/deploy/host_facts.hpp"
 
-#include "common/config/yaml.hpp"
+#include "common/config/scalar.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/process_file.hpp"
 #include "topology/model/hosts.hpp"
@@ -12,45 +12,12 @@
 namespace sealane::topology {
 namespace {
 
-std::vector<config::Node> configured_list(std::string_view configuration, std::string_view key) {
-    config::Problems ignored("");
-    const config::Node root = config::parse_yaml(configuration, ignored);
-    const config::Node* const list = root.find(key);
-    return list == nullptr ? std::vector<config::Node>() : list->items;
-}
-
-std::string configured_value(const config::Node& mapping, std::string_view key) {
-    const config::Node* const value = mapping.find(key);
-    return value == nullptr ? "" : value->scalar;
-}
-
 BrokerId broker_id_in(std::string_view digits) {
     return BrokerId(static_cast<std::int32_t>(config::parse_int(digits).value_or(kNoBroker.value)));
 }
 
 BrokerId id_of_broker(std::string_view name) {
     return broker_id_in(name.substr(name.rfind('-') + 1));
-}
-
-// What a mirror's file says about the primary of a link.
-struct LinkTerms {
-    bool is_witness = false;
-    bool is_synchronous = false;
-    std::vector<std::string> values;
-    bool operator==(const LinkTerms&) const = default;
-};
-
-std::map<std::string, LinkTerms> link_terms_in(std::string_view configuration) {
-    std::map<std::string, LinkTerms> all;
-    for (const config::Node& half : configured_list(configuration, "halves")) {
-        LinkTerms& terms = all[configured_value(half, "link")];
-        terms.is_witness |= configured_value(half, "role") == "witness";
-        terms.is_synchronous |= half.find("synchronous") != nullptr;
-        for (const char* const key : {"pair", "lease.ms", "witness.peer", "automatic.failover"})
-            if (half.find(key) != nullptr)
-                terms.values.push_back(key + configured_value(half, key));
-    }
-    return all;
 }
 
 Need need_of(const PlannedProcess& one) {
@@ -64,17 +31,14 @@ void add_broker_facts(const Topology& topology, const PlannedProcess& one, Proce
     facts.domain = topology.domain_of(facts.cluster);
     facts.id = id_of_broker(one.name);
     if (one.is_retired) return;
-    config::Problems ignored("");
-    const config::Node there = config::parse_yaml(one.configuration_there(), ignored);
-    facts.is_single = there.find("listeners") != nullptr &&
-                      there.find("controller.quorum.voters") == nullptr &&
-                      there.find("controller.quorum.bootstrap.servers") == nullptr;
+    const ProcessFile& there = one.configured;
+    facts.is_single = there.has("listeners") && !there.has("controller.quorum.voters") &&
+                      !there.has("controller.quorum.bootstrap.servers");
     if (one.has_data())
         facts.data = one.configuration_there().empty() || one.there.unused_broker
                          ? BrokerData::kUnconfigured
                          : BrokerData::kOwn;
-    for (const config::Node& voter :
-         configured_list(one.configuration_there(), "controller.quorum.voters"))
+    for (const config::Node& voter : one.configured.items("controller.quorum.voters"))
         facts.configured_voters.insert(broker_id_in(voter.scalar.substr(0, voter.scalar.find('@')))
         );
     for (const Broker& broker : topology.find_cluster(facts.cluster)->brokers)
@@ -101,8 +65,8 @@ ProcessFacts facts_of_process(
     facts.domain = one.process.unit.substr(one.process.unit.find('@') + 1);
     for (const std::string& name : skipped)
         facts.is_skipped |= topology.domain_of(name) == facts.domain;
-    auto after = link_terms_in(one.wanted.front().content);
-    for (const auto& [link, terms] : link_terms_in(one.configuration_there()))
+    auto after = one.rendered.link_terms();
+    for (const auto& [link, terms] : one.configured.link_terms())
         facts.is_former_witness |= terms.is_witness && !after[link].is_witness;
     return facts;
 }
@@ -125,9 +89,9 @@ std::set<std::string> links_with_new_terms(const std::vector<PlannedProcess>& al
     std::set<std::string> running;
     for (const PlannedProcess& one : all) {
         if (!one.process.cluster.empty() || one.trouble) continue;
-        const auto before = link_terms_in(one.configuration_there());
+        const auto before = one.configured.link_terms();
         for (const auto& [link, terms] : before) running.insert(link);
-        for (const auto& [link, terms] : link_terms_in(one.wanted.front().content)) {
+        for (const auto& [link, terms] : one.rendered.link_terms()) {
             if (before.contains(link) && before.at(link) != terms) changed.insert(link);
             if (terms != LinkTerms{}) missing.insert(link);
         }
@@ -217,9 +181,9 @@ Situation situation_of(
 }
 
 std::set<std::string> dropped_pair_listeners(const PlannedProcess& one) {
-    const auto kept = ProcessFile(one.wanted.front().content).pair_listeners();
+    const auto kept = one.rendered.pair_listeners();
     std::set<std::string> pairs;
-    for (const auto& [pair, values] : ProcessFile(one.configuration_there()).pair_listeners())
+    for (const auto& [pair, values] : one.configured.pair_listeners())
         if (!kept.contains(pair)) pairs.insert(pair);
     return pairs;
 }
@@ -227,17 +191,16 @@ std::set<std::string> dropped_pair_listeners(const PlannedProcess& one) {
 std::set<std::string> changed_cleanup_options(const PlannedProcess& one) {
     std::set<std::string> changes;
     if (one.is_retired || one.configuration_there().empty() || !one.has_data()) return changes;
-    config::Problems ignored("");
-    const config::Node before = config::parse_yaml(one.configuration_there(), ignored);
-    const config::Node after = config::parse_yaml(one.wanted.front().content, ignored);
+    const ProcessFile& before = one.configured;
+    const ProcessFile& after = one.rendered;
     for (const char* const key :
          {"log.retention.ms",
           "log.retention.minutes",
           "log.retention.hours",
           "log.retention.bytes",
           "log.cleanup.policy"}) {
-        const auto value_in = [key](const config::Node& file) {
-            return file.find(key) == nullptr ? "its default" : configured_value(file, key);
+        const auto value_in = [key](const ProcessFile& file) {
+            return file.has(key) ? file.value(key) : "its default";
         };
         if (value_in(before) != value_in(after))
             changes.insert(key + (" from " + value_in(before)) + " to " + value_in(after));
@@ -267,8 +230,7 @@ std::vector<AppliedProcess> unrecorded_processes(
             all.push_back({one.name, one.process.host, one.process.unit, one.process.cluster});
     const std::size_t kept = all.size();
     for (const PlannedProcess& one : brokers)
-        for (const config::Node& voter :
-             configured_list(one.configuration_there(), "controller.quorum.voters")) {
+        for (const config::Node& voter : one.configured.items("controller.quorum.voters")) {
             const std::string& cluster = one.process.cluster;
             const std::size_t at = voter.scalar.find('@');
             const std::string name = cluster + "-" + voter.scalar.substr(0, at);

@@ -9,7 +9,6 @@
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
-#include "topology/deploy/process_file.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -80,11 +79,9 @@ std::set<std::string> pairs_with_other(
 ) {
     std::set<std::string> pairs;
     for (const PlannedProcess& one : all) {
-        if (topology.pairs.empty() || one.process.cluster.empty() ||
-            one.configuration_there() == one.wanted.front().content)
-            continue;
-        const auto before = ProcessFile(one.configuration_there()).pair_listeners();
-        for (const auto& [pair, after] : ProcessFile(one.wanted.front().content).pair_listeners())
+        if (topology.pairs.empty() || one.process.cluster.empty()) continue;
+        const auto before = one.configured.pair_listeners();
+        for (const auto& [pair, after] : one.rendered.pair_listeners())
             if (before.contains(pair) && differs(one, before.at(pair), after)) pairs.insert(pair);
     }
     return pairs;
@@ -92,20 +89,17 @@ std::set<std::string> pairs_with_other(
 
 // Another topology, or the package, may have configured the host since.
 bool is_configured_by(const Topology& topology, const PlannedProcess& one) {
-    const ProcessFile file(one.configuration_there());
+    const ProcessFile& file = one.configured;
     if (file.heading()) return file.heading()->topology == topology.name.value;
     return file.could_be_of(one.name);
 }
 
 // Rewriting such a file would restart a broker for nothing.
 void keep_equivalent_file(PlannedProcess& one) {
-    std::string& wanted = one.wanted.front().content;
-    if (one.is_retired || wanted == one.configuration_there()) return;
-    const ProcessFile before(one.configuration_there());
-    const ProcessFile after(wanted);
-    if (before.change_to(after) == FileChange::kNone &&
-        (!before.heading() || before.heading() == after.heading()))
-        wanted = one.configuration_there();
+    const auto& heading = one.configured.heading();
+    if (!one.is_retired && one.configured.change_to(one.rendered) == FileChange::kNone &&
+        (!heading || heading == one.rendered.heading()))
+        one.keep_configuration();
 }
 
 void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all) {
@@ -253,6 +247,22 @@ Result<std::string> read_copied(const CopiedFile& file) {
     return text;
 }
 
+void PlannedProcess::see(ServiceState state) {
+    const std::string before(configuration_there());
+    there = std::move(state);
+    if (configuration_there() != before) configured = ProcessFile(configuration_there());
+}
+
+void PlannedProcess::want(std::vector<WantedFile> files) {
+    wanted = std::move(files);
+    rendered = ProcessFile(wanted.front().content);
+}
+
+void PlannedProcess::keep_configuration() {
+    wanted.front().content = configuration_there();
+    rendered = configured;
+}
+
 const FileThere* PlannedProcess::file_there(const WantedFile& file) const {
     const auto found = there.files.find(file.path);
     return found == there.files.end() ? nullptr : &found->second;
@@ -286,11 +296,11 @@ ServiceAction PlannedProcess::action() const {
     if (!there.active) return ServiceAction::kStart;
     if (there.unread) return ServiceAction::kRestart;
     const auto files = changed();
-    const auto found = std::ranges::find(files, false, &WantedFile::is_key);
-    if (found == files.end()) return ServiceAction::kNone;
+    if (std::ranges::all_of(files, &WantedFile::is_key)) return ServiceAction::kNone;
+    const FileChange change = configured.change_to(rendered);
+    // Only the heading changes. Without its report, a broker would later seem older than its file.
+    if (change == FileChange::kNone && reports_configuration) return ServiceAction::kNone;
     if (!process.cluster.empty()) return ServiceAction::kRestart;
-    const FileChange change =
-        ProcessFile(configuration_there()).change_to(ProcessFile((*found)->content));
     return change == FileChange::kRestart ? ServiceAction::kRestart : ServiceAction::kReload;
 }
 
@@ -311,7 +321,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
         one.name = folder.name;
         one.data_dir = folder.data_dir;
         one.process = processes[i];
-        one.wanted.push_back({folder.configuration.name, folder.configuration.content});
+        one.want({{folder.configuration.name, folder.configuration.content}});
         for (const CopiedFile& key : folder.keys) {
             auto content = read_copied(key);
             const bool is_issued = key.to.ends_with(".crt") || key.to.ends_with(".key");
@@ -375,7 +385,7 @@ Task<void> look_at_hosts(
         const std::vector<std::string> evidence = files_to_compare(one);
         auto state = co_await look(evidence);
         // The host's configuration may name further files.
-        if (state) one.there = *state;
+        if (state) one.see(*state);
         if (auto more = files_to_compare(one); more != evidence || !packaged_directory(one).empty())
             state = co_await look(std::move(more));
         if (!state) {
@@ -383,7 +393,7 @@ Task<void> look_at_hosts(
         } else if (!state->installed && !one.is_retired) {
             one.trouble = Error(ErrorCode::kNotFound, "sealane is not installed there");
         } else {
-            one.there = *std::move(state);
+            one.see(*std::move(state));
             plan_takeover(one);
             keep_equivalent_file(one);
         }
@@ -399,8 +409,7 @@ std::set<std::string> dropped_links(
 ) {
     std::set<std::string> links;
     for (const PlannedProcess& one : all)
-        if (one.process.cluster.empty())
-            links.merge(ProcessFile(one.configuration_there()).links());
+        if (one.process.cluster.empty()) links.merge(one.configured.links());
     std::erase_if(links, [&](const std::string& link) {
         return topology.find_link(link) != nullptr;
     });
@@ -410,7 +419,7 @@ std::set<std::string> dropped_links(
 bool is_deployed(const Pair& pair, const std::vector<PlannedProcess>& all) {
     return std::ranges::any_of(all, [&pair](const PlannedProcess& one) {
         return !one.process.cluster.empty() &&
-               ProcessFile(one.configuration_there()).pair_listeners().contains(pair.name.value);
+               one.configured.pair_listeners().contains(pair.name.value);
     });
 }
 

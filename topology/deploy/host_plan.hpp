@@ -2,6 +2,7 @@
 // What differs between the topology file and the hosts, process by process.
 
 #include "topology/base/operation.hpp"
+#include "topology/deploy/process_file.hpp"
 #include "topology/plan/host_folders.hpp"
 #include "topology/plan/host_processes.hpp"
 #include "topology/plan/host_scripts.hpp"
@@ -25,6 +26,14 @@ struct PlannedProcess {
     // configuration.
     bool is_retired = false;
     std::string data_dir = {};
+    ProcessFile configured = {};         // the values of the host's file, which see() parses
+    ProcessFile rendered = {};           // the values of the first wanted file, which want() parses
+    bool reports_configuration = false;  // the running process has shown which values it uses
+
+    void see(ServiceState state);
+    void want(std::vector<WantedFile> files);
+    // Leaves the configuration on the host as it is.
+    void keep_configuration();
 
     // Null or empty if the host lacks the file.
     [[nodiscard]] const FileThere* file_there(const WantedFile& file) const;

@@ -1,7 +1,6 @@
 #include "topology/deploy/host_refusals.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/yaml.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "topology/deploy/process_file.hpp"
 #include "topology/model/data_directories.hpp"
@@ -20,7 +19,7 @@ constexpr std::string_view kToStartEmpty =
 // Returns the name of the broker that the host is configured as. It is empty if that is not known.
 std::string configured_broker(const PlannedProcess& one, const AppliedTopology& applied) {
     if (one.process.cluster.empty()) return {};
-    const ProcessFile file(one.configuration_there());
+    const ProcessFile& file = one.configured;
     if (file.heading()) return file.heading()->broker;
     for (const AppliedProcess& before : applied.processes)
         if (before.key() == std::tie(one.process.host, one.process.unit) &&
@@ -70,9 +69,8 @@ std::string scalar_at(const config::Node& mapping, std::string_view key) {
     return value->items.empty() ? value->scalar : value->items.front().scalar;
 }
 
-Placement placement_in(std::string_view configuration) {
-    config::Problems ignored("");
-    const config::Node root = config::parse_yaml(configuration, ignored);
+Placement placement_in(const ProcessFile& file) {
+    const config::Node& root = file.root();
     Placement placement{
         .directory = {},
         .cluster_id = scalar_at(root, "cluster.id"),
@@ -107,8 +105,8 @@ class ProcessChange {
     explicit ProcessChange(const PlannedProcess& one)
         : one_(one),
           name_(one.name + " on " + one.process.host),
-          before_(one.there.unused_broker ? Placement{} : placement_in(one.configuration_there())),
-          after_(placement_in(one.wanted.front().content)) {
+          before_(one.there.unused_broker ? Placement{} : placement_in(one.configured)),
+          after_(placement_in(one.rendered)) {
         // A broker finds its metadata in any of its directories.
         if (std::ranges::count(after_.all_directories, before_.directory) > 0)
             after_.directory = before_.directory;
@@ -283,18 +281,17 @@ std::vector<std::string> dropped_directories(const PlannedProcess& one) {
 std::string packaged_directory(const PlannedProcess& one) {
     if (one.process.cluster.empty() || one.is_retired) return {};
     constexpr std::array kPackagedKeys{"node.id", "log.dir", "listeners", "admin.address"};
-    config::Problems ignored("");
-    const config::Node root = config::parse_yaml(one.configuration_there(), ignored);
+    const config::Node& root = one.configured.root();
     const auto is_set = [&root](const char* key) { return root.find(key) != nullptr; };
     if (std::ranges::count_if(kPackagedKeys, is_set) != std::ssize(root.entries)) return {};
-    return placement_in(one.configuration_there()).directory;
+    return placement_in(one.configured).directory;
 }
 
 void plan_takeover(PlannedProcess& one) {
     ServiceState& there = one.there;
     if (!there.unused_broker) return;
-    const Placement before = placement_in(one.configuration_there());
-    const Placement after = placement_in(one.wanted.front().content);
+    const Placement before = placement_in(one.configured);
+    const Placement after = placement_in(one.rendered);
     const auto identity = there.files.find(before.identity_file());
     if (identity != there.files.end()) {
         const std::string& stored = identity->second.text;

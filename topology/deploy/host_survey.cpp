@@ -4,7 +4,7 @@
 #include "topology/deploy/deployment_identity.hpp"
 #include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/older_certificates.hpp"
-#include "topology/deploy/process_file.hpp"
+#include "topology/deploy/running_configuration.hpp"
 
 #include <algorithm>
 
@@ -110,11 +110,11 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
     // An idle mirror that no revision names has probably never run, or was configured by hand.
     std::erase_if(all, [&survey](const PlannedProcess& one) {
         const auto is_it = [&one](const auto& applied) { return is_same_process(one, applied); };
-        return one.is_retired &&
-               (one.trouble || !ProcessFile(one.configuration_there()).heading()) &&
+        return one.is_retired && (one.trouble || !one.configured.heading()) &&
                std::ranges::none_of(survey.departed.processes, is_it);
     });
     for (PlannedProcess& one : all) keep_local_renewals(one, context.world.wall());
+    co_await find_unread_files(context.world, topology, all);
     co_await spare_restarts_for_roles(context.world, topology, all);
     co_return survey;
 }

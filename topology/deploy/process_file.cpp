@@ -15,22 +15,28 @@ namespace {
 
 using config::Node;
 
+struct KeyRule {
+    std::string_view key;
+    FileChange change;
+    // A key of the list's items, which all sites of a link must change together.
+    std::string_view joint_key = {};
+};
+
 // Every other key needs a restart.
-constexpr std::array<std::pair<std::string_view, FileChange>, 7> kChangesOfKeys{{
+constexpr auto kKeyRules = std::to_array<KeyRule>({
     {"super.users", FileChange::kAccessPolicy},
     {"sealane.viewer.principals", FileChange::kAccessPolicy},
     {"clusters", FileChange::kReload},
     {"peers", FileChange::kReload},
-    {"halves", FileChange::kReload},
     {config::kAddedKeysList, FileChange::kReload},
     {"backups", FileChange::kReload},
-}};
-
-FileChange change_of_key(std::string_view key) {
-    for (const auto& [known, change] : kChangesOfKeys)
-        if (known == key) return change;
-    return FileChange::kRestart;
-}
+    {"halves", FileChange::kReload},
+    {"halves", FileChange::kReload, "pair"},
+    {"halves", FileChange::kReload, "lease.ms"},
+    {"halves", FileChange::kReload, "witness.peer"},
+    {"halves", FileChange::kReload, "automatic.failover"},
+    {"halves", FileChange::kReload, "synchronous"},  // its presence, and not its topics
+});
 
 bool has_same_values(const Node* one, const Node* other) {
     if (one == nullptr || other == nullptr) return one == other;
@@ -86,10 +92,23 @@ std::optional<FileHeading> parse_heading(std::string_view text) {
 
 }  // namespace
 
+FileChange change_of_key(std::string_view top_level_key) {
+    const auto rule = std::ranges::find(kKeyRules, top_level_key, &KeyRule::key);
+    return rule == kKeyRules.end() ? FileChange::kRestart : rule->change;
+}
+
 ProcessFile::ProcessFile(std::string_view text) : heading_(parse_heading(text)) {
     config::Problems problems("");
     root_ = config::parse_yaml(text, problems);
     is_valid_ = problems.empty() && root_.kind == Node::Kind::kMapping;
+}
+
+std::string ProcessFile::value(std::string_view key) const {
+    return text_under(root_, key);
+}
+
+std::span<const Node> ProcessFile::items(std::string_view key) const {
+    return items_under(root_, key);
 }
 
 FileChange ProcessFile::change_to(const ProcessFile& next) const {
@@ -124,6 +143,18 @@ std::set<std::string> ProcessFile::links() const {
     for (const char* const key : {"halves", "backups"})
         for (const Node& item : items_under(root_, key)) names.insert(text_under(item, "link"));
     return names;
+}
+
+std::map<std::string, LinkTerms> ProcessFile::link_terms() const {
+    std::map<std::string, LinkTerms> all;
+    for (const Node& half : items("halves")) {
+        LinkTerms& terms = all[text_under(half, "link")];
+        terms.is_witness |= text_under(half, "role") == "witness";
+        for (const KeyRule& rule : kKeyRules)
+            if (!rule.joint_key.empty() && half.find(rule.joint_key) != nullptr)
+                terms.values.push_back(concat(rule.joint_key, text_under(half, rule.joint_key)));
+    }
+    return all;
 }
 
 bool ProcessFile::could_be_of(std::string_view process) const {

@@ -7,12 +7,14 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 
 namespace sealane::topology {
 
 // What a running process needs to take a change of its file. A later value includes the earlier.
 // kAccessPolicy: a broker also takes the change from its cluster's access policy.
 enum class FileChange : std::uint8_t { kNone, kAccessPolicy, kReload, kRestart };
+[[nodiscard]] FileChange change_of_key(std::string_view top_level_key);
 
 // What the clients of a pair know of one broker.
 struct PairListenerValues {
@@ -29,13 +31,28 @@ struct FileHeading {
     friend bool operator==(const FileHeading&, const FileHeading&) = default;
 };
 
+// What a mirror's file says about the primary of a link. All sites must change it together.
+struct LinkTerms {
+    bool is_witness = false;
+    std::vector<std::string> values;
+    bool operator==(const LinkTerms&) const = default;
+};
+
 class ProcessFile {
  public:
+    ProcessFile() = default;  // a missing file
     explicit ProcessFile(std::string_view text);
+
+    [[nodiscard]] const config::Node& root() const { return root_; }
+    [[nodiscard]] bool has(std::string_view key) const { return root_.find(key) != nullptr; }
+    // Both are empty if the file lacks the top-level key.
+    [[nodiscard]] std::string value(std::string_view key) const;
+    [[nodiscard]] std::span<const config::Node> items(std::string_view key) const;
 
     [[nodiscard]] FileChange change_to(const ProcessFile& next) const;
     [[nodiscard]] std::map<std::string, PairListenerValues> pair_listeners() const;  // by pair
     [[nodiscard]] std::set<std::string> links() const;
+    [[nodiscard]] std::map<std::string, LinkTerms> link_terms() const;  // by link
     // Whether it has what Sealane renders for this broker, such as "east-1", or for a mirror.
     [[nodiscard]] bool could_be_of(std::string_view process) const;
     // Empty if the file was written by hand, or a tool has removed its comments.

@@ -2,7 +2,6 @@
 
 #include "common/base/text.hpp"
 #include "common/config/object_reader.hpp"
-#include "common/config/yaml.hpp"
 #include "topology/model/crossing_records.hpp"
 
 namespace sealane::topology {
@@ -40,16 +39,13 @@ std::vector<std::string> effects_of_new_rules(
 
 std::vector<std::string> record_rule_effects(
     const Topology& topology,
-    const std::vector<std::string_view>& deployed,
+    const std::vector<const ProcessFile*>& deployed,
     const std::set<std::string>& skipped_sites
 ) {
     std::map<std::string, std::set<std::string>> links_by_effect;
-    for (const std::string_view text : deployed) {
-        config::Problems ignored("");
-        const config::Node file = config::parse_yaml(text, ignored);
-        const config::Node* const halves = file.find("halves");
-        if (halves == nullptr) continue;
-        for (const config::Node& half : halves->items) {
+    config::Problems ignored("");
+    for (const ProcessFile* file : deployed) {
+        for (const config::Node& half : file->items("halves")) {
             const config::Node* const name = half.find("link");
             const Link* const link = name == nullptr ? nullptr : topology.find_link(name->scalar);
             if (link == nullptr) continue;

@@ -6,16 +6,32 @@
 #include "common/client/cluster_client.hpp"
 #include "topology/model/topology.hpp"
 
+#include <functional>
 #include <set>
 
 namespace sealane::topology {
 
-// An empty `mark` removes it.
+struct UnfinishedMark {
+    std::string revision = {};  // "revision 3"; empty if there is no mark
+    // The clusters that may lack a part of it, or whose mirrors may.
+    std::set<std::string> pending = {};
+};
+
+// Replaces the mark of each cluster that responds by what `change` returns for it.
+[[nodiscard]] runtime::Task<void> change_unfinished_marks(
+    runtime::World& world,
+    const Topology& topology,
+    std::set<std::string> clusters,
+    std::function<UnfinishedMark(UnfinishedMark)> change
+);
 [[nodiscard]] runtime::Task<void> set_unfinished_mark(
     runtime::World& world,
     const Topology& topology,
     std::set<std::string> clusters,
-    std::string mark
+    UnfinishedMark mark
+);
+[[nodiscard]] runtime::Task<Result<UnfinishedMark>> read_unfinished_mark(
+    client::ClusterClient& cluster
 );
 // The warning, which is empty unless the cluster has the mark.
 [[nodiscard]] runtime::Task<Result<std::string>> read_unfinished_deployment(

@@ -8,6 +8,7 @@
 #include "topology/deploy/harm.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/deploy/restriction_survey.hpp"
+#include "topology/deploy/running_configuration.hpp"
 #include "topology/model/identity_files.hpp"
 
 #include <algorithm>
@@ -48,7 +49,7 @@ Task<std::set<std::string>> add_brokers(
     std::set<std::string> silent;
     for (const auto& [name, found] : compared) {
         if (found) {
-            std::ranges::copy(*found, std::back_inserter(plan.brokers));
+            std::ranges::copy(*found, std::back_inserter(plan.processes));
             continue;
         }
         silent.insert(name);
@@ -88,6 +89,10 @@ Task<ViewerPlan> plan_as_viewer(OperationContext context, const Topology& topolo
     ViewerPlan plan;
     plan.unknown.emplace_back(kHiddenFromViewers);
     const std::set<std::string> silent = co_await add_brokers(world, topology, plan);
+    ComparedConfigurations running =
+        co_await compare_configurations(world, topology, [](const HostFolder&) { return true; });
+    std::ranges::move(running.found, std::back_inserter(plan.processes));
+    std::ranges::move(running.unknown, std::back_inserter(plan.unknown));
     plan.contents = co_await look_at_contents(context, topology, world.now() + kViewerLookTimeout);
     plan.harm = co_await find_expiring_records(world, topology, plan.contents);
     for (std::string& line :

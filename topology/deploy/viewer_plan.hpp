@@ -15,7 +15,7 @@ struct ViewerPlan {
     std::vector<std::string> harm;
     Restrictions restrictions;
     std::vector<PlannedContents> contents;
-    Differences brokers;
+    Differences processes;
     std::vector<std::string> unknown;
 };
 

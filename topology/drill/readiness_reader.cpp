@@ -184,6 +184,7 @@ Task<RehearsalFacts> read_rehearsal_facts(
     facts.schemas = co_await read_schema_facts(pool, link, deadline);
     facts.clients = co_await read_link_clients(pool, link);
     facts.notes = co_await read_rehearsal_notes(pool, link, facts.clusters);
+    facts.pending_at_standby = co_await read_pending_changes(pool, link.to.value, facts.notes);
     facts.host = read_rehearsal_host(topology, link);
     co_return facts;
 }

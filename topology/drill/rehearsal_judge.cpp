@@ -138,6 +138,13 @@ void check_health(const CheckedCluster& cluster, Checks& checks) {
 // The warnings of the status about the clusters and the deployment, such as an unfinished restore.
 // The link and the pair have checks of their own.
 void check_deployment(const Topology& topology, const RehearsalFacts& facts, Checks& checks) {
+    for (const PendingAtCluster& one : facts.pending_at_standby)
+        checks.push_back(
+            {"deployment",
+             one.is_certain ? Verdict::kFailed : Verdict::kWarning,
+             one.what,
+             one.remedy}
+        );
     StatusFacts judged;
     judged.is_whole = false;
     for (const RehearsedCluster& cluster : facts.clusters)

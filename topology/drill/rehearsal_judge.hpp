@@ -11,6 +11,7 @@
 #include "topology/drill/schema_readiness.hpp"
 #include "topology/recovery/failover_cost.hpp"
 #include "topology/status/deployment_status.hpp"
+#include "topology/status/pending_changes.hpp"
 
 namespace sealane::topology {
 
@@ -35,6 +36,7 @@ struct RehearsalFacts {
     std::vector<LocalCertificate> application_certificates;
     LinkStatus link;
     DeploymentNotes notes;
+    std::vector<PendingAtCluster> pending_at_standby;
     std::optional<LastWord> mirror_lag;
     std::optional<PairReadinessFacts> pair;
     std::optional<Result<GroupsSeen>> groups;  // empty unless both clusters respond

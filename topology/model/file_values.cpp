@@ -1,6 +1,7 @@
 #include "topology/model/file_values.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/hidden_values.hpp"
 #include "common/config/yaml.hpp"
 
 #include <algorithm>
@@ -13,41 +14,15 @@ namespace {
 using config::Node;
 using config::NodeEntry;
 
-constexpr std::string_view kHiddenValue = "(hidden)";
+using config::kHiddenValue;
+using config::may_hold_secret;
+using config::without_url_credentials;
 
 bool is_ordered_list(std::string_view key) {
     constexpr std::array<std::string_view, 9> kOrdered{
         "hosts", "clusters", "links", "ports", "from", "to", "data_dir", "records", "rename"
     };
     return std::ranges::count(kOrdered, key) > 0;
-}
-
-bool may_hold_secret(std::string_view key) {
-    constexpr std::array<std::string_view, 9> kWords{
-        "password",
-        "passphrase",
-        "secret",
-        "credential",
-        "jaas",
-        "keystore.key",
-        "master.key",
-        ".param.",
-        "extensions"
-    };
-    if (key.ends_with("file") || key == "secrets" || key == "credentials") return false;  // paths
-    if (key.ends_with(".token") || key.ends_with("api.key")) return true;
-    return std::ranges::any_of(kWords, [key](std::string_view word) { return key.contains(word); });
-}
-
-std::string without_url_credentials(std::string text) {
-    const std::size_t scheme = text.find("://");
-    if (scheme == std::string::npos) return text;
-    const std::size_t host = scheme + 3;
-    if (const std::size_t at = text.rfind('@'); at != std::string::npos && at > host)
-        text.replace(host, at - host, kHiddenValue);
-    if (const std::size_t query = text.find('?', host); query != std::string::npos)
-        text.replace(query + 1, std::string::npos, kHiddenValue);
-    return text;
 }
 
 std::string one_line_text(const Node& node) {

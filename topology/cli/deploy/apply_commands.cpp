@@ -91,6 +91,14 @@ Task<ExitCode> show_viewer_plan(CommandContext context, const Topology& topology
     co_return ExitCode::kUnreachable;
 }
 
+void note_outdated_pods(const DeploymentPlan& planned) {
+    if (!planned.pods.found.empty())
+        note(
+            "`sealane topology apply` changes no pod; for each one, " +
+            planned.pods.found.front().next
+        );
+}
+
 Task<ExitCode> plan(CommandContext context) {
     auto topology = co_await checked_topology(context);
     if (!topology) co_return refused(topology.error());
@@ -109,7 +117,10 @@ Task<ExitCode> plan(CommandContext context) {
     if (any_pending(*planned) && !planned->work.needs_second_round)
         co_return ExitCode::kUnreachable;
     if (!planned->pairs.refusals.empty()) co_return ExitCode::kWouldChange;
-    if (!any_work(*planned)) co_return ExitCode::kOk;
+    note_outdated_pods(*planned);
+    if (!any_work(*planned) && !planned->pods.found.empty()) co_return ExitCode::kWouldChange;
+    if (!any_work(*planned))
+        co_return planned->pods.unknown.empty() ? ExitCode::kOk : ExitCode::kUnreachable;
     note("to do it: " + SuggestedCommand{"topology apply", {planned->topology.file}}.text());
     co_return ExitCode::kWouldChange;
 }
@@ -221,6 +232,7 @@ Task<ExitCode> apply(CommandContext context) {
     const Status done = co_await run_rounds(context, *planned, patience);
     forget_interruption_note();
     for (const std::string& notice : notices) note(notice);
+    note_outdated_pods(*planned);
     if (done && !any_pending(*planned))
         co_return co_await report_protection(context, planned->topology, goals, patience);
     if (done) {
@@ -249,6 +261,8 @@ std::vector<CommandSpec> apply_commands() {
              "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
              "something would\n"
              "change, and 4 if something would stay pending, as on a host that does not answer.\n"
+             "A pod with another configuration counts as a change, and one that reports none as "
+             "pending.\n"
              "With --exit-code, it is 10 if `topology apply` would refuse the file.\n"
              "With only a viewer's key, it compares what the clusters show to a viewer, and exits "
              "with 4.",

@@ -16,10 +16,10 @@
 #include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/manual_access.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/running_configuration.hpp"
 #include "topology/deploy/viewer_plan.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/model/kubernetes.hpp"
-#include "topology/plan/render.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -50,24 +50,18 @@ struct Drift {
     }
 };
 
-void add_pods(const Topology& topology, std::vector<std::string>& unknown) {
-    const auto add = [&unknown](const std::string& name) {
-        unknown.push_back("the configuration of " + name + ", which runs on Kubernetes");
-    };
-    for (const Cluster& cluster : topology.clusters)
-        for (const Broker& broker : cluster.brokers)
-            if (kubernetes_of(topology, cluster) != nullptr)
-                add(cluster.name.value + "-" + std::to_string(broker.id));
-    for (const std::string& domain : mirror_domains(topology)) {
-        const auto mirrors = topology.mirrors_of(domain);
-        for (std::size_t i = 0; i < mirrors.size(); ++i)
-            if (kubernetes_of_mirror(topology, *mirrors[i]) != nullptr) add(mirror_name(domain, i));
-    }
+// A viewer has no login to the hosts. A network policy may keep this machine from a pod.
+Task<Drift> compare_reports(CommandContext context, const Topology& topology) {
+    if (!host_processes(topology)) co_return Drift();
+    const bool is_viewer = has_only_viewer_keys(topology);
+    const auto is_compared = [is_viewer](const HostFolder& one) { return is_viewer || one.in_pod; };
+    ComparedConfigurations running =
+        co_await compare_configurations(context.world, topology, is_compared);
+    co_return Drift{std::move(running.found), {}, std::move(running.unknown)};
 }
 
 Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
     Drift drift;
-    add_pods(topology, drift.out_of_reach);
     if (const auto hosts = host_processes(topology); !hosts) {
         drift.out_of_reach.push_back("hosts are not compared: " + hosts.error().detail());
         co_return drift;
@@ -200,7 +194,7 @@ Task<Drift> compare_pairs(CommandContext context, const Topology& topology, Inst
 }
 
 Task<Drift> compare_all(CommandContext context, const Topology& topology, Instant deadline) {
-    std::vector<Drift> parts(topology.clusters.size() + 3);
+    std::vector<Drift> parts(topology.clusters.size() + 4);
     runtime::TaskGroup questions(context.world);
     for (std::size_t i = 0; i < topology.clusters.size(); ++i) {
         if (topology.clusters[i].kind == ClusterKind::kKafka) continue;
@@ -208,6 +202,9 @@ Task<Drift> compare_all(CommandContext context, const Topology& topology, Instan
             parts[i] = co_await compare_cluster(context, topology, topology.clusters[i], deadline);
         });
     }
+    questions.spawn([&]() -> Task<void> {
+        parts[parts.size() - 4] = co_await compare_reports(context, topology);
+    });
     questions.spawn([&]() -> Task<void> {
         parts[parts.size() - 3] = co_await compare_pairs(context, topology, deadline);
     });
@@ -308,8 +305,8 @@ std::vector<CommandSpec> drift_commands() {
                     "not show: brokers and\n"
                     "links that are not in the file, brokers that are down, and settings that were "
                     "changed at run time.\n"
-                    "A process on Kubernetes, or without a host, counts as unknown, but hides no "
-                    "difference.\n"
+                    "A pod is compared by the digest of its configuration. If it reports none, it "
+                    "counts as unknown.\n"
                     "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
                     "differs, 2 if\n"
                     "something does, and 4 if something could not be compared.",

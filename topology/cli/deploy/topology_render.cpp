@@ -1,5 +1,7 @@
 // sealane topology render: the configuration of every process as files to copy to its host.
 
+#include "topology/cli/deploy/topology_render.hpp"
+
 #include "common/base/text.hpp"
 #include "common/config/yaml.hpp"
 #include "topology/cli/commands.hpp"
@@ -204,6 +206,38 @@ Task<ExitCode> render(CommandContext context) {
 }
 
 }  // namespace
+
+Result<RenderedSecrets> render_secrets(const Topology& topology, const std::string& into) {
+    SEALANE_TRY(
+        const auto folders,
+        host_folders(
+            topology, {.base_dir = {}, .names_peer_authorities = has_anonymous_authority(topology)}
+        )
+    );
+    SEALANE_CHECK(check_identities(topology, folders));
+    const auto write = [&into](const ChartRelease& release) -> Result<std::string> {
+        if (release.secrets.empty()) return "";
+        SEALANE_TRY(const std::string manifests, secret_manifests(release, read_copied));
+        const fs::path file = fs::path(into) / release.secrets_file;
+        SEALANE_CHECK(write_changed(file, manifests, kSecret));
+        return file.string();
+    };
+    RenderedSecrets rendered;
+    const std::vector<ChartRelease> releases = chart_releases(topology, folders);
+    // A file that stayed behind would bring the old certificates back.
+    for (const ChartRelease& release : releases) SEALANE_CHECK(write(release));
+    for (const ChartRelease& site : site_releases(topology, releases)) {
+        SEALANE_TRY(std::string file, write(site));
+        if (!file.empty()) rendered.sites.push_back(std::move(file));
+    }
+    if (!fits_apply_job(topology, folders)) return rendered;
+    SEALANE_TRY(const std::string text, read_text_file(topology.file, config::kYamlBytesMax));
+    SEALANE_TRY(const ChartRelease job, apply_release(topology, text));
+    auto file = write(job);
+    if (!file) note("warning: " + file.error().in(job.secrets_file).detail());
+    rendered.apply_job = std::move(file).value_or("");
+    return rendered;
+}
 
 std::vector<CommandSpec> render_commands() {
     return {

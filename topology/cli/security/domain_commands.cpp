@@ -1,11 +1,13 @@
 // sealane domain ca, issue, renew, expiry, check: the certificates of security domains.
 
+#include "common/base/shell_word.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/certificate_chain.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/deploy/topology_render.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/deploy/certificate_delivery.hpp"
@@ -17,6 +19,7 @@
 #include "topology/deploy/local_renewal.hpp"
 #include "topology/deploy/trial_chains.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/model/kubernetes.hpp"
 #include "topology/model/pair.hpp"
 
 #include <boost/json/array.hpp>
@@ -460,6 +463,31 @@ Result<DueCertificates> renew_due_roles(
     return has_renewed ? DueCertificates::kRenewed : DueCertificates::kNone;
 }
 
+// The commands are printed even if nothing was due, because an earlier run cannot tell whether they
+// were run.
+Status hand_over_secrets(
+    const CommandContext& context, const Topology& topology, const HostSurvey& survey
+) {
+    const Invocation& invocation = context.invocation;
+    SEALANE_TRY(
+        const RenderedSecrets files,
+        render_secrets(topology, invocation.has("to") ? invocation.text("to") : "releases")
+    );
+    for (const Cluster& cluster : topology.clusters)
+        if (kubernetes_of(topology, cluster) != nullptr &&
+            !survey.copies.clusters.contains(cluster.name.value))
+            note(
+                "warning: " + cluster.name.value +
+                " did not respond, so make sure that it was deployed with this file and these CAs"
+            );
+    note("To give the pods their certificates, run these commands. No pod restarts.");
+    for (const std::string& file : files.sites)
+        print("kubectl apply -f " + shell_word(file) + "\n");
+    if (!files.apply_job.empty())
+        note("If you use the apply job, also run: kubectl apply -f " + shell_word(files.apply_job));
+    return {};
+}
+
 Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
     SEALANE_CO_CHECK(check_days(context.invocation));
     const auto within = config::parse_duration(context.invocation.text("within"));
@@ -467,6 +495,14 @@ Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
     SEALANE_CO_TRY(const Topology topology, sound_topology(context, "nothing was renewed"));
     ProgressSink unseen;
     SEALANE_CO_TRY(const auto survey, co_await survey_hosts(context.operation(), topology, unseen));
+    const bool has_hosts = !survey.file.processes.empty();
+    const bool has_pods = std::ranges::any_of(topology.datacenters, [](const Datacenter& one) {
+        return one.kubernetes.has_value();
+    });
+    if (!has_hosts && !has_pods)
+        co_return fail(
+            ErrorCode::kBadConfig, "the topology has no hosts; use `sealane domain issue`"
+        );
     SEALANE_CO_CHECK(check_renewable(survey));
     const WallTime due{context.world.wall().ms + to_ms(*within)};
     DueCertificates worst = DueCertificates::kNone;
@@ -479,9 +515,13 @@ Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
     if (worst == DueCertificates::kNone)
         note("found no certificate to renew within " + context.invocation.text("within"));
     Progress progress(context.invocation.enabled("quiet"));
-    SEALANE_CO_TRY(
-        const auto pending, co_await deliver_certificates(context.operation(), topology, progress)
-    );
+    if (has_pods) SEALANE_CO_CHECK(hand_over_secrets(context, topology, survey));
+    std::vector<std::string> pending;
+    if (has_hosts) {
+        SEALANE_CO_TRY(
+            pending, co_await deliver_certificates(context.operation(), topology, progress)
+        );
+    }
     for (const std::string& line : pending) note("pending until a rerun: " + line);
     if (worst == DueCertificates::kNeedOperator) co_return ExitCode::kUnhealthy;
     co_return pending.empty() ? ExitCode::kOk : ExitCode::kUnreachable;
@@ -503,8 +543,10 @@ CommandSpec renewal_command() {
             "and restarts nothing, so it can run from a timer. The file must have been "
             "applied. The exit code is\n"
             "4 if a host did not answer, and 10 if a CA or a certificate that it cannot renew is "
-            "due.",
-        .flags = {"topology", "within", "days"},
+            "due.\n"
+            "For Kubernetes, it writes the Secrets below --to (default: releases), and prints the "
+            "kubectl\ncommands that install them.",
+        .flags = {"topology", "within", "days", "to"},
         .arguments_max = 1,
         .body = renew_domains
     };

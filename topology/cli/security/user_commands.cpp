@@ -72,11 +72,10 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
         note("warning: other users of this machine can see --password; prefer --password-file");
     } else if (given) {
         SEALANE_CO_TRY(password, read_password_file(invocation.text("password-file")));
-        if (password.ends_with(' ') || password.ends_with('\t'))
-            note(
-                "warning: " + invocation.text("password-file") +
-                " ends in a space or a tab, which becomes part of the password"
-            );
+        const std::string warning = identity::invisible_characters_warning(
+            invocation.text("password-file"), password, identity::SecretBlanks::kKept
+        );
+        if (!warning.empty()) note("warning: " + warning);
     } else {
         password = unguessable_password(session.context.world);
     }

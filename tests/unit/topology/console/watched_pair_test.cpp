@@ -121,11 +121,11 @@ TEST(WatchedPair, ShowsAnUnfinishedApplyAndAnUnfinishedRestore) {
             );
         };
         const std::set<std::string> clusters{"source"};
-        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, "revision 2");
+        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, {"revision 2"});
         co_await pair.bench.sleep(30s);
         co_await pair.expect_answer_of_status();
         EXPECT_THAT(warnings(), HasSubstr("revision 2 is only partly applied"));
-        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, "");
+        co_await set_unfinished_mark(pair.world(), pair.topology, clusters, {});
         co_await pair.bench.sleep(30s);
         EXPECT_EQ(warnings(), "[]");
         const std::map<std::string, std::string> mark{

@@ -75,9 +75,8 @@ TEST(Apply, ContinuesWhileTheOldPrimaryIsDown) {
 
 PlannedProcess running_broker(std::string before, std::string after) {
     PlannedProcess one{"east-1", {"e1", "sealane-broker", "east"}, {}, {}, {}};
-    one.wanted = {{"broker.yaml", std::move(after)}};
-    one.there.active = true;
-    one.there.files["broker.yaml"].text = std::move(before);
+    one.want({{"broker.yaml", std::move(after)}});
+    one.see({.active = true, .files = {{"broker.yaml", {"", std::move(before)}}}});
     return one;
 }
 
@@ -93,7 +92,7 @@ TEST(Apply, KeepsABrokerWithItsData) {
     EXPECT_EQ(files_to_compare(one), (Texts{"/new/meta.properties", "/old/meta.properties"}));
     one.there.files["/old/meta.properties"].text = "version=1\ncluster.id=A\n";
     EXPECT_TRUE(refusal_of(one).contains("set `cluster_id: A`"));
-    one.wanted.front().content = "log.dir: /new\ncluster.id: A";
+    one.want({{"broker.yaml", "log.dir: /new\ncluster.id: A"}});
     for (const bool is_running : {true, false}) {
         one.there.active = is_running;
         EXPECT_TRUE(refusal_of(one).contains("has its data in /old,"));

@@ -70,7 +70,7 @@ TEST(Rehearsal, WarnsOfAnUnfinishedRestoreAndAnUnfinishedApply) {
         };
         co_await b.bench.create("target", "copy", 1, mark);
         const std::set<std::string> clusters{"source"};
-        co_await set_unfinished_mark(b.world(), b.topology, clusters, "revision 2");
+        co_await set_unfinished_mark(b.world(), b.topology, clusters, {"revision 2", {"source"}});
         text = co_await rehearse(b);
         expect_line(
             text,
@@ -79,6 +79,10 @@ TEST(Rehearsal, WarnsOfAnUnfinishedRestoreAndAnUnfinishedApply) {
         expect_line(text, "warning  topology: revision 2 is only partly applied");
         expect_line(text, "  sealane topology plan\n");
         expect_line(text, "ready: a failover would work");
+        co_await set_unfinished_mark(b.world(), b.topology, clusters, {"revision 2", {"target"}});
+        text = co_await rehearse(b);
+        expect_line(text, "revision 2 is still pending at target");
+        EXPECT_FALSE(text.contains("a failover would work")) << text;
     });
 }
 

@@ -42,13 +42,13 @@ class AccessPlanTest : public testing::Test {
 };
 
 TEST_F(AccessPlanTest, APersonWhoLeavesStaysRevokedUntilListedAgain) {
-    facts_.brokers = {configured_access(rendered("admins: [al]"))};
+    facts_.brokers = {configured_access(ProcessFile(rendered("admins: [al]")))};
     EXPECT_EQ(apply("admins: [al]"), Lines{});
     EXPECT_EQ(facts_.stored.revision, 0);
     EXPECT_EQ(
         apply("viewers: [bo]"), (Lines{"+ viewer User:CN=bo,O=d", "+ revocation of User:CN=al,O=d"})
     );
-    facts_.brokers = {configured_access(rendered(""))};
+    facts_.brokers = {configured_access(ProcessFile(rendered("")))};
     apply("revoked: [app]");
     EXPECT_EQ(facts_.stored.revoked.size(), 3U);
     apply("viewers: [al]");
@@ -56,7 +56,7 @@ TEST_F(AccessPlanTest, APersonWhoLeavesStaysRevokedUntilListedAgain) {
 }
 
 TEST_F(AccessPlanTest, AFormerAdminThatTheFileStillUsesOnlyLosesItsRole) {
-    facts_.brokers = {configured_access(rendered("admins: [mirror, app]"))};
+    facts_.brokers = {configured_access(ProcessFile(rendered("admins: [mirror, app]")))};
     const std::string acl =
         "access: {acls: [{allow: 'CN=app,O=d', operations: [read], topics: [a]}]}";
     apply("", acl + ", options: {authorizer.class.name: StandardAuthorizer}");
@@ -76,8 +76,15 @@ TEST_F(AccessPlanTest, ARetiredAddressStaysRefusedUntilAHostOfTheFileHasIt) {
 }
 
 TEST_F(AccessPlanTest, OnlyAChangeOfRolesNeedsNoRestart) {
-    EXPECT_TRUE(is_same_but_for_roles(rendered("admins: [al]"), rendered("viewers: [bo]")));
-    EXPECT_FALSE(is_same_but_for_roles(rendered(""), rendered("", "options: {num.partitions: 2}")));
+    const auto change = [](const std::string& before, const std::string& after) {
+        return ProcessFile(before).change_to(ProcessFile(after));
+    };
+    EXPECT_EQ(
+        change(rendered("admins: [al]"), rendered("viewers: [bo]")), FileChange::kAccessPolicy
+    );
+    EXPECT_EQ(
+        change(rendered(""), rendered("", "options: {num.partitions: 2}")), FileChange::kRestart
+    );
 }
 
 TEST_F(AccessPlanTest, OnlyEntriesThatTheFileNamedAreRemoved) {
