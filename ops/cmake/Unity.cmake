@@ -21,9 +21,12 @@ endif()
 set(sealane_common_units_FOLDERS "kafka|schemas")
 set(sealane_common_seldom_units_FOLDERS "backup|store")
 set(sealane_broker_units_FOLDERS "api|mirrored|pair|replication|stepdown")
-set(sealane_broker_seldom_units_FOLDERS "api|app|replication" "groups|log|quorum")
+set(sealane_broker_seldom_units_FOLDERS "app" "groups|log|quorum" "api|replication")
 set(sealane_broker_cold_units_FOLDERS "api|app|config")
-set(sealane_topology_seldom_units_FOLDERS "audit|backup|console|demo|drill" "cli" "links|recovery|verify" "cluster|judge|report|status")
+set(sealane_mirror_cold_units_FOLDERS "target")
+set(sealane_topology_seldom_units_FOLDERS
+    "audit|backup|console|demo|drill" "cli/backup|cli/cluster|cli/topics" "cli" "links|verify" "recovery"
+    "cluster|judge|report|status" "deploy")
 
 # Libraries that do no work for each record, and each take under 1 % of a profile of the simulation. They compile twice as
 # fast without optimization, so only packages optimize them (SEALANE_OPTIMIZE_COLD).
