@@ -9,7 +9,7 @@ import shutil
 import tempfile
 
 import pytest
-from harness import namespaces, programs, sandbox
+from harness import last_release, namespaces, programs, sandbox
 from harness.cluster import Cluster
 from harness.command import Stage
 from harness.costs import Costs
@@ -116,6 +116,12 @@ def sandboxed(isolation, monkeypatch):
 def binaries():
     """The folder of the three programs: $SEALANE_PROGRAMS, or else an up-to-date release build."""
     return programs.require(["sealane", "sealane-broker", "sealane-mirror"])
+
+
+@pytest.fixture(scope="session")
+def older(request):
+    """The folder of an earlier version's programs: that of --older, or else a build of the last release."""
+    return request.config.getoption("older") or last_release.build()
 
 
 @pytest.fixture

@@ -1,10 +1,7 @@
 """A deployment is upgraded process by process under load, and loses its primary's site halfway through.
 
 A synchronous pair feeds the aggregate `region`, which feeds `global`, which feeds a cluster with only Kafka's own APIs.
-
-    tests/run -m long tests/interop/test_pair_upgrade.py --older=DIR
-
-DIR has the programs of an earlier version. Without it, the test restarts the present version.
+It starts with the programs of the last release, or with those of --older=DIR.
 """
 import functools
 import time
@@ -84,10 +81,9 @@ def expect_refusal_of_a_new_key(sites):
 @pytest.mark.long
 @pytest.mark.root
 @pytest.mark.parametrize("first_half", FIRST_HALVES)
-def test_pair_upgrade(clients, sandboxed, request, stage, reader, workspace, first_half):
+def test_pair_upgrade(clients, sandboxed, older, stage, reader, workspace, first_half):
     sites = Sites(reader, brokers=3, witness=True, others=[TOP])
     kafka = Estate(workspace).broker(KAFKA, listeners=f"  - {{name: plain, address: '{address(CLIENTS)}:9092'}}\n").address()
-    older = request.config.getoption("older") or stage.binaries
     hosts = {f"{site} {index}": (site, node) for site in sites.brokers for index, node in enumerate(sites.nodes(site))}
     for _, node in hosts.values():
         install(reader.hosts.root / address(node) / "bin", older)

@@ -109,10 +109,7 @@ def test_a_call_shows_only_what_the_crossing_allows(workspace):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("domain", "message"), [("1", "site's mirror has version 0.4.0"), ("hq", "if it has version 0.4.0")])
-def test_a_mirror_of_0_4_0_replicates_and_is_named(workspace, request, domain, message):
-    older = request.config.getoption("older")
-    if older is None:
-        pytest.skip("needs --older with the programs of 0.4.0")
+def test_a_mirror_of_0_4_0_replicates_and_is_named(workspace, older, domain, message):
     fleet = Fleet(workspace, 1)
     workspace.must("topic", "create", "sales", "--partitions=1", "--cluster=hub", fleet.outside)
     _, at_store = fleet.open_store("1", 1)

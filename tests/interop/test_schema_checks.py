@@ -121,10 +121,7 @@ def test_a_rehearsal_checks_the_ids_in_use(workspace):
 
 @pytest.mark.long
 @pytest.mark.parametrize("first", ["producer", "consumer"])
-def test_links_with_schemas_are_upgraded_side_by_side(workspace, request, first):
-    older = request.config.getoption("older")
-    if older is None:
-        pytest.skip("needs --older with the programs of 0.4.0")
+def test_links_with_schemas_are_upgraded_side_by_side(workspace, older, first):
     estate, topics = Estate(workspace), ("orders", "plain")
     clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub")
     for registry in ours, theirs:
