@@ -1,4 +1,5 @@
 """Everyday work with `sealane`: connected clients, groups, replays, Avro, patterns, and a pair as the target."""
+import base64
 import contextlib
 import json
 import re
@@ -20,6 +21,21 @@ CA_SETTINGS = (
 class OneSchemaRegistry(WebServer):
     def respond(self, request):
         return (200, {"schema": json.dumps(ORDER)}) if request.path == "/schemas/ids/1" else (404, {"message": "Schema not found"})
+
+
+class OneSubjectRegistry(WebServer):
+    """Stores the latest schema of orders-value under the ID 300."""
+
+    schema = None
+
+    def respond(self, request):
+        if request.method == "POST":
+            self.schema = json.loads(request.body)["schema"]
+        elif self.schema is None or request.path not in ("/schemas/ids/300", *(f"/subjects/orders-value/versions{v}" for v in ("", "/1"))):
+            return 404, {"message": "Not found"}
+        elif request.path.endswith("/versions"):
+            return 200, "[1]"
+        return 200, {"id": 300, "version": 1, "schema": self.schema}
 
 
 def expect_refusal(reader, command, words):
@@ -89,6 +105,81 @@ def test_records_are_decoded_and_replayed(reader, bootstrap):
     expect_refusal(reader, """sh -c "sealane topic delete 'test.*' </dev/null; exit" """, "test.b in")
     expect_refusal(reader, "sealane topic delete orders '__*' --yes", "no topic matches '__*'")
     assert re.findall(r"topic (\S+) deleted", reader.do("sealane topic delete 'test.*' test.a --yes")) == ["test.a", "test.b"]
+
+
+def test_json_is_produced_as_avro(reader, bootstrap):
+    reader.write("order.avsc", json.dumps(ORDER))
+    reader.write("orders.json", '{"id": 64, "note": "hi"}\n\n{"id": 1, "note": null}\n')
+    with contextlib.ExitStack() as ends:
+        registry = OneSubjectRegistry()
+        ends.callback(registry.kill)
+        produce = f"sealane topic produce orders --registry={registry.endpoint}"
+        expect_refusal(reader, f"{produce} --file=orders.json", "--registry needs --schema")
+        expect_refusal(reader, f"{produce} --file=orders.json --schema-id=topic", "has no subject orders-value")
+        expect_refusal(reader, f"{produce} --file=orders.json --schema=orders.json", "is not an Avro schema")
+        expect_refusal(reader, produce.replace("orders", "odrers") + " --file=orders.json --schema=order.avsc", "did you mean 'orders'")
+        assert registry.schema is None
+        assert "version 1 of orders-value, with ID 300" in reader.do(f"{produce} --file=orders.json --schema=order.avsc")
+        reader.do(f"sealane topic consume orders -e --registry={registry.endpoint} -c 1 | {produce} --schema-id=topic")
+        reader.do(f"echo k: | {produce} --schema-id=300 -K: -Z")
+        expect_refusal(reader, f"""echo '{{"id": "7", "note": null}}' | {produce} --schema-id=300""", ".id is not a valid long")
+    records = json.loads(reader.do("sealane topic consume orders -e -J | jq -sM 'map(.value_base64 // .value)'"))
+    first = base64.b64encode(b"\0\0\0\1\x2c\x80\x01\x02\x04hi").decode()
+    assert records == [first, "\0\0\0\1\x2c\2\0", first, None]
+
+
+def test_a_password_with_a_trailing_space_is_reported(reader, bootstrap):
+    for password in "secret ", "secret":
+        reader.do(f"(umask 077; echo '{password}' > password)")
+        assert ("ends in a space" in reader.do("sealane user set ann --password-file=password")) == password.endswith(" ")
+
+
+def suggested_commands(output):
+    """Returns the commands that `demo up` has listed, without their explanations."""
+    return [re.split(r" {2,}", line.strip())[0] for line in output.split("\nNext")[1].splitlines() if line.startswith("  sealane ")]
+
+
+@pytest.mark.long
+def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
+    output = reader.do("seq 20 > a.log && seq 10 > b.log && sealane demo up --tour --feed=a.log --feed=b.log")
+    assert "__sealane" not in output
+    *commands, purge = suggested_commands(output)
+    # The README's story runs the drill.
+    for command in commands:
+        reader.do(command.replace("drill run", "drill run --rehearse"))
+    reader.do("echo paid | sealane topic produce orders")
+    for guess, shown in (
+        ("topic list", r"^logs.files +1 "),
+        ("topic describe orders", "^PARTITION"),
+        ("topic consume orders -g billing -n 1", "^paid"),
+        ("group list", "billing"),
+        ("group describe billing", r"^orders +0 +1 "),
+        ("cluster info", "(?s)korea.*busan"),
+        ("cluster health", "(?s)HEALTHY +korea.*HEALTHY +busan"),
+        ("cluster list", "^region +HEALTHY"),
+        ("pair list", "^orders +korea +tokyo"),
+        ("link list", "seoul->orders"),
+        ("topic delete orders --yes", "deleted"),
+    ):
+        assert re.search(shown, reader.do(f"sealane {guess}"), re.M), guess
+    reader.do("sealane cluster client-config seoul librdkafka > seoul.conf")
+    reader.expect("kcat -F seoul.conf -C -t logs.files -e -q | wc -l", "20")
+
+    reader.do("sealane demo kill busan")
+    assert reader.terminal.type("sealane cluster health --timeout=3s")[0] == 4
+    assert reader.terminal.type("sealane status --exit-when-healthy --timeout=1s")[0] == 10
+    reader.do("(sealane demo up --quiet > up.log &) && sealane status --exit-when-healthy --timeout=2m")
+    reader.until("cat up.log", "demo down")
+    reader.do(purge)
+
+
+@pytest.mark.long
+def test_a_demo_without_a_standby_suggests_only_what_works(reader):
+    reader.do("sealane init aggregate seoul=s korea=k")
+    *commands, purge = suggested_commands(reader.do("seq 5 > a.log && sealane demo up --topology=topology.yaml --feed=a.log"))
+    expect_refusal(reader, "sealane demo up --tour", "is not that of the tour")
+    for command in *commands, purge:
+        reader.do(command)
 
 
 def test_tombstones_reach_the_keys_of_other_clients(reader, bootstrap):

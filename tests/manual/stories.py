@@ -103,14 +103,14 @@ def start_demo(reader, flags=""):
 def readme(reader):
     # These build and install the programs that this test runs; tests/package covers the installation.
     reader.leave_out(README, "ops/")
-    start_demo(reader, "--automatic-failover")
+    start_demo(reader, "--tour")
     reader.follow(README)
 
 
 @story(TOUR)
 def tour(reader):
     reader.follow(TOUR, "Tour")
-    reader.follow(TOUR, "1. Start the demo", "2. Lose a site", "3. Fail back", "4. Follow records through the links", "5. Kill a mirror")
+    reader.follow(TOUR, "1. Start the demo", "2. Use it as a Kafka cluster", "3. Aggregate across security domains", "4. Lose a site")
 
 
 @story()
@@ -244,11 +244,10 @@ def clients(reader):
         check("print(" not in program or "b'hello'" in output, f"Python example {number + 1} printed {output!r}")
 
 
-@story(parts={TOUR: ["6. Lose a broker"]})
+@story(parts={TOUR: ["5. Lose a broker"]})
 def broker_failure(reader):
-    reader.follow(TOUR, "6. Lose a broker")
+    reader.follow(TOUR, "5. Lose a broker")
     # The cluster then shrinks to two brokers, which removes a voter.
-    reader.do("export SEALANE_CLUSTER=korea")
     reader.do("sealane cluster reassign plan --replication-factor=2 --to=plan.json && sealane cluster reassign apply plan.json")
     reader.do("sealane cluster drain 3 && sealane demo kill korea-3 --signal=TERM && sealane cluster remove 3 --voter")
     reader.until("sealane topic consume orders --exit | sort -u | wc -l", "^1000$")

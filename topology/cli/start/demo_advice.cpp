@@ -13,7 +13,7 @@ namespace sealane::topology {
 namespace {
 
 std::string demo_step(std::string_view command, std::string_view purpose) {
-    return fmt::format("  sealane {:<28} {}\n", command, purpose);
+    return fmt::format("  sealane {:<27}  {}\n", command, purpose);
 }
 
 bool can_drill_demo(const Topology& topology) {
