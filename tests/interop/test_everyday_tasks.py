@@ -146,7 +146,8 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
     *commands, purge = suggested_commands(output)
     # The README's story runs the drill.
     for command in commands:
-        reader.do(command.replace("drill run", "drill run --rehearse"))
+        assert "certificates warning" not in reader.do(command.replace("drill run", "drill run --rehearse"))
+    expect_refusal(reader, "echo paid | sealane topic produce invoices", "to create it, run: sealane topic create invoices")
     reader.do("echo paid | sealane topic produce orders")
     for guess, shown in (
         ("topic list", r"^logs.files +1 "),
@@ -158,12 +159,16 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("cluster health", "(?s)HEALTHY +korea.*HEALTHY +busan"),
         ("cluster list", "^region +HEALTHY"),
         ("pair list", "^orders +korea +tokyo"),
-        ("link list", "seoul->orders"),
+        ("link status seoul:korea", r"(?s)\A(?!.*busan->).*seoul->korea +aggregate +OK"),
         ("topic delete orders --yes", "deleted"),
     ):
         assert re.search(shown, reader.do(f"sealane {guess}"), re.M), guess
     reader.do("sealane cluster client-config seoul librdkafka > seoul.conf")
     reader.expect("kcat -F seoul.conf -C -t logs.files -e -q | wc -l", "20")
+
+    assert [re.search(r"(?m)^korea +HEALTHY +1 of 1 +(\d+)", reader.do(f"sealane status{pipe}"))[1] for pipe in ("", " | cat")] == ["1"] * 2
+    reader.do("sealane switchover orders tokyo --yes")
+    assert "PROMOTED" not in reader.do("sealane status --exit-when-healthy")
 
     reader.do("sealane demo kill busan")
     assert reader.terminal.type("sealane cluster health --timeout=3s")[0] == 4

@@ -175,6 +175,13 @@ Task<Error> with_nearest_name(ClusterSession& session, Error error) {
         if (!near.empty() && near != name && error.detail().contains(name))
             co_return Error(error.code(), error.detail() + "; did you mean '" + near + "'?");
     }
+    // Other producers create a missing topic, so their users expect that here too.
+    if (invocation.words == "topic produce" && std::ranges::count(names, typed.front()) == 0)
+        co_return Error(
+            error.code(),
+            error.detail() +
+                "; to create it, run: " + session.line_of({"topic create", {typed.front()}})
+        );
     co_return error;
 }
 

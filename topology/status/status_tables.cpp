@@ -35,14 +35,16 @@ struct ClusterCounts {
     std::int64_t partitions = 0;
 };
 
-ClusterCounts counts_of_cluster(const ClusterState& state, StatusLayout layout) {
+enum class CountedTopics : std::uint8_t { kOfUsers, kAll };
+
+ClusterCounts counts_of_cluster(const ClusterState& state, CountedTopics counted) {
     ClusterCounts counts{
         std::ranges::count(state.brokers, false, &ClusterBroker::fenced),
         std::ssize(state.brokers) + std::ssize(state.unregistered())
     };
     std::set<std::string_view> topics;
     for (const ClusterPartition& partition : state.partitions) {
-        if (layout != StatusLayout::kScript && partition.id.topic.starts_with("__")) continue;
+        if (counted == CountedTopics::kOfUsers && partition.id.topic.starts_with("__")) continue;
         topics.insert(partition.id.topic);
         ++counts.partitions;
     }
@@ -64,7 +66,7 @@ std::string cluster_table_text(std::vector<CheckedCluster> clusters, StatusLayou
                      state.error().to_string() + "\n";
             continue;
         }
-        const ClusterCounts counts = counts_of_cluster(*state, layout);
+        const ClusterCounts counts = counts_of_cluster(*state, CountedTopics::kOfUsers);
         table.row(
             {name,
              std::string(name_of(health.verdict)),
@@ -104,7 +106,7 @@ boost::json::object checked_cluster_json(const CheckedCluster& cluster) {
             {"verdict", name_of(ClusterVerdict::kUnavailable)},
             {"error", state.error().to_string()}
         };
-    const ClusterCounts counts = counts_of_cluster(*state, StatusLayout::kScript);
+    const ClusterCounts counts = counts_of_cluster(*state, CountedTopics::kAll);
     boost::json::object row = health_json(name, *state, health).as_object();
     row["counts"] = boost::json::object{
         {"live_brokers", counts.live_brokers},
@@ -154,6 +156,8 @@ std::string status_tables_text(
         if (pair == status.pairs.end()) return false;
         // A pair without a primary has judged neither of its links.
         if (layout == StatusLayout::kVerbose && !pair->link) return false;
+        // In a ready pair, the link into the primary stays promoted while its reverse link works.
+        if (layout == StatusLayout::kBrief && one.verdict == LinkHealth::kPromoted) return true;
         return one.verdict == LinkHealth::kOk || !pair->is_ready();
     });
     if (links.empty()) return text;

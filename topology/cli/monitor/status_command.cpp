@@ -263,9 +263,13 @@ Task<ExitCode> show_pair_status(CommandContext context) {
 Task<ExitCode> show_link_status(CommandContext context) {
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
-    const std::string name = context.invocation.text("link");
+    const std::vector<std::string>& arguments = context.invocation.arguments;
+    if (!arguments.empty() && context.invocation.has("link"))
+        co_return refused({ErrorCode::kBadConfig, "choose one of LINK and --link"});
+    const std::string name =
+        arguments.empty() ? context.invocation.text("link") : arguments.front();
     DeploymentScope scope = whole_scope(*topology);
-    if (context.invocation.has("link")) {
+    if (!arguments.empty() || context.invocation.has("link")) {
         const auto link = named_link(*topology, name);
         if (!scope.links.contains(name)) co_return refused(link.error());
         scope = scope_of(*topology, {{link ? Subject::Kind::kLink : Subject::Kind::kBackup, name}});

@@ -307,7 +307,7 @@ std::vector<CommandSpec> link_commands() {
          .flags = {"topology"},
          .body = list},
         {.words = "link status",
-         .arguments = "",
+         .arguments = "[LINK]",
          .summary = "Show the state and replication lag of links",
          .details = "The lag is the number of offsets between the source's log end and the "
                     "target's position. Both\n"
@@ -315,6 +315,7 @@ std::vector<CommandSpec> link_commands() {
                     "whose lag exceeds its\n"
                     "RPO objective is LAGGING.",
          .flags = {"topology", "link", "watch", "exit-code"},
+         .arguments_max = 1,
          .body = show_link_status},
         link_verify_command(),
         change_command(
