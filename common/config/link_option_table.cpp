@@ -16,7 +16,7 @@ using Options = DeclaredLinkOptions;
 // clang-format off
 constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::acls, "acls", "acls", kLinks, kBoth},
-    {&Options::schemas, "schemas", "schemas", kLinks, kBoth},
+    {&Options::schemas, "schemas", "schemas", kLinksAndPairs, kBoth},
     {&Options::shares_schemas, "", "share.schemas", kDerived, kSource},
     {&Options::records, "records", "records", kLinks, kBoth},
     {&Options::pair, "", "pair", kDerived, kBoth, kUnlessDefault, not_empty()},

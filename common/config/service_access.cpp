@@ -84,6 +84,7 @@ std::string registry_line(const RegistryAccess& access) {
 }
 
 std::string schemas_line(const SchemaTopics& topics) {
+    if (topics.imports) return "    schemas: import\n";
     if (topics.empty() && topics.deleted_ids.empty()) return "";
     std::string deleted;
     for (const std::int32_t id : topics.deleted_ids)

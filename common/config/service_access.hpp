@@ -45,7 +45,7 @@ struct RegistryAccess {
 // first topic, and Apicurio Registry in the second.
 inline constexpr std::array kRegistryTopics{"_schemas", "kafkasql-journal"};
 
-// Which parts of a topic's records begin with a schema ID.
+// Which parts of a topic's records have a schema ID.
 struct SchemaFraming {
     bool keys = false;
     bool values = false;
@@ -53,6 +53,10 @@ struct SchemaFraming {
     // The parts may have IDs, and the source's registry decides whether they do.
     bool is_detected = false;
     [[nodiscard]] bool has_ids() const { return keys || values; }
+    // An ID in a header needs no detection.
+    [[nodiscard]] bool translates(bool is_key, bool is_in_header) const {
+        return (is_key ? keys : values) || (is_in_header && is_detected);
+    }
 };
 
 // The topics whose schema IDs a link translates, as globs of their names at the source.
@@ -67,6 +71,8 @@ struct SchemaTopics {
     std::vector<std::string> excluded = {};
     // Whether equal keys of several links may end up in different partitions of a compacted topic.
     bool allows_split_keys = false;
+    // A replica link copies the source's whole registry with its IDs, and translates nothing.
+    bool imports = false;
     [[nodiscard]] bool empty() const { return keys.empty() && values.empty() && !detects; }
     [[nodiscard]] SchemaFraming framing_of(std::string_view topic) const;
     friend bool operator==(const SchemaTopics&, const SchemaTopics&) = default;

@@ -150,6 +150,13 @@ SchemaTopics read_schema_topics(
         );
     };
     const Node* const node = link.peek("schemas");
+    if (node != nullptr && node->kind == Node::Kind::kScalar && node->scalar == "import") {
+        std::string word;
+        topics.imports = link.optional("schemas", word);
+        if (!is_replica)
+            link.wrong("schemas", "only a replica link can import schemas", "write schemas: true");
+        return topics;
+    }
     const bool is_set = node != nullptr && node->kind == Node::Kind::kScalar
                             ? link.optional("schemas", topics.detects) && topics.detects
                             : link.object("schemas", read_mapping);
@@ -164,7 +171,7 @@ SchemaTopics read_schema_topics(
         link.wrong(
             "schemas",
             "a replica keeps every byte of a record",
-            "use an aggregate link, or replicate the registry's own topic"
+            "write schemas: import, replicate the registry's own topic, or use an aggregate link"
         );
     return topics;
 }

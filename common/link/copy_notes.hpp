@@ -45,9 +45,13 @@ struct TranslatedId {
     std::int32_t source = 0;
     std::int32_t first = 0;
     std::int32_t latest = 0;
-    // Where records had the ID. Neither is set in the notes of version 0.4.0.
+    // Where records had the ID. None is set in the notes of version 0.4.0.
     bool is_in_keys = false;
     bool is_in_values = false;
+    bool is_in_headers = false;
+    [[nodiscard]] bool may_be_in_keys() const {
+        return is_in_keys || (!is_in_values && !is_in_headers);
+    }
     static void fields(auto& io, auto& m) {
         io.field("TopicId", m.topic_id, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0});
@@ -55,6 +59,7 @@ struct TranslatedId {
         io.field("Latest", m.latest, kafka::Since{0});
         io.field("IsInKeys", m.is_in_keys, kafka::Since{0}, kafka::Tagged{0});
         io.field("IsInValues", m.is_in_values, kafka::Since{0}, kafka::Tagged{1});
+        io.field("IsInHeaders", m.is_in_headers, kafka::Since{0}, kafka::Tagged{2});
     }
     friend bool operator==(const TranslatedId&, const TranslatedId&) = default;
 };

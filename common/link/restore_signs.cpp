@@ -53,7 +53,11 @@ Task<Result<SampleMatch>> match_sample(
     const auto records = kafka::read_records(*batch).value_or(std::vector<kafka::Record>{});
     const auto found = std::ranges::find(records, offset, &kafka::Record::offset);
     if (found == records.end()) co_return SampleMatch::kNoCopy;
-    if (sample_record(*found).checksum != sample.checksum) co_return SampleMatch::kDifferent;
+    const kafka::RecordSample copied = sample_record(*found);
+    if (sample.checksum_without_ids >= 0
+            ? copied.checksum_without_ids != sample.checksum_without_ids
+            : copied.checksum != sample.checksum)
+        co_return SampleMatch::kDifferent;
     if (found->timestamp.ms == sample.timestamp) co_return SampleMatch::kEqual;
     const bool keeps_time = batch->view().timestamp_type() == kafka::TimestampType::kCreateTime;
     co_return keeps_time ? SampleMatch::kDifferent : SampleMatch::kRestamped;
@@ -82,9 +86,19 @@ Task<Result<bool>> postdates_last_copy(
 
 kafka::RecordSample sample_record(const kafka::Record& record) {
     std::uint32_t checksum = checksum_with(checksum_with(0, record.key), record.value);
-    for (const kafka::RecordHeader& header : record.headers)
+    std::uint32_t without_ids = checksum;
+    bool has_id_header = false;
+    for (const kafka::RecordHeader& header : record.headers) {
         checksum = checksum_with(crc32c(as_bytes(header.key), checksum), header.value);
-    return {record.offset, record.timestamp.ms, checksum};
+        if (header.key.ends_with("_schema_id") || header.key.ends_with(".contentId")) {
+            has_id_header = true;
+        } else {
+            without_ids = checksum_with(crc32c(as_bytes(header.key), without_ids), header.value);
+        }
+    }
+    return {
+        record.offset, record.timestamp.ms, checksum, has_id_header ? std::int64_t{without_ids} : -1
+    };
 }
 
 Task<Result<kafka::RecordSample>> sample_last_record(

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "common/schemas/schema_ids.hpp"
 
 #include <openssl/sha.h>
 
@@ -47,9 +48,17 @@ kafka::Record digest_of_record(const kafka::Record& record) {
     for (const kafka::RecordHeader& header : record.headers) {
         headers += concat(header.key.size(), ":") + header.key;
         headers += header.value ? concat(header.value->size(), ":") : "-";
-        if (header.value) headers += header.value->text();
+        if (!header.value) continue;
+        // A schema ID stays readable, because the link may have translated it.
+        const std::size_t id_bytes = schemas::id_bytes_in(header);
+        const std::string_view value = header.value->text();
+        if (id_bytes > 0)
+            digest.headers.push_back({header.key, BufferSlice::copy_of(value.substr(0, id_bytes))});
+        headers += value.substr(id_bytes);
     }
-    digest.headers.push_back({"", BufferSlice::copy_of(short_digest(headers))});
+    digest.headers.insert(
+        digest.headers.begin(), {"", BufferSlice::copy_of(short_digest(headers))}
+    );
     return digest;
 }
 

@@ -6,6 +6,6 @@ sealane_library(sealane_avro
     DEPS sealane_base Boost::json)
 sealane_seldom(sealane_avro)
 sealane_library(sealane_schemas
-    SOURCES registry.cpp id_check.cpp ids_in_use.cpp subject_copier.cpp subjects.cpp
+    SOURCES registry.cpp registry_import.cpp id_check.cpp ids_in_use.cpp subject_copier.cpp subjects.cpp
     DEPS sealane_schema_ids sealane_client sealane_identity sealane_link_client sealane_login sealane_store)
 sealane_seldom(sealane_schemas)

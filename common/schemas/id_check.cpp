@@ -57,7 +57,9 @@ Task<Result<bool>> is_same_to_registry(
             pending.emplace_back(reference.id, other.id);
         }
         if (theirs->subject.empty()) co_return false;
-        const auto found = co_await registry.find(*ours, theirs->subject, known);
+        Schema lookup = *ours;
+        lookup.contract = theirs->contract;
+        const auto found = co_await registry.find(lookup, theirs->subject, known);
         if (!found && found.error().code() != ErrorCode::kNotFound) co_return fail(found.error());
         if (!found || found->id != theirs->id) co_return false;
     }
@@ -66,10 +68,15 @@ Task<Result<bool>> is_same_to_registry(
 
 // The verdict's text is the end of a sentence about the ID.
 Task<Result<IdVerdict>> compare_at_target(
-    Registry& registry, const IdMeaning& source, const IdAtTarget& target
+    Registry& registry, const IdMeaning& source, IdAtTarget target
 ) {
     using enum IdMatch;
     const std::string where = "the registry of " + target.cluster;
+    Result<SchemaId> id = target.id;
+    if (target.id == 0) id = co_await registry.id_of(target.guid);
+    if (!id && id.error().code() == ErrorCode::kNotFound)
+        co_return IdVerdict{source.used, kMissing, "is missing from " + where};
+    SEALANE_CO_TRY(target.id, std::move(id));
     auto fetched = co_await registry.fetch(target.id);
     if (!fetched && fetched.error().code() == ErrorCode::kNotFound)
         co_return IdVerdict{source.used, kMissing, "is missing from " + where};
@@ -143,8 +150,9 @@ Task<IdVerdict> check_id(Registry* registry, IdMeaning source, IdAtTarget target
         verdict.text += ", but " + source.doubt;
     }
     if (verdict.match == IdMatch::kSame) co_return verdict;
+    const WireId wire{target.id, target.guid};
     verdict.text = concat(
-        target.id == 0 ? "a schema ID" : concat("schema ID ", target.id),
+        wire.is_unreadable() ? "a schema ID" : "schema ID " + wire_id_text(wire),
         source.used.is_key ? " in the keys of " : " in the values of ",
         target.topic,
         " ",

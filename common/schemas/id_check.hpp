@@ -23,6 +23,7 @@ struct IdAtTarget {
     std::string cluster;
     std::string topic;
     SchemaId id = 0;
+    Uuid guid = {};  // counts only without `id`
 };
 // `registry` is the target's, and null if the target declares none.
 [[nodiscard]] runtime::Task<IdVerdict> check_id(

@@ -47,8 +47,8 @@ Task<std::map<TopicPartition, Offset>> offsets_of_topics(
 // compare, and the result has neither a digest nor a doubt.
 Task<std::optional<IdMeaning>> meaning_of(Registry* registry, UsedId used, IdUse use) {
     IdMeaning meaning{used};
-    if (used.id == 0) {
-        meaning.doubt = "it is in a record header";
+    if (used.wire().is_unreadable()) {
+        meaning.doubt = "it is in a record header of an unsupported kind";
         co_return meaning;
     }
     if (registry == nullptr) {
@@ -56,16 +56,25 @@ Task<std::optional<IdMeaning>> meaning_of(Registry* registry, UsedId used, IdUse
         meaning.doubt = "the source declares no schema_registry";
         co_return meaning;
     }
-    auto found = co_await identify(*registry, used.topic, used.id, use);
+    if (used.id == 0) {
+        const auto id = co_await registry->id_of(used.guid);
+        if (!id && id.error().code() != ErrorCode::kNotFound)
+            meaning.doubt = "the source's registry fails: " + id.error().detail();
+        if (!id) co_return meaning;
+        meaning.id_of_guid = *id;
+    }
+    auto found = co_await identify(*registry, used.topic, meaning.source_id(), use);
     if (!found) {
         meaning.doubt = "the source's registry fails: " + found.error().detail();
         co_return meaning;
     }
+    if (used.is_in_header) found->evidence = Identified::Evidence::kId;
     if (found->evidence == Identified::Evidence::kNoId) co_return std::nullopt;
     if (found->schemas.empty()) co_return meaning;
     if (found->evidence == Identified::Evidence::kDoubtful)
         meaning.doubt = "the source has no subject for this topic, so the bytes may be no ID";
-    meaning.digest = digests_of(found->schemas).at(used.id);
+    meaning.digest = digests_of(found->schemas).at(meaning.source_id());
+    found->schemas.back().contract.clear();
     meaning.has_topic_subject =
         found->schemas.back().subject == topic_subject(used.topic, used.is_key);
     meaning.schemas = std::move(found->schemas);
@@ -87,9 +96,9 @@ Status IdsInUse::add(const TopicPartition& partition, const kafka::RecordBatch& 
     return {};
 }
 
-void IdsInUse::add_part(const TopicPartition& partition, const std::map<SchemaId, IdUse>& found) {
+void IdsInUse::add_part(const TopicPartition& partition, const IdUses& found) {
     for (const auto& [id, use] : found) {
-        if (id > kLargestPlausibleId) break;
+        if (id.id > kLargestPlausibleId && !id.is_in_header) continue;
         PartIds& part = parts_[{partition.topic, use.is_key}];
         if (part.ids.size() >= kMostIdsOfPart && !part.ids.contains(id)) {
             part.is_incomplete = true;
@@ -103,8 +112,8 @@ void IdsInUse::add_part(const TopicPartition& partition, const std::map<SchemaId
 
 bool IdsInUse::contains(const UsedId& id) const {
     const auto part = parts_.find({id.topic, id.is_key});
-    return part != parts_.end() &&
-           (part->second.ids.contains(id.id) || (id.id == 0 && part->second.is_incomplete));
+    return part != parts_.end() && (part->second.ids.contains(id.wire()) ||
+                                    (id.wire() == WireId{} && part->second.is_incomplete));
 }
 
 void IdsInUse::forget_expired(const std::set<std::string>& topics, const Offsets& starts) {
@@ -190,14 +199,15 @@ Task<std::vector<IdMeaning>> IdsInUse::resolve_part(
     bool has_ids = false;
     int misses = 0;
     for (auto next = found.ids.begin(); next != found.ids.end();) {
-        const UsedId used{part.first, part.second, next->first};
+        const WireId wire = next->first;
+        const UsedId used{part.first, part.second, wire.id, wire.guid, wire.is_in_header};
         if (is_wanted && !is_wanted(used)) {
             has_ids = true;
             ++next;
             continue;
         }
         std::optional<IdMeaning> meaning;
-        if (has_ids || misses < kMissesOfPlainPart)
+        if (has_ids || wire.is_in_header || misses < kMissesOfPlainPart)
             meaning = co_await meaning_of(registry, used, next->second.use);
         has_ids = has_ids || meaning.has_value();
         if (!meaning) ++misses;
@@ -208,7 +218,7 @@ Task<std::vector<IdMeaning>> IdsInUse::resolve_part(
         ++next;
         meanings.push_back(*std::move(meaning));
         // One error stands for the other IDs, whose lookups would fail too.
-        if (used.id != 0 && meanings.back().digest.empty()) co_return meanings;
+        if (!wire.is_unreadable() && meanings.back().digest.empty()) co_return meanings;
     }
     if (found.ids.empty()) found.is_incomplete = false;
     if (found.is_incomplete)

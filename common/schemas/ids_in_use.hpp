@@ -41,12 +41,12 @@ class IdsInUse {
     };
     using Part = std::pair<std::string, bool>;  // a topic, and whether it is its keys
     struct PartIds {
-        std::map<SchemaId, Sighting> ids;
+        std::map<WireId, Sighting> ids;
         bool is_incomplete = false;  // it had no room for some
     };
     using Offsets = std::map<TopicPartition, Offset>;
 
-    void add_part(const TopicPartition& partition, const std::map<SchemaId, IdUse>& found);
+    void add_part(const TopicPartition& partition, const IdUses& found);
     void forget_expired(const std::set<std::string>& topics, const Offsets& starts);
     [[nodiscard]] runtime::Task<Status> read_from(
         client::ClusterClient& cluster, TopicPartition partition, Offset from, Offset end

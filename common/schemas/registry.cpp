@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "common/login/managed_login.hpp"
+#include "common/schemas/schema_ids.hpp"
 #include "common/store/web_formats.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -16,7 +17,6 @@ using runtime::Task;
 using store::json_text;
 
 constexpr Duration kRegistryTimeout = 10s;
-constexpr std::uint64_t kLargestResponse = 2U << 20U;
 constexpr std::size_t kMostReferences = 200;  // of one schema, direct and indirect
 
 Result<std::int32_t> positive_number(const boost::json::value& response, const std::string& name) {
@@ -39,9 +39,37 @@ Result<std::string> request_body(const Schema& schema, const Registrations& know
             {"version", found->second.version}
         });
     }
-    return boost::json::serialize(boost::json::object{
+    boost::json::object body{
         {"schema", schema.text}, {"schemaType", schema.type}, {"references", std::move(references)}
-    });
+    };
+    const boost::json::value contract = store::parse_json(schema.contract);
+    for (const char* const key : {"metadata", "ruleSet"})
+        if (contract.is_object() && contract.get_object().contains(key))
+            body[key] = contract.at(key);
+    return boost::json::serialize(body);
+}
+
+// The metadata and rules of a schema for another registry. That one numbers the versions itself,
+// and must not get the properties that are marked as sensitive.
+std::string portable_contract(const boost::json::object& response) {
+    boost::json::object contract;
+    for (const char* const key : {"metadata", "ruleSet"})
+        if (const auto* const part = response.if_contains(key);
+            part != nullptr && part->is_object())
+            contract[key] = *part;
+    if (auto* const found = contract.if_contains("metadata")) {
+        boost::json::object& metadata = found->get_object();
+        auto* const properties = metadata.if_contains("properties");
+        if (properties != nullptr && properties->is_object()) {
+            for (const boost::json::value& name : store::json_items(*found, "/sensitive"))
+                if (name.is_string()) properties->get_object().erase(name.get_string());
+            properties->get_object().erase("confluent:version");
+            if (properties->get_object().empty()) metadata.erase("properties");
+        }
+        metadata.erase("sensitive");
+        if (metadata.empty()) contract.erase("metadata");
+    }
+    return contract.empty() ? "" : boost::json::serialize(contract);
 }
 
 // kNetworkException stands for every failure that a retry may overcome.
@@ -96,7 +124,9 @@ Task<Result<runtime::HttpReply>> Registry::send(runtime::HttpCall request, std::
     }
 }
 
-Task<Result<BufferSlice>> Registry::call(std::string method, std::string path, std::string body) {
+Task<Result<BufferSlice>> Registry::call(
+    std::string method, std::string path, std::string body, std::uint64_t largest_response
+) {
     const Instant began = world_.now();
     if (outage_ && began < down_until_) co_return fail(*outage_);
     runtime::HttpCall request{
@@ -104,7 +134,7 @@ Task<Result<BufferSlice>> Registry::call(std::string method, std::string path, s
         .url = {},
         .headers = {{"accept", "application/vnd.schemaregistry.v1+json, application/json"}},
         .body = BufferSlice::copy_of(body),
-        .body_limit = kLargestResponse,
+        .body_limit = largest_response,
         .ca_file = access_.ca_file,
         .certificate_file = access_.certificate_file,
         .key_file = access_.key_file
@@ -145,6 +175,9 @@ Task<Result<SchemaId>> Registry::fetch_into(Fetch& all, std::string path, Schema
         );
     schema.type = json_text(response, "/schemaType");
     if (schema.type.empty()) schema.type = "AVRO";
+    schema.guid = parse_guid(json_text(response, "/guid"));
+    // Deserializers apply no rules of references, which are the schemas with a subject here.
+    if (schema.subject.empty()) schema.contract = portable_contract(response.get_object());
     if (schema.id == 0) {
         SEALANE_CO_TRY(schema.id, positive_number(response, "id"));
     }
@@ -185,6 +218,16 @@ Task<Result<std::vector<Schema>>> Registry::fetch_version(
         all, concat("/subjects/", store::url_encoded(subject), "/versions/", version), Schema()
     ));
     co_return std::move(all.schemas);
+}
+
+Task<Result<SchemaId>> Registry::id_of(Uuid guid) {
+    const std::string path = "/schemas/guids/" + guid_text(guid) + "/ids";
+    SEALANE_CO_TRY(const boost::json::array items, list_in(co_await call("GET", path)));
+    // Each context of a registry has IDs of its own.
+    for (const boost::json::value& item : items)
+        if (const std::string context = json_text(item, "/context"); context.size() <= 1)
+            co_return positive_number(item, "id");
+    co_return fail(ErrorCode::kNotFound, concat("GET ", url(), path, ": the GUID is not known"));
 }
 
 Task<Result<std::vector<Registration>>> Registry::subjects_of(SchemaId id) {
@@ -231,9 +274,14 @@ Task<Result<Registration>> Registry::add(
     const std::string path = "/subjects/" + store::url_encoded(subject) + "/versions";
     SEALANE_CO_TRY(const BufferSlice added, co_await call("POST", path, std::move(body)));
     SEALANE_CO_TRY(const SchemaId id, positive_number(store::parse_json(added.text()), "id"));
-    SEALANE_CO_TRY(Registration found, co_await find(schema, std::move(subject), known));
-    found.id = id;
-    co_return found;
+    const auto found = co_await find(schema, subject, known);
+    if (found) co_return Registration{id, subject, found->version};
+    if (found.error().code() != ErrorCode::kNotFound) co_return fail(found.error());
+    // The registry has added its default metadata or rules, and so stores another schema.
+    SEALANE_CO_TRY(const auto places, co_await subjects_of(id));
+    const auto place = std::ranges::find(places, subject, &Registration::subject);
+    if (place == places.end()) co_return fail(found.error());
+    co_return *place;
 }
 
 }  // namespace sealane::schemas

@@ -25,6 +25,10 @@ struct Registration {
 
 using Registrations = std::map<SchemaId, Registration>;
 
+// By subject and version.
+using SubjectVersions = std::map<std::pair<std::string, std::int32_t>, SubjectVersion>;
+inline constexpr std::size_t kLargestRegistryBytes = 256U << 20U;  // that a link imports
+
 // A source's registry may be replaced or restored, so a schema is read again if a record uses it
 // after this long. That makes at most 10 lookups a second.
 [[nodiscard]] inline Duration recheck_interval(std::int64_t schemas_in_use) {
@@ -42,6 +46,8 @@ class Registry {
     [[nodiscard]] runtime::Task<Result<std::vector<Schema>>> fetch_version(
         std::string subject, std::int32_t version
     );
+    // kNotFound: the registry does not know the GUID, or has no GUIDs at all.
+    [[nodiscard]] runtime::Task<Result<SchemaId>> id_of(Uuid guid);
     // Includes versions that are deleted, but not for good. Empty if the ID is not known.
     [[nodiscard]] runtime::Task<Result<std::vector<Registration>>> subjects_of(SchemaId id);
     // In ascending order. Empty if the subject is not known.
@@ -55,6 +61,15 @@ class Registry {
     [[nodiscard]] runtime::Task<Result<Registration>> add(
         const Schema& schema, std::string subject, const Registrations& known
     );
+
+    // These five are in registry_import.cpp. The first one includes soft-deleted versions.
+    [[nodiscard]] runtime::Task<Result<SubjectVersions>> all_versions();
+    [[nodiscard]] runtime::Task<Result<bool>> is_importing();
+    // Sets the mode of the whole registry to IMPORT or READWRITE. It keeps all schemas.
+    [[nodiscard]] runtime::Task<Status> set_importing(bool is_importing);
+    [[nodiscard]] runtime::Task<Status> import_version(SubjectVersion one);
+    [[nodiscard]] runtime::Task<Status> soft_delete(SubjectVersion one);
+
     void stop() { http_->stop(); }
 
  private:
@@ -67,8 +82,12 @@ class Registry {
     );
     // Returns the response's body. kNotFound is status 404, and kAlreadyExists is 409.
     [[nodiscard]] runtime::Task<Result<BufferSlice>> call(
-        std::string method, std::string path, std::string body = {}
+        std::string method,
+        std::string path,
+        std::string body = {},
+        std::uint64_t largest_response = 2U << 20U
     );
+    [[nodiscard]] runtime::Task<Result<SubjectVersions>> list_versions(bool with_deleted);
     [[nodiscard]] runtime::Task<Status> add_login(runtime::HttpHeaders& headers);
     // Tries each instance of the registry, beginning with the one that responded last.
     [[nodiscard]] runtime::Task<Result<runtime::HttpReply>> send(

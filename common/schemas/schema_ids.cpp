@@ -6,20 +6,14 @@
 #include "common/kafka/records/record_reader.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 namespace sealane::schemas {
 namespace {
 
 namespace layout = kafka::batch_layout;
 
-// With these headers of Confluent and Apicurio, a leading zero byte belongs to the payload.
-bool has_id_header(const kafka::Record& record, bool is_key) {
-    return std::ranges::any_of(record.headers, [is_key](const kafka::RecordHeader& header) {
-        return header.key == (is_key ? "__key_schema_id" : "__value_schema_id") ||
-               (header.key.starts_with(is_key ? "apicurio.key." : "apicurio.value.") &&
-                header.key.ends_with("Id"));
-    });
-}
+constexpr std::size_t kGuidBytes = 16;
 
 // IDs are positive. One of 8 bytes looks like 0.
 bool begins_with_id(const BufferSlice& bytes) {
@@ -27,10 +21,41 @@ bool begins_with_id(const BufferSlice& bytes) {
            load_be<SchemaId>(bytes.data() + 1) > 0;
 }
 
-// Calls `visit(use, address)` for each ID.
-Status for_each_id(
-    const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from, auto visit
-) {
+// With such a header, a leading zero byte of the key or value belongs to the payload.
+bool is_id_header(const kafka::RecordHeader& header, bool is_key) {
+    return header.value && (header.key == (is_key ? "__key_schema_id" : "__value_schema_id") ||
+                            (header.key.starts_with(is_key ? "apicurio.key." : "apicurio.value.") &&
+                             header.key.ends_with("Id")));
+}
+
+struct LocatedId {
+    WireId wire;
+    const std::byte* at = nullptr;  // the first byte of the number or the GUID
+};
+
+// Protobuf's message indexes may follow the ID in Confluent's header. Apicurio's content ID has 8
+// bytes, and is the number that its Confluent-compatible API uses.
+LocatedId id_in_header(const kafka::RecordHeader& header) {
+    const BufferSlice& bytes = *header.value;
+    LocatedId found{{.is_in_header = true}};
+    if (header.key.starts_with("__") && begins_with_id(bytes)) {
+        found.at = bytes.data() + 1;
+        found.wire.id = load_be<SchemaId>(found.at);
+    } else if (header.key.starts_with("__") && bytes.size() > kGuidBytes &&
+               bytes.view()[0] == std::byte{1}) {
+        found.at = bytes.data() + 1;
+        std::ranges::copy(bytes.text().substr(1, kGuidBytes), found.wire.guid.bytes.begin());
+    } else if (header.key.ends_with(".contentId") && bytes.size() == sizeof(std::int64_t) &&
+               load_be<std::int32_t>(bytes.data()) == 0) {
+        found.at = bytes.data() + sizeof(std::int32_t);
+        found.wire.id = std::max(0, load_be<SchemaId>(found.at));
+    }
+    return found;
+}
+
+// Calls `visit(use, found)` for each ID of a key or value. `found` is null for a part that has
+// bytes and no ID. Clients differ in which of two headers they read, so it visits both.
+Status for_each_part(const kafka::RecordBatch& batch, Offset from, auto visit) {
     if (batch->is_control()) return {};
     SEALANE_TRY(auto reader, kafka::RecordReader::open(batch));
     while (true) {
@@ -38,26 +63,46 @@ Status for_each_id(
         if (!record) return {};
         for (const bool is_key : {true, false}) {
             const auto& part = is_key ? record->key : record->value;
-            if (!(is_key ? framing.keys : framing.values) || !part || part->empty() ||
-                record->offset < from)
-                continue;
-            if (schema_id_of(*record, is_key)) {
-                SEALANE_CHECK(visit(IdUse{record->offset, is_key}, part->data() + 1));
-            } else if (!framing.copies_unframed && !framing.is_detected) {
-                return fail(
-                    ErrorCode::kInvalidRecord,
-                    concat(
-                        "the ",
-                        is_key ? "key" : "value",
-                        " at offset ",
-                        record->offset.value,
-                        " does not begin with a schema ID; take the topic out of the link's "
-                        "schemas, or set copy_unframed there to replicate such records unchanged"
-                    )
-                );
+            if (!part || record->offset < from) continue;
+            IdUse use{record->offset, is_key};
+            bool has_header = false;
+            for (const kafka::RecordHeader& header : record->headers) {
+                if (!is_id_header(header, is_key)) continue;
+                has_header = true;
+                const LocatedId found = id_in_header(header);
+                SEALANE_CHECK(visit(use, &found));
             }
+            if (has_header || part->empty()) continue;
+            use.may_be_number = part->size() == sizeof(std::int64_t);
+            LocatedId prefix{{}, part->data() + 1};
+            if (begins_with_id(*part)) prefix.wire.id = load_be<SchemaId>(prefix.at);
+            SEALANE_CHECK(visit(use, prefix.wire.id == 0 ? nullptr : &prefix));
         }
     }
+}
+
+std::string part_name(const IdUse& use) {
+    return concat(use.is_key ? "the key" : "the value", " at offset ", use.offset.value);
+}
+
+// Calls `visit(use, found)` for each ID that `framing` translates.
+Status for_each_id(
+    const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from, auto visit
+) {
+    return for_each_part(batch, from, [&](IdUse use, const LocatedId* found) -> Status {
+        if (!framing.translates(use.is_key, found != nullptr && found->wire.is_in_header))
+            return {};
+        if (found != nullptr && !found->wire.is_unreadable()) return visit(use, *found);
+        if (framing.copies_unframed) return {};
+        if (found != nullptr) return fail(untranslatable_header(use));
+        if (framing.is_detected) return {};
+        return fail(
+            ErrorCode::kInvalidRecord,
+            part_name(use) +
+                " does not begin with a schema ID; take the topic out of the link's schemas, or "
+                "set copy_unframed there to replicate such records unchanged"
+        );
+    });
 }
 
 // The checksum is left to the caller.
@@ -81,16 +126,61 @@ MutableBuffer with_records(const kafka::RecordBatch& batch, kafka::Codec codec, 
 
 std::optional<SchemaId> schema_id_of(const kafka::Record& record, bool is_key) {
     const auto& part = is_key ? record.key : record.value;
-    if (!part || !begins_with_id(*part) || has_id_header(record, is_key)) return std::nullopt;
+    const auto has_id = [is_key](const auto& header) { return is_id_header(header, is_key); };
+    if (!part || !begins_with_id(*part) || std::ranges::any_of(record.headers, has_id))
+        return std::nullopt;
     return load_be<SchemaId>(part->data() + 1);
 }
 
-Result<std::map<SchemaId, IdUse>> ids_in(
-    const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from
-) {
-    std::map<SchemaId, IdUse> ids;
-    const auto add = [&ids](IdUse use, const std::byte* id) {
-        ids.try_emplace(load_be<SchemaId>(id), use);
+std::size_t id_bytes_in(const kafka::RecordHeader& header) {
+    if (!is_id_header(header, true) && !is_id_header(header, false)) return 0;
+    const LocatedId found = id_in_header(header);
+    if (found.wire.is_unreadable()) return 0;
+    return static_cast<std::size_t>(found.at - header.value->data()) +
+           (found.wire.id != 0 ? sizeof(SchemaId) : kGuidBytes);
+}
+
+std::string guid_text(const Uuid& guid) {
+    constexpr std::string_view kDigits = "0123456789abcdef";
+    std::string text;
+    for (std::size_t i = 0; i < kGuidBytes; ++i) {
+        if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
+        text += kDigits[guid.bytes[i] / 16];
+        text += kDigits[guid.bytes[i] % 16];
+    }
+    return text;
+}
+
+Uuid parse_guid(std::string_view text) {
+    std::string digits(text);
+    std::erase(digits, '-');
+    Uuid guid;
+    if (digits.size() != 2 * kGuidBytes) return {};
+    for (std::size_t i = 0; i < kGuidBytes; ++i) {
+        const char* const first = digits.data() + 2 * i;
+        if (std::from_chars(first, first + 2, guid.bytes[i], 16).ptr != first + 2) return {};
+    }
+    return guid;
+}
+
+std::string wire_id_text(const WireId& id) {
+    return id.id != 0 ? std::to_string(id.id) : guid_text(id.guid);
+}
+
+Error untranslatable_header(const IdUse& use) {
+    return {
+        ErrorCode::kInvalidRecord,
+        part_name(use) +
+            " has its schema ID in a header that the link cannot translate; let the producer "
+            "write Confluent's header or Apicurio's contentId, and set schemas.copy_unframed to "
+            "replicate such records unchanged"
+    };
+}
+
+Result<IdUses> ids_in(const kafka::RecordBatch& batch, config::SchemaFraming framing, Offset from) {
+    IdUses ids;
+    const auto add = [&ids](IdUse use, const LocatedId& found) {
+        ids.try_emplace(found.wire, IdUse{use.offset, use.is_key});
         return Status{};
     };
     SEALANE_CHECK(for_each_id(batch, framing, from, add));
@@ -98,29 +188,22 @@ Result<std::map<SchemaId, IdUse>> ids_in(
 }
 
 Result<IdCandidates> id_candidates(const kafka::RecordBatch& batch, Offset from) {
-    IdCandidates found;
-    if (batch->is_control()) return found;
-    SEALANE_TRY(auto reader, kafka::RecordReader::open(batch));
-    while (true) {
-        SEALANE_TRY(const auto record, reader.next());
-        if (!record) return found;
-        for (const bool is_key : {true, false}) {
-            const auto& part = is_key ? record->key : record->value;
-            if (!part || record->offset < from) continue;
-            const auto id = has_id_header(*record, is_key) ? std::optional<SchemaId>(0)
-                                                           : schema_id_of(*record, is_key);
-            if (!id) continue;
-            auto& ids = is_key ? found.keys : found.values;
-            IdUse& use = ids.try_emplace(*id, IdUse{record->offset, is_key, true}).first->second;
-            use.may_be_number = use.may_be_number && part->size() == sizeof(std::int64_t);
-        }
-    }
+    IdCandidates all;
+    const auto add = [&all](IdUse use, const LocatedId* found) {
+        if (found == nullptr) return Status{};
+        IdUse& first =
+            (use.is_key ? all.keys : all.values).try_emplace(found->wire, use).first->second;
+        first.may_be_number = first.may_be_number && use.may_be_number;
+        return Status{};
+    };
+    SEALANE_CHECK(for_each_part(batch, from, add));
+    return all;
 }
 
 Result<kafka::RecordBatch> with_ids(
     const kafka::RecordBatch& batch,
     config::SchemaFraming framing,
-    const IdMap& ids,
+    const TranslateId& translate,
     kafka::Codec codec
 ) {
     if (batch->record_count() == 0) return batch;
@@ -137,21 +220,26 @@ Result<kafka::RecordBatch> with_ids(
     // The reader's slices point into `block`, which only this function holds.
     SEALANE_TRY(const auto plain, kafka::RecordBatch::parse(BufferSlice(nullptr, block.view())));
     bool has_changed = false;
-    const auto replace = [&](IdUse use, const std::byte* at) -> Status {
-        const auto found = ids.find(load_be<SchemaId>(at));
-        if (found == ids.end())
+    const auto replace = [&](IdUse use, const LocatedId& found) -> Status {
+        const std::optional<WireId> other = translate(found.wire);
+        if (!other)
             return fail(
                 ErrorCode::kNotFound,
                 concat(
                     "schema ",
-                    load_be<SchemaId>(at),
+                    wire_id_text(found.wire),
                     " of offset ",
                     use.offset.value,
                     " is not known"
                 )
             );
-        has_changed = has_changed || found->first != found->second;
-        store_be(block.data() + (at - block.data()), found->second);
+        has_changed = has_changed || other->id != found.wire.id || other->guid != found.wire.guid;
+        std::byte* const at = block.data() + (found.at - block.data());
+        if (found.wire.id != 0) {
+            store_be(at, other->id);
+        } else {
+            std::ranges::copy(std::as_bytes(std::span(other->guid.bytes)), at);
+        }
         return {};
     };
     SEALANE_CHECK(for_each_id(plain, framing, batch->base_offset(), replace));

@@ -190,7 +190,8 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     SEALANE_CHECK(validate_target_pair(half));
     SEALANE_CHECK(validate_topic_keys(half));
     SEALANE_CHECK(validate_record_rules(half, config));
-    if (!half.schemas.empty() && config.registry_of(half.cluster) == nullptr)
+    if ((!half.schemas.empty() || half.schemas.imports) &&
+        config.registry_of(half.cluster) == nullptr)
         return bad(half, "schemas needs schema.registry at cluster " + half.cluster);
     if (half.topics_include.empty())
         return bad(half, "no topics are included; write topics: {include: [\"*\"]}");

@@ -101,7 +101,7 @@ class RecordFeed {
         client::Backoff backoff{std::chrono::milliseconds(100), std::chrono::seconds(5)};
         std::optional<Instant> unknown_since;  // the topic
         std::string trouble;                   // as it was logged last
-        std::set<schemas::SchemaId> sent_schemas;
+        std::set<schemas::UsedId> sent_schemas;
         std::optional<RecordGate> gate;  // if the topic has record rules
         LeaderSession leader;            // in which the mark was checked
         std::optional<Instant> leader_lost_at;

@@ -30,25 +30,46 @@ std::string part_at(const schemas::IdUse& use) {
 }  // namespace
 
 Task<Result<std::vector<Schema>>> SchemaSender::new_schemas(
-    std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::SchemaId>& sent
+    std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::UsedId>& sent
 ) {
     SEALANE_CO_TRY(const auto ids, co_await ids_to_translate(topic, std::move(batch), from));
+    std::vector<schemas::UsedId> all;
     for (const Uses* const uses : {&ids.keys, &ids.values}) {
-        for (const auto& [id, use] : *uses) {
-            const schemas::UsedId used{topic, use.is_key, id};
-            Status found = co_await refresh(id);
+        for (const auto& [wire, use] : *uses) {
+            const auto id = co_await number_of(wire);
+            if (!id) co_return fail(unreadable(id.error(), wire, use.offset));
+            if (*id == 0) continue;
+            const schemas::UsedId used{topic, use.is_key, *id};
+            Status found = co_await refresh(*id);
             if (found && !packages_.contains(used)) found = co_await make_package(used, use);
-            if (!found) co_return fail(unreadable(found.error(), id, use.offset));
+            if (!found) co_return fail(unreadable(found.error(), {*id}, use.offset));
+            all.push_back({topic, use.is_key, *id, wire.guid, wire.is_in_header});
         }
     }
     std::vector<Schema> unsent;
-    for (const Uses* const uses : {&ids.keys, &ids.values})
-        for (const auto& [id, use] : *uses)
-            if (sent.insert(use.is_key ? -id : id).second)
-                std::ranges::copy(
-                    packages_.at({topic, use.is_key, id}), std::back_inserter(unsent)
-                );
+    for (const schemas::UsedId& used : all) {
+        if (!sent.insert(used).second) continue;
+        std::ranges::copy(packages_.at({topic, used.is_key, used.id}), std::back_inserter(unsent));
+        unsent.back().guid = used.guid;
+        unsent.back().is_in_header = used.is_in_header;
+    }
     co_return unsent;
+}
+
+Task<Result<schemas::SchemaId>> SchemaSender::number_of(schemas::WireId id) {
+    if (id.id != 0) co_return id.id;
+    if (const auto known = ids_of_guids_.find(id.guid); known != ids_of_guids_.end())
+        co_return known->second;
+    if (unknown_guids_.contains(id.guid) && context_.world.now() < unknown_guids_.at(id.guid))
+        co_return 0;
+    const auto found = co_await registry_.id_of(id.guid);
+    if (found) ids_of_guids_[id.guid] = *found;
+    if (found || found.error().code() != ErrorCode::kNotFound ||
+        !context_.half.schemas.copies_unframed)
+        co_return found;
+    if (unknown_guids_.size() >= kMostMisses) unknown_guids_.clear();
+    unknown_guids_[id.guid] = context_.world.now() + schema_check_interval(context_.config);
+    co_return 0;
 }
 
 Task<Result<schemas::IdCandidates>> SchemaSender::ids_to_translate(
@@ -67,19 +88,15 @@ Task<Result<schemas::IdCandidates>> SchemaSender::ids_to_translate(
             SEALANE_CO_TRY(uses, schemas::ids_in(batch, part, from));
             continue;
         }
-        if (const auto in_header = uses.extract(0); in_header && !framing.copies_unframed)
-            co_return fail(
-                ErrorCode::kInvalidRecord,
-                part_at(in_header.mapped()) +
-                    " has its schema ID in a header, which the link cannot translate; set "
-                    "schemas.copy_unframed to replicate such records unchanged"
-            );
+        const auto unknown = uses.extract({.is_in_header = true});
+        if (unknown && !framing.copies_unframed)
+            co_return fail(schemas::untranslatable_header(unknown.mapped()));
         const auto is_reduced = [&](const config::RecordRule& rule) {
             return rule.reduces_schema_of(is_key) && rule.selects(topic);
         };
         if (uses.empty() || std::ranges::any_of(context_.half.records, is_reduced)) continue;
         SEALANE_CO_TRY(const bool has_ids, co_await detect(topic, is_key, uses));
-        if (!has_ids) uses.clear();
+        if (!has_ids) std::erase_if(uses, [](const auto& one) { return !one.first.is_in_header; });
     }
     co_return ids;
 }
@@ -88,15 +105,17 @@ Task<Result<bool>> SchemaSender::detect(std::string topic, bool is_key, Uses use
     using enum schemas::Identified::Evidence;
     Detection& part = detections_[{topic, is_key}];
     std::optional<schemas::IdUse> doubtful;
-    for (const auto& [id, use] : uses) {
+    for (const auto& [wire, use] : uses) {
+        const schemas::SchemaId id = wire.id;
         if (part.has_ids || id > schemas::kLargestPlausibleId) break;
+        if (wire.is_in_header) continue;
         const bool is_expected_miss = part.misses.contains(id) ||
                                       (use.may_be_number && part.misses.size() >= kMissesOfNumbers);
         if (is_expected_miss && context_.world.now() < part.next_lookup) continue;
         const auto found = co_await schemas::identify(registry_, topic, id, use);
         part.next_lookup = context_.world.now() + schema_check_interval(context_.config);
         if (!found && is_expected_miss) continue;
-        if (!found) co_return fail(unreadable(found.error(), id, use.offset));
+        if (!found) co_return fail(unreadable(found.error(), wire, use.offset));
         if (part.misses.size() >= kMostMisses) part.misses.erase(part.misses.begin());
         part.misses.erase(id);
         if (found->evidence == kNoId) part.misses.insert(id);
@@ -140,6 +159,8 @@ Status SchemaSender::check_unchanged(const std::vector<Schema>& found) {
     for (Schema schema : found) {
         schema.subject.clear();
         schema.version = 0;
+        schema.contract.clear();
+        schema.guid = {};
         if (seen_.try_emplace(schema.id, schema).first->second == schema) continue;
         context_.world.log("mirror.schemas")
             .warning(
@@ -164,6 +185,8 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
     std::vector<Schema> own =
         with_roles(*std::move(ruled), used.is_key ? Schema::kOfKeys : Schema::kOfValues);
     Schema& schema = own.back();
+    // Tags and rules name the fields that a reduced schema hides.
+    if (schema.text != fetched_.at(used.id).all.back().text) schema.contract.clear();
     schema.subject = schemas::topic_subject(used.topic, used.is_key);
     std::vector<Schema> package;
     if (found && !found->schemas.empty() && found->schemas.back().version > 0) {
@@ -204,13 +227,13 @@ Task<Result<std::vector<Schema>>> SchemaSender::earlier_versions(
     co_return earlier;
 }
 
-Error SchemaSender::unreadable(const Error& why, schemas::SchemaId id, Offset offset) const {
+Error SchemaSender::unreadable(const Error& why, const schemas::WireId& id, Offset offset) const {
     if (why.code() == ErrorCode::kInvalidRecord)
         return {
             why.code(),
             concat(
                 "cannot reduce schema ",
-                id,
+                id.id,
                 " of the record at offset ",
                 offset.value,
                 ": ",
@@ -222,7 +245,7 @@ Error SchemaSender::unreadable(const Error& why, schemas::SchemaId id, Offset of
         why.code(),
         concat(
             "cannot read schema ",
-            id,
+            schemas::wire_id_text(id),
             " of offset ",
             offset.value,
             ": ",
@@ -230,9 +253,9 @@ Error SchemaSender::unreadable(const Error& why, schemas::SchemaId id, Offset of
             "; the partition continues once the registry of ",
             context_.half.cluster,
             " returns it",
-            why.code() == ErrorCode::kNotFound
-                ? ", or the link lists the ID under schemas.deleted_ids"
-                : ""
+            why.code() != ErrorCode::kNotFound ? ""
+            : id.id != 0 ? ", or the link lists the ID under schemas.deleted_ids"
+                         : ", or schemas.copy_unframed lets such records pass unchanged"
         )
     };
 }

@@ -18,10 +18,9 @@ class SchemaSender {
           registry_(context.world, *context.config.registry_of(context.half.cluster)) {}
 
     // The schemas of the records from offset `from` on, except those in `sent`, to which it adds
-    // them. Each follows its references and its earlier versions. `sent` has the IDs of keys
-    // negated, because keys and values need a subject each.
+    // them. Each follows its references and its earlier versions.
     [[nodiscard]] runtime::Task<Result<std::vector<schemas::Schema>>> new_schemas(
-        std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::SchemaId>& sent
+        std::string topic, kafka::RecordBatch batch, Offset from, std::set<schemas::UsedId>& sent
     );
     // Whether an ID has got another schema. The session must end, so that both sides forget it.
     [[nodiscard]] bool is_outdated() const { return is_outdated_; }
@@ -38,13 +37,16 @@ class SchemaSender {
         std::set<schemas::SchemaId> misses;  // numbers that were no IDs
         Instant next_lookup;                 // of what is probably no ID either
     };
-    using Uses = std::map<schemas::SchemaId, schemas::IdUse>;
+    using Uses = schemas::IdUses;
 
     [[nodiscard]] runtime::Task<Result<schemas::IdCandidates>> ids_to_translate(
         std::string topic, kafka::RecordBatch batch, Offset from
     );
-    // Whether this part of the topic has IDs. Once it has, all that looks like one must be one.
+    // Whether this part of the topic begins with IDs. Once it does, all that looks like one must be
+    // one.
     [[nodiscard]] runtime::Task<Result<bool>> detect(std::string topic, bool is_key, Uses uses);
+    // Returns 0 for a GUID that the registry lacks, if its records may pass unchanged.
+    [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> number_of(schemas::WireId id);
     [[nodiscard]] runtime::Task<Status> refresh(schemas::SchemaId id);
     [[nodiscard]] Status check_unchanged(const std::vector<schemas::Schema>& found);
     // Fills the entry of `packages_`.
@@ -52,7 +54,8 @@ class SchemaSender {
     [[nodiscard]] runtime::Task<Result<std::vector<schemas::Schema>>> earlier_versions(
         std::string subject, std::int32_t version
     );
-    [[nodiscard]] Error unreadable(const Error& why, schemas::SchemaId id, Offset offset) const;
+    [[nodiscard]] Error unreadable(const Error& why, const schemas::WireId& id, Offset offset)
+        const;
 
     const HalfContext& context_;
     schemas::Registry registry_;
@@ -60,6 +63,8 @@ class SchemaSender {
     std::map<schemas::SchemaId, schemas::Schema> seen_;  // also references, without subjects
     std::map<schemas::UsedId, std::vector<schemas::Schema>> packages_;  // as they are sent
     std::map<std::pair<std::string, bool>, Detection> detections_;
+    std::map<Uuid, schemas::SchemaId> ids_of_guids_;
+    std::map<Uuid, Instant> unknown_guids_;  // when to look each one up again
     bool is_outdated_ = false;
 };
 

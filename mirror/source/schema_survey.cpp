@@ -54,7 +54,7 @@ runtime::Task<void> SchemaSurvey::survey(std::set<std::string> topics) {
 
 void SchemaSurvey::note(schemas::IdMeaning meaning) {
     const config::SchemaFraming framing = context_.half.schemas.framing_of(meaning.used.topic);
-    const bool is_translated = meaning.used.is_key ? framing.keys : framing.values;
+    const bool is_translated = framing.translates(meaning.used.is_key, meaning.used.is_in_header);
     // Bytes that only look like an ID may name the schema of a topic that must not cross.
     if (!meaning.doubt.empty() || (!is_translated && !context_.half.shares_schemas))
         meaning.schemas.clear();

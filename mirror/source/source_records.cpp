@@ -311,7 +311,7 @@ Task<bool> RecordFeed::accept_purges(const Fetched& fetched) {
 Task<std::size_t> RecordFeed::add_schemas(const Fetched& fetched, std::size_t end, Data& frame) {
     const client::FetchedPartition& source = fetched.data;
     // The assignment may end while the registry is asked.
-    std::set<schemas::SchemaId> sent = std::exchange(current(fetched)->sent_schemas, {});
+    std::set<schemas::UsedId> sent = std::exchange(current(fetched)->sent_schemas, {});
     std::size_t at = fetched.sent_batches;
     for (; at < end && frame.schemas.empty(); ++at) {
         const kafka::RecordBatch& batch = source.batches[at];

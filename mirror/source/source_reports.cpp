@@ -73,6 +73,8 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     // The operator cannot ask a site behind NAT.
     if (context_.half.dials()) ping.expiring_certificate = certificates_.expiring();
     ping.schema_ids = schema_survey_.take_changes();
+    if (!ping.schema_ids.empty()) registry_export_.list_soon();
+    ping.registry = registry_export_.take_update();
     std::set<std::string> missing;
     for (const RecordFeed& feed : feeds_) missing.merge(feed.missing_fields());
     ping.missing_fields.assign(missing.begin(), missing.end());

@@ -103,6 +103,8 @@ void SourceSession::start_leader_tasks() {
         tasks_.spawn([this] { return topic_loop(); });
         tasks_.spawn([this] { return ends_loop(); });
         tasks_.spawn([this] { return schema_survey_.loop(tasks_, told_topics_); });
+        if (context_.half.schemas.imports)
+            tasks_.spawn([this] { return registry_export_.loop(tasks_, [this] { ping(); }); });
         changes_.start(
             confirms_changes_,
             {[this] { return report_changed_topics(); },
@@ -370,6 +372,7 @@ void SourceSession::take_ping(const Ping& ping) {
     note_stored(ping.stored);
     report_target();
     lease_.hear_target(ping.lease);
+    registry_export_.on_request(ping.registry.round);
     if (ping.bandwidth.limit >= 0) target_limit_ = ping.bandwidth.limit;
 }
 

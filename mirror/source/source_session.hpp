@@ -12,6 +12,7 @@
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/source/local_settings.hpp"
 #include "mirror/source/record_feed.hpp"
+#include "mirror/source/registry_export.hpp"
 #include "mirror/source/reverse_offsets.hpp"
 #include "mirror/source/root_positions.hpp"
 #include "mirror/source/schema_survey.hpp"
@@ -137,6 +138,7 @@ class SourceSession {
     SourceFence fence_;
     SourcePermissions permissions_{context_};
     SchemaSurvey schema_survey_{context_};
+    RegistryExport registry_export_{context_};
     identity::CertificateWatch certificates_{context_.world, tls_identities_of(context_.config)};
     SourceRights rights_;
     bool tells_rights_ = false;

@@ -54,7 +54,7 @@ Task<Status> check_changed_keys(
     const bool is_late = !notes.translates_keys && settings.framing_of(source_topic).is_detected;
     // A link that has translated keys before continues. Version 0.4.0 did not note the part.
     const bool has_begun = std::ranges::any_of(notes.ids, [](const auto& entry) {
-        return entry.second.is_in_keys || !entry.second.is_in_values;
+        return entry.second.may_be_in_keys();
     });
     const std::string other = has_begun || settings.allows_split_keys
                                   ? ""
@@ -133,9 +133,8 @@ Task<Result<std::string>> check_key_translation(
         !half.target_pair.empty() && translates && notes[target.name].ids.empty();
     const auto& ids = notes[target.name].ids;
     const bool had_plain_keys =
-        !translates && !ids.empty() && std::ranges::all_of(ids, [](const auto& entry) {
-            return entry.second.is_in_values && !entry.second.is_in_keys;
-        });
+        !translates && !ids.empty() &&
+        std::ranges::all_of(ids, [](const auto& entry) { return !entry.second.may_be_in_keys(); });
     if (!has_begun || may_lack_notes || (had_plain_keys && obstacle.empty())) {
         SEALANE_CO_CHECK(co_await client::write_copy_note(
             cluster,

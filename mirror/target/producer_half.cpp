@@ -118,6 +118,12 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
         for (const runtime::Endpoint& socket : {half.socket, *half.other_socket})
             tasks_.spawn([this, socket] { return keep_pair_cluster_fenced(board_, socket, tasks_); }
             );
+    if (half.schemas.imports) {
+        importer_.emplace(board_, [this] {
+            if (!apart_since_) ping();
+        });
+        tasks_.spawn([this] { return importer_->loop(tasks_, [this] { return !stands_by(); }); });
+    }
     if (half.witness_socket) tasks_.spawn([this] { return failover_.loop(tasks_); });
     if (half.into_kafka) tasks_.spawn([this] { return kafka_roles_loop(); });
     if (const auto& admin = board_.context.config.admin_address;
@@ -333,6 +339,7 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     Hello hello = hello_of(board_, sources_.socket());
     if (targets_) hello.target_state = targets_->state();
     progress_.begin_session(hello);
+    if (importer_) importer_->begin_session();
     stream.send(hello);
     SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + 2 * kPatience));
     const auto* welcome = std::get_if<Welcome>(&frame);
@@ -505,6 +512,7 @@ Status ProducerHalf::take(const Frame& frame) {
         unreadable_ = ping->unreadable;
         expiring_certificate_ = ping->expiring_certificate;
         intake_->take_schema_ids(ping->schema_ids);
+        if (importer_) importer_->take(ping->registry);
         missing_fields_ = ping->missing_fields;
         rule_warnings_ = ping->rule_warnings;
         confirmer_.on_primary_state(ping->sync);
@@ -583,6 +591,7 @@ void ProducerHalf::ping(LeaseWord lease) {
     said.repeats_authority = std::exchange(authority_is_sent_, true) && board_.has_channels;
     if (!said.repeats_authority) said.authority = authority_;
     said.lease = std::move(lease);
+    if (importer_) said.registry.round = importer_->round();
     said.bandwidth.limit = board_.context.half.bandwidth;
     for (auto& [key, carried] : board_.copies) {
         const LagGauge& lag = carried.copy.lag();

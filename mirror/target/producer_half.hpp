@@ -21,6 +21,7 @@
 #include "mirror/target/progress_keeper.hpp"
 #include "mirror/target/record_intake.hpp"
 #include "mirror/target/rights_keeper.hpp"
+#include "mirror/target/schema_importer.hpp"
 #include "mirror/target/share_keeper.hpp"
 #include "mirror/target/source_choice.hpp"
 #include "mirror/target/target_pair.hpp"
@@ -149,6 +150,7 @@ class ProducerHalf {
     OfferedStreams offers_{board_.world(), tasks_};
     UnattendedRejoin rejoin_{board_, failover_};
     ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};
+    std::optional<SchemaImporter> importer_;  // with `schemas: import`
     SourceChoice sources_;
     std::optional<TargetPair> targets_;  // when the link's target is a pair
     std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not

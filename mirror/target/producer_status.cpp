@@ -346,6 +346,11 @@ LinkStatus ProducerHalf::status() const {
     add_topics(status);
     add_partitions(status, now);
     warn_of_deleted_records(status);
+    if (const auto finding = importer_ ? importer_->finding() : std::nullopt) {
+        status.add(*finding);
+        if (finding->verdict == Verdict::kStalled && finding->text != status.cause)
+            status.warnings.push_back(finding->text);
+    }
     if (board_.link_state == kafka::kLinkRunning) {
         add_omissions(status, now);
         if (intake_ && intake_->schema_watch())

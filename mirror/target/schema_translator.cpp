@@ -114,7 +114,7 @@ Task<void> SchemaTranslator::add_topic_subjects(
     const std::string& topic, schemas::SubjectCopier& copier
 ) {
     for (const auto& [source, note] : topics_.at(topic).notes->ids) {
-        if (note.is_in_keys || note.is_in_values || note.latest <= 0) continue;
+        if (note.is_in_keys || !note.may_be_in_keys() || note.latest <= 0) continue;
         if (const Status added = co_await copier.add_topic_subjects(note.latest); !added)
             context_.world.log("mirror.schemas")
                 .warning(
@@ -127,7 +127,7 @@ Task<void> SchemaTranslator::add_topic_subjects(
 Task<Result<schemas::SchemaId>> SchemaTranslator::add(
     const std::string& topic,
     schemas::SubjectCopier& copier,
-    const schemas::Schema& schema,
+    schemas::Schema schema,
     std::vector<schemas::Schema> earlier
 ) {
     const Topic& state = topics_.at(topic);
@@ -140,6 +140,14 @@ Task<Result<schemas::SchemaId>> SchemaTranslator::add(
         // No registry assigns a negative ID, so no consumer decodes its records with a wrong
         // schema.
         co_return is_registered ? before->second.latest : -schema.id;
+    }
+    // Version 0.4.0 registered schemas without their metadata and rules, which would change the ID.
+    if (const auto before = state.notes->ids.find(schema.id);
+        !schema.contract.empty() && before != state.notes->ids.end()) {
+        const auto stored = co_await registry_.fetch(before->second.latest);
+        if (!stored && stored.error().code() != ErrorCode::kNotFound)
+            co_return fail(stored.error());
+        if (stored && stored->back().contract.empty()) schema.contract.clear();
     }
     SEALANE_CO_TRY(const schemas::SchemaId id, co_await copier.copy(schema, std::move(earlier)));
     if (std::ranges::count(used_in(topic), id, &kafka::LinkUsedSchema::id) == 0) {
@@ -168,7 +176,11 @@ Task<Status> SchemaTranslator::use_id(
     Topic& state = topics_.at(topic);
     const schemas::SchemaId source = used.id;
     if (state.ids.contains(source)) target = state.ids.at(source);
-    if (used.is_key && source != target)
+    if (!used.guid.is_zero()) {
+        SEALANE_CO_TRY(const Uuid guid, co_await guid_of(target));
+        state.guids[used.guid] = guid;
+    }
+    if (used.is_key && !used.is_in_header && source != target)
         SEALANE_CO_CHECK(co_await check_changed_keys(context_, used.topic, topic, *state.notes));
     auto& noted = state.notes->ids;
     client::TranslatedId note{state.id, source, target};
@@ -180,7 +192,9 @@ Task<Status> SchemaTranslator::use_id(
         note.first = 0;  // two keys of the source would become one
     }
     note.latest = target;
-    (used.is_key ? note.is_in_keys : note.is_in_values) = true;
+    (used.is_in_header ? note.is_in_headers
+     : used.is_key     ? note.is_in_keys
+                       : note.is_in_values) = true;
     if (!noted.contains(source) || noted.at(source) != note) {
         SEALANE_CO_CHECK(co_await client::write_copy_note(
             context_.cluster, context_.half.link, topic, note, context_.world.now() + kPatience
@@ -196,6 +210,22 @@ Task<Status> SchemaTranslator::use_id(
     co_return Status{};
 }
 
+// A GUID is a hash that includes the subjects of references, so the target may have another one.
+Task<Result<Uuid>> SchemaTranslator::guid_of(schemas::SchemaId id) {
+    SEALANE_CO_TRY(const auto stored, co_await registry_.fetch(id));
+    const Uuid guid = stored.back().guid;
+    if (guid.is_zero())
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "records have the GUID of their schema in a header, but the registry of " +
+                context_.half.cluster +
+                " assigns no GUIDs; use Confluent Schema Registry 8.0 or later there, or take the "
+                "topic out of the link's schemas"
+        );
+    SEALANE_CO_CHECK(co_await registry_.id_of(guid));
+    co_return guid;
+}
+
 Status SchemaTranslator::check_keys(const std::string& topic, const kafka::RecordBatch& batch)
     const {
     const std::set<schemas::SchemaId>& unfit = topics_.at(topic).unfit_for_keys;
@@ -205,12 +235,12 @@ Status SchemaTranslator::check_keys(const std::string& topic, const kafka::Recor
         schemas::ids_in(batch, {.keys = true, .copies_unframed = true}, batch->base_offset())
     );
     for (const auto& [id, use] : ids)
-        if (unfit.contains(id))
+        if (!id.is_in_header && unfit.contains(id.id))
             return fail(
                 ErrorCode::kInvalidRecord,
                 concat(
                     "after a change of a registry, key schema ",
-                    id,
+                    id.id,
                     " translates to another ID than before, or to that of another schema",
                     changed_keys_text(topic)
                 )
@@ -243,7 +273,9 @@ Task<Status> SchemaTranslator::prepare(
         if (role == Schema::kEarlierVersion) earlier.push_back(schema);
         if (role == Schema::kEarlierVersion || schema.role == Schema::kReference) continue;
         std::vector<Schema> its_earlier = std::exchange(earlier, {});
-        const schemas::UsedId used{source_topic, role == Schema::kOfKeys, schema.id};
+        const schemas::UsedId used{
+            source_topic, role == Schema::kOfKeys, schema.id, schema.guid, schema.is_in_header
+        };
         if (state.registered.contains(used)) continue;
         if (config::reduces_schemas(context_.half.records) && !schema.text.empty() &&
             state.texts.try_emplace(schema.id, schema.text).first->second != schema.text)
@@ -276,16 +308,25 @@ Result<BufferSlice> SchemaTranslator::translate(
         const auto& notes = topics_.at(topic).notes;
         framing.keys = notes && notes->has_ids_in(&client::TranslatedId::is_in_keys);
         framing.values = notes && notes->has_ids_in(&client::TranslatedId::is_in_values);
-        if (!framing.has_ids()) return batches;
+        if (!framing.has_ids() &&
+            !(notes && notes->has_ids_in(&client::TranslatedId::is_in_headers)))
+            return batches;
     }
+    const Topic& state = topics_.at(topic);
+    const auto at_target = [&](const schemas::WireId& id) -> std::optional<schemas::WireId> {
+        if (const auto found = state.ids.find(id.id); found != state.ids.end())
+            return schemas::WireId{found->second};
+        if (state.guids.contains(id.guid)) return schemas::WireId{0, state.guids.at(id.guid)};
+        // No registry has another schema under a GUID, so an untranslated one is never misread.
+        return id.id == 0 && framing.copies_unframed ? std::optional(id) : std::nullopt;
+    };
     BufferChain all;
     kafka::BatchCursor cursor(batches, kafka::Truncation::kIsError);
     while (true) {
         SEALANE_TRY(const auto batch, cursor.next());
         if (!batch) return all.joined();
         if (framing.keys) SEALANE_CHECK(check_keys(topic, *batch));
-        const auto translated =
-            schemas::with_ids(*batch, framing, topics_.at(topic).ids, (*batch)->codec());
+        const auto translated = schemas::with_ids(*batch, framing, at_target, (*batch)->codec());
         if (!translated && translated.error().code() == ErrorCode::kNotFound)
             return fail(
                 ErrorCode::kNotFound,

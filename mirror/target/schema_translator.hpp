@@ -40,9 +40,10 @@ class SchemaTranslator {
         Instant next_check;
         bool is_checked = false;  // the registry had its schemas when it last responded
         std::map<std::string, schemas::SubjectCopier> copiers;  // by source topic
-        // These two go by the source's IDs.
+        // These three go by the source's IDs.
         std::set<schemas::UsedId> registered;
         schemas::IdMap ids;
+        std::map<Uuid, Uuid> guids;
         std::map<schemas::SchemaId, std::string> texts;  // only if record rules reduce schemas
         std::optional<client::CopyNotes> notes;
         // Source IDs that would change the identity of a key in a compacted topic.
@@ -60,12 +61,13 @@ class SchemaTranslator {
     [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> add(
         const std::string& topic,
         schemas::SubjectCopier& copier,
-        const schemas::Schema& schema,
+        schemas::Schema schema,
         std::vector<schemas::Schema> earlier
     );
     [[nodiscard]] runtime::Task<Status> use_id(
         const std::string& topic, schemas::UsedId used, schemas::SchemaId target
     );
+    [[nodiscard]] runtime::Task<Result<Uuid>> guid_of(schemas::SchemaId id);
     [[nodiscard]] Status check_keys(const std::string& topic, const kafka::RecordBatch& batch)
         const;
 

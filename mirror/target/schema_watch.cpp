@@ -15,12 +15,13 @@ constexpr std::size_t kMostSchemaWarnings = 5;
 std::string remedy_for_wrong_id(const HalfConfig& half, const schemas::IdVerdict& verdict) {
     const schemas::UsedId& id = verdict.used;
     const config::SchemaFraming framing = half.schemas.framing_of(id.topic);
-    const bool is_translated = id.is_key ? framing.keys : framing.values;
+    const bool is_translated = framing.translates(id.is_key, id.is_in_header);
     // The ID itself is right, so translating it would not help the records that the target has.
     if (verdict.lacks_subject) return "register the schema under that subject";
     if (is_translated) return "restore the registry";
+    if (half.schemas.imports) return "the standby's registry must have only the primary's schemas";
     if (half.kind == LinkKind::kReplica)
-        return "replicate the registry's topic, or import the schemas with their IDs";
+        return "replicate the registry's topic, or add schemas: import to the link or pair";
     return concat(
         "to translate the IDs of new records, ",
         half.schemas.empty() ? "add schemas: true to the link"
@@ -85,9 +86,10 @@ runtime::Task<void> SchemaWatch::check(
     if (topic == board_.topics.end() || !topic->second.ready) co_return;
     // The standby's registry may be stopped, and reads its topic when it starts.
     if (is_replicated(meaning.registry_topic)) co_return note(meaning, used.id, {});
-    schemas::IdAtTarget target{half.cluster, topic->second.target, used.id};
+    schemas::IdAtTarget target{half.cluster, topic->second.target, used.id, used.guid};
     const config::SchemaFraming framing = half.schemas.framing_of(used.topic);
-    if (used.id != 0 && (used.is_key ? framing.keys : framing.values)) {
+    const schemas::SchemaId id = meaning.source_id();
+    if (id != 0 && framing.translates(used.is_key, used.is_in_header)) {
         if (!notes) {
             auto read = co_await client::read_copy_notes(
                 board_.context.cluster, half.link, board_.world().now() + kPatience
@@ -96,8 +98,8 @@ runtime::Task<void> SchemaWatch::check(
         }
         const auto& translated = (*notes)[target.topic].ids;
         // No record with this ID has arrived yet, or the link has given it up as deleted.
-        if (!translated.contains(used.id) || translated.at(used.id).latest <= 0) co_return;
-        target.id = translated.at(used.id).latest;
+        if (!translated.contains(id) || translated.at(id).latest <= 0) co_return;
+        target.id = translated.at(id).latest;
     }
     note(meaning, target.id, co_await schemas::check_id(&registry_, meaning, target));
 }
@@ -108,7 +110,10 @@ void SchemaWatch::note(
     const auto found = watched_.find(meaning.used);
     if (found == watched_.end() || found->second.meaning != meaning) return;
     Watched& one = found->second;
-    one.changes_keys = meaning.used.is_key && id != meaning.used.id;
+    one.changes_keys = meaning.used.is_key && !meaning.used.is_in_header && id != meaning.used.id;
+    if (board_.context.half.schemas.imports && verdict.match == schemas::IdMatch::kMissing &&
+        !std::exchange(one.awaits_import, true))
+        return;
     if (verdict.match == schemas::IdMatch::kSame)
         one.next_check = board_.world().now() + schema_check_interval(board_.context.config);
     // An outage of the registry repairs nothing.

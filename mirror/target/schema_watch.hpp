@@ -32,6 +32,7 @@ class SchemaWatch {
         schemas::IdVerdict verdict = {};
         bool changes_keys = false;  // the link gives them another ID
         Instant next_check = {};
+        bool awaits_import = false;  // it was missing once, perhaps only because it is new
     };
     [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& session);
     [[nodiscard]] bool is_replicated(const std::string& registry_topic) const;

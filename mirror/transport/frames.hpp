@@ -509,6 +509,7 @@ struct Ping {
     std::vector<std::string> rule_warnings = {};   // how record rules change the meaning of records
     std::vector<schemas::IdMeaning> schema_ids = {};  // those that changed since the last ping
     std::string expiring_certificate = {};  // from a source side that dials: its file and date
+    schemas::RegistryUpdate registry = {};
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -526,6 +527,7 @@ struct Ping {
         io.field("MissingFields", m.missing_fields, kafka::Since{0}, kafka::Tagged{566});
         io.field("RuleWarnings", m.rule_warnings, kafka::Since{0}, kafka::Tagged{597});
         io.field("SchemaIds", m.schema_ids, kafka::Since{0}, kafka::Tagged{960});
+        io.field("Registry", m.registry, kafka::Since{0}, kafka::Tagged{961});
         io.field(
             "ExpiringCertificate", m.expiring_certificate, kafka::Since{0}, kafka::Tagged{973}
         );

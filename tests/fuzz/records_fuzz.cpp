@@ -58,12 +58,15 @@ void translate_there_and_back(const RecordBatch& batch) {
     SEALANE_ASSERT(ids.has_value());
     const auto candidates = schemas::id_candidates(batch, batch->base_offset());
     SEALANE_ASSERT(candidates.has_value());
-    schemas::IdMap swapped;
     for (const auto& [id, use] : *ids) {
         SEALANE_ASSERT((use.is_key ? candidates->keys : candidates->values).contains(id));
-        swapped[id] = INT32_MAX - id + 1;
-        swapped[INT32_MAX - id + 1] = id;
+        SEALANE_ASSERT(schemas::parse_guid(schemas::guid_text(id.guid)) == id.guid);
     }
+    const auto swapped = [](schemas::WireId id) {
+        if (id.id != 0) id.id = INT32_MAX - id.id + 1;
+        std::ranges::reverse(id.guid.bytes);
+        return std::optional(id);
+    };
     const auto there = schemas::with_ids(batch, kFraming, swapped, batch->codec());
     SEALANE_ASSERT(there.has_value());
     const auto back = schemas::with_ids(*there, kFraming, swapped, Codec::kNone);

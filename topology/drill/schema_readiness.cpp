@@ -52,7 +52,9 @@ runtime::Task<SchemaFacts> read_schema_facts(
     if (source) facts.sampled = listed ? sampled : listed;
     const auto meanings = co_await ids.resolve(source.get());
     for (const schemas::IdMeaning& meaning : meanings) {
-        const schemas::IdAtTarget at{link.to.value, meaning.used.topic, meaning.used.id};
+        const schemas::IdAtTarget at{
+            link.to.value, meaning.used.topic, meaning.used.id, meaning.used.guid
+        };
         facts.verdicts.push_back(co_await schemas::check_id(target.get(), meaning, at));
     }
     co_return facts;
@@ -69,13 +71,15 @@ std::vector<ReadinessCheck> judge_schemas(const Link& link, const SchemaFacts& f
     if (!facts.sampled)
         unknown.push_back("the sample of IDs is incomplete: " + facts.sampled.error().to_string());
     std::vector<ReadinessCheck> checks;
-    const auto add = [&checks](Verdict verdict, std::string what, std::string fix) {
+    const auto add = [&checks](ReadinessCheck::Verdict verdict, std::string what, std::string fix) {
         checks.push_back({"schemas", verdict, std::move(what), std::move(fix)});
     };
     if (!wrong.empty())
         add(ReadinessCheck::Verdict::kFailed,
             first_and_count(wrong),
-            "replicate the registry's topic, or run a registry with the same IDs at " + standby);
+            link.schemas.imports
+                ? "see why the import fails: sealane link status '" + link.name.value + "'"
+                : "replicate the registry's topic, or add schemas: import to the link or pair");
     if (!unknown.empty())
         add(ReadinessCheck::Verdict::kUnknown,
             first_and_count(unknown),

@@ -648,6 +648,7 @@ void read_pair(ObjectReader& r, Topology& topology) {
     link.groups = pair.groups;
     config::read_link_option_keys(r, {config::LinkEntry::Kind::kTopologyPair}, link);
     link.acls_mark = r.mark_of("acls");
+    link.schemas_mark = r.mark_of("schemas");
     r.optional("acls", pair.acls);  // the links replicate none of the clusters' own
     pair.access = read_declared_access(r, pair.acls);
     read_link_options(r, link);

@@ -158,7 +158,18 @@ void judge_schemas_between_domains(Judgement& judgement) {
     auto permitted = allowed(topology, Carried::kSchemasToo);
     for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
-        if (link.schemas.empty() || !passage) continue;
+        if (!passage) continue;
+        // An import copies the whole registry, as the replication of its topic does.
+        if (link.schemas.imports &&
+            find_name({NameSet::just(config::kRegistryTopics.front())}, permitted[*passage]))
+            judgement.find(
+                link.schemas_mark,
+                "link " + link.name.value,
+                "the schemas of all topics would be replicated " + between(*passage) +
+                    ", which no crossing allows",
+                "give the crossing schemas: true, and add _schemas to its topics"
+            );
+        if (link.schemas.empty()) continue;
         NameSet translated{link.schemas.values, {}};
         std::ranges::copy(link.schemas.keys, std::back_inserter(translated.include));
         if (link.schemas.detects) translated.alternatives.push_back({{"*"}, link.schemas.excluded});

@@ -512,7 +512,7 @@ constexpr std::array kRules{
     Rule{
         "T054",
         kError,
-        "schema IDs that a link cannot translate",
+        "schemas that a link cannot translate or import",
         "A link reads each schema from the source's registry and registers it at the target's. A "
         "pattern that matches no topic would leave records untranslated.",
         "Give both clusters a `schema_registry`, and name topics as the source does.",

@@ -14,12 +14,34 @@ std::string registry_url(const Topology& topology, const Text& name) {
     return cluster != nullptr && cluster->schema_registry ? cluster->schema_registry->url : "";
 }
 
+// A registry has one mode and one series of IDs, so it can follow only one link.
+void judge_import(Judgement& judgement, const Link& link) {
+    const Topology& topology = judgement.topology();
+    const std::string url = registry_url(topology, link.to);
+    if (url.empty()) return;
+    const auto find = [&](const std::string& what, const std::string& fix) {
+        judgement.find(link.schemas_mark, "link " + link.name.value, what, fix);
+    };
+    if (url == registry_url(topology, link.from))
+        find("both clusters use the registry " + url, "remove schemas: import");
+    for (const Link& other : topology.links) {
+        if (&other == &link) break;
+        if (other.schemas.imports && registry_url(topology, other.to) == url)
+            find(
+                "link " + other.name.value + " imports into the registry of " + link.to.value +
+                    " too",
+                "keep schemas: import on one link, which copies all schemas"
+            );
+    }
+}
+
 }  // namespace
 
 void judge_schema_translations(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     for (const Link& link : topology.links) {
-        if (link.schemas.empty()) continue;
+        if (link.schemas.imports) judge_import(judgement, link);
+        if (link.schemas.empty() && !link.schemas.imports) continue;
         const std::string where = "link " + link.name.value;
         std::vector<Text> ends = link.sources();
         for (const Link& one : link.per_target()) ends.push_back(one.to);

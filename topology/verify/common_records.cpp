@@ -2,6 +2,7 @@
 
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/schemas/schema_ids.hpp"
 #include "topology/verify/content_match.hpp"
 
 #include <deque>
@@ -77,6 +78,9 @@ class CommonSearch {
             if (has_schema_ids_ && *part && (*part)->size() >= kSchemaPrefixBytes &&
                 (*part)->text().front() == '\0')
                 *part = (*part)->from(kSchemaPrefixBytes);
+        for (kafka::RecordHeader& header : record.headers)
+            if (has_schema_ids_ && header.value)
+                header.value = header.value->from(schemas::id_bytes_in(header));
         return record;
     }
 

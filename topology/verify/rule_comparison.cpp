@@ -63,7 +63,9 @@ struct RuleComparison::Tally {
     }
 
     static Print print_of(const kafka::Record& record) {
-        return {record.timestamp.ms, client::sample_record(record).checksum};
+        const kafka::RecordSample sample = client::sample_record(record);
+        const bool has_id_header = sample.checksum_without_ids >= 0;
+        return {sample.timestamp, has_id_header ? sample.checksum_without_ids : sample.checksum};
     }
 
     Status at_source(const kafka::RecordBatch& batch, const masking::TransformedBatch& kept) {

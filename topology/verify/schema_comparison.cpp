@@ -47,7 +47,8 @@ runtime::Task<Status> SchemaComparison::load(
     )co_await sample.sample(source, topics_, schemas::IdsInUse::Sample::kOldestAndNewest, deadline);
     const auto meanings = co_await sample.resolve(&source_.registry);
     for (const schemas::IdMeaning& one : meanings)
-        if (one.doubt.empty()) detected_.emplace(one.used.topic, one.used.is_key);
+        if (one.doubt.empty() && !one.used.is_in_header)
+            detected_.emplace(one.used.topic, one.used.is_key);
     co_return Status{};
 }
 
@@ -90,7 +91,7 @@ Status SchemaComparison::apply_rules(schemas::IdMeaning& meaning) const {
     SEALANE_TRY(
         meaning.schemas, masking::schemas_after_rules(rules, meaning.used.is_key, meaning.schemas)
     );
-    meaning.digest = schemas::digests_of(meaning.schemas).at(meaning.used.id);
+    meaning.digest = schemas::digests_of(meaning.schemas).at(meaning.source_id());
     return {};
 }
 
@@ -168,13 +169,16 @@ runtime::Task<void> SchemaComparison::check_ids(
     for (schemas::IdMeaning& meaning : meanings) {
         if (!apply_rules(meaning)) continue;  // no record crosses with that schema
         const schemas::UsedId& used = meaning.used;
-        schemas::IdAtTarget at{link_.to.value, target_topic_of(link_, used.topic), used.id};
+        schemas::IdAtTarget at{
+            link_.to.value, target_topic_of(link_, used.topic), used.id, used.guid
+        };
         const config::SchemaFraming framing = framing_of(used.topic);
-        const bool is_translated = used.id != 0 && (used.is_key ? framing.keys : framing.values);
+        const schemas::SchemaId id = meaning.source_id();
+        const bool is_translated = id != 0 && framing.translates(used.is_key, used.is_in_header);
         if (is_translated) {
             const auto& translated = notes_[at.topic].ids;
-            if (!translated.contains(used.id) || translated.at(used.id).latest <= 0) continue;
-            at.id = translated.at(used.id).latest;
+            if (!translated.contains(id) || translated.at(id).latest <= 0) continue;
+            at.id = translated.at(id).latest;
         }
         const auto found = co_await schemas::check_id(&target_.registry, meaning, at);
         // The records with a translated ID of another schema differ themselves.
@@ -191,20 +195,34 @@ runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
     Side& side, std::string topic, kafka::RecordBatch batch
 ) {
     const config::SchemaFraming framing = framing_of(topic);
-    if (!framing.has_ids()) co_return batch;
+    if (!framing.has_ids() && !framing.is_detected) co_return batch;
     const bool is_reduced = &side == &source_ && config::reduces_schemas(link_.records);
     const schemas::IdMap& known = is_reduced ? numbers_after_rules_[topic] : side.numbers;
+    const auto numbered = [&](const schemas::WireId& wire) -> std::optional<schemas::WireId> {
+        if (wire.id == 0 && !side.ids_of_guids.contains(wire.guid)) return std::nullopt;
+        const schemas::SchemaId id = wire.id != 0 ? wire.id : side.ids_of_guids.at(wire.guid);
+        if (id == 0) return wire;
+        const auto found = known.find(id);
+        if (found == known.end()) return std::nullopt;
+        const schemas::SchemaId number =
+            deleted_.contains(found->second) ? deleted_.at(found->second) : found->second;
+        if (wire.id != 0) return schemas::WireId{number};
+        Uuid guid;
+        store_be(std::as_writable_bytes(std::span(guid.bytes)).data(), number);
+        return schemas::WireId{0, guid};
+    };
     const auto apply = [&] {
-        if (deleted_.empty()) return schemas::with_ids(batch, framing, known, kafka::Codec::kNone);
-        schemas::IdMap numbers = known;
-        for (auto& [id, number] : numbers)
-            if (deleted_.contains(number)) number = deleted_.at(number);
-        return schemas::with_ids(batch, framing, numbers, kafka::Codec::kNone);
+        return schemas::with_ids(batch, framing, numbered, kafka::Codec::kNone);
     };
     auto renumbered = apply();
     if (renumbered || renumbered.error().code() != ErrorCode::kNotFound) co_return renumbered;
     SEALANE_CO_TRY(const auto ids, schemas::ids_in(batch, framing, batch->base_offset()));
-    for (const auto& [id, use] : ids) {
+    for (const auto& [wire, use] : ids) {
+        schemas::SchemaId id = wire.id;
+        if (id == 0) {
+            SEALANE_CO_TRY(id, co_await learn_guid(side, wire.guid));
+        }
+        if (id == 0) continue;
         const schemas::UsedId used{topic, use.is_key, id};
         SEALANE_CO_CHECK(co_await (is_reduced ? learn_after_rules(used) : learn(side, id)));
     }
@@ -225,6 +243,15 @@ runtime::Task<Status> SchemaComparison::learn(Side& side, schemas::SchemaId id) 
     for (const auto& [one, digest] : schemas::digests_of(*fetched))
         side.numbers.emplace(one, number_of(digest));
     co_return Status{};
+}
+
+runtime::Task<Result<schemas::SchemaId>> SchemaComparison::learn_guid(Side& side, Uuid guid) {
+    const auto lock = lock_;
+    const auto turn = co_await lock->take();
+    if (side.ids_of_guids.contains(guid)) co_return side.ids_of_guids.at(guid);
+    const auto id = co_await side.registry.id_of(guid);
+    if (!id && id.error().code() != ErrorCode::kNotFound) co_return fail(id.error());
+    co_return side.ids_of_guids[guid] = id.value_or(0);
 }
 
 schemas::SchemaId SchemaComparison::number_of(const std::string& digest) {

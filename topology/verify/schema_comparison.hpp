@@ -45,6 +45,7 @@ class SchemaComparison {
     struct Side {
         schemas::Registry registry;
         schemas::IdMap numbers;
+        std::map<Uuid, schemas::SchemaId> ids_of_guids = {};  // 0: the registry lacks the GUID
     };
     // The parts of the source topic whose IDs the link translates.
     [[nodiscard]] config::SchemaFraming framing_of(const std::string& topic) const;
@@ -55,6 +56,8 @@ class SchemaComparison {
         Side& side, std::string topic, kafka::RecordBatch batch
     );
     [[nodiscard]] runtime::Task<Status> learn(Side& side, schemas::SchemaId id);
+    // Returns 0 for a GUID that the registry lacks.
+    [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> learn_guid(Side& side, Uuid guid);
     // Fills `numbers_after_rules_`.
     [[nodiscard]] runtime::Task<Status> learn_after_rules(schemas::UsedId used);
     // Gives `meaning` the schemas that its records have after the record rules.

@@ -38,6 +38,11 @@ links:
          "t.yaml:10:66: error[T055]: link a->b: schemas of topics such as 'orders' would be "
          "replicated from domain a to b, which no crossing allows; add schemas: true to the "
          "crossing\n"},
+        {"ImportWithoutCrossing",
+         sites + "  - {from: a, to: b, kind: replica, topics: [orders], schemas: import}\n",
+         "t.yaml:10:64: error[T055]: link a->b: the schemas of all topics would be replicated from "
+         "domain a to b, which no crossing allows; give the crossing schemas: true, and add "
+         "_schemas to its topics\n"},
         {"MisspelledTopic",
          sites + link("from: a, to: b", ", schemas: {values: [order]}"),
          "t.yaml:10:66: error[T054]: link a->b: 'order' matches none of its topics; use the "
