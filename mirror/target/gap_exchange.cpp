@@ -49,7 +49,10 @@ std::int64_t GapExchange::resent_in(const GapEntry& gap) const {
     return count;
 }
 
-bool GapExchange::awaits_resend() const {
+// `link resend` writes only while the link is paused, and a resumption changes the link's epoch.
+bool GapExchange::may_have_resent() const {
+    if (board_.link_state != kafka::kLinkPaused && board_.link_epoch == read_in_epoch_)
+        return false;
     return std::ranges::any_of(ledger_.entries(), [this](const GapEntry& gap) {
         return gap.link == board_.context.half.link && gap.cause == name_of(Cause::kUndecodable) &&
                resent_in(gap) < gap.to - gap.from;
@@ -74,7 +77,7 @@ std::vector<LinkBoard::Key> GapExchange::stopped_at_undecodable() const {
 Task<void> GapExchange::wait_for_work(runtime::TaskGroup& tasks) {
     const Instant next_resend_check = board_.world().now() + kReadResendsEvery;
     while (!tasks.stopping() && !has_new_gaps()) {
-        if (board_.world().now() >= next_resend_check && awaits_resend()) co_return;
+        if (board_.world().now() >= next_resend_check && may_have_resent()) co_return;
         written_ = ledger_.entries().size();
         if (board_.context.half.on_gap == OnGap::kLedger) {
             co_await board_.changed.wait_until(board_.world().now() + kExchangeGapsEvery);
@@ -97,6 +100,7 @@ Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
             co_await wait_for_work(tasks);
         }
         if (tasks.stopping()) co_return;
+        read_in_epoch_ = board_.link_epoch;
         Status done = co_await read_notes();
         if (done) done = co_await follow_skip_orders();
         if (done) done = co_await write_notes();

@@ -20,8 +20,8 @@ class GapExchange {
     [[nodiscard]] std::int64_t resent_in(const GapEntry& gap) const;
 
  private:
-    // Whether the link has skipped records that an operator may still send again.
-    [[nodiscard]] bool awaits_resend() const;
+    // Whether an operator may have sent skipped records again since the notes were read.
+    [[nodiscard]] bool may_have_resent() const;
     // Whether the ledger has entries of this link that may lack a note.
     [[nodiscard]] bool has_new_gaps() const;
     [[nodiscard]] std::vector<LinkBoard::Key> stopped_at_undecodable() const;
@@ -36,7 +36,8 @@ class GapExchange {
     TopicPartition notes_;
     Uuid notes_id_;
     Offset next_{0};
-    std::set<std::string> noted_;                     // the subjects of the notes before `next_`
+    std::int32_t read_in_epoch_ = -1;  // the link's epoch before the notes were last read
+    std::set<std::string> noted_;      // the subjects of the notes before `next_`
     std::map<std::string, std::string> skip_orders_;  // who has ordered it, by subject
     // The end of each range that was sent again, by source topic, partition and first offset.
     std::map<std::pair<Uuid, PartitionId>, std::map<Offset, Offset>> resent_;
