@@ -9,6 +9,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/verify/resend_schemas.hpp"
 #include "topology/verify/rule_comparison.hpp"
 
 #include <span>
@@ -44,7 +45,6 @@ Result<BufferSlice> resend_batch_of(std::span<const kafka::Record> records) {
 
 // Why a producer's records would be wrong at this link's target. It is empty if they are right.
 std::string obstacle_to_resend(const Topology& topology, const Link& link) {
-    if (!link.schemas.empty()) return "it translates schema IDs";
     const auto feeds_source = [&link](const Link& other) {
         return other.kind == LinkKind::kAggregate && other.to.value == link.from.value;
     };
@@ -100,7 +100,8 @@ class Resender {
         client::ClusterClient& source,
         client::ClusterClient& target
     )
-        : link_(link),
+        : topology_(pool.topology()),
+          link_(link),
           options_(options),
           source_(source),
           target_(target),
@@ -116,6 +117,9 @@ class Resender {
 
     Task<Result<ResendReport>> run() {
         SEALANE_CO_CHECK(co_await rules_.load(target_, deadline()));
+        SEALANE_CO_TRY(
+            schemas_, co_await ResendSchemas::open(topology_, link_, target_, deadline())
+        );
         SEALANE_CO_TRY(
             const auto gaps, co_await read_ledgered_gaps(target_, link_.name.value, deadline())
         );
@@ -171,6 +175,8 @@ class Resender {
         hold_back_superseded(one);
         one.counts.sent += std::ssize(one.records);
         if (!producer_) co_return Status{};
+        for (kafka::Record& record : one.records)
+            if (schemas_) SEALANE_CO_CHECK(co_await schemas_->translate(one.source.topic, record));
         Status written = co_await write_all(one);
         if (written) written = co_await note_unneeded(one);
         if (written) co_return written;
@@ -373,6 +379,7 @@ class Resender {
         co_return co_await producer_->commit(deadline());
     }
 
+    const Topology& topology_;
     const Link& link_;
     ResendOptions options_;
     client::ClusterClient& source_;
@@ -380,6 +387,7 @@ class Resender {
     std::string by_;
     RuleComparison rules_;
     masking::LinkTransforms transforms_;
+    std::unique_ptr<ResendSchemas> schemas_;  // null unless the link translates IDs
     std::optional<client::TransactionalProducer> producer_;
 };
 

@@ -1,0 +1,43 @@
+#pragma once
+// ResendSchemas: gives the records of `link resend` the schema IDs that their link would give them.
+// It registers a schema that the target lacks, because only skipped records may have used it.
+
+#include "common/link/copy_notes.hpp"
+#include "common/schemas/schema_ids.hpp"
+#include "common/schemas/subject_copier.hpp"
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+class ResendSchemas {
+ public:
+    // Null if the link translates no IDs. `link` must outlive the result.
+    [[nodiscard]] static runtime::Task<Result<std::unique_ptr<ResendSchemas>>> open(
+        const Topology& topology, const Link& link, client::ClusterClient& target, Instant deadline
+    );
+    ResendSchemas(
+        runtime::World& world,
+        const Link& link,
+        const config::RegistryAccess& source,
+        const config::RegistryAccess& target,
+        client::NotesOfCopies notes
+    )
+        : link_(link), source_(world, source), target_(world, target), notes_(std::move(notes)) {}
+
+    // The record has passed the rules of that source topic.
+    [[nodiscard]] runtime::Task<Status> translate(std::string topic, kafka::Record& record);
+
+ private:
+    // Returns the same ID if the bytes only look like one.
+    [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> id_at_target(
+        std::string topic, schemas::SchemaId id, schemas::IdUse use
+    );
+
+    const Link& link_;
+    schemas::Registry source_;
+    schemas::Registry target_;
+    client::NotesOfCopies notes_;
+    std::map<schemas::UsedId, schemas::SchemaId> translated_;
+};
+
+}  // namespace sealane::topology
