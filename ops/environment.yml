@@ -34,3 +34,4 @@ dependencies:
   - libcurl
   - krb5
   - pugixml
+  - libprotobuf

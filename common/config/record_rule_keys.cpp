@@ -8,7 +8,11 @@
 namespace sealane::config {
 
 constexpr auto config_names(ValueFormat) {
-    return std::array{EnumName{ValueFormat::kJson, "json"}, EnumName{ValueFormat::kAvro, "avro"}};
+    return std::array{
+        EnumName{ValueFormat::kJson, "json"},
+        EnumName{ValueFormat::kAvro, "avro"},
+        EnumName{ValueFormat::kProtobuf, "protobuf"}
+    };
 }
 constexpr auto config_names(KeyAction) {
     return std::array{
@@ -217,13 +221,20 @@ struct RecordRuleReader {
             reader.wrong(
                 "schema", "without keep, no field is removed", "add keep, or remove the key"
             );
+        if (rule.format == ValueFormat::kProtobuf && (rule.keep || has_envelope) &&
+            rule.schema != MaskedSchema::kReduced)
+            reader.wrong(
+                "format",
+                "under its original schema, a removed Protobuf field would read as zero",
+                "add schema: reduced"
+            );
         if ((tests_fields || rule.keep || !rule.hash.empty() || has_envelope ||
              rule.key == KeyAction::kHashFields) &&
             reader.peek("format") == nullptr)
             reader.wrong(
                 "format",
                 "a rule that names fields needs the format of the values",
-                "add format: json or format: avro"
+                "add format: json, avro or protobuf"
             );
         if (rule.where.empty() && !rule.masks() && rule.added_headers.empty())
             reader.problems().add(

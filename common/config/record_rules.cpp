@@ -63,7 +63,10 @@ std::string rule_lines(const RecordRule& rule, char separator) {
     };
     if (!rule.where.empty()) add("where", conditions_text(rule.where, separator));
     if (rule.format != ValueFormat::kBytes)
-        add("format", rule.format == ValueFormat::kJson ? "json" : "avro");
+        add("format",
+            rule.format == ValueFormat::kJson   ? "json"
+            : rule.format == ValueFormat::kAvro ? "avro"
+                                                : "protobuf");
     if (rule.keep) add("keep", rule_list(*rule.keep));
     if (!rule.hash.empty()) add("hash", rule_list(rule.hash));
     if (rule.masks()) {
@@ -149,7 +152,7 @@ bool needs_hash_key(const RecordRules& rules) {
 }
 
 bool needs_registry(const RecordRules& rules) {
-    return std::ranges::count(rules, ValueFormat::kAvro, &RecordRule::format) > 0;
+    return std::ranges::any_of(rules, &RecordRule::needs_registry);
 }
 
 bool reduces_schemas(const RecordRules& rules) {
@@ -165,7 +168,8 @@ bool needs_table_rules(const RecordRules& rules) {
     };
     return std::ranges::any_of(rules, [&has_group](const RecordRule& rule) {
         return rule.envelope != Envelope::kNone || rule.deletions != Deletions::kUnstated ||
-               has_group(rule) || std::ranges::any_of(rule.added_headers, has_group);
+               rule.format == ValueFormat::kProtobuf || has_group(rule) ||
+               std::ranges::any_of(rule.added_headers, has_group);
     });
 }
 

@@ -36,7 +36,7 @@ struct AddedHeader {
     friend bool operator==(const AddedHeader&, const AddedHeader&) = default;
 };
 
-enum class ValueFormat : std::uint8_t { kBytes, kJson, kAvro };
+enum class ValueFormat : std::uint8_t { kBytes, kJson, kAvro, kProtobuf };
 enum class KeyAction : std::uint8_t { kKeep, kHash, kDrop, kHashFields };
 // The schema that a masked value has at the target.
 enum class MaskedSchema : std::uint8_t { kOriginal, kReduced };
@@ -78,7 +78,11 @@ struct RecordRule {
     // Whether that part would be unreadable unless the link translates its schema ID. JSON needs
     // no schema, so its keys may have none.
     [[nodiscard]] bool needs_translation_of(bool is_key) const {
-        return reduces_schema_of(is_key) && (!is_key || format == ValueFormat::kAvro);
+        return reduces_schema_of(is_key) && (!is_key || needs_registry());
+    }
+    // Whether its format cannot be read without the writer's schema.
+    [[nodiscard]] bool needs_registry() const {
+        return format == ValueFormat::kAvro || format == ValueFormat::kProtobuf;
     }
     // Whether it removes or replaces parts of a record.
     [[nodiscard]] bool masks() const;

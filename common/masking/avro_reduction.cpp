@@ -155,11 +155,7 @@ class AvroSchemaReducer {
         const FieldTree& first = *entries.front();
         if (std::ranges::all_of(entries, [&](const FieldTree* one) { return one->is_like(first); }))
             return reduce(type, first, depth);
-        return fail(
-            ErrorCode::kMalformed,
-            "the values of its map " + map.name +
-                " have one type, so the rule must treat all of their listed keys alike"
-        );
+        return unlike_map_keys(map);
     }
 
     Result<Reduced> reduce_union(std::size_t index, const FieldTree& field, std::size_t depth) {

@@ -135,7 +135,10 @@ FieldTree change_event_fields(const FieldTree& row) {
 }
 
 Result<FilterOutcome> filter_change_event(
-    const config::RecordRule& rule, const ValueFields& fields, kafka::Record& record
+    const config::RecordRule& rule,
+    const ValueFields& fields,
+    kafka::Record& record,
+    OldRows& old_rows
 ) {
     using enum ChangeKind;
     using config::Deletions;
@@ -149,6 +152,10 @@ Result<FilterOutcome> filter_change_event(
         const ConditionJudge judge{fields, record, "before."};
         SEALANE_TRY(const bool meets, judge.meets_all(rule.where));
         rows.before = knows_old_row && meets;
+        const bool has_chosen =
+            rule.deletions == Deletions::kWithhold || rule.deletions == Deletions::kAllKeys;
+        if (knows_old_row && !has_chosen && !rule.tested_fields().empty())
+            old_rows = std::max(old_rows, kind == kUpdate ? OldRows::kFull : OldRows::kTrusted);
     }
     if (!knows_old_row && rule.deletions != Deletions::kAllKeys)
         return fail(

@@ -9,8 +9,9 @@
 //     no             no            nothing
 //
 // Without REPLICA IDENTITY FULL, PostgreSQL logs only the key of the old row, and Debezium fills
-// the other columns with null or a placeholder. The event does not say so. A row that fails the
-// filter only by such values may therefore have crossed.
+// the other columns with null, a placeholder or their DEFAULT. The event does not say so. A row
+// that fails the filter only by null or a placeholder may therefore have crossed. A DEFAULT looks
+// like any value, and only an update rules it out: with that setting, an update has an old row too.
 
 #include "common/masking/value_fields.hpp"
 
@@ -24,13 +25,23 @@ enum class FilterOutcome : std::uint8_t {
     kDoubtfulDeletion,  // it removes a row that may or may not have crossed
 };
 
+// What the events of a topic show about the replica identity of its table, by rising certainty.
+enum class OldRows : std::uint8_t {
+    kUnused,
+    kTrusted,  // the filter has judged a deletion by its old row
+    kFull,     // an update has had its old row
+};
+
 // The fields of an event that may cross, if `row` has those of a row.
 [[nodiscard]] FieldTree change_event_fields(const FieldTree& row);
 
 // The record must have fields. It is rewritten as the table above says. kMalformed: it is no change
-// event, or it lacks the old row.
+// event, or it lacks the old row. It raises `old_rows` to what the event shows.
 [[nodiscard]] Result<FilterOutcome> filter_change_event(
-    const config::RecordRule& rule, const ValueFields& fields, kafka::Record& record
+    const config::RecordRule& rule,
+    const ValueFields& fields,
+    kafka::Record& record,
+    OldRows& old_rows
 );
 
 }  // namespace sealane::masking

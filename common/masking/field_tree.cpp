@@ -68,6 +68,14 @@ std::unexpected<Error> wrong_field_type(const FieldTree& field) {
     );
 }
 
+std::unexpected<Error> unlike_map_keys(const FieldTree& map) {
+    return fail(
+        ErrorCode::kMalformed,
+        "the values of its map " + map.name +
+            " have one type, so the rule must treat all of their listed keys alike"
+    );
+}
+
 std::unexpected<Error> oversized_schema() {
     return fail(ErrorCode::kMalformed, "its reduced schema would be too large or too deep");
 }

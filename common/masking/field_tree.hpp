@@ -1,5 +1,6 @@
 #pragma once
-// What happens to each field of a JSON or Avro value. A path passes through arrays and unions.
+// What happens to each field of a JSON, Avro or Protobuf value. A path passes through arrays and
+// unions.
 
 #include "common/schemas/avro.hpp"
 
@@ -59,9 +60,10 @@ using FieldPaths = std::set<std::string, std::less<>>;
     FieldPaths* made_up = nullptr
 );
 
-// The errors that both formats share.
+// The errors that the formats share.
 [[nodiscard]] Status check_value_limits(std::size_t depth, std::size_t bytes);
 [[nodiscard]] std::unexpected<Error> wrong_field_type(const FieldTree& field);
+[[nodiscard]] std::unexpected<Error> unlike_map_keys(const FieldTree& map);
 [[nodiscard]] std::unexpected<Error> oversized_schema();
 
 }  // namespace sealane::masking

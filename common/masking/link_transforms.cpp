@@ -54,7 +54,7 @@ Result<const RecordTransform*> LinkTransforms::of(const std::string& topic) {
     const config::RecordRules rules = config::rules_of_topic(settings_.rules, topic);
     if (rules.empty()) return nullptr;
     if (config::needs_registry(rules) && !registry_)
-        return fail(ErrorCode::kBadConfig, "format: avro needs the source's schema registry");
+        return fail(ErrorCode::kBadConfig, "Avro and Protobuf need the source's schema registry");
     if (config::reduces_schemas(rules) &&
         std::ranges::count_if(rules, &config::RecordRule::masks) > 1)
         return fail(
@@ -64,23 +64,23 @@ Result<const RecordTransform*> LinkTransforms::of(const std::string& topic) {
     if (config::needs_hash_key(rules) && hash_key_.empty()) {
         SEALANE_TRY(hash_key_, read_hash_key(settings_.hash_key_file));
     }
-    return by_topic_.emplace(topic, std::make_unique<RecordTransform>(rules, hash_key_, avro_))
+    return by_topic_.emplace(topic, std::make_unique<RecordTransform>(rules, hash_key_, schemas_))
         .first->second.get();
 }
 
 runtime::Task<Status> LinkTransforms::fetch_schema(schemas::SchemaId id) {
     const auto lock = registry_lock_;
     const auto turn = co_await lock->take();
-    if (avro_.contains(id)) co_return Status{};
+    if (schemas_.contains(id)) co_return Status{};
     const auto fetched = co_await registry_->fetch(id);
     auto earlier = expired_.extract(id);
     const bool is_unknown = !fetched && fetched.error().code() == ErrorCode::kNotFound;
     if (fetched) {
-        avro_.emplace(id, parse_fetched_avro(*fetched));
+        schemas_.emplace(id, parse_fetched_schema(*fetched));
     } else if (earlier) {
-        avro_.insert(std::move(earlier));
+        schemas_.insert(std::move(earlier));
     } else if (is_unknown && std::ranges::count(settings_.deleted_ids, id) > 0) {
-        avro_.emplace(id, fail(ErrorCode::kMalformed, "its schema was deleted"));
+        schemas_.emplace(id, fail(ErrorCode::kMalformed, "its schema was deleted"));
     } else {
         co_return fail(
             ErrorCode::kBusy,
@@ -94,14 +94,14 @@ runtime::Task<Status> LinkTransforms::fetch_schema(schemas::SchemaId id) {
             )
         );
     }
-    next_expiry_ = world_.now() + schemas::recheck_interval(std::ssize(avro_));
+    next_expiry_ = world_.now() + schemas::recheck_interval(std::ssize(schemas_));
     co_return Status{};
 }
 
 runtime::Task<Result<TransformedBatch>> LinkTransforms::apply(
     const RecordTransform& transform, kafka::RecordBatch batch, Offset from
 ) {
-    if (!avro_.empty() && world_.now() >= next_expiry_) expired_.merge(avro_);
+    if (!schemas_.empty() && world_.now() >= next_expiry_) expired_.merge(schemas_);
     while (true) {
         auto result = transform.apply(batch, from);
         if (!result || !result->missing_schema) co_return result;

@@ -35,7 +35,7 @@ class LinkTransforms {
     // Whether the file now holds another key than the transforms use.
     [[nodiscard]] bool has_new_hash_key() const;
     // The schemas that the last apply() has needed are among these.
-    [[nodiscard]] const AvroSchemas& schemas() const { return avro_; }
+    [[nodiscard]] const ParsedSchemas& schemas() const { return schemas_; }
     void stop();
 
  private:
@@ -46,9 +46,9 @@ class LinkTransforms {
     std::optional<schemas::Registry> registry_;
     std::shared_ptr<runtime::TurnLock> registry_lock_;
     std::string hash_key_;
-    AvroSchemas avro_;
+    ParsedSchemas schemas_;
     // A replaced registry may reuse IDs, so schemas expire. They still serve while it is down.
-    AvroSchemas expired_;
+    ParsedSchemas expired_;
     Instant next_expiry_;
     std::map<std::string, std::unique_ptr<RecordTransform>> by_topic_;
 };

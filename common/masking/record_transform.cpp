@@ -21,11 +21,15 @@ using config::RecordCondition;
 constexpr std::size_t kRulesDigestLength = 32;
 
 Result<FilterOutcome> filter_record(
-    const config::RecordRule& rule, const ValueFields& fields, kafka::Record& record
+    const config::RecordRule& rule,
+    const ValueFields& fields,
+    kafka::Record& record,
+    OldRows& old_rows
 ) {
     using enum FilterOutcome;
     const bool has_envelope = rule.envelope != config::Envelope::kNone;
-    if (has_envelope && has_fields(record)) return filter_change_event(rule, fields, record);
+    if (has_envelope && has_fields(record))
+        return filter_change_event(rule, fields, record, old_rows);
     // Without a row, not even the absence of a column shows that the key has crossed.
     if (has_envelope && !rule.tested_fields().empty()) return kWithheld;
     SEALANE_TRY(const bool passes, (ConditionJudge{fields, record}.meets_all(rule.where)));
@@ -65,9 +69,9 @@ std::string text_for_digest(config::RecordRules rules) {
 }  // namespace
 
 RecordTransform::RecordTransform(
-    const config::RecordRules& rules, std::string hash_key, const AvroSchemas& avro
+    const config::RecordRules& rules, std::string hash_key, const ParsedSchemas& parsed
 )
-    : hash_key_(std::move(hash_key)), avro_(avro) {
+    : hash_key_(std::move(hash_key)), schemas_(parsed) {
     const std::string fingerprint =
         config::needs_hash_key(rules) ? hash("fingerprint of the key") : "";
     const auto digest_of = [](const std::string& text) {
@@ -111,7 +115,7 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
     };
     if (has_fields(record) && !step.fields.is_all(FieldAction::kKeep)) {
         const ValueFields fields{
-            rule.format, avro_, rule.reduces_schema_of(false) ? &reduced_values_ : nullptr
+            rule.format, schemas_, rule.reduces_schema_of(false) ? &reduced_values_ : nullptr
         };
         FieldPaths paths;
         SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &paths));
@@ -122,7 +126,7 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
     if (rule.key == KeyAction::kHash && record.key)
         record.key = BufferSlice::copy_of(hash(record.key->text()));
     if (rule.key == KeyAction::kHashFields && record.key && !record.key->empty()) {
-        const ValueFields fields{rule.format, avro_, &reduced_keys_, true};
+        const ValueFields fields{rule.format, schemas_, &reduced_keys_, true};
         const auto key = fields.rewrite(record, hashed_key_fields(), hashed);
         if (!key) return fail(key.error().code(), "in its key, " + key.error().detail());
         record.key = BufferSlice::copy_of(*key);
@@ -135,11 +139,13 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
 
 Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch& batch) const {
     using enum FilterOutcome;
-    bool is_deletion = false;          // an earlier rule has let it cross as a tombstone
-    const AvroSchemas* avro = &avro_;  // those of the value in its present form
+    bool is_deletion = false;                 // an earlier rule has let it cross as a tombstone
+    const ParsedSchemas* parsed = &schemas_;  // those of the value in its present form
     for (const Step& step : steps_) {
-        const ValueFields fields{step.rule.format, *avro};
-        SEALANE_TRY(const FilterOutcome outcome, filter_record(step.rule, fields, record));
+        const ValueFields fields{step.rule.format, *parsed};
+        SEALANE_TRY(
+            const FilterOutcome outcome, filter_record(step.rule, fields, record, batch.old_rows)
+        );
         if (outcome == kWithheld && !reveals_withheld_key(step.rule, fields, record, is_deletion)) {
             if (!record.value && record.key && step.rule.lacks_choice_of_deletions())
                 batch.withholds_tombstones = true;
@@ -158,9 +164,9 @@ Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch&
         }
         if (step.masks) SEALANE_CHECK(mask(step, record, batch.made_up_fields));
         const bool has_envelope = step.rule.envelope != config::Envelope::kNone;
-        if (step.rule.reduces_schema_of(false) && step.rule.format == config::ValueFormat::kAvro)
-            avro = &reduced_values_.schemas();
-        const ValueFields masked{step.rule.format, *avro};
+        if (step.rule.reduces_schema_of(false) && step.rule.needs_registry())
+            parsed = &reduced_values_.schemas();
+        const ValueFields masked{step.rule.format, *parsed};
         const ConditionJudge judge{masked, record, has_envelope ? "after." : ""};
         for (const config::AddedHeader& header : step.rule.added_headers) {
             SEALANE_TRY(const bool is_due, judge.meets_all(header.where));
@@ -193,7 +199,7 @@ Result<TransformedBatch> RecordTransform::apply(const kafka::RecordBatch& batch,
             };
             const auto key_id = schemas::schema_id_of(*record, true);
             const bool is_key =
-                key_id && !avro_.contains(*key_id) && std::ranges::any_of(steps_, reads_keys);
+                key_id && !schemas_.contains(*key_id) && std::ranges::any_of(steps_, reads_keys);
             result.missing_schema = schemas::schema_id_of(*record, is_key);
             SEALANE_ASSERT(result.missing_schema.has_value());
             break;

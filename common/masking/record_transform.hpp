@@ -16,6 +16,7 @@ struct TransformedBatch {
     bool is_unchanged = true;
     bool withholds_tombstones = false;          // by a rule that has not chosen to
     bool withholds_doubtful_deletions = false;  // likewise
+    OldRows old_rows = OldRows::kUnused;        // unless the rule has chosen what deletions do
     FieldPaths made_up_fields;                  // as in rewrite_avro()
     // If it is set, the result is incomplete. Add that schema, and apply the rules again.
     std::optional<schemas::SchemaId> missing_schema;
@@ -24,9 +25,9 @@ struct TransformedBatch {
 class RecordTransform {
  public:
     // `rules` come from config::rules_of_topic(). If one reduces a schema, no other may mask.
-    // `avro` must outlive this object.
+    // `parsed` must outlive this object.
     RecordTransform(
-        const config::RecordRules& rules, std::string hash_key, const AvroSchemas& avro
+        const config::RecordRules& rules, std::string hash_key, const ParsedSchemas& parsed
     );
     RecordTransform(const RecordTransform&) = delete;
     RecordTransform& operator=(const RecordTransform&) = delete;
@@ -41,8 +42,8 @@ class RecordTransform {
     // The same for what happens to keys. It is empty unless they are hashed.
     [[nodiscard]] const std::string& key_digest() const { return key_digest_; }
     [[nodiscard]] bool suits_compaction() const;
-    // The Avro schemas of the keys or the values that have left under a reduced one.
-    [[nodiscard]] const AvroSchemas& reduced_schemas(bool is_key) const {
+    // The schemas of the keys or the values that have left under a reduced one.
+    [[nodiscard]] const ParsedSchemas& reduced_schemas(bool is_key) const {
         return (is_key ? reduced_keys_ : reduced_values_).schemas();
     }
 
@@ -52,16 +53,16 @@ class RecordTransform {
         FieldTree fields;
         bool masks = false;
     };
-    // Returns whether the record may leave. kNotFound: `avro_` lacks its schema.
+    // Returns whether the record may leave. kNotFound: `schemas_` lacks its schema.
     [[nodiscard]] Result<bool> transform(kafka::Record& record, TransformedBatch& batch) const;
     [[nodiscard]] Status mask(const Step& step, kafka::Record& record, FieldPaths& made_up) const;
     [[nodiscard]] std::string hash(std::string_view text) const;
 
     std::vector<Step> steps_;
     std::string hash_key_;
-    const AvroSchemas& avro_;
-    mutable ReducedAvroSchemas reduced_keys_;
-    mutable ReducedAvroSchemas reduced_values_;
+    const ParsedSchemas& schemas_;
+    mutable ReducedSchemas reduced_keys_;
+    mutable ReducedSchemas reduced_values_;
     std::string digest_;
     std::string key_digest_;
     bool only_filters_ = true;

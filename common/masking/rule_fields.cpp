@@ -23,12 +23,25 @@ FieldTree field_allowlist_of(const config::RecordRule& rule) {
     return fields;
 }
 
+Result<schemas::AvroSchema> parse_fetched_avro(const std::vector<schemas::Schema>& fetched) {
+    std::vector<std::string> texts;
+    for (const schemas::Schema& schema : fetched) texts.push_back(schema.text);
+    auto parsed = schemas::parse_avro_schema(texts);
+    if (fetched.back().type == "AVRO" && parsed) return parsed;
+    return fail(ErrorCode::kMalformed, "its schema is not a valid Avro schema");
+}
+
 Result<std::string> reduced_schema_text(
     config::ValueFormat format, const std::vector<schemas::Schema>& fetched, const FieldTree& tree
 ) {
     if (format == config::ValueFormat::kJson) {
         if (fetched.back().type == "JSON") return reduce_json_schema(fetched, tree);
         return fail(ErrorCode::kMalformed, "its schema is not a JSON Schema");
+    }
+    if (format == config::ValueFormat::kProtobuf) {
+        SEALANE_TRY(const auto schema, schemas::parse_protobuf_schema(fetched));
+        SEALANE_TRY(ProtobufReduction reduction, reduce_protobuf_schema(schema, tree));
+        return std::move(reduction.text);
     }
     SEALANE_TRY(const schemas::AvroSchema schema, parse_fetched_avro(fetched));
     SEALANE_TRY(AvroReduction reduction, reduce_avro_schema(schema, tree));
@@ -48,12 +61,10 @@ const FieldTree& hashed_key_fields() {
     return kFields;
 }
 
-Result<schemas::AvroSchema> parse_fetched_avro(const std::vector<schemas::Schema>& fetched) {
-    std::vector<std::string> texts;
-    for (const schemas::Schema& schema : fetched) texts.push_back(schema.text);
-    auto parsed = schemas::parse_avro_schema(texts);
-    if (fetched.back().type == "AVRO" && parsed) return parsed;
-    return fail(ErrorCode::kMalformed, "its schema is not a valid Avro schema");
+Result<ParsedSchema> parse_fetched_schema(const std::vector<schemas::Schema>& fetched) {
+    if (fetched.back().type == "PROTOBUF") return schemas::parse_protobuf_schema(fetched);
+    if (fetched.back().type == "AVRO") return parse_fetched_avro(fetched);
+    return fail(ErrorCode::kMalformed, "its schema is neither Avro nor Protobuf");
 }
 
 Result<std::vector<schemas::Schema>> schemas_after_rules(

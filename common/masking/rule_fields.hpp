@@ -2,7 +2,7 @@
 // What a record rule does with the fields of a record, and the schemas that describe the result.
 
 #include "common/config/record_rules.hpp"
-#include "common/masking/field_tree.hpp"
+#include "common/masking/value_fields.hpp"
 #include "common/schemas/schema.hpp"
 
 namespace sealane::masking {
@@ -13,8 +13,7 @@ namespace sealane::masking {
 
 // These two take schemas as Registry::fetch() returns them. They fail with kMalformed, and quote
 // nothing of a schema, because the errors reach the target's domain.
-[[nodiscard]] Result<schemas::AvroSchema> parse_fetched_avro(
-    const std::vector<schemas::Schema>& fetched
+[[nodiscard]] Result<ParsedSchema> parse_fetched_schema(const std::vector<schemas::Schema>& fetched
 );
 // The schemas that a key or a value has after the rules of its topic. A reduced schema keeps its ID
 // and its subject, and has no references.

@@ -11,6 +11,8 @@ constexpr std::size_t kWarnedPathBytesMax = 100;
 }  // namespace
 
 void RuleWarnings::add(const std::string& topic, const TransformedBatch& batch) {
+    if (batch.old_rows != OldRows::kUnused)
+        old_rows_[topic] = std::max(old_rows_[topic], batch.old_rows);
     if (!batch.withholds_tombstones && !batch.withholds_doubtful_deletions &&
         batch.made_up_fields.empty())
         return;
@@ -48,6 +50,19 @@ std::vector<std::string> RuleWarnings::texts() const {
                 "into these fields of " +
                 name + ": " + fields +
                 "; add schema: reduced to the rule (the link needs schemas: true)"
+            );
+    }
+    std::size_t unproven = 0;
+    for (const auto& [name, old_rows] : old_rows_) {
+        const auto topic = topics_.find(name);
+        const bool is_reported =
+            topic != topics_.end() && topic->second.withholds_doubtful_deletions;
+        if (old_rows == OldRows::kTrusted && !is_reported && unproven++ < kWarnedTopicsMax)
+            texts.push_back(
+                "the record rules filter deletions of " + name +
+                " by their old row, and no update has shown that it is complete; if it has a "
+                "column's DEFAULT instead, the target keeps deleted rows or gets withheld keys; "
+                "give the table REPLICA IDENTITY FULL, and then set deletions: withhold in the rule"
             );
     }
     return texts;

@@ -18,6 +18,7 @@ class RuleWarnings {
         FieldPaths made_up_fields;
     };
     std::map<std::string, Topic> topics_;  // the first few that have a problem
+    std::map<std::string, OldRows> old_rows_;
 };
 
 }  // namespace sealane::masking

@@ -2,17 +2,31 @@
 
 namespace sealane::masking {
 
-const Result<AvroReduction>& ReducedAvroSchemas::of(
+const Result<AvroReduction>& ReducedSchemas::of(
     schemas::SchemaId id, const schemas::AvroSchema& schema, const FieldTree& tree
 ) {
-    const auto [entry, is_new] = derived_.try_emplace(id);
-    Derived& derived = entry->second;
+    const auto [entry, is_new] = avro_.try_emplace(id);
+    auto& derived = entry->second;
     if (!is_new && derived.fingerprint == schema.fingerprint) return derived.reduction;
     derived = {schema.fingerprint, reduce_avro_schema(schema, tree)};
     if (!derived.reduction) return derived.reduction;
     auto parsed = schemas::parse_avro_schema({derived.reduction->text});
     if (!parsed) derived.reduction = oversized_schema();
+    protobuf_.erase(id);
     parsed_.insert_or_assign(id, std::move(parsed));
+    return derived.reduction;
+}
+
+const Result<ProtobufReduction>& ReducedSchemas::of(
+    schemas::SchemaId id, const schemas::ProtobufSchema& schema, const FieldTree& tree
+) {
+    const auto [entry, is_new] = protobuf_.try_emplace(id);
+    auto& derived = entry->second;
+    if (!is_new && derived.fingerprint == schema.fingerprint) return derived.reduction;
+    derived = {schema.fingerprint, reduce_protobuf_schema(schema, tree)};
+    if (!derived.reduction) return derived.reduction;
+    avro_.erase(id);
+    parsed_.insert_or_assign(id, derived.reduction->schema);
     return derived.reduction;
 }
 
@@ -33,14 +47,27 @@ Result<std::string> ValueFields::rewrite(
     if (format == config::ValueFormat::kJson)
         return with_prefix(rewrite_json(payload, tree, visit));
     if (!id) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
-    const auto schema = avro.find(*id);
-    if (schema == avro.end()) return fail(ErrorCode::kNotFound);
-    if (!schema->second) return fail(ErrorCode::kMalformed, schema->second.error().detail());
-    if (reduced == nullptr)
-        return with_prefix(rewrite_avro(*schema->second, payload, tree, visit, made_up));
-    const Result<AvroReduction>& reduction = reduced->of(*id, *schema->second, tree);
+    const auto found = parsed.find(*id);
+    if (found == parsed.end()) return fail(ErrorCode::kNotFound);
+    if (!found->second) return fail(ErrorCode::kMalformed, found->second.error().detail());
+    const auto* const avro = std::get_if<schemas::AvroSchema>(&*found->second);
+    if ((avro != nullptr) != (format == config::ValueFormat::kAvro))
+        return fail(
+            ErrorCode::kMalformed,
+            avro != nullptr ? "its schema is Avro, but the rule has format: protobuf"
+                            : "its schema is Protobuf, but the rule has format: avro"
+        );
+    if (avro == nullptr) {
+        const auto& schema = std::get<schemas::ProtobufSchema>(*found->second);
+        if (reduced == nullptr) return with_prefix(rewrite_protobuf(schema, payload, tree, visit));
+        const Result<ProtobufReduction>& reduction = reduced->of(*id, schema, tree);
+        if (!reduction) return fail(reduction.error());
+        return with_prefix(rewrite_protobuf(schema, payload, tree, visit, &*reduction));
+    }
+    if (reduced == nullptr) return with_prefix(rewrite_avro(*avro, payload, tree, visit, made_up));
+    const Result<AvroReduction>& reduction = reduced->of(*id, *avro, tree);
     if (!reduction) return fail(reduction.error());
-    return with_prefix(reduce_avro_value(*schema->second, *reduction, payload, visit));
+    return with_prefix(reduce_avro_value(*avro, *reduction, payload, visit));
 }
 
 }  // namespace sealane::masking

@@ -3,12 +3,16 @@
 
 #include "common/config/record_rules.hpp"
 #include "common/masking/avro_reduction.hpp"
+#include "common/masking/protobuf_fields.hpp"
 #include "common/schemas/schema_ids.hpp"
+
+#include <variant>
 
 namespace sealane::masking {
 
+using ParsedSchema = std::variant<schemas::AvroSchema, schemas::ProtobufSchema>;
 // The records of an ID that maps to an error are undecodable.
-using AvroSchemas = std::map<schemas::SchemaId, Result<schemas::AvroSchema>>;
+using ParsedSchemas = std::map<schemas::SchemaId, Result<ParsedSchema>>;
 
 // Tombstones and empty values have no fields.
 [[nodiscard]] inline bool has_fields(const kafka::Record& record) {
@@ -16,31 +20,36 @@ using AvroSchemas = std::map<schemas::SchemaId, Result<schemas::AvroSchema>>;
 }
 
 // Derives each reduced schema of one field tree once.
-class ReducedAvroSchemas {
+class ReducedSchemas {
  public:
     // `tree` must be the same object in every call.
     [[nodiscard]] const Result<AvroReduction>& of(
         schemas::SchemaId id, const schemas::AvroSchema& schema, const FieldTree& tree
     );
+    [[nodiscard]] const Result<ProtobufReduction>& of(
+        schemas::SchemaId id, const schemas::ProtobufSchema& schema, const FieldTree& tree
+    );
     // By the IDs of their originals.
-    [[nodiscard]] const AvroSchemas& schemas() const { return parsed_; }
+    [[nodiscard]] const ParsedSchemas& schemas() const { return parsed_; }
 
  private:
+    template <class Reduction>
     struct Derived {
         std::size_t fingerprint = 0;  // of the original, because a registry may reuse an ID
-        Result<AvroReduction> reduction;
+        Result<Reduction> reduction;
     };
-    std::map<schemas::SchemaId, Derived> derived_;
-    AvroSchemas parsed_;
+    std::map<schemas::SchemaId, Derived<AvroReduction>> avro_;
+    std::map<schemas::SchemaId, Derived<ProtobufReduction>> protobuf_;
+    ParsedSchemas parsed_;
 };
 
 struct ValueFields {
     config::ValueFormat format;
-    const AvroSchemas& avro;
-    ReducedAvroSchemas* reduced = nullptr;  // if it is set, Avro is written under these
+    const ParsedSchemas& parsed;
+    ReducedSchemas* reduced = nullptr;  // if it is set, Avro and Protobuf are written under these
     bool is_key = false;
 
-    // Returns the new value or key, which must not be null or empty. kNotFound: `avro` lacks its
+    // Returns the new value or key, which must not be null or empty. kNotFound: `parsed` lacks its
     // schema.
     [[nodiscard]] Result<std::string> rewrite(
         const kafka::Record& record,

@@ -169,7 +169,9 @@ Status validate_record_rules(const HalfConfig& half, const MirrorConfig& config)
     if (config::needs_hash_key(half.records) && cluster->hash_key_file.empty())
         return bad(half, "hashing needs hash.key.file at cluster " + half.cluster);
     if (config::needs_registry(half.records) && !cluster->schema_registry)
-        return bad(half, "format: avro needs schema.registry at cluster " + half.cluster);
+        return bad(
+            half, "format: avro or protobuf needs schema.registry at cluster " + half.cluster
+        );
     return {};
 }
 

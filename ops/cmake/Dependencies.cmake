@@ -18,6 +18,10 @@ pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 # It asks for -pthread, which glibc no longer needs and precompiled headers would have to have too.
 set_property(TARGET PkgConfig::RE2 PROPERTY INTERFACE_COMPILE_OPTIONS "")
+# Debian has the headers of its .proto parser in libprotoc-dev. Its options would not suit precompiled headers.
+pkg_check_modules(PROTOBUF REQUIRED IMPORTED_TARGET protobuf>=3.21)
+set_property(TARGET PkgConfig::PROTOBUF PROPERTY INTERFACE_COMPILE_OPTIONS "")
+find_path(PROTOBUF_PARSER_HEADERS google/protobuf/compiler/parser.h REQUIRED)
 find_package(Snappy REQUIRED)
 find_package(CURL 7.87 REQUIRED)
 # Only the headers of MIT Kerberos are needed: the library is loaded when GSSAPI is configured.

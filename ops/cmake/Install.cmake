@@ -4,7 +4,7 @@ set(programs sealane sealane-broker sealane-mirror)
 
 # Libraries whose names change from one Debian to the next come along, so that a package made on one
 # serves on the next. DT_RPATH instead of DT_RUNPATH: it counts for what these libraries need, too.
-set(bundled PRE_INCLUDE_REGEXES "lib(boost_|fmt|spdlog|yaml-cpp|prometheus-cpp|re2|absl_)" PRE_EXCLUDE_REGEXES ".*")
+set(bundled PRE_INCLUDE_REGEXES "lib(boost_|fmt|spdlog|yaml-cpp|prometheus-cpp|re2|absl_|protobuf|utf8_)" PRE_EXCLUDE_REGEXES ".*")
 if(SEALANE_CONDA)
     # The host provides only glibc.
     set(bundled PRE_EXCLUDE_REGEXES "^lib(c|m|dl|rt|pthread|resolv)[.]so" "^ld-linux")

@@ -12,6 +12,7 @@ sealane_fuzz(log_files_fuzz SOURCES log_files_fuzz.cpp
     DEPS sealane_broker_log_fakes)
 sealane_fuzz(records_fuzz SOURCES records_fuzz.cpp PARSERS sealane_kafka_records sealane_schema_ids sealane_avro)
 sealane_fuzz(fields_fuzz SOURCES fields_fuzz.cpp PARSERS sealane_record_transform)
+sealane_fuzz(protobuf_fuzz SOURCES protobuf_fuzz.cpp PARSERS sealane_protobuf DEPS sealane_record_transform)
 sealane_fuzz(mirror_fuzz SOURCES mirror_fuzz.cpp
     PARSERS sealane_mirror_frames sealane_mirror_link_core sealane_mirror_ledger sealane_broker_mirrored_core
             sealane_broker_pair_core sealane_site_frames)

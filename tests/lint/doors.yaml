@@ -19,6 +19,7 @@ external:
   curl: [curl/]
   kerberos: [gssapi/, dlfcn.h]
   xml: [pugixml]
+  protobuf: [google/protobuf/]
   posix: [sys/, netinet/, arpa/, unistd.h, fcntl.h, dirent.h, pwd.h, grp.h, poll.h, linux/]
 
 folders:
@@ -40,7 +41,7 @@ folders:
   common/store: {allow: [common/base, common/client, common/config, common/identity, common/runtime], external: [boost, openssl, curl, xml]}
   common/backup: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/runtime, common/store], external: [openssl]}
   common/login: {allow: [common/base, common/client, common/config, common/identity, common/runtime, common/store]}
-  common/schemas: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/login, common/runtime, common/store], external: [boost]}
+  common/schemas: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/link, common/login, common/runtime, common/store], external: [boost, protobuf]}
   common/masking: {allow: [common/base, common/config, common/identity, common/kafka, common/runtime, common/schemas], external: [boost, openssl]}
   common/audit: {allow: [common/base], external: [boost]}
   broker/log: {allow: [common/base, common/kafka, common/runtime], external: [boost, isal]}

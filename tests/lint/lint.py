@@ -6,6 +6,7 @@ import collections
 import concurrent.futures
 import functools
 import graphlib
+import os
 import pathlib
 import re
 import subprocess
@@ -217,7 +218,7 @@ def rule_compiled():
     for listing in tracked("CMakeLists.txt"):
         base = pathlib.PurePosixPath(listing).parent
         for word in re.findall(r"[\w./]+\.cpp", (ROOT / listing).read_text()):
-            listed.add(str(base / word))
+            listed.add(os.path.normpath(base / word))
     included = {target for path in SOURCES for _, _, target in includes(path)}
     for path in SOURCES:
         if path.endswith(".cpp") and path not in listed:

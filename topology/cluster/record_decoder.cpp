@@ -32,6 +32,10 @@ runtime::Task<Result<RecordDecoder::Format>> RecordDecoder::fetch_format(schemas
     if (!found) co_return fail(found.error().in("the schema registry"));
     const std::string& type = found->back().type;
     if (type == "JSON") co_return Format(JsonSchema{});
+    if (type == "PROTOBUF") {
+        auto parsed = schemas::parse_protobuf_schema(*found);
+        co_return parsed ? Format(*std::move(parsed)) : Format(parsed.error());
+    }
     if (type != "AVRO")
         co_return Format(Error(ErrorCode::kUnsupported, type + " is not supported"));
     std::vector<std::string> texts;
@@ -59,6 +63,8 @@ runtime::Task<Result<DecodedRecord>> RecordDecoder::decode(
         DecodedPart part{*id, std::string()};
         if (const auto* const avro = std::get_if<schemas::AvroSchema>(&format)) {
             part.json = schemas::avro_to_json(*avro, payload, json_limit);
+        } else if (const auto* const protobuf = std::get_if<schemas::ProtobufSchema>(&format)) {
+            part.json = schemas::protobuf_to_json(*protobuf, payload, json_limit);
         } else if (const auto* const error = std::get_if<Error>(&format)) {
             part.json = fail(*error);
         } else {

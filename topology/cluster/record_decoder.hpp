@@ -1,9 +1,10 @@
 #pragma once
 // Turns keys and values in Confluent's wire format into JSON, with the schemas of a registry. It
-// reads Avro and JSON Schema.
+// reads Avro, Protobuf and JSON Schema.
 
 #include "common/kafka/records/record.hpp"
 #include "common/schemas/avro.hpp"
+#include "common/schemas/protobuf.hpp"
 #include "common/schemas/registry.hpp"
 
 #include <variant>
@@ -33,7 +34,7 @@ class RecordDecoder {
 
  private:
     struct JsonSchema {};
-    using Format = std::variant<schemas::AvroSchema, JsonSchema, Error>;
+    using Format = std::variant<schemas::AvroSchema, schemas::ProtobufSchema, JsonSchema, Error>;
     [[nodiscard]] runtime::Task<Result<Format>> fetch_format(schemas::SchemaId id);
 
     schemas::Registry registry_;

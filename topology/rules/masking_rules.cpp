@@ -25,7 +25,8 @@ void judge_sources_of_rules(Judgement& judgement, const Link& link) {
         if (source == nullptr) continue;
         if (config::needs_registry(link.records) && !source->schema_registry)
             find(
-                "its record rules read Avro, but " + name.value + " has no schema_registry",
+                "its record rules read Avro or Protobuf, but " + name.value +
+                    " has no schema_registry",
                 "add it to the cluster"
             );
         if (!config::needs_hash_key(link.records)) continue;

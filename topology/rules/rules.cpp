@@ -602,8 +602,8 @@ constexpr std::array kRules{
         "T064",
         kError,
         "record rules that cannot be applied",
-        "A rule that matches no topic protects nothing. Hashing needs a key, and Avro needs the "
-        "source's schema registry.",
+        "A rule that matches no topic protects nothing. Hashing needs a key, and Avro and Protobuf "
+        "need the source's schema registry.",
         "Correct the rule, or add `hash_key` to the source's domain or `schema_registry` to its "
         "cluster.",
         judge_unusable_record_rules

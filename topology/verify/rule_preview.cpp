@@ -125,24 +125,28 @@ class RulePreviewer {
                 shown.record = result.records.front();
             }
             for (const bool is_key : {true, false})
-                convert_avro(shown.record, is_key, shown.outcome);
+                convert_to_json(shown.record, is_key, shown.outcome);
         }
         preview_.records.push_back(std::move(shown));
         co_return Status{};
     }
 
-    void convert_avro(kafka::Record& record, bool is_key, PreviewedRecord::Outcome outcome) const {
+    void convert_to_json(kafka::Record& record, bool is_key, PreviewedRecord::Outcome outcome)
+        const {
         const auto id = schemas::schema_id_of(record, is_key);
         if (!id) return;
-        const masking::AvroSchemas& reduced = transform_->reduced_schemas(is_key);
+        const masking::ParsedSchemas& reduced = transform_->reduced_schemas(is_key);
         const bool is_reduced =
             outcome == PreviewedRecord::Outcome::kCrosses && reduced.contains(*id);
-        const masking::AvroSchemas& known = is_reduced ? reduced : transforms_.schemas();
+        const masking::ParsedSchemas& known = is_reduced ? reduced : transforms_.schemas();
         const auto schema = known.find(*id);
         if (schema == known.end() || !schema->second) return;
         std::optional<BufferSlice>& part = is_key ? record.key : record.value;
-        const auto json =
-            schemas::avro_to_json(*schema->second, part->text().substr(1 + sizeof(*id)));
+        const std::string_view payload = part->text().substr(1 + sizeof(*id));
+        const auto* const avro = std::get_if<schemas::AvroSchema>(&*schema->second);
+        const auto* const protobuf = std::get_if<schemas::ProtobufSchema>(&*schema->second);
+        const auto json = avro != nullptr ? schemas::avro_to_json(*avro, payload)
+                                          : schemas::protobuf_to_json(*protobuf, payload);
         if (json) part = BufferSlice::copy_of(*json);
     }
 

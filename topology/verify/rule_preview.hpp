@@ -19,7 +19,7 @@ struct PreviewedRecord {
     PartitionId partition;
     Outcome outcome = Outcome::kCrosses;
     // What would cross, or the original if it stops the link. A withheld record has only its
-    // offset. An Avro value is converted to JSON if its schema is known.
+    // offset. Avro or Protobuf is converted to JSON if its schema is known.
     kafka::Record record;
     std::string why = {};  // it stops the link
 };

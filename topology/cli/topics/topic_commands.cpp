@@ -265,10 +265,10 @@ CommandSpec consume_command() {
             "%h headers, and %d or %T timestamp. With --output=json, each record is one "
             "line of JSON.\n"
             "A pattern such as 'orders.*' stands for the topics that match it at the start.\n"
-            "--decode and --registry read Avro and JSON Schema. With --output=json, they add "
-            "key_decoded and\n"
-            "value_decoded. A record that cannot be decoded is printed as it is, and the command "
-            "fails at its end.",
+            "--decode and --registry read Avro, Protobuf and JSON Schema. With --output=json, they "
+            "add key_decoded\n"
+            "and value_decoded. A record that cannot be decoded is printed as it is, and the "
+            "command fails at its end.",
         .flags = with_access(
             {"partition",
              "offset",

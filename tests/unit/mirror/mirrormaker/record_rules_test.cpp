@@ -5,6 +5,7 @@
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
 #include "common/masking/rule_fields.hpp"
+#include "common/masking/rule_warnings.hpp"
 #include "mirror/source/record_gate.hpp"
 
 #include <gtest/gtest.h>
@@ -79,7 +80,7 @@ class RecordRulesTest : public testing::Test {
     }
 
     config::RecordRules rules;
-    masking::AvroSchemas avro;
+    masking::ParsedSchemas avro;
     std::optional<masking::RecordTransform> transform;
 };
 
@@ -105,6 +106,8 @@ TEST_F(RecordRulesTest, IncompleteRulesAreRefused) {
           "[{where: {any: [{field: a, in: [b]}]}}]",
           "[{envelope: debezium}]",
           "[{key: hash_fields}]",
+          "[{format: protobuf, keep: [a], key: keep}]",
+          "[{format: protobuf, envelope: debezium}]",
           "[{format: avro, key: hash, schema: reduced}]",
           "[{key: hash, deletions: all_keys}]",
           "[{where: {header: a, in: [b]}, key: drop, deletions: tombstones}]",
@@ -204,7 +207,8 @@ TEST_F(RecordRulesTest, AvroKeepsItsSchema) {
     const std::string rest = "8"s + kRfcText + "\0\6xyzFLOT\3\14\2x\2\2y\4\0"s;
     const std::string masked = outcome("\0\0\0\0\1\16"s + rest);
     EXPECT_EQ(
-        schemas::avro_to_json(*avro.at(1), masked.substr(5)).value_or(masked),
+        schemas::avro_to_json(std::get<schemas::AvroSchema>(*avro.at(1)), masked.substr(5))
+            .value_or(masked),
         R"({"id":7,"mail":")"s + kRfcHash + R"(","note":null,"f":0,"tags":{"y":2}})"
     );
     EXPECT_EQ(outcome("\0\0\0\0\1\20"s + rest), "filtered");
@@ -332,6 +336,30 @@ TEST_F(RecordRulesTest, TheRuleChoosesForADeletionWithAPlaceholderInItsOldRow) {
             EXPECT_FALSE(warns(other)) << other;
         }
     }
+}
+
+// The old row may have the column's DEFAULT, whether or not that meets the filter.
+TEST_F(RecordRulesTest, ADeletionIsReportedUntilAnUpdateShowsThatOldRowsAreComplete) {
+    const std::string rule = "format: json, envelope: debezium, where: {field: c, in: [KR]}";
+    masking::RuleWarnings warnings;
+    const auto count_after = [&](const std::string& topic, const std::string& event) {
+        const auto batch = batch_of({kafka::text_record("k", event)});
+        warnings.add(topic, transform->apply(batch, Offset(0)).value());
+        return warnings.texts().size();
+    };
+    const auto deletion = [](const std::string& country) {
+        return R"({"before":{"c":")" + country + R"("},"after":null,"op":"d"})";
+    };
+    use(rule + ", deletions: withhold");
+    EXPECT_EQ(count_after("a", deletion("US")), 0U);
+    use(rule);
+    EXPECT_EQ(count_after("a", R"({"before":null,"after":{"c":"KR"},"op":"c"})"), 0U);
+    EXPECT_EQ(count_after("a", deletion("US")), 1U);
+    EXPECT_EQ(count_after("b", deletion("KR")), 2U);
+    EXPECT_EQ(count_after("a", R"({"before":null,"after":{"c":"KR"},"op":"u"})"), 2U);
+    EXPECT_EQ(count_after("a", R"({"before":{"c":"EU"},"after":{"c":"US"},"op":"u"})"), 1U);
+    EXPECT_EQ(count_after("a", deletion("US")), 1U);
+    EXPECT_TRUE(warnings.texts().front().contains("deletions of b"));
 }
 
 TEST_F(RecordRulesTest, OnlyADeletionOfACrossedRowPassesTheFilterOfAnEnvelope) {
