@@ -185,18 +185,27 @@ Task<Result<bool>> TransactionalProducer::add_partitions(
     co_return false;
 }
 
-BufferSlice TransactionalProducer::signed_by_me(const TopicPartition& partition, ByteView batch) {
+TransactionalProducer::Stamp TransactionalProducer::reserve(
+    const TopicPartition& partition, std::int32_t count
+) {
+    std::int32_t& sequence = sequences_[partition];
+    return {id_, epoch_, std::exchange(sequence, kafka::advance_sequence(sequence, count))};
+}
+
+BufferSlice TransactionalProducer::stamped(Batches& part, ByteView batch) {
     MutableBuffer copy = kafka::mutable_copy(batch);
     const auto view = kafka::RecordBatchView::parse(copy.view());
     SEALANE_ASSERT(view.has_value());
-    std::int32_t& sequence = sequences_[partition];
+    const std::int32_t count = view->record_count();
+    const Stamp stamp = part.stamp ? *part.stamp : reserve(part.partition, count);
+    if (part.stamp) part.stamp->sequence = kafka::advance_sequence(stamp.sequence, count);
     const kafka::BatchPatch changes{
-        .attributes = view->attributes().with(kafka::BatchAttributes::kTransactionalBit, true),
-        .producer_id = id_,
-        .producer_epoch = epoch_,
-        .base_sequence = sequence
+        .attributes =
+            view->attributes().with(kafka::BatchAttributes::kTransactionalBit, !part.stamp),
+        .producer_id = stamp.id,
+        .producer_epoch = stamp.epoch,
+        .base_sequence = stamp.sequence
     };
-    sequence = kafka::advance_sequence(sequence, view->record_count());
     kafka::assign_offsets(copy.view(), Offset(0), kNoLeaderEpoch);
     kafka::patch(copy.view(), changes);
     return std::move(copy).freeze();
@@ -225,7 +234,7 @@ Task<Result<std::vector<TransactionalProducer::Outgoing>>> TransactionalProducer
                 open[leaders[i]] = requests.size();
                 Outgoing& made = requests.emplace_back();
                 made.leader = leaders[i];
-                made.request.transactional_id = transactional_id_;
+                if (!parts[i].stamp) made.request.transactional_id = transactional_id_;
                 made.request.acks = -1;
                 made.request.timeout_ms = kProduceTimeoutMs;
             }
@@ -235,7 +244,7 @@ Task<Result<std::vector<TransactionalProducer::Outgoing>>> TransactionalProducer
                 topics.emplace_back().name = to.topic;
             auto& data = topics.back().partition_data.emplace_back();
             data.index = to.partition;
-            data.records = signed_by_me(to, parts[i].batches[round].view());
+            data.records = stamped(parts[i], parts[i].batches[round].view());
             request.bytes += data.records->size();
             request.parts.push_back(i);
         }
@@ -256,9 +265,36 @@ Task<Result<std::vector<TransactionalProducer::Written>>> TransactionalProducer:
         if (known) co_return written;
         co_return fail(ErrorCode::kInvalidTxnState, "the transaction takes no partitions");
     }
+    co_return co_await send(std::move(parts), deadline);
+}
+
+Task<Result<std::vector<TransactionalProducer::Written>>> TransactionalProducer::write_idempotently(
+    std::vector<Batches> parts, Instant deadline
+) {
+    SEALANE_ASSERT(std::ranges::all_of(parts, [](const Batches& one) { return !!one.stamp; }));
+    return send(std::move(parts), deadline);
+}
+
+Task<Status> TransactionalProducer::write_markers(
+    std::set<TopicPartition> partitions, Instant deadline
+) {
+    std::vector<Batches> parts;
+    for (const TopicPartition& partition : partitions) parts.push_back({partition, {}});
+    SEALANE_CO_TRY(const auto written, co_await write(std::move(parts), deadline));
+    for (const Written& one : written)
+        if (one.error) co_return fail(*one.error);
+    co_return co_await commit(deadline);
+}
+
+Task<Result<std::vector<TransactionalProducer::Written>>> TransactionalProducer::send(
+    std::vector<Batches> parts, Instant deadline
+) {
+    std::vector<Written> written(parts.size());
     SEALANE_CO_TRY(auto requests, co_await requests_for(std::move(parts), deadline));
     std::vector<Result<Reply<kafka::ProduceResponse>>> replies;
     for (const Outgoing& one : requests) {
+        // A process that was suspended sends nothing late.
+        if (cluster_.world().now() >= deadline) co_return fail(ErrorCode::kDeadlineExceeded);
         const auto open = co_await cluster_.connection(one.leader, Lane::kProduce, deadline);
         if (!open) {
             replies.push_back(fail(open.error()));

@@ -25,9 +25,15 @@ class TransactionalProducer {
     // one, had begun is over: committed or aborted.
     [[nodiscard]] runtime::Task<Status> begin_anew(Instant deadline);
 
+    struct Stamp {
+        ProducerId id;
+        ProducerEpoch epoch;
+        std::int32_t sequence = 0;  // of the first record
+    };
     struct Batches {
         TopicPartition partition;
         std::vector<BufferSlice> batches;  // one each, format v2, dense offsets, no control batch
+        std::optional<Stamp> stamp = std::nullopt;  // only for write_idempotently()
     };
     struct Written {
         std::vector<Offset> offsets;  // the first of each batch
@@ -40,6 +46,19 @@ class TransactionalProducer {
     );
     // An error leaves open whether it was committed: begin_anew(), then look.
     [[nodiscard]] runtime::Task<Status> commit(Instant deadline);
+
+    // Commits a transaction without records. Its markers make the partitions refuse older epochs.
+    [[nodiscard]] runtime::Task<Status> write_markers(
+        std::set<TopicPartition> partitions, Instant deadline
+    );
+
+    // Takes the partition's next sequence numbers.
+    [[nodiscard]] Stamp reserve(const TopicPartition& partition, std::int32_t count);
+    void restart_sequence(const TopicPartition& partition) { sequences_.erase(partition); }
+    // Writes outside any transaction, with the stamps of the parts. Nothing is retried.
+    [[nodiscard]] runtime::Task<Result<std::vector<Written>>> write_idempotently(
+        std::vector<Batches> parts, Instant deadline
+    );
 
     [[nodiscard]] ProducerId id() const { return id_; }
     [[nodiscard]] ProducerEpoch epoch() const { return epoch_; }
@@ -73,7 +92,10 @@ class TransactionalProducer {
     [[nodiscard]] runtime::Task<Result<std::vector<Outgoing>>> requests_for(
         std::vector<Batches> parts, Instant deadline
     );
-    [[nodiscard]] BufferSlice signed_by_me(const TopicPartition& partition, ByteView batch);
+    [[nodiscard]] runtime::Task<Result<std::vector<Written>>> send(
+        std::vector<Batches> parts, Instant deadline
+    );
+    [[nodiscard]] BufferSlice stamped(Batches& part, ByteView batch);
     void take_answer(
         const Outgoing& sent,
         const Result<kafka::ProduceResponse>& answer,

@@ -91,6 +91,8 @@ kafka::LinkPosition reversed(const kafka::LinkPosition& position, Offset next) {
 void add_handover(kafka::LinkPosition& position, Offset end, bool has_tail) {
     if (has_tail) position.equal_from = position.next;
     position.others = kNoOffset;
+    position.intent = {};
+    position.is_in_doubt = false;
     add_range(position.ranges, {position.next, end, 0}, position.equal_from);
 }
 

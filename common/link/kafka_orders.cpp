@@ -8,6 +8,7 @@
 #include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/new_primary.hpp"
+#include "common/link/open_intents.hpp"
 #include "common/link/role_topic.hpp"
 
 #include <algorithm>
@@ -55,7 +56,7 @@ Task<Status> seal_takeover(
     // link's topics again.
     LinkPositionsReader reader(cluster, writer);
     SEALANE_CO_CHECK(co_await fence_and_read(cluster, writer, Writers::kAll, reader, deadline));
-    const kafka::LinkPositions& kept = reader.positions();
+    kafka::LinkPositions kept = reader.positions();
     SEALANE_CO_TRY(const KafkaFacts facts, co_await read_kafka_facts(cluster, deadline));
     const auto starts = co_await list_offsets(
         cluster, places_in_topics(facts, link.topics, StartAt::earliest()), false, deadline
@@ -64,7 +65,18 @@ Task<Status> seal_takeover(
     for (const kafka::MirrorLinkTopic& topic : link.topics)
         source_ids[topic.target_topic] = topic.source_topic_id;
     std::vector<TopicPartition> partitions;
-    for (const auto& [partition, start] : starts) partitions.push_back(partition);
+    IntentPositions open;
+    for (const auto& [partition, start] : starts) {
+        partitions.push_back(partition);
+        const auto& [topic, index] = partition;
+        const kafka::MirrorOrigin origin{
+            link.source_cluster_id, source_ids.at(topic), topic, index
+        };
+        auto position = kept.position_in(origin, facts.topics.at(topic).id);
+        if (position.intent.is_open()) open.emplace(origin, std::move(position));
+    }
+    SEALANE_CO_CHECK(co_await close_intents(cluster, writer, open, deadline));
+    for (const auto& [origin, position] : open) kept.positions[origin] = position;
     failover::LinkEnds source_ends(partitions.size());
     failover::LinkEnds own_ends(partitions.size());
     const auto find_ends = [&](std::size_t i) -> Task<Status> {

@@ -76,6 +76,8 @@ Task<Result<bool>> postdates_last_copy(
     if (!batch || batch->view().base_offset() > last ||
         batch->view().max_timestamp().ms >= sample.timestamp)
         co_return false;
+    if (copy.position.ends_without_marker)
+        co_return copy.position.intended_at_ms < sample.timestamp;
     // The link's transaction marker, or the run's announcement, has the time of the arrival.
     const Offset control = copy.has_ranges ? last + 1 : range.target - 1;
     SEALANE_CO_TRY(const auto arrival, co_await copied_batch(target, copy, control, timeout));

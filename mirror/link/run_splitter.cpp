@@ -89,6 +89,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
             announced_ = {};
         relay_pass(outcome, batch.base_offset());
         const std::vector<std::string> chain = take_chain(batch);
+        const bool was_transactional = batch.is_transactional();
         const auto carried = is_carried(batch, chain, transactions);
         if (!carried) {
             outcome.stop = StopCause{
@@ -119,6 +120,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
         last_epoch_ = run.last_epoch = batch.leader_epoch();
         run.record_count += batch.record_count();
         run.torn = !open_.empty();
+        run.has_transactions = run.has_transactions || was_transactional;
         run.records = records.slice(run_begin, cursor.position() - run_begin);
         expected_ = read_position_ = batch.next_offset();
         hole_reason_ = kafka::kNoHole;

@@ -29,6 +29,7 @@ struct SourceRun {
     kafka::SourceMark mark = {};              // as in Data
     Offset purged_to{0};                      // as in the fetch of the records
     kafka::RootRun root = {};                 // set if the source has got the run over a link
+    bool has_transactions = false;  // some records were written in transactions at the source
     friend bool operator==(const SourceRun&, const SourceRun&) = default;
 };
 

@@ -52,7 +52,7 @@ Offset end_of_copies(const std::vector<kafka::CarriedRange>& ranges, Offset sour
     if (next == ranges.begin()) return Offset(0);
     const bool is_exact =
         next == ranges.end() || source <= std::prev(next)->source + std::prev(next)->count;
-    // One offset between two ranges is the marker of the link's transaction.
+    // One offset between two ranges is usually the marker of a transaction.
     return is_exact || next->target - least <= 1 ? least : next->target;
 }
 

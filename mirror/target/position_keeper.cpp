@@ -386,10 +386,11 @@ void PositionKeeper::begin(
     if (answer.is_split_off)
         return copy.stop({Cause::kTargetRefused, "another link has the topic now"});
     auto position = position_in(board_.context.half.copy_kind(), carried.origin, answer);
-    // A renewal can leave an aggregate's position inside a batch, and then stores no epoch.
-    const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
+    // A renewal or an interrupted intent can leave a position inside a batch, without an epoch.
+    const bool may_be_inside =
+        board_.context.half.kind == LinkKind::kAggregate || board_.context.half.into_kafka;
     position.is_empty =
-        (board_.follows_log_start() || is_aggregate) && position.last_epoch == kNoLeaderEpoch;
+        (board_.follows_log_start() || may_be_inside) && position.last_epoch == kNoLeaderEpoch;
     if (board_.is_worker && !position.next)
         return copy.stop({Cause::kDiverged, "only the leading mirror begins a copy"});
     Result<std::int64_t> place = kBeginEarliest;

@@ -147,12 +147,14 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
             end.partition_index
         };
         kafka::LinkPosition position;
+        bool ends_with_marker = plan.back.from_kafka;
         if (!plan.moved.closed.empty()) {
             position = kept.position_in(origin, topic->at_old.id);
         } else if (plan.back.from_kafka) {
             auto outbound = kept.position_in(
                 {old_id, topic->at_old.id, topic->name, end.partition_index}, topic->at_new.id
             );
+            ends_with_marker = !outbound.ends_without_marker;
             failover::truncate_to_target(outbound, own_ends[partition]);
             position = failover::reversed(outbound, own_ends[partition]);
         } else {
@@ -166,7 +168,7 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
             );
             SEALANE_CO_CHECK(co_await check_last_records(at, partition, position, log));
             // Retention in an idle partition also deletes the marker after the last record.
-            if (position.ranges.empty() || (plan.back.from_kafka && log.from == position.next + 1))
+            if (position.ranges.empty() || (ends_with_marker && log.from == position.next + 1))
                 position.next = std::max(position.next, log.from);
         }
         position.target_topic = topic->name;

@@ -12,6 +12,7 @@
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/link/open_intents.hpp"
 #include "common/link/role_topic.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
@@ -133,6 +134,7 @@ PositionsByOrigin renewed_positions(
             origin.cluster_id +=
                 concat(kafka::kRetiredOrigin, failover::target_end(position.ranges).value);
             renewed[origin] = position;
+            renewed[origin].intent = {};
         };
     for (const auto& [origin, position] : plan.state.kept->positions) {
         const kafka::MirrorLinkTopic topic{
@@ -151,6 +153,7 @@ PositionsByOrigin renewed_positions(
     for (const ResumePoint& point : plan.resumed) {
         if (point.before) retire(point.origin, *point.before);
         renewed[point.origin] = point.after;
+        renewed[point.origin].intent = {};
         if (const client::TopicInfo* const topic = target.topic(point.after.target_topic))
             renewed[point.origin].target_topic_id = topic->id;
     }
@@ -208,8 +211,19 @@ Task<Result<SourceRenewal>> with_final_positions(
         if (!point.goes_back()) continue;
         const auto now =
             reader.positions().position_in(point.origin, point.before->target_topic_id);
-        if (now.next > point.before->next)
+        if (now.next < point.before->next || now.target_topic.empty()) continue;
+        if (now.next > point.before->next || now.intent != point.before->intent)
             point.before = plan.state.kept->positions[point.origin] = now;
+        SEALANE_CO_TRY(
+            point.before,
+            co_await client::read_intent(
+                target,
+                point.origin.partition_index,
+                *point.before,
+                failover::OtherProducers::kAllowed,
+                deadline - target.world().now()
+            )
+        );
     }
     co_return plan;
 }

@@ -1,7 +1,7 @@
 #pragma once
 // What a link has carried into a cluster that cannot keep its offset map (Apache Kafka): records of
-// one compacted topic per link, written in the same transactions as the data, so that both are
-// there or neither. A record's key and value begin with int16 version 0; the rest is a
+// one compacted topic per link. A position is committed together with the data, or announces the
+// data as its intent. A record's key and value begin with int16 version 0; the rest is a
 // LinkPositionKey and a LinkPosition, or a LinkOwner where the key's origin is empty.
 
 #include "common/kafka/messages/mirror_types.hpp"
@@ -62,6 +62,33 @@ struct TargetMark {
     friend bool operator==(const TargetMark&, const TargetMark&) = default;
 };
 
+// Records that a mirror is about to write outside a transaction.
+struct WriteIntent {
+    ProducerId producer = kNoProducerId;
+    ProducerEpoch epoch = kNoProducerEpoch;
+    std::int32_t sequence = 0;         // of the first record
+    std::int32_t worker = 0;           // whose transactional ID has the producer; 0: the leader's
+    Offset from{};                     // the target has none of the records before this offset
+    std::vector<CarriedRange> ranges;  // `target` counts the records from 0
+    // The position after the last record.
+    Offset next{};
+    LeaderEpoch last_epoch = kNoLeaderEpoch;
+    SourceMark mark;
+    [[nodiscard]] bool is_open() const { return !ranges.empty(); }
+    static void fields(auto& io, auto& m) {
+        io.field("Producer", m.producer, Since{0});
+        io.field("Epoch", m.epoch, Since{0});
+        io.field("Sequence", m.sequence, Since{0});
+        io.field("Worker", m.worker, Since{0});
+        io.field("From", m.from, Since{0});
+        io.field("Ranges", m.ranges, Since{0});
+        io.field("Next", m.next, Since{0});
+        io.field("LastEpoch", m.last_epoch, Since{0});
+        io.field("Mark", m.mark, Since{0});
+    }
+    friend bool operator==(const WriteIntent&, const WriteIntent&) = default;
+};
+
 struct LinkPositionKey {
     static constexpr MessageSchema kSchema{
         "LinkPositionKey", MessageKind::kData, 0x5EA2, {0, 0}, 0
@@ -85,6 +112,10 @@ struct LinkPosition {
     Offset equal_from = kNoOffset;
     TargetMark written;
     bool has_lost_tail = false;  // stored because retention and compaction erase the evidence
+    WriteIntent intent = {};
+    bool is_in_doubt = false;  // the target may have had records of an intent after `next`
+    bool ends_without_marker = false;
+    std::int64_t intended_at_ms = -1;  // when the last intent was committed
     static void fields(auto& io, auto& m) {
         io.field("TargetTopic", m.target_topic, Since{0});
         io.field("TargetTopicId", m.target_topic_id, Since{0});
@@ -96,6 +127,10 @@ struct LinkPosition {
         io.field("EqualFrom", m.equal_from, Since{0}, Tagged{2});
         io.field("Written", m.written, Since{0}, Tagged{3});
         io.field("HasLostTail", m.has_lost_tail, Since{0}, Tagged{4});
+        io.field("Intent", m.intent, Since{0}, Tagged{5});
+        io.field("IsInDoubt", m.is_in_doubt, Since{0}, Tagged{6});
+        io.field("EndsWithoutMarker", m.ends_without_marker, Since{0}, Tagged{7});
+        io.field("IntendedAtMs", m.intended_at_ms, Since{0}, Tagged{8});
     }
     friend bool operator==(const LinkPosition&, const LinkPosition&) = default;
 };
@@ -107,10 +142,12 @@ struct LinkOwner {
     std::int64_t turn = 0;  // grows each time the instance begins anew
     // How many transactional IDs the link has ever given to the workers of its leading mirror.
     std::int32_t workers = 0;
+    bool reads_intents = false;  // workers write none for a leader of 0.4.0
     static void fields(auto& io, auto& m) {
         io.field("Instance", m.instance, Since{0});
         io.field("Turn", m.turn, Since{0});
         io.field("Workers", m.workers, Since{0}, Tagged{0});
+        io.field("ReadsIntents", m.reads_intents, Since{0}, Tagged{1});
     }
     friend bool operator==(const LinkOwner&, const LinkOwner&) = default;
 };

@@ -1,5 +1,6 @@
 #include "mirror/target/kafka/foreign_appender.hpp"
 
+#include "common/failover/carried_ranges.hpp"
 #include "common/link/many_partitions.hpp"
 
 #include <algorithm>
@@ -12,12 +13,13 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kForeignPartBytes = 8U << 20U;
-// A transaction costs the target a marker in every partition, so what trickles in is gathered.
+// Each round costs the target transactions, so what trickles in is gathered.
 constexpr Duration kGathered = 50ms;
 constexpr std::size_t kWorthOne = 1U << 20U;
 constexpr std::size_t kCombinedBytes = 128U << 10U;
 // Of a transaction, before it counts as too large for the line.
 constexpr Duration kLateTransaction = 20s;
+constexpr Duration kLastPositionsTimeout = 3s;
 constexpr Duration kPauseAfterJoin = 500ms;  // after the target could not be joined
 
 // Batches are not joined beyond what the topic takes.
@@ -45,8 +47,8 @@ Task<void> await_transaction(LinkBoard& board, Instant deadline) {
         board.world()
             .log("mirror.link")
             .warning(
-                "the target has not committed the last transaction in time, so its "
-                "read_uncommitted consumers may get those records twice",
+                "the target has not completed the last write in time; its read_uncommitted "
+                "consumers may get records of the source's transactions twice",
                 {{"link", board.context.half.link}}
             );
 }
@@ -76,6 +78,7 @@ Task<void> ForeignAppender::loop() {
     RepeatGuard repeats(board_);
     Instant next;
     while (!tasks_.stopping()) {
+        if (!has_backlog()) co_await store_positions(kForeignPatience);
         if (!board_.running() || board_.is_leaving) {
             co_await board_.flow.wait_until(board_.world().now() + 1s);
             continue;
@@ -96,29 +99,55 @@ Task<void> ForeignAppender::loop() {
         const std::optional<std::size_t> ready = ready_bytes();
         const Instant now = board_.world().now();
         if (!ready || (now < next && *ready < kWorthOne)) {
+            if (target.has_unstored()) continue;
             co_await board_.flow.wait_until(
                 ready ? next : now + (target.shares().empty() ? Duration(1s) : kGathered * 5)
             );
             continue;
         }
-        board_.in_transaction = true;
-        std::vector<Part> parts = collect();
-        co_await refuse_repeats(repeats, parts);
-        std::size_t sent = 0;
-        for (const Part& part : parts)
-            for (const ForeignBatch& batch : part.batches) sent += batch.bytes.size();
-        const Status committed = co_await carry(target, parts);
-        if (!committed) target.lose(committed.error().code());
-        settle(parts, committed);
-        board_.in_transaction = false;
-        board_.changed.notify_all();
+        co_await write_round(repeats);
         const Instant ended = board_.world().now();
-        const Instant rested = std::max(ended, target.producer().rests_until());
-        if (committed) pace_.on_done(sent, rested - now);
-        if (!committed && ended - now >= kLateTransaction) pace_.on_late();
+        const Instant rested = target.producer().rests_until();
         next = ended + kGathered;
-        if (rested > ended) co_await tasks_.sleep(rested - ended);
+        if (rested <= ended) continue;
+        co_await store_positions(kForeignPatience);
+        co_await tasks_.sleep(rested - ended);
     }
+    co_await store_positions(kLastPositionsTimeout);
+}
+
+bool ForeignAppender::has_backlog() const {
+    return board_.running() && !board_.is_leaving && board_.foreign->has_unstored() &&
+           !board_.foreign->must_join() && ready_bytes() >= kWorthOne;
+}
+
+Task<void> ForeignAppender::store_positions(Duration timeout) {
+    if (board_.foreign != nullptr && board_.foreign->has_unstored()) {
+        board_.in_transaction = true;
+        const Status stored = co_await board_.foreign->commit({}, board_.world().now() + timeout);
+        if (!stored) board_.foreign->lose(stored.error().code());
+    }
+    if (std::exchange(board_.in_transaction, false)) board_.changed.notify_all();
+}
+
+Task<void> ForeignAppender::write_round(RepeatGuard& repeats) {
+    ForeignTarget& target = *board_.foreign;
+    const Instant began = board_.world().now();
+    board_.in_transaction = true;
+    std::vector<Part> parts = collect();
+    co_await refuse_repeats(repeats, parts);
+    const Status carried = co_await carry(target, parts);
+    if (!carried) target.lose(carried.error().code());
+    if (!has_backlog()) co_await store_positions(kForeignPatience);
+    settle(parts, carried);
+    std::size_t sent = 0;
+    for (const Part& part : parts)
+        for (const ForeignBatch& batch : part.batches)
+            if (part.is(Part::State::kWritten)) sent += batch.bytes.size();
+    const Instant ended = board_.world().now();
+    const Instant rested = std::max(ended, target.producer().rests_until());
+    if (carried && sent > 0) pace_.on_done(sent, rested - began);
+    if (!carried && ended - began >= kLateTransaction) pace_.on_late();
 }
 
 // A partition that was refused goes on in a transaction of its own until it has succeeded: one that
@@ -149,8 +178,10 @@ ForeignAppender::Part ForeignAppender::part_of(const Key& key, CarriedPartition&
     part.moved.target_topic = carried.target_topic;
     part.moved.next = runs.back().end;
     part.moved.last_epoch = runs.back().last_epoch;
-    for (const SourceRun& run : runs)
+    for (const SourceRun& run : runs) {
         if (run.mark.offset != kNoOffset) part.moved.mark = run.mark;
+        if (run.has_transactions) part.has_transactions = true;
+    }
     const auto topic = board_.topics.find(key.first);
     const std::size_t combined =
         topic == board_.topics.end() ? kCombinedBytes : combined_bytes(topic->second);
@@ -178,14 +209,38 @@ Task<void> ForeignAppender::refuse_repeats(RepeatGuard& guard, std::vector<Part>
 }
 
 Task<Status> ForeignAppender::carry(ForeignTarget& target, std::vector<Part>& parts) {
+    const bool is_standby = board_.context.half.into_kafka;
+    co_await intents_.choose(parts);
+    for (Part& part : parts)
+        if (is_standby && part.is(Part::State::kForIntent) &&
+            !guard_.admit_end(part.key, part.log_end))
+            part.error = Error(ErrorCode::kBusy, "the standby's log has grown, and is checked");
     const Instant deadline = board_.world().now() + kForeignPatience;
+    SEALANE_CO_TRY(auto planned, co_await intents_.plan(parts, deadline));
+    SEALANE_CO_TRY(auto moved, co_await write_transaction(target, parts, deadline));
+    SEALANE_CO_CHECK(co_await target.end(std::move(moved), std::move(planned), deadline));
+    std::vector<const Part*> intended;
+    for (Part& part : parts) {
+        if (part.is(Part::State::kForTransaction)) part.state = Part::State::kWritten;
+        if (part.is(Part::State::kForIntent)) intended.push_back(&part);
+    }
+    SEALANE_CO_CHECK(co_await intents_.write(parts, deadline));
+    for (const Part* part : intended)
+        if (const auto* position = target.position_in(part->moved.target_topic, part->moved.origin);
+            is_standby && position != nullptr)
+            guard_.note_written(part->key, failover::target_end(position->ranges));
+    co_return Status{};
+}
+
+Task<Result<std::vector<ForeignTarget::Moved>>> ForeignAppender::write_transaction(
+    ForeignTarget& target, std::vector<Part>& parts, Instant deadline
+) {
     std::vector<client::TransactionalProducer::Batches> sent;
     std::vector<Part*> written;
     for (Part& part : parts) {
-        if (part.error) co_return fail(*part.error);
-        if (part.batches.empty()) continue;
+        if (!part.is(Part::State::kForTransaction) || part.batches.empty()) continue;
         auto& one = sent.emplace_back();
-        one.partition = {part.moved.target_topic, part.key.second};
+        one.partition = part.target();
         for (const ForeignBatch& batch : part.batches) one.batches.push_back(batch.bytes);
         written.push_back(&part);
     }
@@ -211,8 +266,9 @@ Task<Status> ForeignAppender::carry(ForeignTarget& target, std::vector<Part>& pa
                 ErrorCode::kBusy, part->key.first + " or its leader has changed at the target"
             );
     std::vector<ForeignTarget::Moved> moved;
-    for (Part& part : parts) moved.push_back(std::move(part.moved));
-    co_return co_await target.end(std::move(moved), deadline);
+    for (const Part& part : parts)
+        if (part.is(Part::State::kForTransaction)) moved.push_back(part.moved);
+    co_return moved;
 }
 
 void ForeignAppender::settle(const std::vector<Part>& parts, const Status& committed) {
@@ -220,12 +276,14 @@ void ForeignAppender::settle(const std::vector<Part>& parts, const Status& commi
         const auto carried = board_.copies.find(part.key);
         if (carried == board_.copies.end()) continue;
         if (part.error) refused_.insert(part.key);
-        if (committed) refused_.erase(part.key);
         PartitionCopy::Answer answer;
-        if (!committed) {
+        if (part.is(Part::State::kWritten)) {
+            refused_.erase(part.key);
+        } else {
             answer.error = part.error ? part.error->code() : ErrorCode::kNetworkException;
-            answer.detail = part.error ? part.error->detail()
-                                       : "transaction aborted: " + committed.error().to_string();
+            answer.detail = part.error
+                                ? part.error->detail()
+                                : "the write was interrupted: " + committed.error().to_string();
         }
         carried->second.copy.on_answer(board_.world().now(), answer);
         board_.stir(carried->second);

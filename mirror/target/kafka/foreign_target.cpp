@@ -48,6 +48,7 @@ ForeignTarget::ForeignTarget(LinkBoard& board)
           kTransactionTimeout
       ) {
     owner_.instance = board.world().random_uuid();
+    owner_.reads_intents = true;
 }
 
 Task<Status> ForeignTarget::join(Instant deadline) {
@@ -61,6 +62,7 @@ Task<Status> ForeignTarget::join(Instant deadline) {
     }
     if (positions_ != reader_.positions().positions) board_.restart_copies();
     positions_ = reader_.positions().positions;
+    unstored_.clear();
     order_epoch_ = order_epoch;
     joined_ = true;
     co_return Status{};
@@ -111,6 +113,7 @@ Task<Status> ForeignTarget::join_as_leader(Instant deadline) {
     ));
     SEALANE_CO_CHECK(co_await reader_.read_to(owner_, deadline));
     owned_ = true;
+    SEALANE_CO_CHECK(co_await store_written_intents(deadline));
     grant_shares(std::move(shares));
     co_return Status{};
 }
@@ -205,10 +208,17 @@ Task<TargetPositions> ForeignTarget::positions(std::set<TopicPartition> asked, I
         }
         co_await board_.changed.wait_until(std::min(deadline, board_.world().now() + 1s));
     }
+    const std::int64_t turn = owner_.turn;
+    const auto errors = co_await read_asked_intents(asked);
+    if (!joined() || owner_.turn != turn) {
+        answer.trouble = Error(ErrorCode::kBusy, "the link is being taken over again");
+        co_return answer;
+    }
     answer.cluster_id = board_.target_cluster_id;
     for (const TopicPartition& id : asked) {
         kafka::MirrorPositionsResponse::Partition partition;
         partition.partition_index = id.partition;
+        if (errors.contains(id)) partition.error_code = errors.at(id);
         if (board_.context.cluster.metadata().topic(id.topic) == nullptr)
             partition.error_code = ErrorCode::kUnknownTopicOrPartition;
         answer.partitions.emplace(id, std::move(partition));
@@ -330,9 +340,11 @@ Task<std::map<TopicPartition, Offset>> ForeignTarget::look_between(
         const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
         if (before == nullptr || before->ranges.empty() || one.ranges.empty()) continue;
         const kafka::CarriedRange& last = before->ranges.back();
-        // One of these offsets is the link's marker, which need not be the first of them.
+        // One of these offsets may be the link's marker, which need not be the first of them.
+        const bool has_marker =
+            !before->ends_without_marker && before->written.last_offset != kNoOffset;
         const Between place{last.target + last.count, one.ranges.front().target};
-        if (before->others != kNoOffset || place.to - place.from <= 1) continue;
+        if (before->others != kNoOffset || place.to - place.from <= (has_marker ? 1 : 0)) continue;
         // Other source topics may go into the same partition: theirs is what comes behind.
         const TopicPartition partition{one.target_topic, one.origin.partition_index};
         Between& whole = places.emplace(partition, place).first->second;
@@ -344,16 +356,27 @@ Task<std::map<TopicPartition, Offset>> ForeignTarget::look_between(
     co_return co_await find_others(std::move(places), deadline);
 }
 
-Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
+Result<kafka::LinkPosition> ForeignTarget::position_before(const Moved& moved) {
+    const kafka::LinkPosition* before = position_in(moved.target_topic, moved.origin);
+    if (before == nullptr && board_.is_worker)
+        return fail(ErrorCode::kBusy, moved.target_topic + " was recreated at the target");
+    kafka::LinkPosition position = before == nullptr ? kafka::LinkPosition{} : *before;
+    if (before == nullptr) position.next = kNoOffset;
+    position.target_topic = moved.target_topic;
+    position.target_topic_id = id_of(moved.target_topic);
+    return position;
+}
+
+Task<Status> ForeignTarget::end(
+    std::vector<Moved> moved,
+    std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached,
+    Instant deadline
+) {
     const auto others = co_await look_between(moved, deadline);
-    std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached;
     for (Moved& one : moved) {
-        const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
-        if (before == nullptr && board_.is_worker)
-            co_return fail(ErrorCode::kBusy, one.target_topic + " was recreated at the target");
-        kafka::LinkPosition now = before == nullptr ? kafka::LinkPosition{} : *before;
-        now.target_topic = one.target_topic;
-        now.target_topic_id = id_of(one.target_topic);
+        SEALANE_CO_TRY(kafka::LinkPosition now, position_before(one));
+        // IntentWriter has fenced an open intent, or another producer's record has ended it.
+        now.intent = {};
         now.next = one.next;
         now.last_epoch = one.last_epoch;
         if (one.mark.offset != kNoOffset) now.mark = one.mark;
@@ -374,6 +397,8 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
                 producer_->next_sequence({one.target_topic, one.origin.partition_index})
             };
             now.has_lost_tail = false;
+            now.is_in_doubt = false;
+            now.ends_without_marker = false;
         }
         reached.emplace(one.origin, std::move(now));
     }
@@ -383,8 +408,15 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
 Task<Status> ForeignTarget::commit(
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions, Instant deadline
 ) {
+    // After an error the target is joined again, which reads the intents.
+    std::map<kafka::MirrorOrigin, kafka::LinkPosition> all = positions;
+    for (const kafka::MirrorOrigin& origin : std::exchange(unstored_, {}))
+        if (positions_.contains(origin) && !is_shared(origin) &&
+            !board_.moved.contains(origin.topic_name))
+            all.emplace(origin, positions_.at(origin));
+    if (all.empty()) co_return Status{};
     std::vector<kafka::Record> records;
-    for (const auto& [origin, position] : positions) {
+    for (const auto& [origin, position] : all) {
         if (is_shared(origin))
             co_return fail(ErrorCode::kBusy, "another mirror replicates " + origin.topic_name);
         SEALANE_CO_TRY(

@@ -1,10 +1,11 @@
 #pragma once
 // ForeignTarget: the target of a link when it serves no mirror API, as Apache Kafka:
-// what the link has carried lies in a topic of its own there, written in the transactions that
-// carry the records. One mirror at a time leads the link: a new leader fences the one before,
-// and all workers. foreign_shares.cpp has the parts that concern workers.
+// the link's positions are stored in a topic of its own there, in transactions. One mirror at a
+// time leads the link: a new leader fences the one before, and all workers. foreign_shares.cpp has
+// the parts that concern workers, and foreign_intents.cpp those that concern intents.
 
 #include "common/client/transactional_producer.hpp"
+#include "common/failover/write_intents.hpp"
 #include "common/link/link_positions.hpp"
 #include "mirror/link/link_shares.hpp"
 #include "mirror/target/link_board.hpp"
@@ -109,10 +110,32 @@ class ForeignTarget {
         kafka::SourceMark mark = {};
         Offset others = kNoOffset;  // as StandbyGuard has found it
     };
-    [[nodiscard]] runtime::Task<Status> end(std::vector<Moved> moved, Instant deadline);
+    // `next` is kNoOffset if the partition has no position yet.
+    [[nodiscard]] Result<kafka::LinkPosition> position_before(const Moved& moved);
+    // `reached` has further positions to commit.
+    [[nodiscard]] runtime::Task<Status> end(
+        std::vector<Moved> moved,
+        std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached,
+        Instant deadline
+    );
+    // Also stores the positions that advance() has changed.
     [[nodiscard]] runtime::Task<Status> commit(
         std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions, Instant deadline
     );
+
+    [[nodiscard]] bool may_write_intents() const { return reader_.positions().owner.reads_intents; }
+    [[nodiscard]] std::int32_t worker() const { return board_.is_worker ? grant_.worker : 0; }
+    [[nodiscard]] failover::OtherProducers other_producers() const;
+    // Takes a position that follows from the stored intent and the target's log.
+    void advance(const kafka::MirrorOrigin& origin, kafka::LinkPosition position);
+    [[nodiscard]] bool has_unstored() const { return joined_ && !unstored_.empty(); }
+    // Advances the position over what the log has of its open intent.
+    [[nodiscard]] runtime::Task<Status> read_intent(kafka::MirrorOrigin origin);
+    // Whether such batches belong to an open intent.
+    [[nodiscard]] bool is_intended(
+        const TopicPartition& partition, ProducerId id, ProducerEpoch epoch
+    ) const;
+
     struct Between {
         Offset from;
         Offset to;
@@ -141,12 +164,18 @@ class ForeignTarget {
     [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> look_between(
         const std::vector<Moved>& moved, Instant deadline
     );
+    // Returns the partitions whose intents could not be read.
+    [[nodiscard]] runtime::Task<std::map<TopicPartition, ErrorCode>> read_asked_intents(
+        const std::set<TopicPartition>& asked
+    );
+    [[nodiscard]] runtime::Task<Status> store_written_intents(Instant deadline);
     [[nodiscard]] Uuid id_of(const std::string& target_topic);
 
     LinkBoard& board_;
     client::LinkPositionsReader reader_;
     std::optional<client::TransactionalProducer> producer_;  // never empty
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions_;
+    std::set<kafka::MirrorOrigin> unstored_;
     std::map<std::string, Uuid> topic_ids_;  // of target topics, as last seen
     kafka::LinkOwner owner_;
     bool owned_ = false;  // the link has been this mirror's

@@ -35,7 +35,7 @@ class RepeatSearch {
         if (!is_placed && target_.producer().epoch() == ProducerEpoch(0)) co_return false;
         SEALANE_CO_TRY(Offset to, co_await offset_at(client::StartAt::latest()));
         Offset from = failover::target_end(position_.ranges);
-        if (to <= from + 1) co_return false;  // the commit marker
+        if (to <= from) co_return false;
         client::StartAt first = client::StartAt::earliest();
         if (!is_placed) {
             SEALANE_CO_CHECK(note_pending(batches));
@@ -141,6 +141,13 @@ class RepeatSearch {
                     SEALANE_CO_TRY(const auto marker, kafka::transaction_marker_of(batch.view()));
                     if (std::exchange(repeats, false) && marker && marker->commit) co_return true;
                     if (has_ended) co_return false;
+                } else if (!batch->is_transactional()) {
+                    SEALANE_CO_TRY(const bool is_repeated, would_repeat(batch));
+                    if (is_repeated && !target_.is_intended(
+                                           partition_, batch->producer_id(), batch->producer_epoch()
+                                       ))
+                        co_return true;
+                    if (has_ended) co_return false;
                 } else if (!repeats) {
                     SEALANE_CO_TRY(repeats, would_repeat(batch));
                 }
@@ -158,10 +165,19 @@ class RepeatSearch {
     std::optional<Offset> known_end_;
 };
 
+bool is_in_doubt(LinkBoard& board, const LinkBoard::Key& key) {
+    const auto carried = board.copies.find(key);
+    if (carried == board.copies.end()) return false;
+    const auto* const position =
+        board.foreign->position_in(carried->second.target_topic, carried->second.origin);
+    return position != nullptr && position->is_in_doubt;
+}
+
 }  // namespace
 
 bool RepeatGuard::is_due(const LinkBoard::Key& key) const {
     const auto found = checked_.find(key);
+    if (is_in_doubt(board_, key)) return true;
     return !board_.context.half.into_kafka &&
            (found == checked_.end() || found->second.passed_in_turn != board_.foreign->turn());
 }
@@ -171,7 +187,9 @@ Task<Status> RepeatGuard::check(LinkBoard::Key key, const std::vector<ForeignBat
     if (carried == board_.copies.end()) co_return Status{};
     const std::int64_t turn = board_.foreign->turn();
     RepeatSearch search(board_, carried->second);
-    const auto repeats = co_await search.run(batches);
+    const bool has_doubt = is_in_doubt(board_, key);
+    Result<bool> repeats = true;
+    if (!has_doubt) repeats = co_await search.run(batches);
     // A link may write to a topic that it may not read.
     if (!repeats && repeats.error().code() != ErrorCode::kTopicAuthorizationFailed)
         co_return fail(repeats.error());
@@ -183,6 +201,16 @@ Task<Status> RepeatGuard::check(LinkBoard::Key key, const std::vector<ForeignBat
     }
     checked.refused_in_epoch = board_.link_epoch;
     const std::string& target = board_.context.half.cluster;
+    if (has_doubt)
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            concat(
+                "a write was interrupted, and the log at ",
+                target,
+                " does not show how much of it arrived, so records could be duplicated. To accept "
+                "that, pause and resume the link"
+            )
+        );
     co_return fail(
         ErrorCode::kPolicyViolation,
         concat(

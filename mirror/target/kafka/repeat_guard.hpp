@@ -1,7 +1,7 @@
 #pragma once
 // Keeps an aggregate link from writing records twice when Kafka has lost the link's position but
 // not the records that were committed with it. It recognizes them by the link's producer ID. At a
-// standby, StandbyGuard finds them.
+// standby, StandbyGuard finds them. Any link stops where an intent's outcome is in doubt.
 
 #include "mirror/target/kafka/foreign_batches.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"

@@ -28,6 +28,15 @@ bool StandbyGuard::admit(
     return true;
 }
 
+bool StandbyGuard::admit_end(const LinkBoard::Key& key, Offset end) {
+    // The marker of the last transaction may still be missing.
+    const auto clean = clean_ends_.find(key);
+    if (clean != clean_ends_.end() && end <= clean->second) return true;
+    clean_ends_.erase(key);
+    tried_.erase(key);
+    return false;
+}
+
 Task<Status> StandbyGuard::check() {
     const bool is_round = board_.world().now() >= next_round_;
     std::map<TopicPartition, client::StartAt> places;
@@ -77,7 +86,7 @@ Task<Status> StandbyGuard::check() {
     if (findings_.empty()) co_return Status{};
     // This fails if the cluster has taken over meanwhile, whose clients may write.
     co_return co_await board_.foreign->end(
-        std::exchange(findings_, {}), board_.world().now() + kForeignPatience
+        std::exchange(findings_, {}), {}, board_.world().now() + kForeignPatience
     );
 }
 
@@ -85,7 +94,16 @@ Task<void> StandbyGuard::scan(LinkBoard::Key key, Offset start, Offset end) {
     clean_ends_.erase(key);
     auto carried = board_.copies.find(key);
     if (carried == board_.copies.end()) co_return;
+    // A late batch of an old mirror is no other producer's.
+    const Offset next = board_.foreign->position_of(carried->second).next;
+    if (!co_await board_.foreign->read_intent(carried->second.origin)) co_return;
+    carried = board_.copies.find(key);
+    if (carried == board_.copies.end()) co_return;
     const kafka::LinkPosition position = board_.foreign->position_of(carried->second);
+    if (position.next != next) {
+        carried->second.copy.restart();
+        board_.stir(carried->second);
+    }
     const Offset copied_to = failover::target_end(position.ranges);
     if (end < copied_to) co_return;  // TailGuard stops it
     const auto other = co_await client::first_committed(

@@ -1,6 +1,6 @@
 #pragma once
 // Finds records that other producers write to the topics of a Kafka standby, which no fence can
-// rule out. The link never commits a record after such a one, so they all follow its last record.
+// rule out. The link's position never passes such a record, so they all follow that position.
 
 #include "mirror/target/kafka/foreign_target.hpp"
 
@@ -18,6 +18,10 @@ class StandbyGuard {
     [[nodiscard]] bool admit(
         const LinkBoard::Key& key, const std::vector<kafka::CarriedRange>& written
     );
+    // Whether the log, which ends at `end`, has been checked. If not, the next check() reads it.
+    [[nodiscard]] bool admit_end(const LinkBoard::Key& key, Offset end);
+    // An intent's records have continued the checked log up to `end`.
+    void note_written(const LinkBoard::Key& key, Offset end) { clean_ends_[key] = end; }
     // After an aborted transaction, the log ends are unknown.
     void forget() {
         clean_ends_.clear();

@@ -18,7 +18,7 @@ sealane_test(mirror_shaping_test
     TIMEOUT 300)
 # What unchanged applications get from a copy.
 sealane_test(mirror_readable_test
-    SOURCES clean_stop_test.cpp connect_offsets_test.cpp finished_groups_test.cpp
+    SOURCES clean_stop_test.cpp connect_offsets_test.cpp finished_groups_test.cpp marker_free_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_link_client sealane_topology_parse
          sealane_topology_recovery sealane_topology_backup
     TIMEOUT 300)

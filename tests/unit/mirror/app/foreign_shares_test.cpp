@@ -70,6 +70,13 @@ class ThreeMirrors {
         for (std::int32_t i = 0; i < kSharedPartitions; ++i)
             EXPECT_TRUE(co_await bench.target_equals_source(log_partition(i), log_partition(i)))
                 << i << ": " << leader_status().cause;
+        // There are no markers and no aborted records.
+        for (std::int32_t i = 0; i < kSharedPartitions; ++i) {
+            const auto end = co_await client::list_offset(
+                bench.cluster("target"), log_partition(i), client::StartAt::latest(), bench.soon()
+            );
+            EXPECT_EQ(end.value().offset, Offset(writes_));
+        }
     }
     void pause_soon(SimProcess& process, Duration after, Duration lasts) {
         simulation::Simulator& simulator = bench.simulator();
@@ -114,8 +121,7 @@ TEST(ForeignShares, SpreadTheRecordsAndLeaveLagAndGroupsToTheLeader) {
                 const auto end = co_await client::list_offset(
                     b.cluster("target"), partition, client::StartAt::latest(), b.soon()
                 );
-                // Only the last commit marker may follow.
-                EXPECT_LE(end.value().offset - committed.offset, 1);
+                EXPECT_EQ(end.value().offset, committed.offset);
             }
         });
     }
