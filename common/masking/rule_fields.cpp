@@ -77,6 +77,7 @@ Result<std::vector<schemas::Schema>> schemas_after_rules(
     const FieldTree tree = is_key ? hashed_key_fields() : value_fields_of(*rule);
     SEALANE_TRY(fetched.back().text, reduced_schema_text(rule->format, fetched, tree));
     fetched.back().references.clear();
+    fetched.back().contract.clear();  // its tags and rules may quote removed fields
     fetched.erase(fetched.begin(), fetched.end() - 1);
     return fetched;
 }

@@ -35,12 +35,11 @@ std::size_t resend_size_of(const kafka::Record& record) {
     return bytes;
 }
 
-Result<BufferSlice> resend_batch_of(std::span<const kafka::Record> records) {
+Result<kafka::RecordBatch> resend_batch_of(std::span<const kafka::Record> records) {
     kafka::RecordBatchBuilder builder({.codec = kafka::Codec::kLz4});
     for (const kafka::Record& record : records)
         if (!builder.add(record)) return fail(ErrorCode::kOutOfBounds, "the batch is too large");
-    SEALANE_TRY(const auto batch, std::move(builder).build());
-    return batch.bytes();
+    return std::move(builder).build();
 }
 
 // Why a producer's records would be wrong at this link's target. It is empty if they are right.
@@ -175,8 +174,6 @@ class Resender {
         hold_back_superseded(one);
         one.counts.sent += std::ssize(one.records);
         if (!producer_) co_return Status{};
-        for (kafka::Record& record : one.records)
-            if (schemas_) SEALANE_CO_CHECK(co_await schemas_->translate(one.source.topic, record));
         Status written = co_await write_all(one);
         if (written) written = co_await note_unneeded(one);
         if (written) co_return written;
@@ -361,10 +358,15 @@ class Resender {
         }
         std::vector<client::TransactionalProducer::Batches> parts(records.empty() ? 1 : 2);
         parts.back().partition = {kafka::positions_topic_of(link_.name.value), kafka::kLinkNotes};
-        SEALANE_CO_TRY(parts.back().batches.emplace_back(), resend_batch_of(notes));
+        SEALANE_CO_TRY(const auto of_notes, resend_batch_of(notes));
+        parts.back().batches.push_back(of_notes.bytes());
         if (!records.empty()) {
             parts.front().partition = one.target;
-            SEALANE_CO_TRY(parts.front().batches.emplace_back(), resend_batch_of(records));
+            SEALANE_CO_TRY(auto batch, resend_batch_of(records));
+            if (schemas_) {
+                SEALANE_CO_TRY(batch, co_await schemas_->translate(one.source.topic, batch));
+            }
+            parts.front().batches.push_back(batch.bytes());
         }
         SEALANE_CO_TRY(const auto written, co_await producer_->write(std::move(parts), deadline()));
         for (const auto& part : written)

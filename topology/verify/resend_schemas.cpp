@@ -1,6 +1,5 @@
 #include "topology/verify/resend_schemas.hpp"
 
-#include "common/base/text.hpp"
 #include "common/masking/rule_fields.hpp"
 #include "common/schemas/subjects.hpp"
 #include "topology/links/link_topics.hpp"
@@ -27,38 +26,53 @@ Task<Result<std::unique_ptr<ResendSchemas>>> ResendSchemas::open(
     );
 }
 
-Task<Status> ResendSchemas::translate(std::string topic, kafka::Record& record) {
-    const config::SchemaFraming framing = link_.schemas.framing_of(topic);
+Task<Result<kafka::RecordBatch>> ResendSchemas::translate(
+    std::string topic, kafka::RecordBatch batch
+) {
     for (const bool is_key : {true, false}) {
-        const auto id = schemas::schema_id_of(record, is_key);
-        if (!id || !(is_key ? framing.keys : framing.values)) continue;
-        std::optional<BufferSlice>& part = is_key ? record.key : record.value;
-        const schemas::UsedId used{topic, is_key, *id};
-        if (!translated_.contains(used)) {
-            const schemas::IdUse use{record.offset, is_key, part->size() == sizeof(std::int64_t)};
-            const auto found = co_await id_at_target(topic, *id, use);
+        config::SchemaFraming part = link_.schemas.framing_of(topic);
+        (is_key ? part.values : part.keys) = false;
+        SEALANE_CO_TRY(const auto uses, schemas::ids_in(batch, part, batch->base_offset()));
+        auto& known = translated_[{topic, is_key}];
+        for (const auto& [wire, use] : uses) {
+            if (use.is_key != is_key || known.contains(wire)) continue;
+            const auto found = co_await name_at_target(topic, wire, use);
             if (!found)
-                co_return fail(found.error().in(
-                    concat("translating schema ", *id, " of offset ", record.offset.value)
-                ));
-            translated_.emplace(used, *found);
+                co_return fail(found.error().in("translating schema " + schemas::wire_id_text(wire))
+                );
+            known.emplace(wire, *found);
         }
-        std::string bytes(part->text());
-        store_be(std::as_writable_bytes(std::span(bytes)).data() + 1, translated_.at(used));
-        part = BufferSlice::copy_of(bytes);
+        const auto at_target = [&known](const schemas::WireId& wire) {
+            return std::optional(known.contains(wire) ? known.at(wire) : wire);
+        };
+        SEALANE_CO_TRY(batch, schemas::with_ids(batch, part, at_target, batch->codec()));
     }
-    co_return Status{};
+    co_return batch;
+}
+
+Task<Result<schemas::WireId>> ResendSchemas::name_at_target(
+    std::string topic, schemas::WireId wire, schemas::IdUse use
+) {
+    if (!wire.guid.is_zero()) {
+        SEALANE_CO_TRY(wire.id, co_await source_.id_of(wire.guid));
+    }
+    SEALANE_CO_TRY(const schemas::SchemaId id, co_await id_at_target(topic, wire, use));
+    if (wire.guid.is_zero()) co_return schemas::WireId{id};
+    SEALANE_CO_TRY(const auto stored, co_await target_.fetch(id));
+    if (stored.back().guid.is_zero())
+        co_return fail(ErrorCode::kUnsupported, "the target's registry assigns no GUIDs");
+    co_return schemas::WireId{0, stored.back().guid};
 }
 
 Task<Result<schemas::SchemaId>> ResendSchemas::id_at_target(
-    std::string topic, schemas::SchemaId id, schemas::IdUse use
+    std::string topic, schemas::WireId wire, schemas::IdUse use
 ) {
     using enum schemas::Identified::Evidence;
     using client::TranslatedId;
     using schemas::Schema;
     const config::RecordRules rules = config::rules_of_topic(link_.records, topic);
     const std::string target_topic = target_topic_of(link_, topic);
-    SEALANE_CO_TRY(auto found, co_await schemas::identify(source_, topic, id, use));
+    SEALANE_CO_TRY(auto found, co_await schemas::identify(source_, topic, wire.id, use));
     const auto reduces = [&use](const config::RecordRule& rule) {
         return rule.reduces_schema_of(use.is_key);
     };
@@ -67,7 +81,7 @@ Task<Result<schemas::SchemaId>> ResendSchemas::id_at_target(
                          notes_[target_topic].has_ids_in(
                              use.is_key ? &TranslatedId::is_in_keys : &TranslatedId::is_in_values
                          );
-    if (!has_ids && found.evidence == kNoId) co_return id;
+    if (!has_ids && found.evidence == kNoId) co_return wire.id;
     if (!has_ids && found.evidence == kDoubtful)
         co_return fail(
             ErrorCode::kInvalidRecord,

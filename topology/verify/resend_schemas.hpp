@@ -24,20 +24,26 @@ class ResendSchemas {
     )
         : link_(link), source_(world, source), target_(world, target), notes_(std::move(notes)) {}
 
-    // The record has passed the rules of that source topic.
-    [[nodiscard]] runtime::Task<Status> translate(std::string topic, kafka::Record& record);
+    // The records have passed the rules of that source topic.
+    [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> translate(
+        std::string topic, kafka::RecordBatch batch
+    );
 
  private:
+    [[nodiscard]] runtime::Task<Result<schemas::WireId>> name_at_target(
+        std::string topic, schemas::WireId wire, schemas::IdUse use
+    );
     // Returns the same ID if the bytes only look like one.
     [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> id_at_target(
-        std::string topic, schemas::SchemaId id, schemas::IdUse use
+        std::string topic, schemas::WireId wire, schemas::IdUse use
     );
 
     const Link& link_;
     schemas::Registry source_;
     schemas::Registry target_;
     client::NotesOfCopies notes_;
-    std::map<schemas::UsedId, schemas::SchemaId> translated_;
+    // By source topic, and whether they are of its keys.
+    std::map<std::pair<std::string, bool>, std::map<schemas::WireId, schemas::WireId>> translated_;
 };
 
 }  // namespace sealane::topology
