@@ -1,11 +1,15 @@
 """Several people, a pipeline and a second deployment use `sealane apply` on the same hosts."""
+import base64
+import http.server
 import json
+import threading
 import time
 
 import confluent_kafka
 import pytest
 import yaml
 from harness.checks import unmatched
+from harness.processes import Daemon
 
 EAST = "127.0.0.11"
 
@@ -148,15 +152,172 @@ def test_every_restriction_takes_effect_or_is_reported(team):
     team.apply("alice", "marked begins with a byte order mark", code=78)
 
 
-def test_drift_counts_a_pod_as_unknown_and_compares_its_options(team):
-    team.save_east("alice", {}, options={"log.retention.ms": 600_000})
+class Pods:
+    """Runs what `sealane topology render` writes for Kubernetes as processes on loopback."""
+
+    def __init__(self, team):
+        self.team, self.work = team, team.reader.work / "alice"
+
+    def save(self, retention, logs=("logs",), admin=9645):
+        hosts = {"east": EAST, "hub": "127.0.0.12"}
+        clusters = [
+            {"name": name, "domain": "east", "datacenter": "east", "options": {"log.retention.ms": retention} if name == "east" else {},
+             "brokers": [{"id": 1, "admin": f"{host}:{admin}", "listeners": [{"name": "tls", "address": f"{host}:9093"}]}]}
+            for name, host in hosts.items()
+        ]  # fmt: skip
+        self.team.save(
+            "alice", [{"name": "east"}], clusters, datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}],
+            links=[{"from": "east", "to": "hub", "kind": "aggregate", "topics": list(logs)}],
+        )  # fmt: skip
+
+    def install_secrets(self, file):
+        secrets = {one["metadata"]["name"]: one["data"] for one in yaml.safe_load_all((self.work / file).read_text())}
+        for name, values in self.releases().items():
+            for key in values["keys"] if f"{name}-keys" in secrets else []:
+                path = self.work / name / key["path"]
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.touch(0o600)
+                path.write_bytes(base64.b64decode(secrets[f"{name}-keys"][key["key"]]))
+
+    def releases(self):
+        files = {file.parent.name: yaml.safe_load(file.read_text()) for file in self.work.glob("releases/*/values.yaml")}
+        return {name: values.get("rendered") or values["mirror"] for name, values in files.items()}
+
+    def start(self):
+        """Each process has a mount namespace with its own /var/lib, as a pod has its volume."""
+        self.team.run("alice", "sealane topology render --to=releases")
+        for site in ("east", "hub"):
+            self.install_secrets(f"releases/{site}/site-secrets.yaml")
+        stage = self.team.reader.stage
+        (self.work / "names").write_text("127.0.0.1 localhost mirror-east.east.svc.cluster.local\n")
+        self.team.run("alice", "mount --bind names /etc/hosts")
+        for name, values in self.releases().items():
+            (self.work / name / "config.yaml").write_text(values.get("config") or values["configs"]["1"])
+            (self.work / name / "volume").mkdir()
+            program = stage.binaries / ("sealane-mirror" if "config" in values else "sealane-broker")
+            command = ["unshare", "--mount", "sh", "-c", f"mount --bind volume /var/lib && exec {program} --config=config.yaml"]
+            pod = stage.start(Daemon(name, command, self.team.reader.work, cwd=self.work / name))
+            pod.wait_until(lambda pod=pod: "ready " in pod.logged(), 60)
+
+
+@pytest.mark.long
+def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
+    pods = Pods(team)
+    pods.save(600_000)
+    team.run("alice", "sealane domain init")
+    pods.start()
+    team.apply("alice")
+    team.run("alice", "sealane plan && sealane topology drift", "^0 differences, 0 unknown")
+
+    pods.save(900_000, logs=["logs", "more"])
+    outdated = ("^ *east-1 runs with .* differs from the file in: log.retention.ms$", "^ *mirror-east runs with .* in: halves$")
+    team.run("alice", "sealane domain renew", "has not been applied", code=78)
+    team.apply("alice", *outdated, "upgrade its Helm release")
+    team.run("alice", "sealane plan", "^Pods that need a Helm upgrade", *outdated, code=2)
+    option = "log.retention.ms of east is 600000 at broker 1; the file says 900000"
+    team.run("alice", "sealane topology drift", *outdated, option, "^3 differences, 0 unknown", code=2)
+
+    unknown = "the configuration of east-1, which runs on Kubernetes: "
+    pods.save(600_000, admin=9646)
+    team.apply("alice")
+    team.run("alice", "sealane plan", unknown + f"it does not respond at {EAST}:9646", code=4)
+    with http.server.HTTPServer((EAST, 9646), PageOfEarlierVersion) as server:
+        threading.Thread(target=server.handle_request, daemon=True).start()
+        team.run("alice", "sealane topology drift", unknown + "its version does not report it", "^0 differences, 2 unknown", code=4)
+
+    pods.save(600_000)
+    team.apply("alice")
+    values = (pods.work / "releases/east/values.yaml").read_text()
+    before = (pods.work / "east/pki/east/broker.crt").read_text()
+    commands = team.run("alice", "sealane domain renew --within=100d --days=200 2>/dev/null").splitlines()
+    assert commands == [f"kubectl apply -f releases/{site}/site-secrets.yaml" for site in ("east", "hub")]
+    for command in commands:
+        pods.install_secrets(command.split()[-1])
+    for file in ("east/pki/east/broker.crt", "mirror-east/pki/east/mirror.crt"):
+        assert before != (pods.work / file).read_text() == (pods.work / file.split("/", 1)[1]).read_text()
+    assert (pods.work / "releases/east/values.yaml").read_text() == values
+    team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+
+
+class PageOfEarlierVersion(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_error(404)
+
+
+def test_a_process_restarts_if_it_runs_with_other_values_than_its_file_has(team):
+    def edit(path, old, new):
+        file = team.reader.hosts.root / EAST / "etc" / path
+        assert old in file.read_text()
+        file.write_text(file.read_text().replace(old, new))
+
+    def save(mirror_data):
+        clusters = [{"name": "a", "domain": "east", "hosts": [EAST], "options": {"num.partitions": 7}},
+                    {"name": "b", "domain": "east", "hosts": ["127.0.0.12"]}]  # fmt: skip
+        mirror = {"domain": "east", "host": EAST, "admin": f"{EAST}:9744", "data_dir": str(team.reader.work / mirror_data)}
+        links = [{"from": "a", "to": "b", "kind": "aggregate", "topics": ["logs"]}]
+        team.save("alice", [{"name": "east"}], clusters, links=links, mirrors=[mirror])
+
+    save("one")
     team.run("alice", "sealane domain init && sealane apply --yes")
-    brokers = [{"id": 1, "listeners": [{"name": "tls", "address": f"{EAST}:9093"}]}]
-    other = "log.retention.ms of east is 600000 at broker 1; the file says 900000"
-    for retention, differences, code in ((600_000, "^0 differences, 1 unknown", 4), (900_000, other, 2)):
-        east = {"name": "east", "domain": "east", "datacenter": "east", "brokers": brokers, "options": {"log.retention.ms": retention}}
-        team.save("alice", [{"name": "east"}], [east], datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}])
-        team.run("alice", "sealane topology drift", r"^\? .*east-1.*Kubernetes", differences, code=code)
+    edit("broker.yaml", '"7"', '"8"')
+    team.run(".", f"ssh root@{EAST} systemctl restart sealane-broker")
+    team.run("alice", "sealane cluster health --cluster=a --exit-when-healthy")
+    edit("broker.yaml", '"8"', '"7"')
+    team.apply("alice", "broker.yaml has changed since the process started", "restart a-1.*: done")
+    team.run("alice", "sealane plan")
+
+    # This is what an `apply` leaves that is interrupted before the restart.
+    edit("mirror/east.yaml", "/one", "/two")
+    save("two")
+    team.reader.until("(cd alice && sealane plan)", "then restart sealane-mirror@east")
+    team.apply("alice", "restart mirror-east.*: done")
+    team.run("alice", "sealane plan")
+
+
+@pytest.mark.long
+def test_a_change_that_is_pending_at_the_standby_fails_the_rehearsal(team):
+    hosts = {"east": EAST, "west": "127.0.0.12", "other": "127.0.0.13"}
+
+    def save(partitions):
+        clusters = [{"name": name, "domain": "east", "hosts": [host], "options": {"num.partitions": partitions}} for name, host in hosts.items()]
+        pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "east"}}
+        team.save("alice", [{"name": "east"}], clusters, pairs=[pair], mirrors=[{"domain": "east", "host": EAST}])
+
+    def apply_without(*sites, code):
+        reach = f"case $1 in {'|'.join(hosts[site] for site in sites) or 'none'}) exit 255;; esac; exec ssh root@$1 sh -s"
+        file = team.reader.work / "alice/topology.yaml"
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"reach": ["sh", "-c", reach, "sh", "{host}"]}))
+        team.apply("alice", code=code)
+
+    save(1)
+    team.run("alice", "sealane domain init && sealane apply --yes")
+    save(2)
+    apply_without("west", "other", code=4)
+    team.run("alice", "sealane drill run --rehearse --pair=main", "deployment +FAILED +revision 2 is still pending at west", code=3)
+    apply_without("other", code=4)
+    team.reader.until("(cd alice && sealane drill run --rehearse --pair=main)", r"(?s)only partly applied.*a failover would work")
+    apply_without(code=0)
+    assert "revision" not in team.run("alice", "sealane drill run --rehearse --pair=main")
+
+
+def test_the_daemons_report_invisible_characters_in_secrets_and_keep_them(team):
+    team.save_east("alice", {})
+    team.run("alice", "sealane domain init && umask 077 && touch secret")
+    tls = {"domain": "east", "ca": "pki/east/ca.crt", "certificate": "pki/east/broker.crt", "key": "pki/east/broker.key"}
+    listeners = [{"name": "tls", "address": f"{EAST}:9093", "tls": tls},
+                 {"name": "sasl", "address": f"{EAST}:9094", "tls": tls, "sasl": {"enabled.mechanisms": ["PLAIN"], "plain.users.file": "secret"}}]  # fmt: skip
+    sasl = {"mechanism": "PLAIN", "user": "u", "secret.file": "secret"}
+    half = {"link": "a", "role": "consumer", "cluster": "east", "socket": "unix:/a.sock", "kind": "aggregate", "topics": {"include": ["a"]}}
+    clusters = [{"name": "east", "bootstrap": [f"{EAST}:9094"], "tls": tls, "sasl": sasl}]
+    team.reader.write("alice/broker.yaml", yaml.safe_dump({"node.id": 1, "log.dir": "data", "listeners": listeners}))
+    team.reader.write("alice/mirror.yaml", yaml.safe_dump({"domain": "east", "data.dir": "data", "clusters": clusters, "halves": [half]}))
+    for text, warning in (("\ufeffu plain:a\n", "begins with a byte order mark"), ("u plain:a \r\n", "ends in a space"), ("u plain:a\r\n", "")):
+        (team.reader.work / "alice/secret").write_bytes(text.encode())
+        for program in ("broker", "mirror"):
+            output = team.run("alice", f"sealane-{program} --config={program}.yaml --check_config", "is good")
+            assert warning in output and ("warning" in output) == bool(warning), output
+    team.save_east("alice", {}, access={"users": [{"name": "shop", "password_file": "secret"}]})
+    team.run("alice", "echo 'word ' > secret && sealane plan", "warning: .*secret has a line that ends in a space", code=2)
 
 
 @pytest.mark.long
@@ -192,10 +353,10 @@ def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(
     other = "127.0.0.12"
     save(EAST, other)
     team.run("alice", "sealane domain init && sealane apply --yes")
+    time.sleep(1)  # A host compares the times of a file and of a start in whole seconds.
     for host in (EAST, other):
         file = team.reader.hosts.root / host / "etc/broker.yaml"
         file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()), indent=4))
-        team.run(".", f"ssh root@{host} systemctl restart sealane-broker")
     team.run("alice", "sealane plan", "0 of 2 processes to change")
     save(other, EAST)
     team.apply("alice", f"{other} runs broker b-1, and would run a-1", code=78)
@@ -219,9 +380,10 @@ def test_a_viewer_and_the_operator_see_the_harm_first(team):
     for checkout in ("alice", "review"):
         team.save_east(checkout, {"orders": 3_600_000}, {"viewers": ["review"], "revoked": ["billing"]}, options={"num.partitions": 2})
     team.run("alice", "sealane plan", *harm, code=2)
-    seen = ("retention.ms 9000000 -> 3600000", "num.partitions of east is 1 at broker 1; the file says 2", "a viewer cannot compare")
+    seen = ("retention.ms 9000000 -> 3600000", "num.partitions of east is 1 at broker 1; the file says 2", "a viewer cannot compare",
+            "east-1 runs with a configuration that differs from the file in: num.partitions$")  # fmt: skip
     team.run("review", "sealane plan", *harm, *seen, "CN=billing,O=east matches pki/east/billing.crt", code=4)
-    team.run("review", "sealane topology drift", *seen, "^2 differences, 1 unknown", code=2)
+    team.run("review", "sealane topology drift", *seen, "^3 differences, 1 unknown", code=2)
     team.apply("review", "broker.key", code=1)
     team.apply("alice")
     team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 2})

@@ -346,6 +346,34 @@ def cluster(reader):
     deploy_by_hand(reader)
 
 
+@story(parts={DEPLOY: ["Check a pull request", "Apply after the merge", "Look for drift every night"]})
+def pipeline(reader):
+    def propose(branch, **cluster):
+        changed = topology | {"clusters": [topology["clusters"][0] | cluster]}
+        reader.do(f"git switch -qc {branch} first")
+        reader.write("topology.yaml", yaml.safe_dump(changed))
+        reader.do(f"git commit -qam {branch}")
+
+    def exit_code(section):
+        return reader.terminal.type(reader.page(DEPLOY).under(section)[0].text)[0]
+
+    topology = reader.save_topology(DEPLOY)
+    install_packages(reader, topology)
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml CI=true GIT_CONFIG_GLOBAL=/dev/null EMAIL=a@example.com")
+    reader.do("export GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a")
+    reader.do("git init -qb main && git add topology.yaml && git commit -qm first && git tag first")
+    reader.do("sealane domain init && sealane apply --yes && sealane cluster health --cluster=korea --exit-when-healthy")
+    reader.do("sealane topic create orders --cluster=korea && seq 1000 | sealane topic produce orders --cluster=korea")
+    propose("shorter", topics=[{"name": "orders", "config": {"retention.ms": 1}}])
+    reader.follow(DEPLOY, "Check a pull request")
+    reader.do("git switch -q main && git merge -q --no-ff --no-edit shorter")
+    reader.follow(DEPLOY, "Apply after the merge", "Look for drift every night")
+    reader.do("sealane topic set orders retention.ms=2 --cluster=korea")
+    check(exit_code("Look for drift every night") == 2, "the nightly job has missed a change by hand")
+    propose("outdated", topics=[{"name": "refunds"}])
+    check(exit_code("Check a pull request") == 1, "a pull request that undoes the merged one has passed")
+
+
 @story(SECURITY)
 def security(reader):
     create_certificates(reader)

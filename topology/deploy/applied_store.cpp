@@ -6,7 +6,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/deploy/cluster_revision.hpp"
-#include "topology/deploy/deployment_identity.hpp"
+#include "topology/deploy/copy_collector.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/retired_sites.hpp"
 #include "topology/links/cluster_pool.hpp"
@@ -149,86 +149,18 @@ Status check_enough_hosts(const HostAnswers& answers, std::size_t needed) {
     return refusal;
 }
 
-// Collects the copies that hosts and clusters return, and sorts out those of other deployments.
-class CopyCollector {
- public:
-    explicit CopyCollector(const AppliedTopology& places) : places_(places) {}
-
-    void add_of_cluster(const std::string& cluster, std::string_view text) {
-        Copy* const copy = parse(cluster, text);
-        if (copy != nullptr) copy->is_own = true;
-        copies.clusters[cluster] = copy == nullptr ? 0 : copy->applied.serial;
-    }
-
-    Status add_of_host(const std::string& host, std::string_view answer) {
-        const std::size_t begin = answer.find(kRecordAnswer);
-        if (begin == std::string_view::npos)
-            return fail(ErrorCode::kMalformed, "its shell gave no answer");
-        answer.remove_prefix(begin + kRecordAnswer.size());
-        const std::string_view machine = answer.substr(0, answer.find('\n'));
-        answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
-        answer = answer.substr(0, answer.find('\n'));
-        copies.hosts[host] = {
-            machine.empty() ? host : std::string(machine), identity::sha256_hex(answer)
-        };
-        parse(host, answer);
-        return {};
-    }
-
-    // A host that was down for long may have a copy that only its ID connects with the file.
-    void choose_newest() {
-        std::set<std::string> own_ids;
-        for (const auto& [digest, copy] : by_digest_)
-            if (copy.is_own) own_ids.insert(copy.applied.deployment);
-        own_ids.erase("");
-        const auto age = [](const AppliedTopology& one) {
-            return std::pair(one.serial, one.applied_at_ms);
-        };
-        for (auto& [digest, copy] : by_digest_) {
-            copy.is_own |= own_ids.contains(copy.applied.deployment);
-            if (copy.is_own && age(copy.applied) > age(copies.newest)) copies.newest = copy.applied;
-        }
-        for (auto& [host, record] : copies.hosts)
-            if (const auto found = by_digest_.find(record.digest); found != by_digest_.end())
-                describe(host, found->second, record);
-    }
-
-    AppliedCopies copies;
-
- private:
-    struct Copy {
-        AppliedTopology applied;
-        bool is_own = false;
-    };
-
-    // Returns null if the copy is missing or damaged.
-    Copy* parse(const std::string& holder, std::string_view text) {
-        if (text.empty()) return nullptr;
-        const std::string digest = identity::sha256_hex(text);
-        if (by_digest_.contains(digest)) return &by_digest_.at(digest);
-        auto applied = parse_applied(text);
-        if (!applied) {
-            copies.damaged.push_back(holder);
-            return nullptr;
-        }
-        const bool is_own = shares_a_cluster(places_, *applied);
-        return &(by_digest_[digest] = {*std::move(applied), is_own});
-    }
-
-    void describe(const std::string& host, const Copy& copy, HostRecord& record) const {
-        record = {record.machine, record.digest, copy.is_own ? copy.applied.serial : 0};
-        if (copy.is_own) return;
-        for (const AppliedProcess& one : copy.applied.processes) {
-            if (one.host != host || one.is_retired) continue;
-            record.foreign_units.insert(one.unit);
-            record.is_shared |=
-                std::ranges::count(places_.processes, one.key(), &AppliedProcess::key) == 0;
-        }
-    }
-
-    const AppliedTopology& places_;
-    std::map<std::string, Copy> by_digest_;
-};
+Status add_host_answer(CopyCollector& collector, const std::string& host, std::string_view answer) {
+    const std::size_t begin = answer.find(kRecordAnswer);
+    if (begin == std::string_view::npos)
+        return fail(ErrorCode::kMalformed, "its shell gave no answer");
+    answer.remove_prefix(begin + kRecordAnswer.size());
+    const std::string_view machine = answer.substr(0, answer.find('\n'));
+    answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
+    collector.add_of_host(
+        host, machine.empty() ? host : std::string(machine), answer.substr(0, answer.find('\n'))
+    );
+    return {};
+}
 
 Task<void> add_cluster_copies(
     runtime::World& world, const Topology& topology, CopyCollector& collector
@@ -282,7 +214,7 @@ Task<AppliedCopies> read_applied(
         );
         for (const auto& [host, answer] : answers) {
             const Status read =
-                answer ? collector.add_of_host(host, *answer) : fail(answer.error());
+                answer ? add_host_answer(collector, host, *answer) : fail(answer.error());
             if (!read) copies.silent.emplace(host, read.error());
         }
         collector.choose_newest();

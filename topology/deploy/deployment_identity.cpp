@@ -1,5 +1,6 @@
 #include "topology/deploy/deployment_identity.hpp"
 
+#include "common/base/mutants.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/model/identity_files.hpp"
 
@@ -50,6 +51,7 @@ bool is_same_site(const TraitsByName::value_type& one, const TraitsByName::value
 }  // namespace
 
 bool shares_a_cluster(const AppliedTopology& one, const AppliedTopology& other) {
+    if (SEALANE_MUTANT("one-deployment-a-name")) return true;
     const ComparedSites compared = one.sites.empty() || other.sites.empty()
                                        ? ComparedSites::kMirrors
                                        : ComparedSites::kClusters;

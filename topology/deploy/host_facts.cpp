@@ -144,6 +144,13 @@ std::optional<JointChange> dissolution_of(
 
 }  // namespace
 
+void keep_equivalent_file(PlannedProcess& one) {
+    const auto& heading = one.configured.heading();
+    if (!one.is_retired && one.configured.change_to(one.rendered) == FileChange::kNone &&
+        (!heading || heading == one.rendered.heading()))
+        one.keep_configuration();
+}
+
 Situation situation_of(
     const Topology& topology,
     const HostSurvey& survey,

@@ -7,6 +7,10 @@
 
 namespace sealane::topology {
 
+// Leaves the file on the host alone if only its layout differs, because rewriting it would restart
+// a broker for nothing.
+void keep_equivalent_file(PlannedProcess& one);
+
 // The processes keep their order. The clusters' states and roles are left for the caller to read.
 // `topology` includes the departed sites, and `skipped` has names of clusters and hosts.
 [[nodiscard]] Situation situation_of(

@@ -7,6 +7,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
 #include "topology/model/hosts.hpp"
@@ -92,14 +93,6 @@ bool is_configured_by(const Topology& topology, const PlannedProcess& one) {
     const ProcessFile& file = one.configured;
     if (file.heading()) return file.heading()->topology == topology.name.value;
     return file.could_be_of(one.name);
-}
-
-// Rewriting such a file would restart a broker for nothing.
-void keep_equivalent_file(PlannedProcess& one) {
-    const auto& heading = one.configured.heading();
-    if (!one.is_retired && one.configured.change_to(one.rendered) == FileChange::kNone &&
-        (!heading || heading == one.rendered.heading()))
-        one.keep_configuration();
 }
 
 void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all) {

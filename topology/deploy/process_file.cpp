@@ -1,5 +1,6 @@
 #include "topology/deploy/process_file.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/config/added_keys.hpp"
 #include "common/config/object_reader.hpp"
@@ -40,6 +41,11 @@ constexpr auto kKeyRules = std::to_array<KeyRule>({
 
 bool has_same_values(const Node* one, const Node* other) {
     if (one == nullptr || other == nullptr) return one == other;
+    if (SEALANE_MUTANT("key-order-restarts") &&
+        !std::ranges::equal(
+            one->entries, other->entries, {}, &config::NodeEntry::key, &config::NodeEntry::key
+        ))
+        return false;
     const auto is_same_item = [](const Node& a, const Node& b) { return has_same_values(&a, &b); };
     const auto is_in_other = [other](const config::NodeEntry& entry) {
         return has_same_values(&entry.value, other->find(entry.key));

@@ -1,5 +1,6 @@
 #include "topology/deploy/revision_history.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "topology/base/text_format.hpp"
 
@@ -80,7 +81,8 @@ bool is_commit_missing(const PastRevision& past, const LocalFile& local) {
 }
 
 bool has_had_revision(const PastRevision& past, const LocalFile& local) {
-    if (past.revision <= local.revision_in_git) return true;
+    if (past.revision <= local.revision_in_git || SEALANE_MUTANT("every-file-descends"))
+        return true;
     if (is_commit_missing(past, local)) return false;
     return was_applied_from_here(past, local) || was_applied_by_earlier_job(past, local);
 }

@@ -5,6 +5,6 @@ sealane_test(topology_plan_test
             chart_values_test.cpp backup_render_test.cpp deployment_steps_test.cpp revision_history_test.cpp
             process_file_test.cpp restrictions_test.cpp
     DEPS sealane_topology_access sealane_topology_plan sealane_topology_parse sealane_broker_config_file
-         sealane_mirror_config_file sealane_topology_steps sealane_topology_history)
+         sealane_mirror_config_file sealane_topology_steps sealane_topology_history sealane_topology_deploy)
 target_compile_definitions(topology_plan_test PRIVATE
     SEALANE_EXAMPLE_TOPOLOGY="${CMAKE_SOURCE_DIR}/ops/demo/topology.yaml")

@@ -51,6 +51,53 @@ struct ModelFile {
         all[second_mirror] = all["east-mirror"];
         return all;
     }
+
+    // The same as a topology file. `option` changes a key that restarts each process.
+    [[nodiscard]] std::string text() const {
+        std::map<std::string, std::string> brokers;  // by site
+        std::string mirrors;
+        std::string voters;
+        for (const auto& [id, host] : east)
+            brokers["east"] += concat("{id: ", id.value, ", host: ", host, "},");
+        for (const auto& [host, one] : render()) {
+            if (one.id != kNoBroker && one.site != "east")
+                brokers[one.site] = concat("{id: 1, host: ", host, "}");
+            if (one.id == kNoBroker)
+                mirrors += concat(
+                    "{domain: ",
+                    one.site,
+                    ", host: ",
+                    host,
+                    ", admin: '0.0.0.0:",
+                    7000 + option,
+                    "'},"
+                );
+        }
+        for (const BrokerId id : render().at(east.begin()->second).voter_ids())
+            voters += concat(id.value, ",");
+        std::string domains;
+        std::string clusters;
+        for (const auto& [site, list] : brokers) {
+            domains += concat("{name: ", site, "},");
+            clusters += concat("{name: ", site, ", domain: ", site, ", brokers: [", list, "], ");
+            if (site == "east") clusters += concat("voters: [", voters, "], ");
+            clusters += concat("options: {num.partitions: ", option + 1, "}},");
+        }
+        std::string yaml = concat(
+            "version: 1\nname: shop\ndomains: [", domains, "]\nclusters: [", clusters, "]\n"
+        );
+        if (witness.empty()) return yaml;
+        return concat(
+            yaml,
+            "mirrors: [",
+            mirrors,
+            "]\n",
+            "pairs: [{name: main, clusters: [east, west], topics: [orders], clients: {tls: none}, ",
+            "synchronous: true, failover: automatic, witness: ",
+            witness,
+            "}]\n"
+        );
+    }
 };
 
 class DeploymentModel {
@@ -106,8 +153,9 @@ class DeploymentModel {
     }
 
     // Runs at most `most_steps` steps, and returns the plan.
-    StepPlan apply(std::size_t most_steps = SIZE_MAX) {
-        const Situation seen = situation();
+    StepPlan apply(std::size_t most_steps = SIZE_MAX) { return play(situation(), most_steps); }
+
+    StepPlan play(const Situation& seen, std::size_t most_steps) {
         StepPlan plan = plan_steps(seen);
         history += "apply\n";
         for (const PendingChange& one : plan.pending)
@@ -136,8 +184,12 @@ class DeploymentModel {
     }
 
     void expect_as_deployed_afresh() {
-        catch_up();
         EXPECT_TRUE(configured_ == file.render());
+        expect_clusters_as_in_file();
+    }
+
+    void expect_clusters_as_in_file() {
+        catch_up();
         EXPECT_EQ(running_.size(), configured_.size());
         EXPECT_TRUE(registered_ == file.east);
         EXPECT_TRUE(voters_ == file.render().at(file.east.begin()->second).voters);
@@ -145,7 +197,7 @@ class DeploymentModel {
         for (const Log& log : logs_) EXPECT_EQ(in_sync(log).size(), 3U);
     }
 
- private:
+ protected:
     struct Log {
         std::vector<BrokerId> replicas;
         std::set<std::string> complete;  // the hosts that have every acknowledged record
@@ -281,11 +333,11 @@ class DeploymentModel {
         if (!step.process) return;
         const std::string& host = seen.processes.at(*step.process).host;
         EXPECT_NE(host, dead);
-        if (kind == kRestart || kind == kRetire || kind == kWithdraw) stop(host);
+        const bool restarts = kind == kRestart || kind == kRestartSingle;
+        if (restarts || kind == kRetire || kind == kWithdraw) stop(host);
         if (kind == kRetire || kind == kWithdraw) configured_.erase(host);
         if (kind == kResume) start(host, configured_.at(host));
-        if (kind == kStart || kind == kRestart || kind == kReload)
-            start(host, file.render().at(host));
+        if (kind == kStart || restarts || kind == kReload) start(host, file.render().at(host));
     }
 
     ModelConfigurations configured_;

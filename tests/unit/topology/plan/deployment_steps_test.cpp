@@ -1,7 +1,7 @@
 // The planner of `topology apply`, under random edits, reverts, dead hosts and interruptions.
 #include "common/base/rng.hpp"
 #include "tests/simulation/seed_range.hpp"
-#include "tests/unit/topology/plan/deployment_model.hpp"
+#include "tests/unit/topology/plan/deployment_from_files.hpp"
 
 namespace sealane::topology::testing {
 namespace {
@@ -51,6 +51,98 @@ TEST(DeploymentSteps, MakeNothingWorseAndEndWhereAFreshDeploymentWould) {
             model.kill("");
             apply_until_done(model);
             model.expect_as_deployed_afresh();
+            EXPECT_FALSE(HasFailure()) << model.history;
+            model.history.clear();
+        }
+    });
+}
+
+// A git clone of the topology file. Each edit is a commit.
+struct AdministratorClone {
+    std::string person;
+    ModelFile file = {};
+    std::int64_t revision = 1;  // the newest one in its history
+    FileValues values_of_revision = file_values(ModelFile().text());
+};
+
+class TwoAdministrators {
+ public:
+    DeploymentFromFiles model;
+
+    void edit_and_apply(Rng& rng) {
+        AdministratorClone& clone = clones_.at(rng.below(2));
+        if (rng.chance(1, 2)) pull(clone);
+        earlier_.push_back(clone.file);
+        do edit_at_random(clone.file, earlier_, rng);
+        while (rng.chance(1, 2));
+        const bool is_current = clone.revision == applied_.revision;
+        const bool would_undo = lacks_applied_change(clone);
+        const StepPlan plan = apply(clone, rng.below(16));
+        const bool is_refused = std::ranges::count(plan.refusals, "it does not descend") > 0;
+        EXPECT_FALSE(is_current && is_refused) << clone.file.text();
+        EXPECT_FALSE(would_undo && !is_refused) << clone.file.text();
+    }
+
+    void apply_until_done() {
+        AdministratorClone& clone = clones_.front();
+        pull(clone);
+        for (int round = 0; apply(clone).needs_second_round; ++round) ASSERT_LT(round, 2);
+        const StepPlan left = apply(clone);
+        for (const PendingChange& one : left.pending) ADD_FAILURE() << one.what << ": " << one.why;
+        for (const std::string& refusal : left.refusals) ADD_FAILURE() << refusal;
+        EXPECT_TRUE(left.steps.empty());
+    }
+
+ private:
+    void pull(AdministratorClone& clone) const {
+        clone = {clone.person, applied_file_, applied_.revision, applied_.topology};
+    }
+
+    [[nodiscard]] bool lacks_applied_change(const AdministratorClone& clone) const {
+        const auto own = value_changes(applied_.topology, file_values(clone.file.text()));
+        const auto of_others = value_changes(clone.values_of_revision, applied_.topology);
+        const auto path = &ValueChange::path;
+        return std::ranges::find_first_of(own, of_others, {}, path, path) != own.end();
+    }
+
+    StepPlan apply(AdministratorClone& clone, std::size_t most_steps = SIZE_MAX) {
+        ++commits_;
+        LocalFile local{{clone.person, "/srv", concat(commits_), commits_, "b10b", true}};
+        local.revision_in_git = clone.revision;
+        model.file = clone.file;
+        model.history += clone.person + " has " + clone.file.text();
+        StepPlan plan = model.apply_from(local, most_steps);
+        if (plan.refusals.empty()) {
+            applied_file_ = clone.file;
+            applied_ = model.applied();
+        }
+        model.file = applied_file_;
+        pull(clone);
+        return plan;
+    }
+
+    std::array<AdministratorClone, 2> clones_{{{"alice@a"}, {"bob@b"}}};
+    ModelFile applied_file_;
+    AppliedTopology applied_ = model.applied();
+    std::vector<ModelFile> earlier_;
+    std::int64_t commits_ = 0;
+};
+
+// Each plan is also made from reformatted files, and must be the same.
+TEST(DeploymentSteps, FollowFromTheFilesOfTwoAdministratorsBesideAnotherDeployment) {
+    simulation::for_each_seed("SEALANE_DEPLOYMENT_SEEDS", [](std::uint64_t seed) {
+        Rng rng(seed);
+        TwoAdministrators team;
+        DeploymentFromFiles& model = team.model;
+        for (int day = 0; day < 8 && !HasFailure(); ++day) {
+            SCOPED_TRACE(concat("day ", day));
+            const ModelConfigurations deployed = model.file.render();
+            if (rng.chance(2, 3)) model.kill(random_entry(deployed, rng)->first);
+            for (int change = 0; change < 4 && !HasFailure(); ++change) team.edit_and_apply(rng);
+            model.kill("");
+            team.apply_until_done();
+            model.expect_files_as_rendered();
+            model.expect_other_deployment_untouched();
             EXPECT_FALSE(HasFailure()) << model.history;
             model.history.clear();
         }

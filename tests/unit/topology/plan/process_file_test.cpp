@@ -1,8 +1,8 @@
 // The layout of a host's file decides no restart.
 #include "topology/deploy/process_file.hpp"
 
-#include "common/config/yaml.hpp"
-#include "common/config/yaml_text.hpp"
+#include "common/telemetry/configuration_digest.hpp"
+#include "tests/unit/topology/plan/deployment_from_files.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/render.hpp"
 
@@ -30,17 +30,8 @@ Topology edited_shop(std::string_view part = "shop", std::string_view other = "s
     return parse_topology(text, "t.yaml").value();
 }
 
-void reverse_keys(config::Node& node) {
-    std::ranges::reverse(node.entries);
-    for (config::NodeEntry& entry : node.entries) reverse_keys(entry.value);
-    for (config::Node& item : node.items) reverse_keys(item);
-}
-
 ProcessFile reformatted(const std::string& text) {
-    config::Problems problems("");
-    config::Node root = config::parse_yaml(text, problems);
-    reverse_keys(root);
-    return ProcessFile(config::to_yaml(root));
+    return ProcessFile(testing::reformatted_text(text));
 }
 
 std::string east_broker(const Topology& topology) {
@@ -98,6 +89,41 @@ TEST(ProcessFile, FindsPairsAndLinksInAReformattedFile) {
     EXPECT_TRUE(broker.could_be_of("east-1"));
     EXPECT_FALSE(broker.could_be_of("east-11"));
     EXPECT_FALSE(ProcessFile("node.id: 1\nlog.dir: /packaged").could_be_of("east-1"));
+}
+
+telemetry::ConfigurationDigest digest_of_text(const std::string& text) {
+    const auto digest = telemetry::digest_of_configuration(ProcessFile(text).root());
+    return telemetry::parse_configuration_page(telemetry::configuration_page(digest)).value();
+}
+
+TEST(ConfigurationDigest, FollowsTheValuesAndNeitherTheLayoutNorASecret) {
+    const std::string text = east_mirror(edited_shop());
+    auto digests = digest_of_text(text).keys;
+    EXPECT_EQ(digests, digest_of_text(testing::reformatted_text(text)).keys);
+    auto edited = digest_of_text(east_mirror(edited_shop("[logs]", "[logs, more]"))).keys;
+    EXPECT_NE(digests.extract("halves").mapped(), edited.extract("halves").mapped());
+    EXPECT_EQ(digests, edited);
+    EXPECT_NE(digest_of_text("a: [b, c]").keys, digest_of_text("a: [c, b]").keys);
+    EXPECT_FALSE(digest_of_text(text).omits_secrets);
+
+    const auto with_secret = [](const std::string& secret) {
+        return digest_of_text(
+            "ssl.key.password: " + secret + "\na: [{url: 'http://u:" + secret + "@h'}]"
+        );
+    };
+    EXPECT_EQ(with_secret("one").keys, with_secret("two").keys);
+    EXPECT_TRUE(with_secret("one").omits_secrets);
+    EXPECT_TRUE(digest_of_text("password=one: two").keys.empty());
+    for (const char* const page : {"", "[]", "{}", R"({"digests": {"a": 1}})"})
+        EXPECT_FALSE(telemetry::parse_configuration_page(page)) << page;
+}
+
+// Processes of one version are compared by the command line of another.
+TEST(ConfigurationDigest, KeepsItsForm) {
+    EXPECT_EQ(
+        digest_of_text("a: [{c: d}]").keys.at("a"),
+        identity::sha256_hex("1:a0:[0:0:[1:c1:d[]]]").substr(0, 16)
+    );
 }
 
 TEST(ProcessFile, ReadsTheHeadingAndDistrustsABrokenFile) {
