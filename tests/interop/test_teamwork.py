@@ -208,6 +208,7 @@ def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
     pods.start()
     team.apply("alice")
     team.run("alice", "sealane plan && sealane topology drift", "^0 differences, 0 unknown")
+    team.run(".", "cp -a alice/topology.yaml alice/pki . && sealane plan --json --topology=$PWD/topology.yaml", r'"revision": ?1\b')
 
     pods.save(900_000, logs=["logs", "more"])
     outdated = ("^ *east-1 runs with .* differs from the file in: log.retention.ms$", "^ *mirror-east runs with .* in: halves$")

@@ -26,8 +26,8 @@ READ_BY_PEOPLE_OR_COMMANDS = {
     "(links|pairs).objectives": "Rules, rehearsals and drills judge by them.",
     "(links|pairs).detection": "A failover reads it from the file.",
 }
-# The parser knows this key only to refuse it with a reason.
-ALWAYS_REFUSED = {"clusters.schema_registry.aws_msk_iam"}
+# The parser knows these keys only to refuse them with a reason.
+ALWAYS_REFUSED = {"clusters.schema_registry.aws_msk_iam", "pairs.alter_shared_topics"}
 # The rest of the file uses the same readers at these places.
 ALIASES = {
     r"^fleets\.(crossings|links|mirrors)": r"\1",

@@ -98,7 +98,7 @@ asynchronous pair:
   clusters: [{name: east, domain: east, hosts: [e1]}, {name: west, domain: east, hosts: [w1]}]
   pairs:
     - {name: main, clusters: [east, west], topics: ["*"], clients: {tls: none, advertised: "k{id}.{cluster}.example"},
-       on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms, alter_shared_topics: true}
+       on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms}
   mirrors: [{domain: east, host: m1}]
 
 planned pair:

@@ -5,7 +5,6 @@
 #include "topology/deploy/access_plan.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/model/hosts.hpp"
-#include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/plan/content_plan.hpp"
 #include "topology/plan/render.hpp"
@@ -217,10 +216,13 @@ std::string add_applied_contents(const Cluster& cluster, std::vector<AppliedCont
     return values;
 }
 
-std::string files_of_pods(const Topology& topology, const Cluster& cluster) {
-    std::string files = render_mirror(topology, cluster.domain.value).value_or("");
-    for (const Broker& broker : cluster.brokers)
-        files += render_broker(topology, cluster.name.value, broker.id).value_or("");
+// The text has the paths within the pods, so that it is the same in every checkout.
+std::string files_of_pods(const Topology& topology) {
+    const auto has_pods = [](const Datacenter& one) { return one.kubernetes.has_value(); };
+    if (std::ranges::none_of(topology.datacenters, has_pods)) return {};
+    std::string files;
+    for (const HostFolder& folder : host_folders(topology).value_or(std::vector<HostFolder>()))
+        if (folder.in_pod) files += folder.configuration.content;
     return files;
 }
 
@@ -295,11 +297,9 @@ AppliedTopology next_revision(
     std::string deployed = declared_access_text(topology);
     for (const PlannedProcess& one : all)
         if (!one.is_retired) deployed += one.process.host + "\n" + one.wanted.front().content;
-    for (const Cluster& cluster : topology.clusters) {
-        if (kubernetes_of(topology, cluster) != nullptr)
-            deployed += files_of_pods(topology, cluster);
+    deployed += files_of_pods(topology);
+    for (const Cluster& cluster : topology.clusters)
         deployed += add_applied_contents(cluster, next.contents);
-    }
     for (const Link& link : topology.links) next.links.push_back(applied_link(link));
     for (const BackupLink& link : topology.backups)
         next.links.push_back({link.name.value, link.from.value, "", "backup", "", "", {}, {}});
