@@ -41,6 +41,15 @@ const FieldTree* tree_of_entries(const pb::FieldDescriptor& map, const FieldTree
     return nullptr;
 }
 
+int reduced_field_number(const pb::FieldDescriptor& field, const FieldTree& node) {
+    constexpr int kShiftOfHashedFields = 1'000'000;
+    const FieldTree* const tree = field.is_map() ? tree_of_entries(field, node) : &node;
+    const pb::FieldDescriptor& value = field.is_map() ? *field.message_type()->map_value() : field;
+    const bool changes_type = tree != nullptr && tree->action == FieldAction::kHash &&
+                              value.cpp_type() != pb::FieldDescriptor::CPPTYPE_STRING;
+    return field.number() + (changes_type ? kShiftOfHashedFields : 0);
+}
+
 std::vector<const pb::FieldDescriptor*> fields_by_number(const pb::Descriptor& type) {
     std::vector<const pb::FieldDescriptor*> fields;
     for (int i = 0; i < type.field_count(); ++i) fields.push_back(type.field(i));

@@ -19,6 +19,9 @@ namespace pb = google::protobuf;
 [[nodiscard]] const FieldTree* tree_of_entries(
     const pb::FieldDescriptor& map, const FieldTree& node
 );
+// A hashed field that becomes a string gets a new number. Under the old one, a class of the
+// original schema would read the digits as a list of numbers, or as a message.
+[[nodiscard]] int reduced_field_number(const pb::FieldDescriptor& field, const FieldTree& node);
 [[nodiscard]] std::vector<const pb::FieldDescriptor*> fields_by_number(const pb::Descriptor& type);
 
 }  // namespace sealane::masking

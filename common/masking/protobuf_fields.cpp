@@ -30,9 +30,10 @@ struct ProtoValue {
         return wire == ProtoWire::kSized ? bytes.empty()
                                          : bytes.find_first_not_of('\0') == std::string::npos;
     }
-    void append_to(std::string& out, const ProtoField& field) const {
-        const auto number = static_cast<std::uint64_t>(field.number());
-        out += proto_varint(number << 3U | static_cast<std::uint64_t>(wire));
+    void append_to(std::string& out, int number) const {
+        out += proto_varint(
+            static_cast<std::uint64_t>(number) << 3U | static_cast<std::uint64_t>(wire)
+        );
         if (wire == ProtoWire::kSized) out += proto_varint(bytes.size());
         out += bytes;
     }
@@ -149,9 +150,7 @@ class ProtobufRewriter {
         for (const ProtoField* const field : fields_by_number(*message.GetDescriptor())) {
             const FieldTree& node = tree.child(std::string(field->name()));
             if (is_removed_field(*field, node)) continue;
-            // A proto3 scalar without `optional` is never missing: its zero is a real value.
-            const bool is_set =
-                !field->has_presence() || message.GetReflection()->HasField(message, field);
+            const bool is_set = has_value(message, *field);
             if (node.action == FieldAction::kClear) {
                 visit_(is_set ? std::optional(std::string_view()) : std::nullopt);
             } else if (field->is_map()) {
@@ -160,7 +159,8 @@ class ProtobufRewriter {
                 SEALANE_CHECK(elements(message, *field, node, out));
             } else if (is_set) {
                 SEALANE_TRY(const ProtoValue one, value({message, *field}, node));
-                if (field->has_presence() || !one.is_zero()) one.append_to(out, *field);
+                if (field->has_presence() || !one.is_zero())
+                    one.append_to(out, number_of(*field, node));
             }
             SEALANE_CHECK(check_value_limits(0, out.size()));
         }
@@ -168,6 +168,18 @@ class ProtobufRewriter {
     }
 
  private:
+    // Without `optional`, proto3 cannot tell a zero from a missing field. An empty string counts as
+    // missing, so that it passes no filter and gets no hash. Any other zero is a value.
+    static bool has_value(const pb::Message& message, const ProtoField& field) {
+        return field.is_repeated() ||
+               (!field.has_presence() && field.cpp_type() != ProtoField::CPPTYPE_STRING) ||
+               message.GetReflection()->HasField(message, &field);
+    }
+
+    [[nodiscard]] int number_of(const ProtoField& field, const FieldTree& node) const {
+        return is_reduced_ ? reduced_field_number(field, node) : field.number();
+    }
+
     Result<ProtoValue> value(const ProtoPlace& place, const FieldTree& node) {
         if (node.is_visited()) {
             const std::optional<std::string> text = place.text();
@@ -199,13 +211,13 @@ class ProtobufRewriter {
         for (int i = 0; i < message.GetReflection()->FieldSize(message, &field); ++i) {
             SEALANE_TRY(const ProtoValue one, occurrence({message, field, i}, node));
             if (one.wire == ProtoWire::kSized) {
-                one.append_to(out, field);
+                one.append_to(out, number_of(field, node));
             } else {
                 packed.bytes += one.bytes;
             }
             SEALANE_CHECK(check_value_limits(0, out.size() + packed.bytes.size()));
         }
-        if (!packed.bytes.empty()) packed.append_to(out, field);
+        if (!packed.bytes.empty()) packed.append_to(out, number_of(field, node));
         return {};
     }
 
@@ -230,9 +242,9 @@ class ProtobufRewriter {
                 return unlike_map_keys(node);
             SEALANE_TRY(const ProtoValue one, occurrence({*entry, item}, chosen));
             ProtoValue both;
-            ProtoPlace{*entry, key}.scalar().append_to(both.bytes, key);
-            one.append_to(both.bytes, item);
-            both.append_to(out, map);
+            ProtoPlace{*entry, key}.scalar().append_to(both.bytes, key.number());
+            one.append_to(both.bytes, item.number());
+            both.append_to(out, number_of(map, node));
             SEALANE_CHECK(check_value_limits(0, out.size()));
         }
         return {};

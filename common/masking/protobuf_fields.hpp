@@ -9,7 +9,7 @@
 
 namespace sealane::masking {
 
-// A file without references. Fields keep their numbers, and a hashed one is a string.
+// A file without references. A hashed field is a string.
 struct ProtobufReduction {
     std::string text;
     schemas::ProtobufSchema schema;  // of the text

@@ -1,5 +1,5 @@
 // The reduced file is flat. A type has one form for each way in which the rule treats it, and the
-// name of a form depends only on that, so that compatible changes of a schema stay compatible:
+// name of a form depends only on that, so that added fields and types change no earlier form:
 //
 //     Order            the type as a whole record
 //     Address_all      with all of its fields
@@ -183,7 +183,7 @@ class ProtobufSchemaReducer {
                 " ",
                 field->name(),
                 " = ",
-                field->number(),
+                reduced_field_number(*field, node),
                 node.action == FieldAction::kHash ? "" : proto_default_option(*field),
                 ";\n"
             );

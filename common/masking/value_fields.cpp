@@ -46,6 +46,12 @@ Result<std::string> ValueFields::rewrite(
     };
     if (format == config::ValueFormat::kJson)
         return with_prefix(rewrite_json(payload, tree, visit));
+    if (!id && std::ranges::any_of(record.headers, schemas::id_bytes_in))
+        return fail(
+            ErrorCode::kMalformed,
+            "it has its schema ID in a header; record rules need the serializer to write the ID "
+            "before the payload"
+        );
     if (!id) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
     const auto found = parsed.find(*id);
     if (found == parsed.end()) return fail(ErrorCode::kNotFound);

@@ -15,6 +15,7 @@ namespace sealane::schemas {
 inline constexpr std::size_t kProtobufSchemaBytesMax = 4U << 20U;
 inline constexpr std::size_t kProtobufTypesMax = 5000;
 inline constexpr std::size_t kProtobufMembersMax = 100'000;  // fields and enum values
+inline constexpr std::size_t kProtobufWidthMax = 2000;       // fields of one message
 inline constexpr std::size_t kProtobufNameBytesMax = 500;    // of a full name
 inline constexpr std::size_t kProtobufBracesMax = 30;        // that are open at once
 

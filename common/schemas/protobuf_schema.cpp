@@ -175,6 +175,10 @@ class ProtoFileStripper {
     Status strip(pb::DescriptorProto& type, std::size_t outer) {
         const std::size_t scope = outer + 1 + type.name().size();
         SEALANE_CHECK(count(types_, scope));
+        if (static_cast<std::size_t>(type.field_size()) > kProtobufWidthMax)
+            return proto_schema_has(
+                concat("a message with more than ", kProtobufWidthMax, " fields")
+            );
         bool is_entry = type.options().map_entry();
         for (const auto& option : type.options().uninterpreted_option())
             if (option.name_size() == 1 && option.name(0).name_part() == "map_entry")

@@ -185,8 +185,6 @@ Task<Status> SchemaSender::make_package(schemas::UsedId used, schemas::IdUse use
     std::vector<Schema> own =
         with_roles(*std::move(ruled), used.is_key ? Schema::kOfKeys : Schema::kOfValues);
     Schema& schema = own.back();
-    // Tags and rules name the fields that a reduced schema hides.
-    if (schema.text != fetched_.at(used.id).all.back().text) schema.contract.clear();
     schema.subject = schemas::topic_subject(used.topic, used.is_key);
     std::vector<Schema> package;
     if (found && !found->schemas.empty() && found->schemas.back().version > 0) {

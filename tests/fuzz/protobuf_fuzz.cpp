@@ -14,11 +14,14 @@ std::string fixed_hash(std::optional<std::string_view>) {
     return "hash";
 }
 
-// The value has only fields that the schema declares, each with its declared type.
+// The value has only fields that the schema declares, each with its declared type. Hashed
+// fields may be out of order.
 void check_fit(const schemas::ProtobufSchema& schema, const std::string& value) {
     const auto again =
         masking::rewrite_protobuf(schema, value, FieldTree::all(FieldAction::kKeep), fixed_hash);
-    SEALANE_ASSERT(again ? *again == value : again.error().detail().contains("more than"));
+    SEALANE_ASSERT(
+        again ? again->size() == value.size() : again.error().detail().contains("more than")
+    );
 }
 
 void check_reduction(

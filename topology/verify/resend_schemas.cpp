@@ -72,15 +72,18 @@ Task<Result<schemas::SchemaId>> ResendSchemas::id_at_target(
     using schemas::Schema;
     const config::RecordRules rules = config::rules_of_topic(link_.records, topic);
     const std::string target_topic = target_topic_of(link_, topic);
-    SEALANE_CO_TRY(auto found, co_await schemas::identify(source_, topic, wire.id, use));
     const auto reduces = [&use](const config::RecordRule& rule) {
         return rule.reduces_schema_of(use.is_key);
     };
-    const bool has_ids = !link_.schemas.framing_of(topic).is_detected ||
-                         std::ranges::any_of(rules, reduces) ||
+    const bool is_reduced = std::ranges::any_of(rules, reduces);
+    const bool has_ids = !link_.schemas.framing_of(topic).is_detected || is_reduced ||
                          notes_[target_topic].has_ids_in(
                              use.is_key ? &TranslatedId::is_in_keys : &TranslatedId::is_in_values
                          );
+    // A reduced schema changes with the rules, so its note may be out of date.
+    const auto& noted = notes_[target_topic].ids;
+    if (has_ids && !is_reduced && noted.contains(wire.id)) co_return noted.at(wire.id).latest;
+    SEALANE_CO_TRY(auto found, co_await schemas::identify(source_, topic, wire.id, use));
     if (!has_ids && found.evidence == kNoId) co_return wire.id;
     if (!has_ids && found.evidence == kDoubtful)
         co_return fail(

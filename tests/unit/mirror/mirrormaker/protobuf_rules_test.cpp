@@ -5,6 +5,7 @@
 #include "common/masking/record_transform.hpp"
 #include "common/masking/rule_fields.hpp"
 
+#include <boost/json/parse.hpp>
 #include <gtest/gtest.h>
 
 namespace sealane::masking {
@@ -93,19 +94,21 @@ TEST_F(ProtobufRulesTest, RemovedAndUnknownFieldsAreAbsentFromTheValueAndTheSche
     const std::string unknown = wire_bytes(99, "secret");
     const std::string shop = wire_bytes(1, "Ulm") + unknown;
     EXPECT_EQ(
-        outcome(
+        boost::json::parse(outcome(
             "\2\4" + wire_number(1, 7) + wire_number(2, 5) +
             wire_bytes(3, wire_bytes(1, "secret")) + wire_bytes(4, shop + wire_bytes(2, "secret")) +
             wire_bytes(5, shop) + unknown + wire_bytes(1, "secret")
-        ),
-        R"({"id":)" + hashed("7") +
+        )),
+        boost::json::parse(
+            R"({"id":)" + hashed("7") +
             R"(,"stops":[{"city":"Ulm"}],"shop":{"city":"Ulm","secret_street":""}})"
+        )
     );
     EXPECT_FALSE(crossed.contains("secret"));
     mask({"stops.city"}, {"id"});
     EXPECT_EQ(
         at_target().back().text,
-        "syntax = \"proto3\";\npackage shop;\n\nmessage Order {\n  string id = 1;\n"
+        "syntax = \"proto3\";\npackage shop;\n\nmessage Order {\n  string id = 1000001;\n"
         "  repeated .shop.Address_stops stops = 4;\n}\n\nmessage Address_stops {\n"
         "  string city = 1;\n}\n"
     );
@@ -141,6 +144,26 @@ TEST_F(ProtobufRulesTest, AnImplicitZeroIsAValueAndAnUnsetFieldIsNone) {
     EXPECT_EQ(outcome(first_type("")), "filtered");
     filter("d", "0");
     EXPECT_EQ(outcome(first_type("")), "its field d has a type that cannot be compared");
+}
+
+TEST_F(ProtobufRulesTest, AnUnsetStringPassesNoFilterAndGetsNoHash) {
+    use_proto3("message M { string mail = 1; }");
+    mask({}, {"mail"});
+    EXPECT_EQ(outcome(first_type("")), R"({"mail":""})");
+    EXPECT_EQ(outcome(first_type(wire_bytes(1, "a"))), R"({"mail":)" + hashed("a") + "}");
+    filter("mail", "*");
+    EXPECT_EQ(outcome(first_type("")), "filtered");
+}
+
+TEST_F(ProtobufRulesTest, AClassOfTheOriginalSchemaReadsNoHashAsNumbers) {
+    use_proto3("message M { repeated int64 ids = 1; map<string, int32> m = 2; }");
+    mask({}, {"ids", "m.a"});
+    const std::string json = outcome(
+        first_type(wire_bytes(1, "\7") + wire_bytes(2, wire_bytes(1, "a") + wire_number(2, 7)))
+    );
+    EXPECT_EQ(json, R"({"ids":[)" + hashed("7") + R"(],"m":{"a":)" + hashed("7") + "}}");
+    const auto original = schemas::parse_protobuf_schema(fetched).value();
+    EXPECT_EQ(schemas::protobuf_to_json(original, crossed).value(), R"({"ids":[],"m":{}})");
 }
 
 TEST_F(ProtobufRulesTest, AFilterJudgesWhatAConsumerWouldRead) {
