@@ -21,7 +21,8 @@ def class_path():
 
 
 class Worker:
-    def __init__(self, name, bootstrap, work, settings=""):
+    def __init__(self, name, bootstrap, work, settings="", plugins=None):
+        """`plugins` is a folder of jars. They join the class path, which is quicker than scanning a plugin path."""
         self.port = free_ports(1)[0]
         properties = work / f"{name}.properties"
         properties.write_text(f"""\
@@ -37,7 +38,7 @@ plugin.discovery=service_load
 scheduled.rebalance.max.delay.ms={REJOIN_MS}
 {settings}""")
         main = "org.apache.kafka.connect.cli.ConnectDistributed"
-        self.daemon = Daemon(name, java("-cp", class_path(), main, properties, memory="512m"), work)
+        self.daemon = Daemon(name, java("-cp", class_path() + (f":{plugins}/*" if plugins else ""), main, properties, memory="512m"), work)
 
     @property
     def id(self):

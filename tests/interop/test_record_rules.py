@@ -1,152 +1,22 @@
 """Filters and masks at a crossing, from the topology file to `link verify`."""
 import contextlib
-import hmac
 import json
-import pathlib
 import random
 import re
-import select
 import shlex
 import shutil
-import socket
-import socketserver
 import subprocess
-import threading
 
 import pytest
-import yaml
-from confluent_kafka import Consumer, Producer, TopicPartition
-from harness.certificates import Authority
+from confluent_kafka import TopicPartition
 from harness.clouds import WebServer
 from harness.setting_up import CLIENTS, python
 from harness.waiting import wait_for
-from support.estate import Estate
+from support.crossing import HASH_KEY, SECRET, Crossing, debezium_recipe, hashed
 from support.schema_registry import MockRegistry
 
-SECRET, HASH_KEY = "planted-secret", "0123456789abcdef" * 4
 RULE = {"where": {"header": "region", "in": ["KR"]}, "format": "json", "keep": ["id"], "hash": ["email"], "key": "hash",
         "headers": ["region"]}
-
-
-def hashed(text):
-    return hmac.new(HASH_KEY.encode(), text.encode(), "sha256").hexdigest()
-
-
-class Tap(socketserver.ThreadingUnixStreamServer):
-    """Relays the target side's connections, and records what the source side sends on each."""
-
-    daemon_threads = True
-
-    def __init__(self, path):
-        super().__init__(str(path), None)
-        self.source, self.streams = None, []
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def finish_request(self, request, _address):
-        self.streams.append(stream := bytearray())
-        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as source:
-            source.connect(self.source)
-            while data := (ready := select.select([request, source], [], [])[0][0]).recv(1 << 16):
-                if ready is source:
-                    stream += data
-                (request if ready is source else source).sendall(data)
-
-
-class Crossing(Estate):
-    """A site and a hub, each with its own domain and mirror."""
-
-    def __init__(self, space, target):
-        super().__init__(space)
-        self.site, self.hub = self.start_broker("site", "sealane"), self.start_broker("hub", target)
-        self.tap, self.mirrors, self.site_keys, self.hub_kind = Tap(space.path("tap")), [], {}, target
-        self.hub_keys = {}
-        self.secret("hash.key", HASH_KEY + "\n")
-
-    def start_broker(self, name, kind):
-        ca = Authority(self.space.directory, name).issue("broker").issue("mirror").issue("operator")
-        tls = f"{{domain: {name}, ca: {ca.ca}, certificate: {ca.crt('broker')}, key: {ca.key('broker')}}}"
-        listeners = f"  - {{name: plain, address: '127.0.0.1:0'}}\n  - {{name: tls, address: '127.0.0.1:0', tls: {tls}}}\n"
-        if kind == "kafka":
-            return self.broker(name, listeners=listeners)
-        broker = self.space.broker(name, listeners=listeners)
-        principals = f"'User:CN=mirror,O={name}', 'User:CN=operator,O={name}'"
-        broker.config.write_text(broker.config.read_text().replace("'User:ANONYMOUS'", principals))
-        return broker.start()
-
-    def declare(self, rule, **link):
-        here, ends = str(self.space.directory), {"from": "site", "to": "hub", "topics": ["orders"]}
-        self.space.write("topology.yaml", json.dumps({
-            "version": 1, "name": "crossing", "paths": {"data": here, "run": here},
-            "domains": [{"name": "site", "secrets": "pki-site", "hash_key": "hash.key"}, {"name": "hub", "secrets": "pki-hub"}],
-            "mirrors": [{"domain": "site", "admin": "127.0.0.1:0"}, {"domain": "hub", "admin": self.admin}],
-            "clusters": [{"name": name, "domain": name} | keys
-                         | ({} if "brokers" in keys else {"kind": "kafka", "bootstrap": broker.address("tls")})
-                         for name, broker, keys in (("site", self.site, self.site_keys), ("hub", self.hub, self.hub_keys))],
-            "crossings": [ends | {"why": "reports", "schemas": "schemas" in link} | ({"records": [rule]} if rule else {})],
-            "links": [ends | {"kind": "aggregate"} | link]}))
-
-    def stop_mirrors(self):
-        while self.mirrors:
-            self.mirrors.pop().stop()
-
-    def apply(self, rule, **link):
-        self.declare(rule, **link)
-        self.stop_mirrors()
-        code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")
-        assert code == 0, out
-        for domain in ("site", "hub"):
-            host = self.space.path(f"hosts/mirror-{domain}")
-            config = (host / f"mirror/{domain}.yaml").read_text() + "topic.interval.ms: 300\n"
-            if domain == "hub":
-                self.tap.source = re.search(r'unix:([^"]+)', config)[1]
-                config = config.replace(self.tap.source, self.tap.server_address)
-            self.mirrors.append(mirror := self.space.mirror(f"{domain}-mirror", config))
-            mirror.wrapper = ["env", "-C", host]
-            mirror.start()
-
-    def produce(self, *records, commits=None, codec="none"):
-        """Sends one batch. A record is a region, and either an ID or the bytes of a value."""
-        producer = Producer({"bootstrap.servers": self.site.address(), "linger.ms": 1000, "compression.type": codec}
-                            | ({} if commits is None else {"transactional.id": "orders"}))
-        if commits is not None:
-            producer.init_transactions(30)
-            producer.begin_transaction()
-        producer.list_topics("orders", 30)
-        for region, one in records:
-            value = one if isinstance(one, bytes) else json.dumps({"id": one, "email": SECRET, SECRET: [SECRET]})
-            producer.produce("orders", value, SECRET, partition=0, headers={"region": region, "token": SECRET})
-        assert producer.flush(30) == 0
-        if commits is not None:
-            (producer.commit_transaction if commits else producer.abort_transaction)(30)
-
-    def write(self, *pairs):
-        """Sends one batch of keys and values. A value is None, bytes, or anything that JSON can hold."""
-        producer = Producer({"bootstrap.servers": self.site.address(), "linger.ms": 1000})
-        producer.list_topics("orders", 30)
-        for key, value in pairs:
-            producer.produce("orders", value if value is None or isinstance(value, bytes) else json.dumps(value),
-                             key if isinstance(key, bytes) else str(key), partition=0)
-        assert producer.flush(30) == 0
-
-    def arrived(self, offset=0):
-        with contextlib.closing(self.consumer(self.hub)) as consumer:
-            consumer.assign([TopicPartition("orders", 0, offset)])
-            records = []
-            while not (message := consumer.poll(30)).error():
-                records.append(message)
-            return records
-
-    def ids(self, offset=0):
-        return [json.loads(one.value())["id"] for one in self.arrived(offset)]
-
-    @staticmethod
-    def consumer(broker):
-        return Consumer({"bootstrap.servers": broker.address(), "group.id": "billing", "enable.partition.eof": True,
-                         "enable.auto.commit": False, "fetch.wait.max.ms": 10, "check.crcs": True})
-
-    def verdict(self, *keys):
-        partition = json.loads(self.sealane("link", "verify", "--output=json")[1])["links"][0]["partitions"][0]
-        return [partition[key] for key in keys]
 
 
 @pytest.fixture(params=["sealane", pytest.param("kafka", marks=pytest.mark.long)])
@@ -302,7 +172,8 @@ class StockSerdes:
         crossing.site_keys, crossing.hub_keys = ({"schema_registry": {"url": one.endpoint}} for one in (self.site, self.hub))
 
     def run(self, what, registry, items):
-        command = [python("registry", CLIENTS / "registry/requirements.txt"), CLIENTS / "registry/serdes.py"]
+        folder = "protobuf" if self.kind == "PROTOBUF" else "registry"
+        command = [python(folder, CLIENTS / folder / "requirements.txt"), CLIENTS / folder / "serdes.py"]
         command += [what, self.kind, registry.endpoint, "orders"]
         return json.loads(subprocess.check_output(command, input=json.dumps(items), text=True))
 
@@ -364,6 +235,68 @@ def test_a_stock_deserializer_reads_avro_change_events_under_reduced_schemas(cro
     assert crossing.sealane("link", "verify")[0] == 65
 
 
+KEY_PROTO = 'syntax = "proto3"; message Key { int64 id = 1; }'
+ORDER_PROTO = """syntax = "proto3"; package shop; import "google/protobuf/timestamp.proto";
+message PlantedCard { string planted_number = 1; }
+message Order {
+  enum Country { EU = 0; KR = 1; }
+  message Item { string sku = 1; int32 planted_price = 2; }
+  int64 id = 1; Country country = 2; PlantedCard card = 3; repeated Item items = 4; google.protobuf.Timestamp at = 5;
+  int32 planted_amount = 6; map<string, string> tags = 7; %s
+}"""
+
+
+@pytest.mark.long
+def test_a_stock_deserializer_reads_protobuf_under_reduced_schemas(crossing):
+    serdes = StockSerdes(crossing, "PROTOBUF")
+    order = {"id": 7, "country": "KR", "card": {"planted_number": SECRET}, "items": [{"sku": "a", "planted_price": 5}],
+             "at": "2027-01-01T00:00:00Z", "planted_amount": 9, "tags": {"shop": "s", SECRET: SECRET}}
+    first, second = ORDER_PROTO % "", ORDER_PROTO % "optional string note = 8;"
+    serdes.write(KEY_PROTO, ({"id": 7}, first, order), ({"id": 8}, first, order | {"country": "EU"}),
+                 ({"id": 7}, second, order | {"note": "n"}))
+    key, value = (bytes.fromhex(part) for part in serdes.run("encode", serdes.site, [("key", KEY_PROTO, {"id": 7}), ("value", first, order)]))
+    crossing.write((key, value + b"\x7a" + bytes([len(SECRET)]) + SECRET.encode()))  # field 15 is not in the schema
+    rule = {"format": "protobuf", "where": {"field": "country", "in": ["KR"]}, "keep": ["country", "items.sku", "at", "tags.shop", "note"],
+            "hash": ["id"], "key": "hash_fields", "deletions": "withhold"}
+    crossing.declare(rule, schemas=True)
+    assert "add schema: reduced" in crossing.sealane("topology", "validate")[1]
+    crossing.apply(rule | {"schema": "reduced"}, schemas=True)
+    crossing.wait_verified(3)
+
+    kept = {"id": hashed("7"), "country": "KR", "items": [{"sku": "a"}], "at": order["at"], "tags": {"shop": "s"}}
+    expected = [({"id": hashed("7")}, one) for one in (kept, kept | {"note": "n"}, kept)]
+    assert serdes.read() == expected
+    assert b"planted" not in b"".join([*crossing.tap.streams, *(request.body for request in serdes.hub.requests)]).lower()
+    printed = crossing.at(crossing.hub.address(), "topic", "consume", "orders", "--offset=beginning", "--exit", "--output=json",
+                          f"--registry={serdes.hub.endpoint}")
+    assert [(one["key_decoded"], one["value_decoded"]) for one in map(json.loads, printed.splitlines())] == expected
+    assert '"items":[{"sku":"a"}]' in crossing.sealane("link", "preview", "site->hub", "orders")[1]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("crossing", ["sealane"], indirect=True)
+def test_a_record_is_sent_again_under_a_reduced_schema_that_only_it_uses(crossing):
+    serdes, key = StockSerdes(crossing, "AVRO"), avro_record("Key", id="long")
+    plain = avro_record("Order", id="long", card="string")
+    nested = avro_record("Order", id="long", card="string", amount=avro_record("Amount", value="int"))
+    rule = {"format": "avro", "keep": ["amount"], "hash": ["id"], "key": "hash_fields", "schema": "reduced"}
+    serdes.write(key, ({"id": 1}, plain, {"id": 1, "card": SECRET}), ({"id": 2}, nested, {"id": 2, "card": SECRET, "amount": {"value": 5}}),
+                 ({"id": 3}, plain, {"id": 3, "card": SECRET}))
+    crossing.apply(rule, schemas=True, on_gap="ledger")
+    crossing.wait_verified(2)
+    wait_for("the ledger is stored", lambda: "offsets 1 to 1" in crossing.sealane("link", "verify")[1])
+    crossing.apply(rule | {"keep": ["amount.value"]}, schemas=True)
+    serdes.write(key, ({"id": 4}, plain, {"id": 4, "card": SECRET}))
+    crossing.wait_verified(1)
+    code, out = crossing.sealane("link", "resend", "site->hub", "--yes")
+    assert code == 0 and "1 sent" in out, out
+    last = crossing.arrived()[-1]
+    assert serdes.run("decode", serdes.hub, [("key", last.key().hex()), ("value", last.value().hex())]) == [
+        {"id": hashed("2")}, {"id": hashed("2"), "amount": {"value": 5}}]
+    assert b"card" not in b"".join(request.body for request in serdes.hub.requests)
+    crossing.wait_verified(1)
+
+
 @pytest.mark.long
 def test_one_line_makes_masked_json_fit_its_schema(crossing):
     def schema(title, **types):
@@ -390,11 +323,6 @@ def test_one_line_makes_masked_json_fit_its_schema(crossing):
     site.config.write_text(re.sub(r"(?m)^    schemas: .*\n", "", site.config.read_text()))
     site.start()
     crossing.wait_status("STALLED", "the link must translate their IDs")
-
-
-def debezium_recipe():
-    page = (pathlib.Path(__file__).parents[2] / "ops/docs/replication/links.md").read_text()
-    return yaml.safe_load(re.search(r"### Filter a table.*?```yaml(.*?)```", page, re.DOTALL)[1])["records"][0]
 
 
 def drawn_changes(count):
