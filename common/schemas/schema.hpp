@@ -1,6 +1,7 @@
 #pragma once
 // One schema of a registry, as the two sides of a link exchange it.
 
+#include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
 
 #include <cstdint>
