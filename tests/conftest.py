@@ -29,6 +29,7 @@ OTHER_LONG_SECONDS = 3600
 def pytest_addoption(parser):
     parser.addoption("--keep", action="store_true", help="keep the `work` directories of tests that pass")
     parser.addoption("--older", type=pathlib.Path, metavar="DIR", help="the programs of an earlier version, for the tests of upgrades")
+    parser.addoption("--karapace", type=pathlib.Path, metavar="PROGRAM", help="Karapace's registry, for the tests of schemas")
 
 
 def pytest_configure(config):

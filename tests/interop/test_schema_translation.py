@@ -224,7 +224,7 @@ def test_detection_translates_only_what_the_registry_vouches_for(workspace):
     estate.wait_verified(6)
     assert stored(hub, "orders.json") == stored(site, "orders.json")
 
-    produce(site, b"payload", headers=[("__value_schema_id", b"\1" + bytes(16))], topic="orders.counts")
+    produce(site, b"payload", headers=[("apicurio.value.globalId", struct.pack(">q", 1))], topic="orders.counts")
     estate.wait_status("STALLED", "has its schema ID in a header")
     link["schemas"]["copy_unframed"] = True
     estate.deploy(clusters, [link])

@@ -1,6 +1,8 @@
 """A mock of Confluent's Schema Registry API, and records in its wire format."""
+import hashlib
 import json
 import struct
+import uuid
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.clouds import WebServer
@@ -60,6 +62,82 @@ class MockRegistry(WebServer):
         return (self.schemas[int.from_bytes(data[1:5], "big") - 1]["schema"], data[5:]) if data and data[:2] == bytes(2) else data
 
 
+class HostedRegistry(WebServer):
+    """Follows the source of Confluent's registry for GUIDs, metadata, modes and soft deletes. `versions` goes by (subject, version)."""
+
+    def __init__(self):
+        self.schemas, self.versions, self.deleted, self.mode = {}, {}, set(), "READWRITE"
+        super().__init__()
+
+    @staticmethod
+    def content(body):
+        return {key: body[key] for key in ("schema", "references", "metadata", "ruleSet") if body.get(key)}
+
+    def guid(self, number):
+        return uuid.UUID(bytes=hashlib.sha256(json.dumps(self.schemas[number], sort_keys=True).encode()).digest()[:16])
+
+    def describe(self, place):
+        number = self.versions[place]
+        return self.schemas[number] | {"subject": place[0], "version": place[1], "id": number, "guid": str(self.guid(number))}
+
+    def find(self, subject, body):
+        places = (place for place, number in self.versions.items() if place[0] == subject and self.schemas[number] == self.content(body))
+        return next(places, None)
+
+    def register(self, subject, body):
+        content = self.content(body)
+        if self.mode != ("IMPORT" if "id" in body else "READWRITE"):
+            return 422, {"message": f"Subject {subject} is in {self.mode} mode"}
+        if any((one["subject"], one["version"]) not in self.versions.keys() - self.deleted for one in content.get("references", [])):
+            return 422, {"message": "Invalid reference"}
+        known = (number for number, schema in self.schemas.items() if schema == content)
+        number = body.get("id") or next(known, max(self.schemas, default=0) + 1)
+        if self.schemas.setdefault(number, content) != content:
+            return 422, {"message": f"Overwrite new schema with id {number} is not permitted"}
+        latest = max((version for name, version in self.versions if name == subject), default=0)
+        place = (subject, body["version"]) if "version" in body else self.find(subject, body) or (subject, latest + 1)
+        self.versions[place] = number
+        self.deleted.discard(place)
+        return 200, {"id": number}
+
+    def add(self, subject, text, **more):
+        status, body = self.register(subject, {"schema": text} | more)
+        assert status == 200, body
+        return body["id"]
+
+    def respond(self, request):
+        body, query = json.loads(request.body or "{}"), request.query
+        match request.method, *request.path.split("/")[1:]:
+            case "GET", "mode":
+                return 200, {"mode": self.mode}
+            case "PUT", "mode":
+                if body["mode"] == "IMPORT" and self.versions and query.get("force") != "true":
+                    return 422, {"message": "Cannot import since found existing subjects"}
+                self.mode = body["mode"]
+                return 200, body
+            case "GET", "schemas":
+                places = sorted(self.versions.keys() - (set() if query["deleted"] == "true" else self.deleted))
+                return 200, json.dumps([self.describe(place) for place in places[int(query["offset"]):][:int(query["limit"])]])
+            case "GET", "schemas", "ids", number if int(number) in self.schemas:
+                return 200, self.schemas[int(number)] | {"guid": str(self.guid(int(number)))}
+            case "GET", "schemas", "ids", number, "versions" if int(number) in self.schemas:
+                return 200, json.dumps([self.describe(place) for place, one in self.versions.items() if one == int(number)])
+            case "GET", "schemas", "guids", guid, "ids":
+                return 200, json.dumps([{"context": ".", "id": number} for number in self.schemas if str(self.guid(number)) == guid])
+            case "GET", "subjects", subject, "versions" if found := [version for name, version in self.versions if name == subject]:
+                return 200, json.dumps(found)
+            case "GET", "subjects", subject, "versions", version if (subject, int(version)) in self.versions:
+                return 200, self.describe((subject, int(version)))
+            case "DELETE", "subjects", subject, "versions", version:
+                self.deleted.add((subject, int(version)))
+                return 200, version
+            case "POST", "subjects", subject, "versions":
+                return self.register(subject, body)
+            case "POST", "subjects", subject if place := self.find(subject, body):
+                return 200, self.describe(place)
+        return 404, {"message": "Schema not found"}
+
+
 def framed(number, payload=b"payload"):
     return struct.pack(">bi", 0, number) + payload
 
@@ -73,12 +151,16 @@ def produce(address, *values, codec="none", key=None, topic="orders", headers=()
 
 def stored(address, topic="orders"):
     """Returns the key and the value of each record."""
+    return [(message.key(), message.value()) for message in messages(address, topic)]
+
+
+def messages(address, topic="orders"):
     consumer = Consumer({"bootstrap.servers": address, "group.id": "none", "enable.partition.eof": True, "enable.auto.commit": False,
                          "fetch.wait.max.ms": 10, "check.crcs": True})
     consumer.assign([TopicPartition(topic, 0, 0)])
     records = []
     while not (message := consumer.poll(30)).error():
-        records.append((message.key(), message.value()))
+        records.append(message)
     consumer.close()
     return records
 
@@ -87,8 +169,8 @@ def decoded(address, registry, topic="orders"):
     return [(registry.decode(key), registry.decode(value)) for key, value in stored(address, topic)]
 
 
-def clusters_with_registries(estate, *names):
+def clusters_with_registries(estate, *names, kind=MockRegistry):
     """Starts a broker and a registry for each name. Returns the clusters' keys, and each address with its registry."""
-    sites = [(estate.broker(name).address(), estate.space.add(MockRegistry())) for name in names]
+    sites = [(estate.broker(name).address(), estate.space.add(kind())) for name in names]
     return {name: {"bootstrap": address, "schema_registry": {"url": registry.endpoint}}
             for name, (address, registry) in zip(names, sites, strict=True)}, *sites

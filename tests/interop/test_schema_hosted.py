@@ -1,0 +1,163 @@
+"""What Confluent's registry adds: schema IDs in headers, metadata and rules, and IMPORT mode for a standby."""
+import struct
+
+import pytest
+from harness.waiting import wait_for
+from support.estate import Estate
+from support.schema_registry import HostedRegistry, MockRegistry, clusters_with_registries, framed, messages, produce, stored
+
+MONEY = [{"name": "Money", "subject": "money", "version": 1}]
+INDEXES = b"\2\2"  # of a Protobuf message
+IMPORTING = [{"from": one, "to": other, "kind": "replica", "topics": ["orders*", "drill.*"], "groups": ["*"], "schemas": "import"}
+             for one, other in (("east", "west"), ("west", "east"))]
+
+
+def guid_header(registry, number, part="value"):
+    return f"__{part}_schema_id", b"\1" + registry.guid(number).bytes + INDEXES
+
+
+def id_headers(registry, number):
+    return [guid_header(registry, number), ("__value_schema_id", framed(number, INDEXES)),
+            ("apicurio.value.contentId", struct.pack(">q", number))]
+
+
+@pytest.mark.parametrize(("target", "schemas"), [("sealane", True), ("kafka", {"keys": ["orders"], "values": ["orders"]})],
+                         ids=["detected", "listed"])
+def test_ids_in_headers_are_translated(workspace, target, schemas):
+    estate, ours, theirs = Estate(workspace), workspace.add(HostedRegistry()), workspace.add(HostedRegistry())
+    site, hub = estate.broker("site").address(), (estate.broker("hub") if target == "kafka" else workspace.broker("hub").start()).address()
+    clusters = {"site": {"bootstrap": site, "schema_registry": {"url": ours.endpoint}},
+                "hub": {"bootstrap": hub, "schema_registry": {"url": theirs.endpoint}}}
+    theirs.add("other", "the hub's own")
+    ours.add("money", "money")
+    rules = {"domainRules": [{"name": "positive", "kind": "CONDITION"}]}
+    metadata = {"properties": {"owner": "shop", "token": "pencil", "confluent:version": "1"}, "sensitive": ["token"]}
+    order, key = ours.add("orders-value", "order", references=MONEY, metadata=metadata, ruleSet=rules), ours.add("orders-key", "key")
+    # These payloads look like a prefix, and like a record without a schema.
+    payloads = [framed(order), b"", framed(order)]
+    for payload, header in zip(payloads, id_headers(ours, order), strict=True):
+        produce(site, payload, key=framed(key), headers=[("trace", b"1"), header, guid_header(ours, key, "key")], codec="zstd")
+    link = {"from": "site", "to": "hub", "schemas": schemas}
+    estate.deploy(clusters, [link])
+    estate.wait_verified(3)
+    new_order, new_key = theirs.versions["orders-value", 1], theirs.versions["orders-key", 1]
+    assert new_order != order and theirs.guid(new_order) != ours.guid(order)
+    assert stored(hub) == stored(site)
+    assert [one.headers() for one in messages(hub)] == [[("trace", b"1"), header, guid_header(theirs, new_key, "key")]
+                                                        for header in id_headers(theirs, new_order)]
+    assert theirs.schemas[new_order] == {"schema": "order", "references": [MONEY[0] | {"subject": "site.money"}], "ruleSet": rules,
+                                         "metadata": {"properties": {"owner": "shop"}}}
+    assert "warning" not in estate.sealane("link", "verify")[1]
+
+    # The restarted mirror compares the last record with its copy.
+    estate.mirror.kill()
+    produce(site, b"last", headers=[("__value_schema_id", b"\1" + bytes(range(16)))])
+    estate.mirror.start()
+    estate.wait_status("STALLED", "cannot read schema 00010203-0405-0607-0809-0a0b0c0d0e0f of offset 3", "copy_unframed")
+    link["schemas"] = ({"detect": True} if schemas is True else schemas) | {"copy_unframed": True}
+    estate.deploy(clusters, [link])
+    estate.wait_verified(4)
+
+    theirs.schemas[new_order]["schema"] = "another order"
+    code, out = estate.sealane("link", "verify")
+    assert code == 65 and "3 different" in out, out
+
+
+def test_guids_are_checked_and_need_a_registry_that_has_them(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub", kind=HostedRegistry)
+    order = ours.add("orders-value", "order")
+    produce(site, b"payload", headers=[guid_header(ours, order)])
+    estate.deploy(clusters, [{"from": "site", "to": "hub"}])
+    missing = f"schema ID {ours.guid(order)} in the values of orders is missing from the registry of hub"
+    estate.wait_status("STALLED", missing)
+    code, out = estate.sealane("link", "verify")
+    assert code == 65 and missing in out, out
+    theirs.add("other", "the hub's own")
+    theirs.add("orders-value", "order")
+    estate.wait_verified(1)
+
+    clusters["hub"]["schema_registry"]["url"] = workspace.add(MockRegistry()).endpoint
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True}])
+    produce(site, b"payload", headers=[guid_header(ours, order)])
+    estate.wait_status("STALLED", "the registry of hub assigns no GUIDs")
+    assert len(stored(hub)) == 1
+
+
+def wait_imported(primary, standby):
+    def state(registry):
+        return registry.schemas, registry.versions, registry.deleted
+
+    wait_for("the standby has the primary's schemas", lambda: state(standby) == state(primary), 90, lambda: state(standby))
+    wait_for("the modes follow the roles", lambda: (primary.mode, standby.mode) == ("READWRITE", "IMPORT"), 60)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["sealane", "kafka"])
+def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, kind):
+    estate = Estate(workspace)
+    brokers = {name: estate.broker(name) if kind == "kafka" else workspace.broker(name).start() for name in ("east", "west")}
+    east, west = (workspace.add(HostedRegistry()) for _ in brokers)
+    clusters = {name: {"bootstrap": broker.address(), "schema_registry": {"url": registry.endpoint}}
+                for (name, broker), registry in zip(brokers.items(), (east, west), strict=True)}
+
+    def must(*words):
+        code, out = estate.sealane(*words)
+        assert code == 0, out
+
+    for number in range(510):  # more than a page of the listing
+        east.add(f"unreplicated-{number}", f"schema {number}")
+    east.add("money", "money")
+    first = east.add("orders-value", "first", references=MONEY, metadata={"properties": {"confluent:version": "1"}})
+    east.add("orders-value", "withdrawn")
+    east.deleted.add(("orders-value", 2))
+    produce(brokers["east"].address(), b"payload", headers=[guid_header(east, first)])
+    estate.deploy(clusters, IMPORTING)
+    estate.wait_verified(1)
+    assert west.versions == east.versions
+    wait_imported(east, west)
+
+    west.hook = lambda request: (403, {"message": "User is denied"}) if request.method == "POST" else None
+    produce(brokers["east"].address(), framed(east.add("orders-value", "third")))
+    estate.wait_status("STALLED", "cannot import schemas into the registry of west: version 3 of the subject orders-value", "403")
+    wait_for("records are still replicated", lambda: len(stored(brokers["west"].address())) == 2, 60)
+    west.hook = lambda request: None
+    estate.wait_verified(2)
+
+    # Only the listing after the switchover finds this version, which has no new ID.
+    east.add("returns-value", "third")
+    must("link", "switchover", "east->west", "--yes")
+    wait_imported(west, east)
+    assert ("returns-value", 1) in west.versions and not [name for name, _ in west.versions if name.startswith("sealane.")]
+    produce(brokers["west"].address(), framed(west.add("orders-value", "fourth")))
+    wait_imported(west, east)
+    estate.wait_verified(3)
+
+    west.hook = lambda request: (503, "")
+    lost = west.add("orders-value", "lost")
+    estate.wait_status("STALLED", "cannot list the source's registry", "503")
+    brokers["west"].kill()
+    must("link", "failover", "west->east", "--yes")
+    wait_for("the new primary's registry accepts schemas", lambda: east.mode == "READWRITE", 60)
+    assert east.add("orders-value", "fifth") > lost
+
+    west.hook = lambda request: None
+    brokers["west"].start()
+    must("link", "rejoin", "west->east", "--yes")
+    estate.wait_status("STALLED", f"version 5 of the subject orders-value: it is schema {lost} there", "delete the version permanently")
+    del west.versions["orders-value", 5], west.schemas[lost]
+    wait_imported(east, west)
+    estate.wait_verified(3)
+
+
+def test_an_import_needs_a_replica_link_and_a_registry_of_its_own(workspace):
+    estate = Estate(workspace)
+    clusters = {name: {"bootstrap": f"127.0.0.1:{port}", "schema_registry": {"url": "http://127.0.0.1:3"}}
+                for port, name in enumerate(("east", "west"), 1)}
+    with pytest.raises(AssertionError, match=r"both clusters use the registry http://127\.0\.0\.1:3"):
+        estate.deploy(clusters, IMPORTING)
+    with pytest.raises(AssertionError, match="only a replica link can import schemas"):
+        estate.deploy(clusters, [{"from": "east", "to": "west", "schemas": "import"}])
+    clusters["west"]["schema_registry"]["url"] = "http://127.0.0.1:4"
+    with pytest.raises(AssertionError, match="imports into the registry of west too"):
+        estate.deploy(clusters, [IMPORTING[0], IMPORTING[0] | {"name": "other", "topics": ["returns"], "groups": ["other"]}])
