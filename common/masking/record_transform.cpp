@@ -131,8 +131,16 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
         if (!key) return fail(key.error().code(), "in its key, " + key.error().detail());
         record.key = BufferSlice::copy_of(*key);
     }
-    std::erase_if(record.headers, [&rule](const kafka::RecordHeader& header) {
-        return !matches_any_glob(rule.headers, header.key);
+    // Deserializers need a schema ID in a header as much as one in a prefix.
+    const auto is_needed_id = [&](const kafka::RecordHeader& header) {
+        constexpr std::size_t kMessageIndexBytes = 8;
+        const std::size_t id_bytes = schemas::id_bytes_in(header);
+        if (id_bytes == 0 || header.value->size() > id_bytes + kMessageIndexBytes) return false;
+        if (header.key.contains("value")) return record.value.has_value();
+        return record.key && rule.key != KeyAction::kHash;
+    };
+    std::erase_if(record.headers, [&](const kafka::RecordHeader& header) {
+        return !matches_any_glob(rule.headers, header.key) && !is_needed_id(header);
     });
     return {};
 }

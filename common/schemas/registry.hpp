@@ -28,6 +28,7 @@ using Registrations = std::map<SchemaId, Registration>;
 // By subject and version.
 using SubjectVersions = std::map<std::pair<std::string, std::int32_t>, SubjectVersion>;
 inline constexpr std::size_t kLargestRegistryBytes = 256U << 20U;  // that a link imports
+[[nodiscard]] bool has_same_text(const SubjectVersion& one, const SubjectVersion& other);
 
 // A source's registry may be replaced or restored, so a schema is read again if a record uses it
 // after this long. That makes at most 10 lookups a second.

@@ -35,10 +35,16 @@ Result<SubjectVersion> listed_version(const boost::json::value& item) {
 
 }  // namespace
 
+bool has_same_text(const SubjectVersion& one, const SubjectVersion& other) {
+    return one.request == other.request ||
+           store::json_text(store::parse_json(one.request), "/schema") ==
+               store::json_text(store::parse_json(other.request), "/schema");
+}
+
 runtime::Task<Result<SubjectVersions>> Registry::list_versions(bool with_deleted) {
     SubjectVersions all;
     std::size_t bytes = 0;
-    for (std::size_t offset = 0;; offset += kVersionsInPage) {
+    for (std::size_t offset = 0;;) {
         const std::string path = concat(
             "/schemas?deleted=",
             with_deleted ? "true" : "false",
@@ -64,8 +70,9 @@ runtime::Task<Result<SubjectVersions>> Registry::list_versions(bool with_deleted
             std::pair key(one.subject, one.version);
             all.insert_or_assign(std::move(key), std::move(one));
         }
-        // Karapace ignores the offset and the limit.
-        if (page.get_array().size() != kVersionsInPage || all.size() == before) co_return all;
+        // A registry may have a lower limit, and Karapace ignores the offset.
+        if (all.size() == before) co_return all;
+        offset += page.get_array().size();
     }
 }
 

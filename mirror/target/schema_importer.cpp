@@ -19,6 +19,38 @@ std::size_t stored_bytes(const schemas::SubjectVersion& one) {
     return one.subject.size() + one.request.size();
 }
 
+// An old primary's registry has versions in common with the new primary's. One that has only
+// others serves other applications, which IMPORT mode would lock out.
+Status check_is_standby_registry(
+    const schemas::SubjectVersions& present, const schemas::SubjectVersions& wanted
+) {
+    if (present.empty()) return {};
+    for (const auto& [key, one] : present)
+        if (wanted.contains(key) && wanted.at(key).id == one.id) return {};
+    return fail(
+        ErrorCode::kAlreadyExists,
+        "it has subjects such as " + printable(present.begin()->second.subject) +
+            " and none of the primary's schemas, so other applications may use it; correct its "
+            "URL, or set its mode to IMPORT yourself"
+    );
+}
+
+// The live versions that the primary's subjects do not have, and that could be the latest ones. A
+// subject that the primary lacks altogether stays, because its registry may have been wiped.
+std::vector<schemas::SubjectVersion> withdrawn_versions(
+    const schemas::SubjectVersions& present, const schemas::SubjectVersions& wanted
+) {
+    std::vector<schemas::SubjectVersion> withdrawn;
+    for (const auto& [key, one] : present) {
+        const auto sibling = wanted.lower_bound({one.subject, 0});
+        if (one.is_deleted || wanted.contains(key) || sibling == wanted.end() ||
+            sibling->second.subject != one.subject)
+            continue;
+        withdrawn.emplace_back(one).is_deleted = true;
+    }
+    return withdrawn;
+}
+
 }  // namespace
 
 SchemaImporter::SchemaImporter(LinkBoard& board, std::function<void()> ping)
@@ -89,6 +121,7 @@ Task<Status> SchemaImporter::step() {
     if (kafka::has_opened(state)) co_return co_await open();
     if (phase_ == Phase::kLastRound || phase_ == Phase::kOpen) {
         phase_ = Phase::kUndecided;
+        round_ = 0;
         next_check_ = {};
     }
     // While waves move topics in both directions, the registry stays with the first primary.
@@ -104,9 +137,14 @@ Task<Status> SchemaImporter::follow(bool is_standby) {
             phase_ = Phase::kUndecided;
             round_ = 0;
         } else {
-            if (!is_importing) SEALANE_CO_CHECK(co_await registry_.set_importing(true));
+            if (round_ == 0) ask_for_listing();
+            if (!is_importing && listed_round_ != round_) co_return Status{};
             SEALANE_CO_TRY(present_, co_await registry_.all_versions());
-            if (std::exchange(phase_, Phase::kImporting) != Phase::kImporting) ask_for_listing();
+            if (!is_importing) {
+                SEALANE_CO_CHECK(check_is_standby_registry(present_, wanted_));
+                SEALANE_CO_CHECK(co_await registry_.set_importing(true));
+            }
+            phase_ = Phase::kImporting;
         }
         next_check_ = board_.world().now() + schema_check_interval(board_.context.config);
     }
@@ -172,11 +210,14 @@ Task<Status> SchemaImporter::import_changes() {
     const std::int64_t round = listed_round_;
     std::vector<schemas::SubjectVersion> additions;
     std::vector<schemas::SubjectVersion> deletions;
+    if (round == round_) deletions = withdrawn_versions(present_, wanted_);
     for (const auto& [key, one] : wanted_) {
         const auto found = present_.find(key);
         const bool is_there = found != present_.end() && found->second.id == one.id;
         const bool is_deleted = is_there && found->second.is_deleted;
-        if (!is_there || (is_deleted && !one.is_deleted)) {
+        // Only the registry can tell whether another text is the same schema.
+        if (!is_there ||
+            (!one.is_deleted && (is_deleted || !schemas::has_same_text(one, found->second)))) {
             additions.push_back(one);
             additions.back().is_deleted = false;
         }
@@ -237,7 +278,7 @@ Task<Status> SchemaImporter::import_one(schemas::SubjectVersion one) {
 std::optional<LinkFinding> SchemaImporter::finding() const {
     const std::string& cluster = board_.context.half.cluster;
     const auto stalled = [](std::string text) {
-        return LinkFinding{Verdict::kStalled, std::move(text), report_code::kSchemaMismatch};
+        return LinkFinding{Verdict::kStalled, std::move(text), kafka::report_code::kSchemaMismatch};
     };
     if (!target_error_.empty() && !kafka::follows_source(board_.link_state))
         return stalled(
@@ -256,7 +297,7 @@ std::optional<LinkFinding> SchemaImporter::finding() const {
             "cannot list the source's registry: " + source_error_ + ". Records are still replicated"
         );
     if (phase_ == Phase::kImporting && imported_round_ == round_) return std::nullopt;
-    if (phase_ == Phase::kImporting && listed_round_ != round_ &&
+    if (round_ != 0 && listed_round_ != round_ &&
         board_.world().now() > asked_at_ + board_.context.config.stalled_after)
         return stalled(
             "the source's mirror sends no schemas; upgrade it, and give it schemas: import too"

@@ -84,6 +84,18 @@ def test_guids_are_checked_and_need_a_registry_that_has_them(workspace):
     assert len(stored(hub)) == 1
 
 
+def test_record_rules_keep_ids_in_headers(workspace):
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub", kind=HostedRegistry)
+    theirs.add("other", "the hub's own")
+    produce(site, b'{"id":1,"name":"Kim"}', headers=[("trace", b"1"), guid_header(ours, ours.add("orders-value", "order"))])
+    rule = {"format": "json", "keep": ["id"], "key": "keep"}
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True, "records": [rule]}])
+    estate.wait_verified(1)
+    header = guid_header(theirs, theirs.versions["orders-value", 1])
+    assert [(one.value(), one.headers()) for one in messages(hub)] == [(b'{"id":1}', [header])]
+
+
 def wait_imported(primary, standby):
     def state(registry):
         return registry.schemas, registry.versions, registry.deleted
@@ -112,9 +124,20 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
     east.add("orders-value", "withdrawn")
     east.deleted.add(("orders-value", 2))
     produce(brokers["east"].address(), b"payload", headers=[guid_header(east, first)])
+    west.add("local-value", "of another application")
     estate.deploy(clusters, IMPORTING)
+    estate.wait_status("STALLED", "it has subjects such as local-value and none of the primary's schemas")
+    assert west.mode == "READWRITE"
+    west.schemas, west.versions = {}, {}
     estate.wait_verified(1)
     assert west.versions == east.versions
+    wait_imported(east, west)
+
+    purged = east.add("money", "purged")
+    wait_imported(east, west)
+    del east.versions["money", 2]
+    wait_for("the standby withdraws the version too", lambda: ("money", 2) in west.deleted, 60)
+    east.versions["money", 2] = purged
     wait_imported(east, west)
 
     west.hook = lambda request: (403, {"message": "User is denied"}) if request.method == "POST" else None
@@ -159,5 +182,7 @@ def test_an_import_needs_a_replica_link_and_a_registry_of_its_own(workspace):
     with pytest.raises(AssertionError, match="only a replica link can import schemas"):
         estate.deploy(clusters, [{"from": "east", "to": "west", "schemas": "import"}])
     clusters["west"]["schema_registry"]["url"] = "http://127.0.0.1:4"
+    with pytest.raises(AssertionError, match="registers schemas in the registry of west, which IMPORT mode refuses"):
+        estate.deploy(clusters, [IMPORTING[0], {"name": "other", "from": "east", "to": "west", "topics": ["returns"], "schemas": True}])
     with pytest.raises(AssertionError, match="imports into the registry of west too"):
         estate.deploy(clusters, [IMPORTING[0], IMPORTING[0] | {"name": "other", "topics": ["returns"], "groups": ["other"]}])

@@ -32,8 +32,8 @@ def start_karapace(program, stage, name, bootstrap):
     return f"http://127.0.0.1:{port}"
 
 
-def call(url, body=None, method=None):
-    request = urllib.request.Request(url, body and json.dumps(body).encode(), {"Content-Type": "application/json"}, method=method)
+def call(url, body=None):
+    request = urllib.request.Request(url, body and json.dumps(body).encode(), {"Content-Type": "application/json"})
     with urllib.request.urlopen(request, timeout=120) as response:
         return json.load(response)
 
@@ -51,8 +51,9 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     for name, keys in at.items():
         keys["registry"] = start(stage, name, keys["bootstrap"])
     for keys in at.values():
-        set_level = functools.partial(call, f"{keys['registry']}/config", {"compatibility": "BACKWARD"}, "PUT")
-        wait_for("the registry accepts writes", set_level, 900, pause=1)
+        # Karapace checks that versions are backward compatible. Apicurio cannot do that for the Python client's Protobuf schemas.
+        write = functools.partial(call, f"{keys['registry']}/subjects/ready/versions", {"schema": '"string"'})
+        wait_for("the registry accepts writes", write, 900, pause=1)
     orders = []
 
     def run(*steps):
@@ -69,7 +70,7 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
         return found if isinstance(found, str) else [{"note": ""} | one for one in found]
 
     run(*(writing(site, 1) for site in SITES))
-    assert len({call(f"{at[site]['registry']}/schemas/ids/2")["schema"] for site in SITES}) == len(SITES)
+    assert len({call(f"{at[site]['registry']}/schemas/ids/3")["schema"] for site in SITES}) == len(SITES)
     links = [{"from": site, "to": "korea", "schemas": True} for site in SITES[:2]]
     links += [{"from": one, "to": "global", "schemas": True, "target_topic": "all.{topic}"} for one in ("korea", "tokyo")]
     estate.deploy({name: {"bootstrap": keys["bootstrap"], "schema_registry": {"url": keys["registry"]}} for name, keys in at.items()}, links)

@@ -24,8 +24,10 @@ void judge_import(Judgement& judgement, const Link& link) {
     };
     if (url == registry_url(topology, link.from))
         find("both clusters use the registry " + url, "remove schemas: import");
+    bool is_reverse = false;  // its target is the first primary
     for (const Link& other : topology.links) {
         if (&other == &link) break;
+        is_reverse = is_reverse || (other.schemas.imports && other.from.value == link.to.value);
         if (other.schemas.imports && registry_url(topology, other.to) == url)
             find(
                 "link " + other.name.value + " imports into the registry of " + link.to.value +
@@ -33,6 +35,15 @@ void judge_import(Judgement& judgement, const Link& link) {
                 "keep schemas: import on one link, which copies all schemas"
             );
     }
+    // A link into a pair registers its schemas at the primary.
+    for (const Link& other : topology.links)
+        if (!is_reverse && !other.schemas.empty() && !other.or_to &&
+            registry_url(topology, other.to) == url)
+            find(
+                "link " + other.name.value + " registers schemas in the registry of " +
+                    link.to.value + ", which IMPORT mode refuses",
+                "let that link write to the primary"
+            );
 }
 
 }  // namespace
