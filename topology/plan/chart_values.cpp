@@ -273,19 +273,21 @@ std::vector<ChartRelease> site_releases(
     const Topology& topology, const std::vector<ChartRelease>& releases
 ) {
     std::vector<ChartRelease> sites;
-    std::set<std::string> domains;
+    std::set<const MirrorProcess*> placed;
     for (const Cluster& cluster : topology.clusters) {
-        const bool has_mirrors = domains.insert(cluster.domain.value).second;
-        if (kubernetes_of(topology, cluster) == nullptr) continue;
+        const KubernetesPlace* const place = kubernetes_of(topology, cluster);
+        if (place == nullptr) continue;
         ChartRelease site = *std::ranges::find(releases, cluster.name.value, &ChartRelease::name);
         site.values_file = site.name + "/site.yaml";
         site.secrets_file = site.name + "/site-secrets.yaml";
         std::string mirrors;
         for (const MirrorProcess* mirror : topology.mirrors_of(cluster.domain.value)) {
+            if (kubernetes_of_mirror(topology, *mirror) != place || !placed.insert(mirror).second)
+                continue;
             const auto own = std::ranges::find(
                 releases, release_name_of(topology, *mirror), &ChartRelease::name
             );
-            if (!has_mirrors || own == releases.end()) continue;
+            if (own == releases.end()) continue;
             mirrors += concat("  ", own->name, ":\n", indented_yaml(own->values, "    "));
             std::ranges::copy(own->secrets, std::back_inserter(site.secrets));
         }
