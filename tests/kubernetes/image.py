@@ -9,7 +9,7 @@ import subprocess
 import tarfile
 
 # What the chart's scripts call besides Sealane.
-SHELL_TOOLS = ("sh", "awk", "cat", "curl", "date", "getent", "grep")
+SHELL_TOOLS = ("sh", "awk", "cat", "curl", "date", "getent", "grep", "sleep", "stat", "tr")
 
 
 def layer_of(programs):

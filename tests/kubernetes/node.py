@@ -23,6 +23,7 @@ PAUSE = "localhost/pause:1"
 SOCKET = "/run/containerd/containerd.sock"
 SECONDS = 600
 VOLUMES = 24
+LARGE_VOLUMES = 4
 CONTAINERD = f"""version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt"]
 [plugins."io.containerd.grpc.v1.cri"]
@@ -43,6 +44,10 @@ KUBELET = {
     "volumePluginDir": "/var/lib/volume-plugins", "syncFrequency": "10s", "imageGCHighThresholdPercent": 100,
     "evictionHard": {"nodefs.available": "0%"}, "authorization": {"mode": "AlwaysAllow"},
     "authentication": {"anonymous": {"enabled": False}, "webhook": {"enabled": False}},
+}  # fmt: skip
+STORAGE_CLASS = {
+    "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "kubernetes.io/no-provisioner", "allowVolumeExpansion": True,
+    "metadata": {"name": "local", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
 }  # fmt: skip
 
 
@@ -108,7 +113,7 @@ class Node:
         self.start_kubelet()
         # A limit of 0 leaves the size of the machine's connection table alone.
         self.spawn("kube-proxy", "--kubeconfig=kubeconfig", "--conntrack-max-per-core=0", "--oom-score-adj=0", "--masquerade-all")
-        apply(*(self.volume(number) for number in range(VOLUMES)))
+        apply(STORAGE_CLASS, *(self.volume(number) for number in range(VOLUMES + LARGE_VOLUMES)))
 
     def start_control_plane(self):
         certify(self.folder, "ca", "/CN=kubernetes CA", CA_EXTENSIONS)
@@ -150,7 +155,12 @@ class Node:
     def volume(self, number):
         path = self.folder / f"volumes/{number}"
         path.mkdir(parents=True)
+        is_large = number >= VOLUMES
+        # A broker refuses to rebuild a second data directory on the file system of its first.
+        if is_large:
+            mount("-t", "tmpfs", "tmpfs", path)
         here = {"key": "kubernetes.io/hostname", "operator": "In", "values": [NAME]}
         return {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": f"volume-{number}"},
-                "spec": {"capacity": {"storage": "100Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(path)},
+                "spec": {"capacity": {"storage": "1Ti" if is_large else "100Gi"}, "accessModes": ["ReadWriteOnce"],
+                         "storageClassName": "local", "local": {"path": str(path)},
                          "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [here]}]}}}}

@@ -29,7 +29,7 @@ def helm():
 
 def put_node_programs_in_path():
     if not all(map(shutil.which, ("containerd", "ctr", "runc", "busybox", "iptables"))) or not (CNI_PLUGINS / "bridge").exists():
-        raise CannotSetUp("run: apt-get install containerd runc containernetworking-plugins busybox-static")
+        raise CannotSetUp("run: apt-get install containerd runc containernetworking-plugins busybox-static iptables")
     folders = [pathlib.Path(helm()).parent]
     if not all(map(shutil.which, NODE_PROGRAMS)):
         folders.append(from_conda_forge("kubernetes", *NODE_PACKAGES))

@@ -141,10 +141,25 @@ mirror:
   # of them has the disruption budget.
   group: ""
   disruptionBudget: true
+  # In a site's release, a mirror that is stopped waits this long at most until the mirrors before it are ready.
+  stopDelaySeconds: 300
   storage: {size: 1Gi, className: ""}
   resources:
     requests: {cpu: 500m, memory: 512Mi}
     limits: {memory: 1Gi}
+
+# The mirrors of a site's release, from site.yaml. Each entry has values of this chart for that mirror alone, which
+# override those of the release: {mirror-korea: {mirror: {storage: {size: 2Gi}}}}.
+mirrors: {}
+
+# A Job that runs `sealane apply` after each installation, upgrade and rollback. apply.yaml has the first three values.
+# With `networkPolicy`, list its namespace under the `clients` and `monitoring` of each site.
+apply:
+  topology: ""  # the topology file
+  keysSecret: ""
+  keys: []  # {key, path}, with paths as the topology file has them
+  timeoutSeconds: 900  # for clusters that do not respond, and for pending changes
+  args: []  # more flags, such as --skip=tokyo
 
 console:
   enabled: false

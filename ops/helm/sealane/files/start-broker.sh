@@ -10,5 +10,15 @@ set -- --config="$config"
 for setting in "broker.rack=${ZONE:-}" "sealane.auto.balance.enable=$AUTO_BALANCE"; do
     grep -q "^\"\?${setting%%=*}\"\?:" "$config" || set -- "$@" --override "$setting"
 done
-[ -z "${LOG_DIRS:-}" ] || set -- "$@" --override "log.dirs=$LOG_DIRS"
+if [ -n "${LOG_DIRS:-}" ]; then
+    set -- "$@" --override "log.dirs=$LOG_DIRS"
+    first=${LOG_DIRS%%,*}
+    # No pod starts without its volumes, so an empty first volume has replaced a lost one. The broker may copy the
+    # metadata that it held only from a cluster that works. Otherwise, the broker refuses to start.
+    if [ ! -e "$first/meta.properties" ] && grep -qs . "${first%/*}"/disks/*/meta.properties && ! grep -q '^"\?metadata.log.dir' "$config"; then
+        for address in $(getent hosts "$ALL_HOSTS" | awk '{ print ($1 ~ /:/ ? "[" $1 "]" : $1) }'); do
+            ! curl --silent --fail --max-time 2 --noproxy '*' "http://$address:$ADMIN_PORT/readyz" || : >"$first/accept-loss"
+        done
+    fi
+fi
 exec sealane-broker "$@"

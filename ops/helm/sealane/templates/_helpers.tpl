@@ -16,6 +16,31 @@
 {{ include "sealane.name" . }}{{ if .Values.brokers.enabled }}-mirror{{ end }}
 {{- end }}
 
+{{/*
+Takes (list ROOT TEMPLATE). Includes the template for the release, and then for each entry of `mirrors` as if that were a
+release of its own. The objects are the same either way, so a site's release can take over its mirrors' releases.
+*/}}
+{{- define "sealane.forEachPart" -}}
+{{- $root := first . }}
+{{- $template := last . }}
+{{- include $template $root }}
+{{- $earlier := list }}
+{{- range $name, $own := $root.Values.mirrors }}
+{{- $values := mergeOverwrite (deepCopy (omit $root.Values "mirrors")) (deepCopy $own) }}
+{{- $values = mergeOverwrite $values (dict "fullnameOverride" $name "instanceOverride" $name) }}
+{{- $_ := set $values.brokers "enabled" false }}
+{{- $_ = set $values.console "enabled" false }}
+{{- $_ = set $values.metrics "alerts" false }}
+{{- if not (dig "mirror" "config" "" $own) }}
+{{- fail (printf "mirrors.%s has no configuration: correct the name, or pass the site.yaml of sealane topology render" $name) }}
+{{- end }}
+{{- $part := dict "Values" $values "Release" $root.Release "Chart" $root.Chart "Capabilities" $root.Capabilities "Files" $root.Files }}
+---
+{{ include $template (set $part "EarlierMirrors" $earlier) }}
+{{- $earlier = append $earlier (printf "%s:%d" $name (int $values.metrics.port)) }}
+{{- end }}
+{{- end }}
+
 {{- define "sealane.tlsSecret" -}}
 {{ .Values.tls.secretName | default (printf "%s-tls" (include "sealane.name" .)) }}
 {{- end }}
@@ -128,6 +153,11 @@ readinessProbe:
 annotations: {sealane/storage-size: {{ quote $size }}}
 {{- end }}
 
+{{/* Takes `brokers.disks`. */}}
+{{- define "sealane.logDirs" -}}
+/var/lib/sealane/broker{{ range . }},/var/lib/sealane/disks/{{ .name }}{{ end }}
+{{- end }}
+
 {{/* Takes a `storage` value. */}}
 {{- define "sealane.claim" -}}
 volumeClaimTemplates:
@@ -163,6 +193,7 @@ containers:
       - {name: VOTERS, value: {{ include "sealane.voterCount" $root | quote }}}
       - {name: FIRST_ID, value: {{ int $root.Values.firstNodeId | quote }}}
       - {name: END_ID, value: {{ include "sealane.endId" $root | quote }}}
+      - {name: LOG_DIRS, value: {{ include "sealane.logDirs" $root.Values.brokers.disks | quote }}}
       - {name: ALL_HOSTS, value: {{ include "sealane.brokerDomain" $root }}}
       - {name: END_HOST, value: {{ include "sealane.name" $root }}-{{ include "sealane.endId" $root }}.{{ include "sealane.brokerDomain" $root }}}
     resources:

@@ -20,6 +20,13 @@
 {{- if ne $installed (int $.Values.firstNodeId) }}
 {{- fail (printf "firstNodeId must stay %d: a change would replace brokers without draining them" $installed) }}
 {{- end }}
+{{- $claims := list }}
+{{- range rest .spec.volumeClaimTemplates }}{{ $claims = append $claims (trimPrefix "data-" .metadata.name) }}{{ end }}
+{{- $disks := list }}
+{{- range $.Values.brokers.disks }}{{ $disks = append $disks .name }}{{ end }}
+{{- if ne (toJson $claims) (toJson $disks) }}
+{{- fail (printf "brokers.disks of %s is %v; to change it, follow ops/docs/cluster/kubernetes.md#add-or-remove-a-volume" $name $claims) }}
+{{- end }}
 {{- end }}
 {{- $nodePorts := eq .Values.external.type "NodePort" }}
 apiVersion: v1
@@ -98,7 +105,18 @@ spec:
             - {name: EXTERNAL_PORT_BASE, value: {{ ternary (sub .Values.external.firstNodePort .Values.firstNodeId) .Values.external.port $nodePorts | quote }}}
             - {name: EXTERNAL_PORT_STEP, value: {{ ternary 1 0 $nodePorts | quote }}}
             {{- with .Values.brokers.disks }}
-            - {name: LOG_DIRS, value: "/var/lib/sealane/broker{{ range . }},/var/lib/sealane/disks/{{ .name }}{{ end }}"}
+            - {name: LOG_DIRS, value: {{ include "sealane.logDirs" . | quote }}}
+            - {name: ALL_HOSTS, value: {{ include "sealane.brokerDomain" $ }}}
+            - {name: ADMIN_PORT, value: {{ int $.Values.metrics.port | quote }}}
+            {{- end }}
+            {{- if not $rendered.configs }}
+            {{- /* For `kubectl exec POD -- sealane ...`. */}}
+            - {name: SEALANE_BOOTSTRAP, value: "$(POD_NAME).{{ include "sealane.brokerDomain" . }}:9091"}
+            {{- if .Values.tls.enabled }}
+            - {name: SEALANE_TLS_CA, value: /etc/sealane/tls/ca.crt}
+            - {name: SEALANE_TLS_CERT, value: /etc/sealane/tls/tls.crt}
+            - {name: SEALANE_TLS_KEY, value: /etc/sealane/tls/tls.key}
+            {{- end }}
             {{- end }}
             {{- with .Values.brokers.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:

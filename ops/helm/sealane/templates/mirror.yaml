@@ -1,7 +1,10 @@
+{{- include "sealane.forEachPart" (list . "sealane.mirror") }}
+{{- define "sealane.mirror" }}
 {{- if .Values.mirror.enabled }}
 {{- $name := include "sealane.mirrorName" . }}
 {{- $component := list . "mirror" }}
 {{- $mirror := .Values.mirror }}
+{{- $wait := dig "stopDelaySeconds" 300 $mirror | int }}
 {{- $config := include "sealane.bound" (list . (required "mirror.config is empty: sealane topology render writes it" $mirror.config)) }}
 {{- $pod := include "sealane.podMetadata" (append $component $config) | fromYaml }}
 {{- $_ := merge $pod.labels ($mirror.podLabels | default dict) }}
@@ -84,6 +87,9 @@ spec:
     metadata: {{- toYaml $pod | nindent 6 }}
     spec:
       {{- include "sealane.podSpec" . | nindent 6 }}
+      {{- if .EarlierMirrors }}
+      terminationGracePeriodSeconds: {{ add $wait 30 }}
+      {{- end }}
       {{- with $account }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -99,6 +105,11 @@ spec:
         - name: mirror
           {{- include "sealane.container" . | nindent 10 }}
           command: [sealane-mirror, --config=/etc/sealane/mirror.yaml]
+          {{- with .EarlierMirrors }}
+          lifecycle:
+            preStop:
+              exec: {command: {{ concat (list "sh" "-uc" ($.Files.Get "files/await-mirrors.sh") "sh" (toString $wait)) . | toJson }}}
+          {{- end }}
           ports:
             - {name: metrics, containerPort: {{ .Values.metrics.port }}}
             - {name: links, containerPort: {{ $mirror.port }}}
@@ -125,4 +136,5 @@ spec:
               - secret: {name: {{ quote . }}, items: {{ toJson $mirror.keys }}}
               {{- end }}
   {{- include "sealane.claim" $mirror.storage | nindent 2 }}
+{{- end }}
 {{- end }}

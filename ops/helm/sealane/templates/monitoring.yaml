@@ -1,3 +1,5 @@
+{{- include "sealane.forEachPart" (list . "sealane.monitoring") }}
+{{- define "sealane.monitoring" }}
 {{- $name := include "sealane.name" . }}
 {{- $labels := merge (include "sealane.labels" (list . "monitoring") | fromYaml) .Values.metrics.labels }}
 {{- if .Values.metrics.serviceMonitor }}
@@ -41,4 +43,5 @@ metadata:
 {{- $console := "http://127.0.0.1:9600" }}
 {{- $runbooks := .Values.metrics.runbookUrl | default $console | trimSuffix "/" }}
 spec: {{- .Files.Get "files/sealane.rules.yml" | replace $console $runbooks | fromYaml | toYaml | nindent 2 }}
+{{- end }}
 {{- end }}

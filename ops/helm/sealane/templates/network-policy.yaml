@@ -1,3 +1,5 @@
+{{- include "sealane.forEachPart" (list . "sealane.networkPolicy") }}
+{{- define "sealane.networkPolicy" }}
 {{- $policy := .Values.networkPolicy | default dict }}
 {{- if $policy.enabled }}
 {{- $metrics := list $policy.monitoring (list .Values.metrics.port) }}
@@ -28,5 +30,6 @@ spec:
         - {port: {{ . }}}
         {{- end }}
     {{- end }}{{ end }}
+{{- end }}
 {{- end }}
 {{- end }}
