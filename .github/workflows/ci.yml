@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # by a release
   # Every night, ops/soak runs instead of .ci/run.
   schedule:
     - cron: "17 1 * * *"

@@ -23,16 +23,16 @@ def steps_of(text):
 
 
 def build(machine, steps, package):
+    """Both stages share one system. The context has a package, so the first stage installs nothing."""
     shutil.copytree(SOURCE, machine.folder / "context")
     shutil.copy(package, machine.folder / "context")
     for name, argument in steps:
         if name == "RUN":
-            machine.prepare("sh", "-c", re.sub(r"^--mount=type=bind,target=/context ", "", argument))
-        elif name == "COPY":
-            *sources, target = argument.split()
-            for source in sources:
-                shutil.copy(SOURCE / source, machine.folder / target.lstrip("/"))
-    shutil.rmtree(machine.folder / "context")
+            machine.prepare("sh", "-c", argument.removeprefix("--mount=type=bind,from=build,source=/out,target=/out "))
+        elif name == "COPY" and argument != ". /context":
+            machine.prepare("cp", *argument.removeprefix("--from=build ").split())
+    for folder in "context", "out":
+        shutil.rmtree(machine.folder / folder)
 
 
 def try_container(package, folder, cache):

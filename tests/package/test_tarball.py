@@ -1,4 +1,5 @@
 """The portable tarball: the check of what it needs from the host, and its demo on a root file system with only glibc."""
+import platform
 import re
 import shutil
 import subprocess
@@ -7,9 +8,9 @@ import pytest
 from harness.programs import ROOT
 from harness.waiting import wait_for
 
-SYSROOT = ROOT / ".build/toolchain/x86_64-conda-linux-gnu/sysroot"
-GLIBC = ("ld-linux-x86-64.so.2", "libc.so.6", "libm.so.6", "libdl.so.2", "librt.so.1", "libpthread.so.0", "libnss_files.so.2",
-         "libresolv.so.2")
+SYSROOT = ROOT / f".build/toolchain/{platform.machine()}-conda-linux-gnu/sysroot"
+LOADER = "ld-linux-aarch64.so.1" if platform.machine() == "aarch64" else "ld-linux-x86-64.so.2"
+GLIBC = (LOADER, "libc.so.6", "libm.so.6", "libdl.so.2", "librt.so.1", "libpthread.so.0", "libnss_files.so.2", "libresolv.so.2")
 LOG_LINES = 1000
 USER_ID = 65534
 
@@ -51,6 +52,7 @@ def bare_root(sandboxed, tmp_path, work):
     shutil.chown(work, USER_ID)
     for folder in "lib64", "opt", "proc", "dev", "tmp":
         (tmp_path / folder).mkdir()
+    (tmp_path / "lib").symlink_to("lib64")  # where arm64 has its loader
     for library in GLIBC:
         shutil.copy(SYSROOT / "lib64" / library, tmp_path / "lib64")
     (tmp_path / "dev/null").touch()
