@@ -118,6 +118,7 @@ def test_json_is_produced_as_avro(reader, bootstrap):
         expect_refusal(reader, f"{produce} --file=orders.json --schema-id=topic", "has no subject orders-value")
         expect_refusal(reader, f"{produce} --file=orders.json --schema=orders.json", "is not an Avro schema")
         expect_refusal(reader, produce.replace("orders", "odrers") + " --file=orders.json --schema=order.avsc", "did you mean 'orders'")
+        expect_refusal(reader, f"echo 7 | {produce} --schema=order.avsc", "line 1: the value does not fit its schema")
         assert registry.schema is None
         assert "version 1 of orders-value, with ID 300" in reader.do(f"{produce} --file=orders.json --schema=order.avsc")
         reader.do(f"sealane topic consume orders -e --registry={registry.endpoint} -c 1 | {produce} --schema-id=topic")
@@ -132,6 +133,19 @@ def test_a_password_with_a_trailing_space_is_reported(reader, bootstrap):
     for password in "secret ", "secret":
         reader.do(f"(umask 077; echo '{password}' > password)")
         assert ("ends in a space" in reader.do("sealane user set ann --password-file=password")) == password.endswith(" ")
+
+
+def test_a_client_gets_the_listener_that_is_meant_for_applications(reader):
+    def broker(number, *names):
+        return {"id": number, "listeners": [{"name": name, "address": f"{name}{number}:9093"} for name in names]}
+
+    brokers = [broker(1, "inner", "outer"), broker(2, "inner", "outer"), broker(3, "inner")]
+    cluster = {"name": "korea", "domain": "korea", "brokers": brokers}
+    reader.write("topology.yaml", yaml.safe_dump({"version": 1, "name": "test", "domains": [{"name": "korea"}], "clusters": [cluster]}))
+    config = "sealane cluster client-config korea --topology=topology.yaml"
+    reader.expect(config, "bootstrap.servers=outer1:9093,outer2:9093", "# Only 2 of 3 brokers ...", "ssl.truststore.type=PEM")
+    reader.expect(f"{config} librdkafka inner", "bootstrap.servers=inner1:9093,inner2:9093,inner3:9093", "ssl.ca.location=...")
+    expect_refusal(reader, f"{config} java other", "korea has inner, outer")
 
 
 def suggested_commands(output):

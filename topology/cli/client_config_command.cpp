@@ -53,8 +53,9 @@ Task<ExitCode> print_cluster_client_config(CommandContext context) {
     if (!topology) co_return refused(topology.error());
     const auto library = chosen_client_library(context.invocation);
     if (!library) co_return refused(library.error());
+    const auto& words = context.invocation.arguments;
     const auto properties =
-        cluster_client_config(*topology, context.invocation.arguments.front(), *library);
+        cluster_client_config(*topology, words.front(), *library, words.size() > 2 ? words[2] : "");
     if (!properties) co_return refused(properties.error());
     if (context.invocation.json()) {
         print_json(boost::json::object{{"properties", *properties}});
@@ -87,12 +88,14 @@ CommandSpec pair_client_config_command() {
 CommandSpec cluster_client_config_command() {
     return {
         .words = "cluster client-config",
-        .arguments = "CLUSTER [java|librdkafka]",
+        .arguments = "CLUSTER [java|librdkafka] [LISTENER]",
         .summary = "Print the settings that applications need for a cluster",
-        .details = "It prefers a listener with SASL, and then one with TLS.",
+        .details =
+            "It prefers a listener with SASL, then with TLS, and then one that the brokers do not "
+            "use.",
         .flags = {"topology"},
         .arguments_min = 1,
-        .arguments_max = 2,
+        .arguments_max = 3,
         .body = print_cluster_client_config
     };
 }

@@ -342,7 +342,8 @@ class AvroValueWriter {
         std::string names;
         for (std::size_t i = 0; i < type.children.size(); ++i) {
             const AvroType& branch = schema_.types[type.children[i]];
-            if (may_be_wrapper && json.get_object().contains(branch.name)) {
+            if (may_be_wrapper && json.get_object().contains(branch.name) &&
+                fits(branch, json.at(branch.name))) {
                 put_number(i);
                 return write(type.children[i], json.at(branch.name), place.below(""));
             }

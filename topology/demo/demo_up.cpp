@@ -98,7 +98,7 @@ Status refuse_bad_topology(const Topology& topology) {
 
 // A demo keeps its size and its listeners: data, voters and links are there already.
 Status refuse_other_shape(const DemoRun& run) {
-    if (run.options.tour && !is_tour(run.topology))
+    if (run.options.tour && !is_tour(run.home))
         return fail(
             ErrorCode::kBadConfig,
             "the demo in " + run.home.directory() +
@@ -252,8 +252,8 @@ Task<Status> start_all(DemoRun& run, DemoProcess::Kind kind, Instant deadline) {
 
 }  // namespace
 
-bool is_tour(const Topology& topology) {
-    return topology.name == "tour";
+bool is_tour(const DemoHome& home) {
+    return read_text_file(original_topology_file(home)).value_or("") == tour_topology();
 }
 
 bool has_plain_listeners(const Topology& topology) {

@@ -28,7 +28,8 @@ struct DemoRun {
     DemoState state;
 };
 
-[[nodiscard]] bool is_tour(const Topology& topology);
+// Whether the demo was made from the tour's topology, without a change.
+[[nodiscard]] bool is_tour(const DemoHome& home);
 // Whether anybody on this machine gets in without a certificate.
 [[nodiscard]] bool has_plain_listeners(const Topology& topology);
 // Two commands that start or stop processes at once would lose each other's process IDs.

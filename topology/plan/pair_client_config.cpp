@@ -5,6 +5,8 @@
 #include "topology/model/quorum.hpp"
 
 #include <algorithm>
+#include <map>
+#include <tuple>
 
 namespace sealane::topology {
 namespace {
@@ -123,12 +125,34 @@ std::string client_timeout_lines(
     );
 }
 
-// Only applications can use a listener with SASL, so such a listener is meant for them.
-const Listener* listener_for_applications(const Broker& broker) {
-    const auto best = std::ranges::max_element(broker.listeners, {}, [](const Listener& listener) {
-        return std::pair(listener.sasl.has_value(), listener.security == ListenerSecurity::kTls);
-    });
-    return best == broker.listeners.end() ? nullptr : &*best;
+// The listeners of one name in a cluster.
+struct ClientListener {
+    const Listener* first = nullptr;
+    std::string bootstrap;
+    std::size_t brokers = 0;
+    bool is_inter_broker = false;
+
+    // Only applications can use a listener with SASL, and they may not reach the brokers' own.
+    [[nodiscard]] auto preference() const {
+        return std::tuple(
+            first->sasl.has_value(), first->security == ListenerSecurity::kTls, !is_inter_broker
+        );
+    }
+};
+
+std::map<std::string, ClientListener> client_listeners_of(const Cluster& cluster) {
+    std::map<std::string, ClientListener> all;
+    for (const Broker& broker : cluster.brokers)
+        for (const Listener& listener : broker.listeners) {
+            const auto address = reachable_address(listener);
+            if (!address) continue;
+            ClientListener& one = all[listener.name.value];
+            if (one.first == nullptr) one.first = &listener;
+            one.bootstrap += (one.bootstrap.empty() ? "" : ",") + address->to_string();
+            ++one.brokers;
+            if (inter_broker_listener(cluster, broker) == &listener) one.is_inter_broker = true;
+        }
+    return all;
 }
 
 }  // namespace
@@ -160,23 +184,46 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
 }
 
 Result<std::string> cluster_client_config(
-    const Topology& topology, const std::string& name, ClientLibrary library
+    const Topology& topology,
+    const std::string& name,
+    ClientLibrary library,
+    const std::string& listener
 ) {
     const Cluster* const cluster = topology.find_cluster(name);
     if (cluster == nullptr || cluster->kind != ClusterKind::kSealane)
         return fail(ErrorCode::kBadConfig, "no Sealane cluster '" + name + "' in " + topology.file);
-    const Listener* first = nullptr;
-    std::string bootstrap;
-    for (const Broker& broker : cluster->brokers) {
-        const Listener* const listener = listener_for_applications(broker);
-        const auto address = listener == nullptr ? std::nullopt : reachable_address(*listener);
-        if (!address || (first != nullptr && first->name.value != listener->name.value)) continue;
-        if (first == nullptr) first = listener;
-        bootstrap += (bootstrap.empty() ? "" : ",") + address->to_string();
-    }
-    if (first == nullptr)
+    const auto all = client_listeners_of(*cluster);
+    if (all.empty())
         return fail(ErrorCode::kBadConfig, "no listener of " + name + " has an address");
-    std::string out = "bootstrap.servers=" + bootstrap + "\n";
+    std::string names;
+    for (const auto& one : all) names += (names.empty() ? "" : ", ") + one.first;
+    const auto chosen = listener.empty()
+                            ? std::ranges::max_element(
+                                  all, {}, [](const auto& one) { return one.second.preference(); }
+                              )
+                            : all.find(listener);
+    if (chosen == all.end())
+        return fail(
+            ErrorCode::kBadConfig, concat("no listener '", listener, "'; ", name, " has ", names)
+        );
+    const Listener* const first = chosen->second.first;
+    std::string out = "bootstrap.servers=" + chosen->second.bootstrap + "\n";
+    if (all.size() > 1)
+        out += concat(
+            "# This is the listener ",
+            chosen->first,
+            "; the command's third argument chooses among ",
+            names,
+            ".\n"
+        );
+    if (chosen->second.brokers < cluster->brokers.size())
+        out += concat(
+            "# Only ",
+            chosen->second.brokers,
+            " of ",
+            cluster->brokers.size(),
+            " brokers have this listener, and clients need all of them.\n"
+        );
     for (const Pair& pair : topology.pairs)
         if (pair.clusters[0] == name || pair.clusters[1] == name)
             out +=

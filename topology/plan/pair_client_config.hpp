@@ -12,9 +12,13 @@ enum class ClientLibrary : std::uint8_t { kJava, kLibrdkafka };
 [[nodiscard]] std::string pair_client_config(
     const Topology& topology, const Pair& pair, ClientLibrary library
 );
-// kBadConfig unless `name` is a Sealane cluster whose listeners have addresses.
+// kBadConfig unless `name` is a Sealane cluster whose listeners have addresses. If `listener` is
+// empty, it takes the one that suits applications best.
 [[nodiscard]] Result<std::string> cluster_client_config(
-    const Topology& topology, const std::string& name, ClientLibrary library
+    const Topology& topology,
+    const std::string& name,
+    ClientLibrary library,
+    const std::string& listener
 );
 
 }  // namespace sealane::topology

@@ -29,21 +29,43 @@ constexpr std::size_t kSavedSurveyBytesMax = 1U << 30U;
 // for those that run.
 constexpr Duration kShortestSurvey = 4s;
 // A wait repeats the survey, rather than let one slow survey use up its time.
-constexpr Duration kLongestSurveyOfWait = 30s;
+constexpr Duration kFirstSurveyOfWait = 30s;
 
 // With --exit-when-healthy, a status that has a fault is taken again until the deadline.
-bool waits_for_health(const CommandContext& context, bool is_ok, Instant deadline) {
-    return !is_ok && context.invocation.enabled("exit-when-healthy") && !context.interrupted() &&
-           context.world.now() < deadline;
-}
+class HealthWait {
+ public:
+    HealthWait(const CommandContext& context, Instant deadline)
+        : context_(context),
+          deadline_(deadline),
+          is_wanted_(context.invocation.enabled("exit-when-healthy")),
+          progress_(context.invocation.enabled("quiet")) {}
 
-Duration survey_time_in_wait(const CommandContext& context, Instant deadline) {
-    return std::clamp(deadline - context.world.now(), kShortestSurvey, kLongestSurveyOfWait);
-}
+    [[nodiscard]] Duration survey_time() const {
+        const Duration left = std::max(deadline_ - context_.world.now(), kShortestSurvey);
+        return is_wanted_ ? std::min(left, longest_survey_) : left;
+    }
+    void allow_longer_surveys() { longest_survey_ = 2 * survey_time(); }
 
-Task<void> pause_before_survey(const CommandContext& context, Progress& progress) {
-    progress.update("waiting until the status has no fault");
-    co_await context.world.sleep(500ms);
+    // Returns whether to take the status again, after a pause.
+    Task<bool> pause(std::string fault) {
+        if (!is_wanted_ || context_.interrupted() || context_.world.now() >= deadline_)
+            co_return false;
+        progress_.update("waiting: " + fault);
+        co_await context_.world.sleep(500ms);
+        co_return true;
+    }
+
+ private:
+    const CommandContext& context_;
+    Instant deadline_;
+    bool is_wanted_;
+    Progress progress_;
+    Duration longest_survey_ = kFirstSurveyOfWait;
+};
+
+std::string first_fault_of(const DeploymentStatus& status) {
+    const auto& causes = status.answer.causes;
+    return causes.empty() ? "the status has a fault" : causes.front().cause.finding.text;
 }
 
 void warn_if_cut_short(const DeploymentSurvey& survey, const DeploymentStatus& status) {
@@ -95,21 +117,23 @@ Task<bool> await_next_status(const CommandContext& context) {
 }
 
 Task<Result<DeploymentStatus>> take_single_status(ClusterSession& session) {
-    const CommandContext& context = session.context;
-    Progress progress(context.invocation.enabled("quiet"));
-    Instant limit = session.deadline;
+    HealthWait wait(session.context, session.deadline);
     while (true) {
-        if (context.invocation.enabled("exit-when-healthy"))
-            limit = context.world.now() + survey_time_in_wait(context, session.deadline);
-        const auto state =
-            co_await survey_one_cluster(session.cluster, session.declared_brokers, limit);
-        Result<DeploymentStatus> status = state ? Result<DeploymentStatus>(judge_single_cluster(
-                                                      session.name, *state, session.access_flags
-                                                  ))
-                                                : fail(state.error());
-        if (!waits_for_health(context, status && status->is_ok(), session.deadline))
-            co_return status;
-        co_await pause_before_survey(context, progress);
+        const auto state = co_await survey_one_cluster(
+            session.cluster,
+            session.declared_brokers,
+            session.context.world.now() + wait.survey_time()
+        );
+        if (!state) {
+            // Waiting does not help against a refused login or a missing permission.
+            if (exit_code_for(state.error()) != ExitCode::kUnreachable)
+                co_return fail(state.error());
+            if (!co_await wait.pause(state.error().to_string())) co_return fail(state.error());
+            continue;
+        }
+        DeploymentStatus status = judge_single_cluster(session.name, *state, session.access_flags);
+        if (status.is_ok()) co_return status;
+        if (!co_await wait.pause(first_fault_of(status))) co_return status;
     }
 }
 
@@ -129,18 +153,16 @@ Task<JudgedSurvey> take_deployment_status(
     const Invocation& invocation = context.invocation;
     const CommandFlags place =
         flags_to_repeat(invocation, {invocation.has("topology") ? "topology" : "home"});
-    Progress progress(invocation.enabled("quiet"));
+    HealthWait wait(context, deadline);
     while (true) {
         ClusterPool pool = open_pool(context, topology);
-        const Duration timeout = invocation.enabled("exit-when-healthy")
-                                     ? survey_time_in_wait(context, deadline)
-                                     : std::max(deadline - context.world.now(), kShortestSurvey);
         JudgedSurvey taken;
-        taken.survey = co_await survey_deployment(pool, scope, timeout);
+        taken.survey = co_await survey_deployment(pool, scope, wait.survey_time());
         co_await pool.stop();
         taken.status = judge_deployment(topology, taken.survey, place);
-        if (!waits_for_health(context, taken.status.is_ok(), deadline)) co_return taken;
-        co_await pause_before_survey(context, progress);
+        if (taken.status.is_ok()) co_return taken;
+        if (taken.survey.was_cut_short) wait.allow_longer_surveys();
+        if (!co_await wait.pause(first_fault_of(taken.status))) co_return taken;
     }
 }
 
@@ -309,6 +331,7 @@ std::vector<CommandSpec> status_commands() {
                     "standard output.\n"
                     "--to saves what the clusters have reported, without secrets, and --file "
                     "prints its status later.\n"
+                    "The counts of topics and partitions include the internal ones only in JSON.\n"
                     "Without a topology, it shows the one cluster that it is connected to.",
          .flags = std::move(flags),
          .arguments_max = 1,

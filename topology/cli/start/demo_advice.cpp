@@ -2,7 +2,6 @@
 
 #include "topology/base/suggested_command.hpp"
 #include "topology/cli/recovery/drill_plan.hpp"
-#include "topology/demo/demo_up.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <fmt/format.h>
@@ -67,11 +66,12 @@ std::string failback_steps(const Topology& topology, const std::vector<LinkStatu
     return text;
 }
 
-std::string demo_next_steps(const Topology& topology, const std::string& console) {
+std::string demo_next_steps(const DemoRun& run, const std::string& console) {
+    const Topology& topology = run.topology;
     std::string text = "\nNext\n";
     if (!console.empty()) text += "  " + console + "\n      the web console\n";
     text += demo_step("status", "whether writes work and are protected");
-    text += is_tour(topology) ? tour_steps() : steps_in_topology(topology);
+    text += is_tour(run.home) ? tour_steps() : steps_in_topology(topology);
     if (can_drill_demo(topology))
         text += demo_step("drill run", "kill a primary and measure the failover");
     text += demo_step("demo env", "addresses and certificates for kcat and other clients");

@@ -1,8 +1,8 @@
 #pragma once
 // The commands that `sealane demo up` suggests. Each one works in the demo's topology.
 
+#include "topology/demo/demo_up.hpp"
 #include "topology/links/link_status.hpp"
-#include "topology/model/topology.hpp"
 
 namespace sealane::topology {
 
@@ -11,6 +11,6 @@ namespace sealane::topology {
     const Topology& topology, const std::vector<LinkStatus>& links
 );
 // `console` is the web console's address, or empty.
-[[nodiscard]] std::string demo_next_steps(const Topology& topology, const std::string& console);
+[[nodiscard]] std::string demo_next_steps(const DemoRun& run, const std::string& console);
 
 }  // namespace sealane::topology

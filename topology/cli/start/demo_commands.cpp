@@ -166,7 +166,7 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
     if (!links) co_return fail(links.error());
     if (!verdicts) co_return fail(verdicts.error());
     // The progress lines have the totals, which are enough for a first look.
-    if (!is_tour(run.topology))
+    if (!is_tour(run.home))
         print(
             fed_records_text(fed) + "\n" + link_status_text(*links) + "\n" +
             link_verdicts_text(*verdicts)
@@ -234,7 +234,7 @@ Task<Status> bring_up(
     SEALANE_CO_CHECK(co_await show_that_it_works(run, std::move(fed), deadline));
     const auto console = co_await start_demo_console(run, deadline);
     if (!console) note(console.error().to_string());
-    print(demo_next_steps(run.topology, console.value_or("")));
+    print(demo_next_steps(run, console.value_or("")));
     if (asked.has("home"))
         print(
             "\nThese commands find this demo after: export SEALANE_DEMO_HOME=" +

@@ -15,32 +15,38 @@ using runtime::Task;
 
 constexpr std::size_t kSchemaFileBytesMax = 1U << 20U;
 
-Status encode_as_avro(const RegisteredAvro& format, std::optional<BufferSlice>& part) {
-    if (!part) return {};
-    SEALANE_TRY(const std::string payload, avro_from_json(format.schema, part->text()));
+BufferSlice with_schema_id(schemas::SchemaId id, const std::string& payload) {
     std::string framed(1, '\0');
     for (const unsigned shift : {24U, 16U, 8U, 0U})
-        framed += static_cast<char>(static_cast<std::uint32_t>(format.id) >> shift);
-    part = BufferSlice::copy_of(framed + payload);
-    return {};
+        framed += static_cast<char>(static_cast<std::uint32_t>(id) >> shift);
+    return BufferSlice::copy_of(framed + payload);
 }
 
-Task<Result<RegisteredAvro>> register_schema_file(
-    schemas::Registry& registry, std::string file, std::string subject
-) {
-    schemas::Schema schema;
-    schema.type = "AVRO";
-    SEALANE_CO_TRY(schema.text, config::read_text_file(file, kSchemaFileBytesMax));
-    auto parsed = schemas::parse_avro_schema({schema.text});
+Result<RegisteredAvro> read_schema_file(const std::string& file) {
+    SEALANE_TRY(std::string text, config::read_text_file(file, kSchemaFileBytesMax));
+    auto parsed = schemas::parse_avro_schema({text});
     if (!parsed)
-        co_return fail(
+        return fail(
             ErrorCode::kBadConfig, file + " is not an Avro schema: " + parsed.error().detail()
         );
+    return RegisteredAvro{0, *std::move(parsed), std::move(text)};
+}
+
+Task<Result<schemas::SchemaId>> register_value_schema(
+    const CommandContext& context, config::RegistryAccess access, std::string text
+) {
+    const std::string file = context.invocation.text("schema");
+    const std::string subject = schemas::topic_subject(context.invocation.arguments.front(), false);
+    schemas::Schema schema;
+    schema.type = "AVRO";
+    schema.text = std::move(text);
     const schemas::Registrations no_references;
+    schemas::Registry registry(context.world, std::move(access));
     const auto added = co_await registry.add(schema, subject, no_references);
+    registry.stop();
     if (!added) co_return fail(added.error().in("registering " + file));
     note(concat(file, " is version ", added->version, " of ", subject, ", with ID ", added->id));
-    co_return RegisteredAvro{added->id, *std::move(parsed)};
+    co_return added->id;
 }
 
 // `wanted` is an ID, or "topic" for the latest version of `subject`.
@@ -63,8 +69,7 @@ Task<Result<std::optional<RegisteredAvro>>> schema_of_part(
     schemas::Registry& registry, const Invocation& invocation, bool is_key
 ) {
     const std::string subject = schemas::topic_subject(invocation.arguments.front(), is_key);
-    if (!is_key && invocation.has("schema"))
-        co_return co_await register_schema_file(registry, invocation.text("schema"), subject);
+    if (!is_key && invocation.has("schema")) co_return read_schema_file(invocation.text("schema"));
     const std::string flag = is_key ? "schema-key-id" : "schema-id";
     if (!invocation.has(flag)) co_return std::nullopt;
     const auto found = co_await fetch_wanted_schema(registry, invocation.text(flag), subject);
@@ -93,17 +98,25 @@ Task<Result<RecordEncoder>> read_encoder_schemas(
 
 }  // namespace
 
-Status RecordEncoder::encode(kafka::Record& record) const {
+Task<Status> RecordEncoder::encode(const CommandContext& context, kafka::Record& record) {
     for (const bool is_key : {true, false}) {
-        const std::optional<RegisteredAvro>& format = is_key ? keys : values;
-        if (!format) continue;
-        const Status done = encode_as_avro(*format, is_key ? record.key : record.value);
-        if (!done)
-            return fail(done.error().in(
-                concat("the ", is_key ? "key" : "value", " does not fit schema ", format->id)
+        std::optional<RegisteredAvro>& format = is_key ? keys : values;
+        std::optional<BufferSlice>& part = is_key ? record.key : record.value;
+        if (!format || !part) continue;
+        const auto payload = avro_from_json(format->schema, part->text());
+        if (!payload)
+            co_return fail(payload.error().in(
+                concat("the ", is_key ? "key" : "value", " does not fit its schema")
             ));
+        if (format->unregistered) {
+            SEALANE_CO_TRY(
+                format->id, co_await register_value_schema(context, registry, *format->unregistered)
+            );
+            format->unregistered.reset();
+        }
+        part = with_schema_id(format->id, *payload);
     }
-    return {};
+    co_return Status{};
 }
 
 Task<Result<RecordEncoder>> open_record_encoder(ClusterSession& session) {
@@ -121,9 +134,10 @@ Task<Result<RecordEncoder>> open_record_encoder(ClusterSession& session) {
     // A misspelt topic must not leave a subject in the registry.
     SEALANE_CO_CHECK(co_await session.cluster.topic(invocation.arguments.front(), session.deadline)
     );
-    schemas::Registry registry(session.context.world, std::move(access));
+    schemas::Registry registry(session.context.world, access);
     auto encoder = co_await read_encoder_schemas(registry, invocation);
     registry.stop();
+    if (encoder) encoder->registry = std::move(access);
     co_return encoder;
 }
 

@@ -57,12 +57,7 @@ struct RecordShape {
     [[nodiscard]] Result<kafka::Record> record_of(
         std::string_view line, WallTime now, std::set<std::string>& ignored
     ) const {
-        SEALANE_TRY(
-            kafka::Record record,
-            is_json ? record_of_json(line, now, ignored) : record_of_text(line, now)
-        );
-        SEALANE_CHECK(encoder.encode(record));
-        return record;
+        return is_json ? record_of_json(line, now, ignored) : record_of_text(line, now);
     }
 
     // An empty line is no JSON, but it may stand for a tombstone.
@@ -234,7 +229,7 @@ Task<Status> queue_lines(
     ClusterSession& session,
     client::Producer& producer,
     LineReader& lines,
-    const RecordShape& shape,
+    RecordShape& shape,
     ProducedInput& input
 ) {
     LineOutcomes& outcomes = input.outcomes;
@@ -252,6 +247,10 @@ Task<Status> queue_lines(
             continue;
         }
         auto record = shape.record_of(*line, world.wall(), input.ignored_members);
+        if (record && (shape.encoder.keys || shape.encoder.values)) {
+            const Status encoded = co_await shape.encoder.encode(session.context, *record);
+            if (!encoded) record = fail(encoded.error());
+        }
         if (!record)
             co_return fail(record.error().in("line " + std::to_string(outcomes.lines() + 1)));
         SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));

@@ -88,6 +88,8 @@ TEST(AvroEncoder, FillsInDefaultsAndFindsTheBranchOfAUnion) {
         through_avro(kAvroChain, R"({"next":{"next":null}})"),
         R"({"next":{"a.Link":{"next":null}}})"
     );
+    const std::string tags = R"(["null",{"type":"map","values":"string"}])";
+    EXPECT_EQ(through_avro(tags, R"({"map":"x"})"), R"({"map":{"map":"x"}})");
     const std::string order = R"({"type":"record","name":"O","fields":[
         {"name":"n","type":["int","long"],"default":1},
         {"name":"p","type":{"type":"bytes","logicalType":"decimal","precision":5,"scale":2},"default":"09"}]})";
