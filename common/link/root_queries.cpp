@@ -27,6 +27,12 @@ runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(
     co_return std::vector<kafka::RootState>{};
 }
 
+bool is_root_retained(const kafka::RootState& root, Offset log_start) {
+    return std::ranges::any_of(root.paths, [log_start](const kafka::RootPath& path) {
+        return path.target_end > log_start;
+    });
+}
+
 bool has_relayed(const std::vector<kafka::RootState>& roots, const kafka::MirrorOrigin& source) {
     return std::ranges::any_of(roots, [&source](const kafka::RootState& root) {
         return root.origin != source &&

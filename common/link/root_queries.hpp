@@ -17,6 +17,9 @@ namespace sealane::client {
     ClusterClient& cluster, TopicPartition partition, Instant deadline
 );
 
+// Whether the partition's log still has some of the root's records.
+[[nodiscard]] bool is_root_retained(const kafka::RootState& root, Offset log_start);
+
 // Whether the source has offered records of other roots than itself.
 [[nodiscard]] bool has_relayed(
     const std::vector<kafka::RootState>& roots, const kafka::MirrorOrigin& source

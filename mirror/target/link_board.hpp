@@ -7,6 +7,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/cluster_client.hpp"
 #include "common/config/log_start.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/retention_note.hpp"
 #include "common/runtime/event.hpp"
@@ -55,7 +56,8 @@ struct CarriedTopic {
     bool awaits_listing = false;  // the source has not listed it since the link's epoch changed
     // The smaller count in that listing, until the other partitions are forgotten.
     std::optional<std::int32_t> renewed_partitions = std::nullopt;
-    bool has_connect_offsets = false;  // a barrier has named it
+    bool has_connect_offsets = false;                                   // a barrier has named it
+    std::string_view blocker_code = kafka::report_code::kTopicBlocked;  // of its finding
 };
 
 struct CarriedPartition {

@@ -47,18 +47,23 @@ bool PlacementGuard::is_current(const KnownRoots& known, const std::string& topi
 bool PlacementGuard::is_due(const std::string& topic, const Part& part) const {
     if (SEALANE_MUTANT("unguarded-placement")) return false;
     const auto known = topics_.find(topic);
-    const bool applies = known != topics_.end() && is_current(known->second, topic);
+    const bool applies = known != topics_.end() && is_current(*known->second, topic);
     return std::ranges::any_of(part.runs, [&](const kafka::MirrorAppendRequest::Run& run) {
         if (!is_relayed_run(run)) return false;
         if (!applies) return true;
-        const auto holders = known->second.holders.find(run.root.origin);
-        return holders == known->second.holders.end() ||
+        const auto holders = known->second->holders.find(run.root.origin);
+        return holders == known->second->holders.end() ||
                !holders->second.contains(part.partition_index);
     });
 }
 
 Task<Status> PlacementGuard::admit(std::string topic, const Part& part) {
-    KnownRoots& known = topics_.try_emplace(topic, board_.world().waits()).first->second;
+    if (!topics_.contains(topic)) {
+        forget_deleted_topics();
+        topics_.emplace(topic, std::make_shared<KnownRoots>(board_.world().waits()));
+    }
+    const std::shared_ptr<KnownRoots> in_use = topics_.at(topic);
+    KnownRoots& known = *in_use;
     if (!is_current(known, topic)) SEALANE_CO_CHECK(co_await forget_outdated(known, topic));
     const TopicPartition id{topic, part.partition_index};
     SEALANE_CO_CHECK(co_await read_partition(known, id));
@@ -70,6 +75,16 @@ Task<Status> PlacementGuard::admit(std::string topic, const Part& part) {
     for (const kafka::MirrorAppendRequest::Run& run : part.runs)
         if (is_relayed_run(run)) SEALANE_CO_CHECK(admit_root(known, id, run.root));
     co_return Status{};
+}
+
+// It looks only when the entries have doubled, so that a link of many topics starts in linear time.
+void PlacementGuard::forget_deleted_topics() {
+    if (topics_.size() < 2 * kept_topics_) return;
+    std::set<std::string_view> targets;
+    for (const auto& [source, topic] : board_.topics)
+        if (!topic.cause) targets.insert(topic.target);
+    std::erase_if(topics_, [&targets](const auto& one) { return !targets.contains(one.first); });
+    kept_topics_ = topics_.size();
 }
 
 // It waits for a reading of the topic, which would otherwise count as complete.
@@ -101,13 +116,10 @@ Task<Status> PlacementGuard::read_partition(KnownRoots& known, TopicPartition id
     if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
     if (!response)
         co_return fail(silent.code(), silent.detail() + ": " + response.error().to_string());
-    const auto is_retained = [&response](const kafka::RootPath& path) {
-        return path.target_end > response->log_start_offset;
-    };
     for (const kafka::RootState& root : response->roots)
         if (root.arrived > 0)
             known.holders[root.origin][id.partition] = {
-                root.next, std::ranges::any_of(root.paths, is_retained)
+                root.next, client::is_root_retained(root, response->log_start_offset)
             };
     co_return Status{};
 }

@@ -36,6 +36,7 @@ class PlacementGuard {
         Status completeness;        // an error if one of them did not respond
     };
     [[nodiscard]] bool is_current(const KnownRoots& known, const std::string& topic) const;
+    void forget_deleted_topics();
     [[nodiscard]] runtime::Task<Status> forget_outdated(KnownRoots& known, std::string topic);
     [[nodiscard]] runtime::Task<Status> read_partition(KnownRoots& known, TopicPartition id);
     [[nodiscard]] runtime::Task<void> read_topic(KnownRoots& known, client::TopicInfo topic);
@@ -44,7 +45,9 @@ class PlacementGuard {
     ) const;
 
     LinkBoard& board_;
-    std::map<std::string, KnownRoots> topics_;
+    // A running admit() shares its entry, which may be forgotten meanwhile.
+    std::map<std::string, std::shared_ptr<KnownRoots>> topics_;
+    std::size_t kept_topics_ = 0;  // by the last forget_deleted_topics()
 };
 
 }  // namespace sealane::mirror

@@ -3,11 +3,10 @@
 #include "common/base/text.hpp"
 #include "common/config/drill_topic.hpp"
 #include "common/config/scalar.hpp"
+#include "common/link/site_report_codes.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_advice.hpp"
-#include "common/link/site_report_codes.hpp"
 #include "mirror/target/producer_half.hpp"
-#include "mirror/target/refill_wait.hpp"
 
 #include <algorithm>
 
@@ -474,8 +473,7 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
             status.add(
                 {Verdict::kStalled,
                  topic.source + ": " + topic.blocker,
-                 is_refill_wait(topic.blocker) ? report_code::kAwaitsRefill
-                                               : report_code::kTopicBlocked,
+                 topic.blocker_code,
                  topic.source}
             );
 }

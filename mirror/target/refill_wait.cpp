@@ -6,8 +6,6 @@
 namespace sealane::mirror {
 namespace {
 
-constexpr std::string_view kRefillWaitPrefix = "waiting until link ";
-
 enum class RefillState : std::uint8_t { kPending, kCaughtUp, kNoSuchTopic };
 
 // A link has caught up once it has delivered all that its source had at some time. The target
@@ -41,14 +39,10 @@ runtime::Task<Result<std::string>> find_pending_refill(LinkBoard& board, std::st
         co_return "";
     for (const std::string& link : names)
         if (refill_state_of(stored.at(link), target) == RefillState::kPending)
-            co_return std::string(kRefillWaitPrefix) + link +
+            co_return "waiting until link " + link +
                 " has delivered the older records; if its source is lost, remove that link and "
                 "apply the topology";
     co_return "";
-}
-
-bool is_refill_wait(std::string_view obstacle) {
-    return obstacle.starts_with(kRefillWaitPrefix);
 }
 
 }  // namespace sealane::mirror

@@ -11,7 +11,4 @@ namespace sealane::mirror {
     LinkBoard& board, std::string target
 );
 
-// Whether find_pending_refill() has returned this text.
-[[nodiscard]] bool is_refill_wait(std::string_view obstacle);
-
 }  // namespace sealane::mirror

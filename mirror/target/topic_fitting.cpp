@@ -1,5 +1,6 @@
 // TopicKeeper: target topics with enough partitions. Their settings are in topic_configuring.cpp.
 
+#include "common/link/site_report_codes.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
@@ -181,7 +182,7 @@ Task<void> TopicKeeper::fit_slice(std::vector<Topics::Topic> slice, TargetsNow& 
         unfinished_ = true;
         const std::string why =
             "the link cannot record which settings are local: " + noted.error().to_string();
-        for (const Topics::Topic& topic : slice) warn(topic.name, &CarriedTopic::blocker, why);
+        for (const Topics::Topic& topic : slice) block(topic.name, why);
         co_return;
     }
     co_await note_size_limits(slice);
@@ -225,11 +226,13 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
     client::TopicInfo copy = *existing;
     if (!board_.topics[topic.name].ready) {
         SEALANE_CO_TRY(std::string obstacle, co_await check_key_translation(board_, topic, copy));
+        std::string_view code = kafka::report_code::kTopicBlocked;
         if (obstacle.empty()) {
             SEALANE_CO_TRY(obstacle, co_await find_pending_refill(board_, target));
+            code = kafka::report_code::kAwaitsRefill;
         }
         if (!obstacle.empty()) {
-            warn(topic.name, &CarriedTopic::blocker, std::move(obstacle));
+            block(topic.name, std::move(obstacle), code);
             co_return "";
         }
     }
@@ -283,7 +286,7 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
         std::max(count, most_partitions(board_.context.half, existing.name, needed));
     // If only `spread_over` asks for more, place_partitions() finds out whether they are needed.
     const auto keep_count = [&](const std::string& why) {
-        warn(topic.name, &CarriedTopic::blocker, count < topic.partition_count ? why : "");
+        block(topic.name, count < topic.partition_count ? why : "");
         return std::min(count, topic.partition_count);
     };
     if (count < std::min(most, needed)) {
@@ -318,7 +321,7 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
             unreplicated_partitions_text(topic, existing.name, most) +
             "the target's count is declared; raise `partitions` in the topology and apply it, "
             "or move the source's records to a topic with fewer partitions";
-    warn(topic.name, &CarriedTopic::blocker, std::move(blocker));
+    block(topic.name, std::move(blocker));
     co_return std::min(most, topic.partition_count);
 }
 
@@ -420,9 +423,8 @@ Status TopicKeeper::take_made(const Topics::Topic& topic, const Status& made) {
     const ErrorCode code = made.error().code();
     if (code == ErrorCode::kTopicAlreadyExists) return {};
     if (!is_retriable(code) && !made.error().is_stopped())
-        warn(
+        block(
             topic.name,
-            &CarriedTopic::blocker,
             concat(
                 "the target does not create ",
                 target_of(topic.name),

@@ -394,6 +394,12 @@ void TopicKeeper::warn(
     carried->second.*field = std::move(text);
 }
 
+void TopicKeeper::block(const std::string& source, std::string text, std::string_view code) {
+    if (const auto carried = board_.topics.find(source); carried != board_.topics.end())
+        carried->second.blocker_code = code;
+    warn(source, &CarriedTopic::blocker, std::move(text));
+}
+
 void TopicKeeper::stop_topic(CarriedTopic& topic, Cause cause, std::string detail) {
     if (topic.cause && topic.cause->cause == cause) return;
     log_.warning(

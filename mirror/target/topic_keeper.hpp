@@ -182,6 +182,12 @@ class TopicKeeper {
     [[nodiscard]] LinkRecords link_records_in(const std::string& target) const;
     // Stores the text in a field of the topic's status, and logs it when it is new.
     void warn(const std::string& source, std::string CarriedTopic::* field, std::string text);
+    // The same for the reason why the topic or some of its partitions wait. An empty text ends it.
+    void block(
+        const std::string& source,
+        std::string text,
+        std::string_view code = kafka::report_code::kTopicBlocked
+    );
     // Stops topics whose target name is invalid or belongs to another topic, and removes them from
     // `told`.
     void refuse_names(Topics& told);

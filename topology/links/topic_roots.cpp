@@ -17,12 +17,9 @@ runtime::Task<Result<TopicRoots>> read_topic_roots(
         SEALANE_CO_TRY(
             const auto response, co_await client::request_roots(cluster, request, deadline)
         );
-        const auto is_retained = [&response](const kafka::RootPath& path) {
-            return path.target_end > response.log_start_offset;
-        };
         for (const kafka::RootState& root : response.roots)
             roots[root.origin][info.partitions[i].id] = {
-                root, std::ranges::any_of(root.paths, is_retained)
+                root, client::is_root_retained(root, response.log_start_offset)
             };
         co_return Status{};
     };
