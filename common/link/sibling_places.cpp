@@ -7,9 +7,6 @@ namespace {
 
 using runtime::Task;
 
-// A round of a link waits for its slowest partition.
-constexpr Duration kSiblingQueryTimeout = 5s;
-
 Task<Result<kafka::MirrorRootsResponse>> query_sibling(
     ClusterClient& cluster, const kafka::MirrorRootsRequest& request
 ) {

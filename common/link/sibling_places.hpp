@@ -7,6 +7,8 @@
 namespace sealane::client {
 
 inline constexpr std::size_t kRootQueriesAtOnce = 100;
+// A round of a link waits for its slowest partition.
+inline constexpr Duration kSiblingQueryTimeout = 5s;
 
 // Returns one reader for each offset: it has read the partition below that offset.
 [[nodiscard]] runtime::Task<Result<std::vector<kafka::RootReader>>> readers_at(

@@ -1,5 +1,6 @@
 #include "mirror/source/root_positions.hpp"
 
+#include "common/link/sibling_partitions.hpp"
 #include "common/link/sibling_places.hpp"
 #include "common/runtime/at_once.hpp"
 
@@ -27,9 +28,11 @@ Task<Status> RootPositions::refresh(
             if (all || !known) due.insert(partition);
         }
     }
+    std::erase_if(roots_, [this](const auto& one) { return !positions_.contains(one.first); });
     Status outcome;
     const auto one = [&](TopicPartition partition) -> Task<void> {
-        if (const Status done = co_await translate(std::move(partition)); !done) outcome = done;
+        if (const Status done = co_await translate(std::move(partition), all); !done)
+            outcome = done;
     };
     if (!due.empty())
         co_await runtime::for_each_at_once<TopicPartition>(
@@ -38,12 +41,18 @@ Task<Status> RootPositions::refresh(
     co_return outcome;
 }
 
-Task<Status> RootPositions::translate(TopicPartition partition) {
+Task<Status> RootPositions::translate(TopicPartition partition, bool rereads_roots) {
+    if (unread_ == UnreadRoots::kList && (rereads_roots || !roots_.contains(partition))) {
+        SEALANE_CO_TRY(auto roots, co_await client::read_partition_roots(cluster_, partition));
+        roots_[partition] = std::move(roots);
+    }
     std::vector<Offset> commits;
     for (const auto& [commit, positions] : positions_.at(partition)) commits.push_back(commit);
     SEALANE_CO_TRY(auto readers, co_await client::readers_at(cluster_, partition, commits));
-    for (std::size_t i = 0; i < commits.size(); ++i)
+    for (std::size_t i = 0; i < commits.size(); ++i) {
+        client::add_unread_roots(readers[i].positions, roots_[partition]);
         positions_.at(partition).at(commits[i]) = std::move(readers[i].positions);
+    }
     co_return Status{};
 }
 

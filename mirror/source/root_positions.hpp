@@ -13,7 +13,11 @@ class RootPositions {
  public:
     using Selects = std::function<bool(const TopicPartition&, Offset committed)>;
 
-    explicit RootPositions(client::ClusterClient& cluster) : cluster_(cluster) {}
+    // A groups link needs a position also for the roots that begin after a commit.
+    enum class UnreadRoots : std::uint8_t { kOmit, kList };
+
+    RootPositions(client::ClusterClient& cluster, UnreadRoots unread)
+        : cluster_(cluster), unread_(unread) {}
 
     // The error is that of one partition. The others are translated even so.
     [[nodiscard]] runtime::Task<Status> refresh(
@@ -25,10 +29,12 @@ class RootPositions {
  private:
     using ByCommit = std::map<Offset, std::optional<std::vector<kafka::RootPosition>>>;
 
-    [[nodiscard]] runtime::Task<Status> translate(TopicPartition partition);
+    [[nodiscard]] runtime::Task<Status> translate(TopicPartition partition, bool rereads_roots);
 
     client::ClusterClient& cluster_;
+    UnreadRoots unread_;
     int round_ = 0;
+    std::map<TopicPartition, std::vector<kafka::MirrorOrigin>> roots_;  // with kList
     std::map<TopicPartition, ByCommit> positions_;
 };
 

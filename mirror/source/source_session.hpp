@@ -179,7 +179,11 @@ class SourceSession {
     std::set<BrokerId> telling_;  // ends are asked of them
     std::map<std::string, Groups::Group> told_groups_;
     client::GroupTypes group_types_;  // as last listed
-    RootPositions root_positions_{context_.cluster};
+    RootPositions root_positions_{
+        context_.cluster,
+        context_.half.kind == LinkKind::kGroups ? RootPositions::UnreadRoots::kList
+                                                : RootPositions::UnreadRoots::kOmit
+    };
     client::GroupSettingsReader group_settings_{context_.cluster};
     Groups::Settings reported_group_settings_;
     std::vector<std::string> fetched_groups_;  // in the last round

@@ -5,7 +5,7 @@ sealane_client_library(sealane_mirror_target
     SOURCES appender.cpp kafka/foreign_appender.cpp kafka/foreign_target.cpp kafka/intent_writer.cpp position_keeper.cpp producer_half.cpp confirmer.cpp
             record_intake.cpp
     SELDOM existing_records.cpp group_keeper.cpp kafka/foreign_link.cpp kafka/standby_guard.cpp link_seat.cpp local_records.cpp mapped_topic.cpp
-           group_settings_keeper.cpp group_siblings.cpp
+           group_settings_keeper.cpp group_siblings.cpp sibling_commits.cpp
            other_sources.cpp topic_guarding.cpp kafka/earlier_records.cpp producer_seat.cpp restore_check.cpp rule_watch.cpp partition_spread.cpp progress_keeper.cpp
            link_worker.cpp share_keeper.cpp group_places.cpp journal_keeper.cpp schema_translator.cpp topic_configuring.cpp mirrormaker_positions.cpp
            producer_leases.cpp producer_moves.cpp producer_status.cpp producer_targets.cpp rights_keeper.cpp

@@ -75,6 +75,7 @@ GroupKeeper::GroupKeeper(LinkBoard& board)
 
 void GroupKeeper::forget_source() {
     sync_ = GroupSync(board_.context.half.link);
+    sibling_commits_.forget_source();
     journal_.forget();
     settings_.forget_source();
     types_.clear();
@@ -113,9 +114,13 @@ void GroupKeeper::on_groups(const Groups& groups) {
             at_source_.insert(status.target_group);
         }
         std::vector<GroupSync::Committed> commits = commits_of(group);
-        // Otherwise the two links would restore an abandoned or deleted group forever.
-        if (!group.has_members && !is_sibling())
+        if (is_sibling()) {
+            sibling_commits_.on_report(group.name, std::move(commits));
+            commits = sibling_commits_.at_target(group.name);
+        } else if (!group.has_members) {
+            // Otherwise the two links would restore an abandoned or deleted group forever.
             std::erase_if(commits, [](const auto& one) { return one.is_echo; });
+        }
         sync_.on_source(group.name, commits);
     }
 }
@@ -193,6 +198,11 @@ Task<void> GroupKeeper::follow() {
         if (is_aggregate()) co_await journal_.open();
         if (is_failback_link(board_.context.half) && !board_.copies.empty())
             co_await add_groups_of_pair();
+        if (is_sibling()) {
+            const auto changed = co_await sibling_commits_.refresh(board_.context.cluster, all);
+            for (const std::string& group : changed)
+                sync_.on_source(group, sibling_commits_.at_target(group));
+        }
         co_await find_obstacles();
         co_await follow_groups(sync_.groups(all ? GroupSync::Which::kAll : GroupSync::Which::kMoved)
         );

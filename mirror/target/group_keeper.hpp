@@ -11,6 +11,7 @@
 #include "mirror/target/journal_keeper.hpp"
 #include "mirror/target/kafka/earlier_records.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/target/sibling_commits.hpp"
 
 namespace sealane::mirror {
 
@@ -103,6 +104,7 @@ class GroupKeeper {
     LinkBoard& board_;
     NameFilter filter_;
     GroupSync sync_;
+    SiblingCommits sibling_commits_;
     JournalKeeper journal_;
     GroupSettingsKeeper settings_{board_, filter_};
     NameFilter sibling_topics_{

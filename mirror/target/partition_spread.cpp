@@ -265,8 +265,7 @@ std::string describe_misplacement(const LinkBoard& board, const Topics::Topic& t
         return "";
     const std::string problem =
         "its partitions stay where the link first placed them, but a rebuilt " + half.cluster +
-        " would place them elsewhere, which stops the links to later tiers and makes moved "
-        "groups skip; ";
+        " would place them elsewhere, which stops the links to later tiers; ";
     const std::int32_t first =
         find_placement_note(board.notebook.notes(), topic.name, half.link, *target).rotation.count;
     // Several counts may fit one site, but only the first one also fits the rest of its fleet.

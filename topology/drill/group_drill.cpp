@@ -5,6 +5,7 @@
 #include "common/client/admin.hpp"
 #include "common/link/groups_of_topics.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/link/sibling_partitions.hpp"
 #include "common/link/sibling_places.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
@@ -50,7 +51,14 @@ class GroupDrill {
         SEALANE_CO_TRY(
             const auto groups, co_await client::groups_of_topics(source_, topics, soon())
         );
-        SEALANE_CO_CHECK(co_await check_placement());
+        for (const std::string& topic : topics) {
+            SEALANE_CO_CHECK(
+                co_await client::refresh_roots_by_partition(source_, topic, source_roots_[topic])
+            );
+            SEALANE_CO_CHECK(
+                co_await client::refresh_roots_by_partition(target_, topic, target_roots_[topic])
+            );
+        }
         const std::string probe = concat(audit::kProbeTopicPrefix, source_.world().wall().ms);
         if (link_.groups.selects(probe)) {
             const Status moved = co_await move_probe(probe);
@@ -81,22 +89,47 @@ class GroupDrill {
 
     [[nodiscard]] Instant soon() const { return source_.world().now() + kGroupDrillStep; }
 
+    using Readers = std::vector<std::pair<TopicPartition, kafka::RootReader>>;
+
+    // Returns what the group has read of each target partition in which it needs an offset.
+    Task<Result<Readers>> readers_at_target(const client::GroupOffsets& offsets) {
+        std::map<std::string, client::PositionsByPartition> committed;
+        const auto add = [&](std::size_t i) -> Task<Status> {
+            const TopicPartition& partition = partitions_[i];
+            if (!offsets.contains(partition)) co_return Status{};
+            const std::vector<Offset> commit{offsets.at(partition).offset};
+            SEALANE_CO_TRY(auto readers, co_await client::readers_at(source_, partition, commit));
+            auto& positions = committed[partition.topic][partition.partition];
+            positions = std::move(readers.front().positions);
+            client::add_unread_roots(
+                positions, source_roots_[partition.topic][partition.partition]
+            );
+            co_return Status{};
+        };
+        SEALANE_CO_CHECK(co_await client::for_each_index(
+            source_.world(), partitions_.size(), client::kRootQueriesAtOnce, add
+        ));
+        Readers all;
+        for (const auto& [topic, positions] : committed)
+            for (auto& [partition, reader] :
+                 client::readers_in_sibling(positions, target_roots_[topic]))
+                all.push_back({{topic, partition}, {std::move(reader.positions)}});
+        co_return all;
+    }
+
     Task<Result<Move>> compare(std::string group, const client::GroupOffsets& offsets) {
+        SEALANE_CO_TRY(const Readers needed, co_await readers_at_target(offsets));
         SEALANE_CO_TRY(
             const auto there,
             co_await client::fetch_committed(target_, std::move(group), std::nullopt, soon())
         );
         Move move;
-        for (const auto& [partition, commit] : offsets)
+        for (const auto& [partition, reader] : needed)
             if (!there.contains(partition)) move.missing = partition.to_string();
         if (!move.missing.empty()) co_return move;
         const auto add = [&](std::size_t i) -> Task<Status> {
-            const TopicPartition& partition = partitions_[i];
-            if (!offsets.contains(partition)) co_return Status{};
-            const std::vector<Offset> committed{offsets.at(partition).offset};
-            SEALANE_CO_TRY(
-                auto readers, co_await client::readers_at(source_, partition, committed)
-            );
+            const TopicPartition& partition = needed[i].first;
+            std::vector readers(1, needed[i].second);
             const Offset resumes = readers.front().read_here = there.at(partition).offset;
             SEALANE_CO_TRY(
                 const auto places, co_await client::places_in_sibling(target_, partition, readers)
@@ -106,40 +139,9 @@ class GroupDrill {
             co_return Status{};
         };
         SEALANE_CO_CHECK(co_await client::for_each_index(
-            source_.world(), partitions_.size(), client::kRootQueriesAtOnce, add
+            source_.world(), needed.size(), client::kRootQueriesAtOnce, add
         ));
         co_return move;
-    }
-
-    // The link sets offsets by partition number, so both clusters must place each root alike.
-    Task<Status> check_placement() {
-        std::map<std::pair<std::string, kafka::MirrorOrigin>, PartitionId> homes;
-        const auto add = [&](std::size_t i) -> Task<Status> {
-            const TopicPartition& partition = partitions_[i];
-            for (client::ClusterClient* const cluster : {&source_, &target_}) {
-                SEALANE_CO_TRY(
-                    const auto roots, co_await client::read_root_states(*cluster, partition, soon())
-                );
-                for (const kafka::RootState& root : roots) {
-                    const auto home =
-                        homes.try_emplace({partition.topic, root.origin}, partition.partition)
-                            .first;
-                    if (home->second != partition.partition)
-                        co_return fail(
-                            ErrorCode::kCorrupt,
-                            concat("a site's records are in ", partition.to_string()) +
-                                concat(" at one cluster and in partition ", home->second.value) +
-                                " at the other, so a group that moves would skip records; reset "
-                                "its "
-                                "offsets by time instead"
-                        );
-                }
-            }
-            co_return Status{};
-        };
-        co_return co_await client::for_each_index(
-            source_.world(), partitions_.size(), client::kRootQueriesAtOnce, add
-        );
     }
 
     Task<Status> check_group(std::string name, const client::GroupOffsets& offsets) {
@@ -258,6 +260,8 @@ class GroupDrill {
     const Link& link_;
     std::vector<ReadinessCheck>& checks_;
     std::vector<TopicPartition> partitions_;
+    std::map<std::string, client::RootsByPartition> source_roots_;  // by topic
+    std::map<std::string, client::RootsByPartition> target_roots_;
 };
 
 }  // namespace

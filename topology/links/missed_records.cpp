@@ -9,6 +9,7 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/site_progress.hpp"
+#include "topology/links/topic_roots.hpp"
 #include "topology/model/remote_sites.hpp"
 
 #include <algorithm>
@@ -31,13 +32,10 @@ class SiblingSupply {
     // The target's state of the source's `root`, with a last gap for what its site cannot deliver.
     // The gap includes what only an aggregate in between still has, until that has arrived.
     Task<Result<kafka::RootState>> expected_state(
-        const std::string& topic,
-        const kafka::RootState& root,
-        const std::vector<kafka::RootState>& at_target
+        const std::string& topic, const kafka::RootState& root, const kafka::RootState* at_target
     ) {
-        const auto found = std::ranges::find(at_target, root.origin, &kafka::RootState::origin);
-        const bool has_begun = found != at_target.end();
-        kafka::RootState there = has_begun ? *found : kafka::RootState{root.origin};
+        const bool has_begun = at_target != nullptr;
+        kafka::RootState there = has_begun ? *at_target : kafka::RootState{root.origin};
         if (there.next >= root.next || root.arrived == 0) co_return there;
         SEALANE_CO_TRY(const auto routes, routes_into(pool_.topology(), link_.to.value, topic));
         SEALANE_CO_TRY(const Link* const feed, co_await find_feed(routes, topic, root.origin));
@@ -130,6 +128,16 @@ class SiblingSupply {
     std::map<std::string, kafka::MirrorLinksResponse> registered_;  // by cluster
 };
 
+// The target may have the root in another partition than the source. Null if it lacks the root.
+const kafka::RootState* furthest_state_of(
+    const TopicRoots& roots, const kafka::MirrorOrigin& root
+) {
+    const auto holders = roots.find(root);
+    if (holders == roots.end()) return nullptr;
+    const auto next_of = [](const auto& one) { return one.second.state.next; };
+    return &std::ranges::max_element(holders->second, {}, next_of)->second.state;
+}
+
 // At most so many offsets of the root are unread at the source, and never reach the target.
 std::int64_t count_only_at_source(
     const kafka::RootState& root,
@@ -182,6 +190,12 @@ Task<Result<std::vector<std::string>>> describe_missed_records(
     const std::vector<std::pair<TopicPartition, Commits>> asked(
         by_partition.begin(), by_partition.end()
     );
+    std::map<std::string, TopicRoots> at_target;
+    for (const auto& [partition, commits] : asked) {
+        if (at_target.contains(partition.topic)) continue;
+        SEALANE_CO_TRY(auto roots, co_await read_topic_roots(*target, partition.topic, deadline));
+        at_target.emplace(partition.topic, std::move(roots));
+    }
     std::map<std::string, std::int64_t> missed;
     const auto add = [&](std::size_t index) -> Task<Status> {
         const auto& [partition, commits] = asked[index];
@@ -191,12 +205,10 @@ Task<Result<std::vector<std::string>>> describe_missed_records(
         SEALANE_CO_TRY(
             const auto roots, co_await client::read_root_states(*source, partition, deadline)
         );
-        SEALANE_CO_TRY(
-            const auto others, co_await client::read_root_states(*target, partition, deadline)
-        );
         for (const kafka::RootState& root : roots) {
+            const auto* const other = furthest_state_of(at_target.at(partition.topic), root.origin);
             SEALANE_CO_TRY(
-                const auto there, co_await supply.expected_state(partition.topic, root, others)
+                const auto there, co_await supply.expected_state(partition.topic, root, other)
             );
             for (std::size_t i = 0; i < readers.size(); ++i)
                 missed[commits.groups[i]] +=

@@ -55,34 +55,16 @@ void judge_declared_counts(Judgement& judgement) {
     }
 }
 
-// Returns the hashed name and the `spread_over` of each link that spreads a site into a groups
-// link's topics at one end.
-std::map<std::string, std::int32_t> spread_sites_at(
-    const Topology& topology, const Link& groups, const Text& end
-) {
-    std::map<std::string, std::int32_t> sites;
-    for (const Link& feed : topology.links) {
-        if (feed.partitions != config::PartitionPlacement::kSpread || feed.to.value != end.value ||
-            !find_name({target_topics(feed), source_topics(groups)}))
-            continue;
-        const std::string first = policy_at_target(topology, feed).spread_as;
-        sites[first.empty() ? feed.name.value : first] = feed.spread_over;
-    }
-    return sites;
-}
-
 // Returns a link that needs each site in the same partitions after the feed's target was rebuilt,
 // or null.
 const Link* link_relying_on_placement(const Topology& topology, const Link& feed) {
     const auto is_fed = [&feed](const Text& cluster) {
         return feed.to == cluster.value || (feed.or_to && *feed.or_to == cluster.value);
     };
-    for (const Link& link : topology.links) {
-        const bool relies = link.kind == LinkKind::kGroups
-                                ? is_fed(link.from) || is_fed(link.to)
-                                : link.kind == LinkKind::kAggregate && is_fed(link.from);
-        if (relies && find_name({target_topics(feed), source_topics(link)})) return &link;
-    }
+    for (const Link& link : topology.links)
+        if (link.kind == LinkKind::kAggregate && is_fed(link.from) &&
+            find_name({target_topics(feed), source_topics(link)}))
+            return &link;
     return nullptr;
 }
 
@@ -103,19 +85,8 @@ void judge_declared_spread(Judgement& judgement, const Link& link) {
 
 void judge_partition_counts(Judgement& judgement) {
     judge_declared_counts(judgement);
-    const Topology& topology = judgement.topology();
-    for (const Link& link : topology.links) {
+    for (const Link& link : judgement.topology().links)
         if (link.spread_over > 0) judge_declared_spread(judgement, link);
-        if (link.kind == LinkKind::kGroups &&
-            spread_sites_at(topology, link, link.from) != spread_sites_at(topology, link, link.to))
-            judgement.find(
-                link.topics.mark,
-                "link " + link.name.value,
-                "its two clusters spread a site over different partitions, so a group that moves "
-                "would skip records",
-                "give a site's links the same `partitions` and `spread_over`"
-            );
-    }
 }
 
 void judge_unstable_spread(Judgement& judgement) {
@@ -130,9 +101,7 @@ void judge_unstable_spread(Judgement& judgement) {
                 "if " + link.to.value +
                     " is rebuilt after its topic has grown, the site gets other partitions, and "
                     "link " +
-                    relying->name.value +
-                    (relying->kind == LinkKind::kGroups ? " makes groups skip records"
-                                                        : " stops when it reaches them"),
+                    relying->name.value + " stops when it reaches them",
                 "set `spread_over` to the partition count with which the link began"
             );
     }

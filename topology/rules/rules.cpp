@@ -651,8 +651,7 @@ constexpr std::array kRules{
         kWarning,
         "partition counts that do not fit an aggregate",
         "A link adds no partitions beyond a declared count. Equal keys meet in one partition only "
-        "if their sites have equal counts. Two regions place a site alike only if both spread it "
-        "over the same count, or neither does.",
+        "if their sites have equal counts.",
         "Declare the topic with equal counts at all sites, and with at least as many at each "
         "aggregate.",
         judge_partition_counts
@@ -662,7 +661,7 @@ constexpr std::array kRules{
         kWarning,
         "spread partitions that a rebuild can move",
         "Without `spread_over`, a site's partitions depend on how many the target topic has when "
-        "the link begins. A later tier and a groups link need the same partitions after a rebuild.",
+        "the link begins. A later tier needs the same partitions after a rebuild.",
         "Set `spread_over` on all links of the site. If they run already, use the count with "
         "which they began; `sealane status` warns of a wrong one. Topics with different counts "
         "need links of their own.",

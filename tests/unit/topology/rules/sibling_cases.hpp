@@ -54,9 +54,10 @@ links:
              "b, partitions: spread, spread_over: 4",
              "b, partitions: spread, spread_over: 6"
          ),
-         "t.yaml:14:44: warning[T069]: link a->b: its two clusters spread a site over different "
-         "partitions, so a group that moves would skip records; give a site's links the same "
-         "`partitions` and `spread_over`\n"},
+         ""},
+        {"AGroupsLinkNeedsNoFixedCount",
+         with(siblings, "s1, to: a,", "s1, to: a, partitions: spread,"),
+         ""},
         {"SpreadExceedsTheDeclaredCount",
          counted(spread, "a", "3"),
          "t.yaml:10:5: warning[T069]: link s1->a: it spreads over 4 partitions, and a declares "
