@@ -4,6 +4,7 @@
 #include "common/client/group_consumer.hpp"
 #include "common/client/producer.hpp"
 #include "common/client/transactional_producer.hpp"
+#include "tests/simulation/deployments/values.hpp"
 
 #include <algorithm>
 
@@ -14,6 +15,7 @@ using runtime::Task;
 
 constexpr int kKeysOfSite = 8;
 constexpr Duration kApplicationTimeout = 5s;
+constexpr std::string_view kPrivateHeader = "till";
 
 client::ClientOptions application_options(const Layout& layout, const Place& place) {
     client::ClientOptions options;
@@ -31,18 +33,41 @@ client::ClientOptions application_options(const Layout& layout, const Place& pla
     return options;
 }
 
-SeenRecord seen_record(const kafka::Record& record) {
-    SeenRecord seen{std::numeric_limits<RecordId>::max(), {}, {}};
-    if (record.headers.size() == 1 && record.headers[0].value)
-        seen.id = std::stoul(std::string(record.headers[0].value->text()));
+}  // namespace
+
+void Applications::start_registries() {
+    if (!layout_.choices.has("schemas")) return;
+    for (const Place& place : layout_.places) {
+        const std::string host = layout_.registry_host(place);
+        if (place.topic.empty() || registries_.contains(host)) continue;
+        RunningRegistry& registry = registries_[host];
+        registry.process = machines_.start(host, [&registry](SimWorld& world) {
+            return registry.content.serve(world);
+        });
+    }
+}
+
+SeenRecord Applications::decode(const Place& place, const kafka::Record& record) const {
+    const auto sent =
+        std::ranges::lower_bound(ledger_, record.timestamp.ms, {}, &SentRecord::timestamp_ms);
+    const bool is_known = sent != ledger_.end() && sent->timestamp_ms == record.timestamp.ms;
+    SeenRecord seen{is_known ? sent->content.id : std::numeric_limits<RecordId>::max(), {}, {}};
+    seen.has_private_header =
+        std::ranges::count(record.headers, kPrivateHeader, &kafka::RecordHeader::key) == 1;
     if (record.key) seen.key = record.key->text();
-    if (record.value) seen.value = record.value->text();
+    if (!record.value) return seen;
+    const auto registry = registries_.find(layout_.registry_host(place));
+    seen.value =
+        registry == registries_.end()
+            ? decode_json_value(record.value->text())
+            : decode_avro_value(record.value->text(), registry->second.content, place.topic);
     return seen;
 }
 
-Task<Result<TopicContent>> read_to_end(
-    client::ClusterClient& cluster, client::Consumer& consumer, std::string topic
-) {
+Task<Result<TopicContent>> Applications::read_to_end(
+    client::ClusterClient& cluster, client::Consumer& consumer, const Place& place
+) const {
+    const std::string& topic = place.topic;
     runtime::World& world = cluster.world();
     const Instant deadline = world.now() + kApplicationTimeout;
     SEALANE_CO_TRY(const client::TopicInfo info, co_await cluster.topic(topic, deadline));
@@ -55,12 +80,10 @@ Task<Result<TopicContent>> read_to_end(
         SEALANE_CO_TRY(const auto records, co_await consumer.poll(world.now() + 50ms));
         for (const client::ConsumerRecord& one : records)
             content.at(static_cast<std::size_t>(one.partition.partition.value))
-                .push_back(seen_record(one.record));
+                .push_back(decode(place, one.record));
     }
     co_return content;
 }
-
-}  // namespace
 
 std::set<std::string> Applications::write() {
     std::set<std::string> failed;
@@ -79,11 +102,31 @@ std::set<std::string> Applications::write() {
 kafka::Record Applications::enter_record(SimWorld& world, const Place& site, int key) {
     const RecordId id = ledger_.size();
     const std::string owner = layout_.choices.has("keys") ? "item" : site.name;
-    SeenRecord content{id, concat(owner, "-", key), concat("sale ", id)};
-    if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) content.value.reset();
-    kafka::Record record = kafka::text_record(content.key, content.value, world.wall());
-    record.headers.push_back({"id", BufferSlice::copy_of(std::to_string(id))});
-    ledger_.push_back({.content = content, .site = site.name, .timestamp_ms = world.wall().ms});
+    // A site's last record passes every filter, so that its copies can be counted.
+    const bool is_domestic = key == kKeysOfSite - 1 || world.rng().chance(2, 3);
+    Fields fields{
+        {"sale", std::to_string(id)},
+        {"country", is_domestic ? "KR" : "JP"},
+        {"customer", concat("customer-", id % 5)},
+        {"card", concat("secret-", id)}
+    };
+    for (int i = 0; i < site.added_fields; ++i) fields[concat("added", i)] = "private";
+    SeenRecord content{id, concat(owner, "-", key), fields, true};
+    std::optional<std::string> value;
+    if (layout_.choices.has("cleanup") && world.rng().chance(1, 4)) {
+        content.value.reset();
+    } else if (layout_.choices.has("schemas")) {
+        SchemaRegistry& registry = registries_.at(layout_.registry_host(site)).content;
+        value = encode_avro_value(
+            fields, static_cast<std::size_t>(site.name.back()), registry, site.topic
+        );
+    } else {
+        value = encode_json_value(fields);
+    }
+    const WallTime time{std::max(world.wall().ms, id == 0 ? 0 : ledger_.back().timestamp_ms + 1)};
+    kafka::Record record = kafka::text_record(content.key, value, time);
+    record.headers.push_back({std::string(kPrivateHeader), BufferSlice::copy_of(site.name)});
+    ledger_.push_back({.content = content, .site = site.name, .timestamp_ms = time.ms});
     return record;
 }
 
@@ -167,7 +210,7 @@ Result<TopicContent> Applications::read(const Place& place) {
         // An aggregate has no aborted records, so its consumers keep the default.
         if (!place.is_aggregate()) options.isolation = client::Isolation::kReadCommitted;
         client::Consumer consumer(cluster, options);
-        content = co_await read_to_end(cluster, consumer, place.topic);
+        content = co_await read_to_end(cluster, consumer, place);
         last_read_ = world.wall();
         co_await consumer.stop();
         co_await cluster.stop();
@@ -228,7 +271,7 @@ Task<void> Applications::consume(SimWorld& world, const Place& place) {
             break;
         }
         has_member_positions_ = was_assigned;
-        for (const client::ConsumerRecord& one : *records) group_.add(seen_record(one.record).id);
+        for (const client::ConsumerRecord& one : *records) group_.add(decode(place, one.record).id);
         if (!records->empty() || !co_await cluster.refresh(topics, world.now() + 1s)) continue;
         const client::TopicInfo* const topic = cluster.metadata().topic(place.topic);
         if (topic != nullptr && topic->partitions.size() > member.assigned().size()) break;

@@ -2,10 +2,11 @@
 // The producers and consumers of a deployment. They use only Kafka's protocol, on the applications'
 // listeners, and have Kafka's default settings except for shorter timeouts and intervals.
 
-#include "common/client/cluster_client.hpp"
+#include "common/client/consumer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "tests/simulation/deployments/judge.hpp"
 #include "tests/simulation/deployments/machines.hpp"
+#include "tests/simulation/deployments/schema_registry.hpp"
 
 namespace sealane::simulation::deployments {
 
@@ -13,6 +14,8 @@ class Applications {
  public:
     Applications(Machines& machines, const Layout& layout) : machines_(machines), layout_(layout) {}
 
+    // Starts the schema registries of the places that have none yet.
+    void start_registries();
     // All sites write a record for each key, at the same time. Returns the sites that have failed.
     std::set<std::string> write();
     // The site no longer has to keep its records from `first` on.
@@ -32,6 +35,14 @@ class Applications {
     [[nodiscard]] GroupHistory& group() { return group_; }
 
  private:
+    struct RunningRegistry {
+        SchemaRegistry content;
+        std::unique_ptr<SimProcess> process;
+    };
+    [[nodiscard]] SeenRecord decode(const Place& place, const kafka::Record& record) const;
+    runtime::Task<Result<TopicContent>> read_to_end(
+        client::ClusterClient& cluster, client::Consumer& consumer, const Place& place
+    ) const;
     // Adds a record with the site's key of that number to the ledger, as its last entry.
     kafka::Record enter_record(SimWorld& world, const Place& site, int key);
     void note_acknowledged(RecordId id, PartitionId partition, WallTime now);
@@ -44,6 +55,7 @@ class Applications {
     Machines& machines_;
     const Layout& layout_;
     Ledger ledger_;
+    std::map<std::string, RunningRegistry> registries_;  // by host
     WallTime last_read_;
     GroupHistory group_;
     std::string group_place_;

@@ -56,6 +56,9 @@ void check_complete_until(Deployment& deployment) {
             claims[place.name] =
                 completeness_in(deployment.layout, ask_origins(deployment, place, " --timeout=3s"));
     const Judge judge = deployment.applications.read_everything();
+    for (const std::string& name : deployment.layout.names_in(Tier::kLake))
+        if (const Place& lake = deployment.layout.place_of(name); judge.could_read(lake))
+            deployment.report(judge.check_log(lake));
     for (const auto& [name, claim] : claims) {
         const Place& place = deployment.layout.place_of(name);
         if (!judge.could_read(place)) continue;
@@ -138,6 +141,25 @@ std::map<std::string, Admissions> await_completeness(Deployment& deployment) {
     return admitted;
 }
 
+// Apache Kafka cannot call itself complete, so the lake gets as long as an OK link may be behind.
+Judge read_when_lake_is_complete(Deployment& deployment) {
+    for (const Instant limit = deployment.now() + kLagLimit;; deployment.wait(kDeliveryTime)) {
+        Judge judge = deployment.applications.read_everything();
+        if (!deployment.layout.choices.has("kafka-lake") || deployment.now() >= limit) return judge;
+        const Place& lake = deployment.layout.place_of("lake");
+        if (judge.could_read(lake) && judge.check_complete(lake, {}).empty()) return judge;
+    }
+}
+
+// Without `spread_over`, only regions that began with one declared count spread a site alike.
+void check_regions_alike(Deployment& deployment, const Judge& judge) {
+    const Layout& layout = deployment.layout;
+    if (layout.choices.has("regions") && layout.choices.has("declared-partitions") &&
+        !deployment.has_lost_region && !deployment.has_failed())
+        deployment.report(judge.check_placed_alike(layout.place_of("east"), layout.place_of("west"))
+        );
+}
+
 void check_held(Deployment& deployment, const Judge& judge, const Place& place) {
     for (const RecordId id : deployment.held[place.name])
         if (const SentRecord& record = deployment.applications.ledger().at(id);
@@ -152,14 +174,15 @@ void check_place(
     deployment.report(judge.check_log(place));
     deployment.report(judge.check_complete(place, admitted));
     deployment.report(judge.check_placement(place, admitted));
-    if (!place.is_aggregate()) return;
+    if (!place.is_aggregate() && place.tier != Tier::kLake) return;
     check_held(deployment, judge, place);
     deployment.held[place.name] = judge.ids_at(place);
 }
 
 void check_verify(Deployment& deployment) {
     const bool differs = std::ranges::any_of(deployment.violations, [](const auto& one) {
-        return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered";
+        return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered" ||
+               one.kind == "leaked";
     });
     if (deployment.has_failed() && !differs) return;
     const Reply reply = deployment.shell.run("sealane link verify");
@@ -218,11 +241,12 @@ void check_quiet_moment(Deployment& deployment) {
                 "false-alarm", concat(name, ": ", answer.writes, ", ", answer.protection)
             );
     const bool splits_keys = healthy.findings.contains("equal keys");
-    const Judge judge = deployment.applications.read_everything();
+    const Judge judge = read_when_lake_is_complete(deployment);
     for (const Place& place : deployment.layout.places) {
         admitted[place.name].splits_keys = splits_keys;
         if (!place.topic.empty()) check_place(deployment, judge, place, admitted[place.name]);
     }
+    check_regions_alike(deployment, judge);
     check_verify(deployment);
     check_group(deployment);
     deployment.has_deleted_topic = false;

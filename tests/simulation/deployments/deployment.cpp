@@ -11,7 +11,8 @@ void Deployment::apply() {
     const std::string file = topology_file(layout);
     shell.save_topology(file);
     machines.say("APPLY");
-    applied = machines.apply(file);
+    applications.start_registries();
+    applied = machines.apply(file, shell.directory());
     if (applied) return;
     if (applied.error().code() == ErrorCode::kBadConfig)
         report("invalid-file", applied.error().detail());
@@ -21,9 +22,9 @@ void Deployment::apply() {
 void Deployment::administer_topic(
     const Place& place, const std::string& verb, const std::string& flags
 ) {
-    const std::string where = (place.is_pair() ? " --pair=" : " --cluster=") + place.name_in_file();
     if (verb == "delete") has_deleted_topic = true;
-    const std::string line = concat("sealane topic ", verb, " ", place.topic, where, " ", flags);
+    const std::string line =
+        concat("sealane topic ", verb, " ", place.topic, " ", place.as_flag(), " ", flags);
     for (const Instant limit = now() + 30s; !has_failed(); wait(2s)) {
         const Reply reply = shell.run(line, kOnSite);
         if (reply.succeeded()) return;
@@ -42,12 +43,12 @@ void Deployment::destroy(const std::string& cluster) {
     machines.switch_off(cluster);
     for (const std::string& host : layout.hosts(cluster)) machines.disk(host).wipe();
     clones.erase(cluster);
-    note_disk_loss(cluster, 0);
+    if (const Place& place = layout.place_of(cluster); !place.is_pair()) note_loss(place, 0);
 }
 
-void Deployment::note_disk_loss(const std::string& cluster, RecordId first) {
-    if (layout.place_of(cluster).is_pair()) return;
-    if (layout.place_of(cluster).tier == Tier::kRegion) has_lost_region = true;
+void Deployment::note_loss(const Place& place, RecordId first) {
+    const std::string& cluster = place.name;
+    if (place.tier == Tier::kRegion) has_lost_region = true;
     applications.give_up(cluster, SentRecord::Fate::kDestroyed, first);
     std::erase_if(held[cluster], [first](RecordId id) { return id >= first; });
     if (applications.group_place() != cluster) return;

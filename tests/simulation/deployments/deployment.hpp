@@ -17,8 +17,8 @@ struct Deployment {
     void create_topic(const Place& site);
     // Switches the cluster off, and gives it empty disks.
     void destroy(const std::string& cluster);
-    // Notes that the cluster's disks have lost the records from `first` on.
-    void note_disk_loss(const std::string& cluster, RecordId first);
+    // Notes that the place has lost the records from `first` on.
+    void note_loss(const Place& place, RecordId first);
     // Starts a cluster that is off. A site that has lost its topic creates it again.
     void bring_back(const std::string& cluster);
 

@@ -33,10 +33,16 @@ Subjects any_single_site(const Layout& layout) {
     });
 }
 
+Subjects any_clonable_site(const Layout& layout) {
+    return places_where(layout, [](const Place& one) {
+        return one.tier == Tier::kSite && !one.is_pair() && !one.is_kafka;
+    });
+}
+
 // The manual advises against snapshots for the clusters around a pair.
 Subjects any_restorable(const Layout& layout) {
     return places_where(layout, [](const Place& one) {
-        return (one.tier == Tier::kSite || one.is_aggregate()) && !one.is_pair();
+        return one.tier != Tier::kFarStandby && one.tier != Tier::kWitness && !one.is_pair();
     });
 }
 
@@ -56,8 +62,8 @@ Subjects the_group(const Layout&) {
     return {kGroup};
 }
 
-Subjects the_backed_up_region(const Layout&) {
-    return {"east"};
+Subjects the_backed_up_place(const Layout& layout) {
+    return {std::string(layout.choices["backup"])};
 }
 
 Subjects the_file(const Layout&) {
@@ -106,7 +112,7 @@ void restore_cluster(Deployment& deployment, const std::string& cluster) {
     deployment.wait(3s);
     machines.switch_off(cluster);
     for (const auto& [host, snapshot] : snapshots) restore_snapshot(machines.disk(host), snapshot);
-    deployment.note_disk_loss(cluster, first_lost);
+    deployment.note_loss(deployment.layout.place_of(cluster), first_lost);
     deployment.bring_back(cluster);
 }
 
@@ -117,25 +123,26 @@ void run_or_report(
         deployment.report("refused", line + ": " + reply.summary());
 }
 
-// This is the manual's procedure. The region goes back to the time of the sites' last record.
+// This is the manual's procedure. The place goes back to the time of the sites' last record.
 void restore_backup(Deployment& deployment, const std::string& name) {
     Applications& applications = deployment.applications;
-    const Place& region = deployment.layout.place_of(name);
+    const Place& place = deployment.layout.place_of(name);
     const std::string time = identity::to_utc_text({applications.ledger().back().timestamp_ms});
     applications.write();
     deployment.wait(3s);
     if (applications.group_place() == name) applications.stop_group();
-    for (const std::string& site : region.sources)
+    for (const std::string& site : place.sources)
         run_or_report(deployment, concat("sealane link pause ", site, "->", name));
     run_or_report(
         deployment,
-        concat("sealane backup restore vault --replace --cluster=", name, " --time=", time),
+        concat("sealane backup restore vault --replace ", place.as_flag(), " --time=", time),
         kAtBackup
     );
     if (deployment.has_failed()) return;
-    check_restored(deployment, region);
-    deployment.note_disk_loss(name, deployment.settled);
-    for (const std::string& site : region.sources)
+    check_restored(deployment, place);
+    deployment.note_loss(place, deployment.settled);
+    deployment.has_deleted_topic = true;
+    for (const std::string& site : place.sources)
         run_or_report(deployment, concat("sealane link resume ", site, "->", name));
 }
 
@@ -162,6 +169,10 @@ void grow_site_topic(Deployment& deployment, const std::string& name) {
     Place& site = deployment.layout.place_of(name);
     site.partitions += 2;
     deployment.administer_topic(site, "grow", std::to_string(site.partitions));
+}
+
+void add_field(Deployment& deployment, const std::string& site) {
+    ++deployment.layout.place_of(site).added_fields;
 }
 
 void grow_declared_topics(Deployment& deployment, const std::string&) {
@@ -259,11 +270,12 @@ constexpr EventKind kEventKinds[] = {
     {"rebuild", 4, "", any_cluster, rebuild_cluster},
     {"replace", 4, "regions=2", any_replaceable_region, replace_region},
     {"restore", 2, "", any_restorable, restore_cluster},
-    {"restore-backup", 4, "east-backup", the_backed_up_region, restore_backup},
+    {"restore-backup", 4, "backup", the_backed_up_place, restore_backup},
     {"add-site", 1, "", the_file, open_site},
-    {"clone", 1, "", any_single_site, clone_site},
+    {"clone", 1, "", any_clonable_site, clone_site},
     {"grow", 1, "", any_site, grow_site_topic},
     {"grow-declared", 2, "declared-partitions", the_file, grow_declared_topics},
+    {"add-field", 2, "schemas", any_site, add_field},
     {"recreate", 1, "", any_site, recreate_topic},
     {"expire", 2, "cleanup=delete", any_site, expire_records},
     {"outlast-retention", 1, "cleanup=delete", any_single_site, outlast_retention},

@@ -4,6 +4,7 @@
 #include "tests/simulation/deployments/judge.hpp"
 #include "tests/simulation/deployments/pair_table.hpp"
 #include "tests/simulation/deployments/topology_file.hpp"
+#include "tests/simulation/deployments/values.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -23,8 +24,6 @@ TEST(DrawnFiles, HaveEveryLinkOptionThatIsNotExempt) {
     const std::map<std::string_view, std::string_view> exempt{
         {"acls", "the applications have no identities"},
         {"acl_principals", "the applications have no identities"},
-        {"schemas", "the deployment has no schema registry"},
-        {"records", "the judge expects every record unchanged"},
         {"begin", "the judge expects every record from a site's first one on"},
         {"group_prefix", "no group reads at a site"},
     };
@@ -43,10 +42,6 @@ TEST(DrawnFiles, AreValid) {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         const Choices choices = draw_plan(seed).choices;
         for (const topology::Finding& finding : findings_for(choices)) {
-            // There, T070 warns of a stop from which the operator must recover.
-            if (finding.rule == "T070" && choices.meets("partitions=spread") &&
-                choices.has("global"))
-                continue;
             EXPECT_TRUE(
                 finding.severity == topology::Severity::kWarning &&
                 std::ranges::count(conflict_table(), finding.rule, &Conflict::rule) == 0
@@ -102,7 +97,7 @@ class DeploymentJudge : public testing::Test {
  protected:
     DeploymentJudge() {
         for (const char* site : {"store1", "store1", "store2"})
-            ledger_.push_back({{ledger_.size(), "key", "value"}, site, SentRecord::Fate::kStored, 0}
+            ledger_.push_back({{ledger_.size(), "key", value_}, site, SentRecord::Fate::kStored, 0}
             );
     }
 
@@ -111,7 +106,7 @@ class DeploymentJudge : public testing::Test {
         TopicContent content;
         for (const auto& ids : partitions) {
             content.emplace_back();
-            for (const RecordId id : ids) content.back().push_back({id, "key", "value"});
+            for (const RecordId id : ids) content.back().push_back({id, "key", seen_value_});
         }
         const Judge judge(layout_, ledger_, {{"east", content}}, kCompactionLagMs);
         const Place& east = layout_.place_of("east");
@@ -124,6 +119,8 @@ class DeploymentJudge : public testing::Test {
         return kinds;
     }
 
+    Fields value_{{"sale", "1"}, {"country", "KR"}, {"customer", "Kim"}, {"card", "secret"}};
+    Fields seen_value_ = value_;
     Layout layout_{parse_plan_text("sites=2")->choices};
     Ledger ledger_;
     Admissions admitted_;
@@ -157,6 +154,31 @@ TEST_F(DeploymentJudge, WantsOneTableFromACompactedTopic) {
     EXPECT_EQ(verdict({{1}, {2}}), "split-key");
     ledger_[2].timestamp_ms = 1;  // too young for the cleaner
     EXPECT_EQ(verdict({{1}}), "not-carried");
+}
+
+TEST_F(DeploymentJudge, WantsOnlyWhatTheRulesLetCross) {
+    layout_.choices.set("filter=field");
+    (*ledger_[1].content.value)["country"] = "JP";
+    EXPECT_EQ(verdict({{0, 2}}), "");
+    EXPECT_EQ(verdict({{0, 1, 2}}), "leaked");
+    layout_.choices.set("mask=keep");
+    EXPECT_EQ(verdict({{0, 2}}), "altered");
+    seen_value_ = {{"sale", "1"}, {"country", "KR"}};
+    EXPECT_EQ(verdict({{0, 2}}), "");
+    EXPECT_EQ(verdict({{2}}), "not-carried");
+}
+
+TEST(DrawnValues, AreSwappedByTheSchemaOfAnotherSite) {
+    const Fields fields{{"card", "secret"}, {"sale", "1"}};
+    SchemaRegistry own;
+    SchemaRegistry other;
+    const std::string bytes = encode_avro_value(fields, 0, own, "sales");
+    EXPECT_EQ(decode_avro_value(bytes, own, "sales"), fields);
+    EXPECT_TRUE(decode_avro_value(bytes, own, "sales.all").contains("undecodable"));
+    EXPECT_NE(encode_avro_value(fields, 1, other, "sales"), bytes);
+    EXPECT_EQ(
+        decode_avro_value(bytes, other, "sales"), (Fields{{"card", "1"}, {"sale", "secret"}})
+    );
 }
 
 TEST_F(DeploymentJudge, OwesAGroupWhatFollowsItsFirstCommit) {

@@ -1,6 +1,7 @@
 #include "tests/simulation/deployments/judge.hpp"
 
 #include "common/base/text.hpp"
+#include "tests/simulation/deployments/rule_model.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -8,6 +9,12 @@
 namespace sealane::simulation::deployments {
 
 using Fate = SentRecord::Fate;
+
+std::string SeenRecord::text() const {
+    std::string all = key + (value ? ":" : ": null");
+    for (const auto& [name, field] : value.value_or(Fields{})) all += concat(" ", name, "=", field);
+    return all + (has_private_header ? " with the private header" : "");
+}
 
 std::string SentRecord::text() const {
     return concat("record ", content.id, " (key ", content.key, ") of ", site, "/", partition);
@@ -35,6 +42,7 @@ Judge::Judge(
 
 bool Judge::covers(const Place& place, const SentRecord& record) const {
     if (ids_at(place).contains(record.content.id)) return true;
+    if (!expected_at(layout_, place, record.content)) return true;
     if (now_ms_ - record.timestamp_ms < kCompactionLagMs) return false;
     // There is no order between sites.
     const auto replaces_it = [&](RecordId id) {
@@ -53,12 +61,17 @@ Violations Judge::check_log(const Place& place) const {
         last;
     for (std::size_t partition = 0; partition < content.size(); ++partition)
         for (const SeenRecord& one : content[partition]) {
-            if (one.id >= ledger_.size() || ledger_[one.id].content != one)
-                return {{"altered", concat("record ", one.id, " at ", place.name)}};
+            if (one.id >= ledger_.size())
+                return {{"altered", concat("no site has written ", one.text(), " at ", place.name)}
+                };
             const SentRecord& sent = ledger_[one.id];
             const auto broken = [&](const char* kind, const std::string& how) {
                 return Violations{{kind, concat(sent.text(), " ", how, " at ", place.name)}};
             };
+            const std::optional<SeenRecord> expected = expected_at(layout_, place, sent.content);
+            if (!expected) return broken("leaked", "has passed the filter");
+            if (*expected != one)
+                return broken("altered", "is " + one.text() + " instead of " + expected->text());
             if (!seen.insert(one.id).second) return broken("doubled", "is twice");
             if (sent.is_aborted) return broken("aborted", "is visible");
             if (sent.fate == Fate::kUnacknowledged) continue;
@@ -142,6 +155,18 @@ Violations Judge::check_placement(const Place& place, const Admissions& admitted
                 !moved.contains(one.key))
                 return {{"split-key", one.key + " is in two compacted partitions at " + place.name}
                 };
+    return {};
+}
+
+Violations Judge::check_placed_alike(const Place& one, const Place& other) const {
+    std::map<RecordId, std::size_t> homes;
+    for (const Place* place : {&one, &other}) {
+        const TopicContent& content = contents_.at(place->name);
+        for (std::size_t partition = 0; partition < content.size(); ++partition)
+            for (const SeenRecord& record : content[partition])
+                if (homes.try_emplace(record.id, partition).first->second != partition)
+                    return {{"placed-apart", ledger_.at(record.id).text() + " at " + place->name}};
+    }
     return {};
 }
 

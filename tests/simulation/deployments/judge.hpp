@@ -14,13 +14,18 @@
 namespace sealane::simulation::deployments {
 
 using Violations = std::vector<checker::Violation>;
-// A record's place in the Ledger. Producers put it into a header, so that tombstones have it too.
+// A record's place in the Ledger. Consumers find it by the record's timestamp, which is unique and
+// which no record rule changes.
 using RecordId = std::size_t;
+using Fields = std::map<std::string, std::string>;  // of a decoded value
 
 struct SeenRecord {
     RecordId id = 0;
     std::string key;
-    std::optional<std::string> value;
+    std::optional<Fields> value;
+    bool has_private_header = false;  // which a mask removes
+
+    [[nodiscard]] std::string text() const;
     friend bool operator==(const SeenRecord&, const SeenRecord&) = default;
 };
 
@@ -72,10 +77,12 @@ class Judge {
     [[nodiscard]] const std::set<RecordId>& ids_at(const Place& place) const {
         return ids_.at(place.name);
     }
-    // Whether the place has the record, or has one that replaces it in a compacted topic.
+    // Whether the place has the record, has one that replaces it in a compacted topic, or must not
+    // have it.
     [[nodiscard]] bool covers(const Place& place, const SentRecord& record) const;
 
-    // What holds at every moment: each record is unchanged, single, and in its key's order.
+    // What holds at every moment: each record is as the rules leave it, single, and in its key's
+    // order.
     [[nodiscard]] Violations check_log(const Place& place) const;
     // The place has every record that was acknowledged before that time.
     [[nodiscard]] Violations check_complete(
@@ -85,6 +92,8 @@ class Judge {
     ) const;
     // The topic has its declared partitions, and a compacted one yields one table.
     [[nodiscard]] Violations check_placement(const Place& place, const Admissions& admitted) const;
+    // Each record is in the same partition at both places.
+    [[nodiscard]] Violations check_placed_alike(const Place& one, const Place& other) const;
 
  private:
     [[nodiscard]] bool is_deliverable(const Place& place, const SentRecord& record) const;

@@ -40,10 +40,17 @@ Layout::Layout(Choices chosen) : choices(std::move(chosen)) {
     east.mirrors = choices.number("east-mirrors");
     if (choices.has("regions")) add_aggregate("west", Tier::kRegion, Tier::kSite);
     if (choices.has("global")) add_aggregate("global", Tier::kGlobal, Tier::kRegion);
+    Place& last = places.back();
+    if (choices.has("kafka-site")) place_of("store2").is_kafka = true;
+    if (choices.has("kafka-lake")) {
+        Place& lake = add_aggregate("lake", Tier::kLake, Tier::kSite);
+        lake.partitions = 0;
+        lake.is_kafka = true;
+    }
     if (!choices.has("pair")) return;
     Place& pair = choices["pair"] == "first-site"     ? places.front()
                   : choices["pair"] == "first-region" ? east
-                                                      : places.back();
+                                                      : last;
     pair.clusters.push_back(pair.name + "-b");
     if (choices["pair-mode"] == "automatic") places.push_back({"witness", Tier::kWitness});
     if (choices.has("far-standby"))
@@ -54,7 +61,7 @@ Place& Layout::add_site() {
     const int number = static_cast<int>(names_in(Tier::kSite).size()) + 1;
     const std::string name = concat("store", number);
     for (Place& place : places)
-        if (place.tier == Tier::kRegion) place.sources.push_back(name);
+        if (place.tier == Tier::kRegion || place.tier == Tier::kLake) place.sources.push_back(name);
     const int partitions =
         choices["site-partitions"] == "mixed" ? number + 1 : choices.number("site-partitions");
     return places.emplace_back(Place{name, Tier::kSite, "sales", partitions});
@@ -79,6 +86,14 @@ std::vector<std::string> Layout::clusters() const {
     std::vector<std::string> all;
     for (const Place& place : places) std::ranges::copy(place.clusters, std::back_inserter(all));
     return all;
+}
+
+const Place& Layout::original_of(const Place& place) const {
+    return place.tier == Tier::kFarStandby ? place_of(place.sources.front()) : place;
+}
+
+std::string Layout::registry_host(const Place& place) const {
+    return original_of(place).name + "-registry";
 }
 
 bool Layout::reaches(const std::string& site, const Place& place) const {

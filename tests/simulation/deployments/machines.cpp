@@ -2,7 +2,7 @@
 
 #include "broker/app/config_file.hpp"
 #include "mirror/app/config_file.hpp"
-#include "tests/simulation/accidents/data_directory.hpp"
+#include "tests/simulation/deployments/topology_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/model/parse.hpp"
@@ -46,18 +46,25 @@ Task<Status> apply_topics(SimWorld& world, const topology::Topology& topology) {
 
 }  // namespace
 
-Status Machines::apply(const std::string& file) {
-    SEALANE_TRY(const auto topology, topology::parse_topology(file, std::string("topology.yaml")));
+Status Machines::apply(const std::string& file, const std::string& directory) {
+    SEALANE_TRY(auto topology, topology::parse_topology(file, std::string("topology.yaml")));
     for (const topology::Finding& finding : topology::judge(topology))
         if (finding.severity == topology::Severity::kError)
             return fail(ErrorCode::kBadConfig, to_string(finding, topology.file));
+    for (topology::Cluster& cluster : topology.clusters)
+        if (!cluster.hash_key_file.empty()) cluster.hash_key_file.insert(0, directory + "/");
     raise_firewalls();
     std::vector<std::string> clusters = layout_.clusters();
     std::erase_if(clusters, [this](const std::string& cluster) { return !is_on(cluster); });
     bool has_started = false;
     for (const std::string& cluster : clusters)
         for (std::int32_t id = 1; const std::string& host : layout_.broker_hosts(cluster)) {
-            SEALANE_TRY(const std::string text, topology::render_broker(topology, cluster, id++));
+            SEALANE_TRY(
+                const std::string text,
+                layout_.place_of(cluster).is_kafka
+                    ? Result<std::string>(kafka_stand_in_file(cluster))
+                    : topology::render_broker(topology, cluster, id++)
+            );
             if (runs_with(host, text)) continue;
             SEALANE_TRY(auto config, broker::parse_broker_config(text, host));
             install(host, text, broker_program(std::move(config)));
@@ -107,6 +114,7 @@ void Machines::install(const std::string& host, std::string config, SimProcess::
     }
     one.config = std::move(config);
     one.program = std::move(program);
+    process.disk().mounts[kBackupFolder] = backups_;
     process.start();
 }
 
@@ -123,8 +131,10 @@ void Machines::raise_firewalls() {
 
 void Machines::switch_off(const std::string& cluster) {
     off_.insert(cluster);
-    for (const std::string& host : layout_.hosts(cluster))
+    for (const std::string& host : layout_.hosts(cluster)) {
+        disk(host).mounts.clear();
         if (server(host).running()) server(host).crash();
+    }
 }
 
 void Machines::disconnect(const std::string& cluster) {
@@ -148,10 +158,7 @@ std::unique_ptr<SimProcess> Machines::start(std::string host, Work work) {
         return std::make_unique<WorkProgram>(world, work);
     };
     auto process = std::make_unique<SimProcess>(simulator_, network_, std::move(host), program);
-    if (process->host() == kAtBackup) {
-        const Disk& of_mirror = disk(layout_.mirror_hosts("east").front());
-        restore_snapshot(process->disk(), take_snapshot(of_mirror, kBackupFolder));
-    }
+    if (process->host() == kAtBackup) process->disk().mounts[kBackupFolder] = backups_;
     process->start();
     return process;
 }

@@ -12,7 +12,7 @@ namespace sealane::simulation::deployments {
 inline constexpr const char* kHeadOffice = "head-office";
 // Stands for a host beside whichever cluster it talks to.
 inline constexpr const char* kOnSite = "on-site";
-// Stands for a shell beside the backup, with a copy of its folder.
+// Stands for a shell on a host that has the backup's volume.
 inline constexpr const char* kAtBackup = "at-backup";
 
 class Machines {
@@ -20,15 +20,16 @@ class Machines {
     using Work = std::function<runtime::Task<void>(SimWorld&)>;
 
     Machines(std::uint64_t seed, const ScenarioOptions& options, const Layout& layout)
-        : layout_(layout),
-          simulator_(seed, options.verbose, options.shards),
-          network_(simulator_) {}
+        : layout_(layout), simulator_(seed, options.verbose, options.shards), network_(simulator_) {
+        backups_->make_directories(kBackupFolder);
+        backups_->sync_directory(kBackupFolder);
+    }
 
     // Stands in for `sealane topology apply`, which needs a shell on each host. In the same order,
     // it validates the file, starts the brokers and the mirrors that are stopped or have another
     // configuration, and applies the declared topics. It leaves out the clusters that are switched
-    // off.
-    [[nodiscard]] Status apply(const std::string& file);
+    // off. `directory` has the hash key.
+    [[nodiscard]] Status apply(const std::string& file, const std::string& directory);
 
     void switch_off(const std::string& cluster);
     // The processes start with the next apply().
@@ -60,6 +61,7 @@ class Machines {
     const Layout& layout_;
     Simulator simulator_;
     SimNetwork network_;
+    std::shared_ptr<Disk> backups_ = std::make_shared<Disk>();  // outlasts the loss of any host
     std::map<std::string, Server> servers_;
     std::set<std::string> off_;
 };

@@ -25,6 +25,11 @@ void declare_more_partitions(Deployment& deployment) {
     deployment.apply();
 }
 
+void give_backup_new_store(Deployment& deployment) {
+    ++deployment.layout.store_number;
+    deployment.apply();
+}
+
 void undo_placement_edit(Deployment& deployment) {
     deployment.layout.choices.set("partitions", deployment.earlier_placement);
     deployment.apply();
@@ -64,6 +69,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"with its own data or empty data directories", empty_the_clones},
     {"raise `partitions` in the topology", declare_more_partitions},
     {"the source has spread it differently", reunite_partitions},
+    {"give the link a new store", give_backup_new_store},
     {kMisplacementWarning, undo_placement_edit},
 };
 

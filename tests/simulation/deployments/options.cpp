@@ -8,6 +8,7 @@ namespace sealane::simulation::deployments {
 
 std::span<const Option> option_table() {
     constexpr bool kEditable = true;
+    constexpr bool kNotIntoKafka = true;
     // clang-format off
     static const std::vector<Option> table{
         // The shape. Every site feeds every region, and every region feeds the global cluster.
@@ -22,18 +23,23 @@ std::span<const Option> option_table() {
         {"intermittent", {{"no"}, {"yes"}}},
         {"east-brokers", {{"1"}, {"3"}}},
         {"east-mirrors", {{"1"}, {"2"}}},
-        // A pair's backup needs a folder that two hosts share, which the simulation lacks.
-        {"east-backup", {{"no"}, {"yes"}}, "pair=none"},
+        {"backup", {{"none"}, {"east"}, {"store1"}}},
+        // store2 is like Apache Kafka, and so is the lake, which every site feeds.
+        {"kafka-site", {{"no"}, {"yes"}}, "sites"},
+        {"kafka-lake", {{"no"}, {"yes"}}},
         // The topic and its producers.
         {"cleanup", {{"delete"}, {"compact"}}},
         {"keys", {{"own"}, {"shared"}}, "sites"},
         {"transactions", {{"no"}, {"yes"}}},
         {"site-partitions", {{"1"}, {"3"}, {"mixed"}}},
         {"declared-partitions", {{"none"}, {"2"}, {"4"}}},
-        // The links from the sites.
+        {"schemas", {{"no"}, {"yes"}}},
+        // The links from the sites. The filter is a rule of their crossings, and the mask their own.
+        {"filter", {{"no"}, {"key"}, {"field"}}},
+        {"mask", {{"no"}, {"keep"}, {"hash"}}},
         {"partitions", {{"same"},
-                        {"spread", "partitions: spread"},
-                        {"spread-over-2", "partitions: spread, spread_over: 2"}}, "", kEditable},
+                        {"spread", "partitions: spread", kNotIntoKafka},
+                        {"spread-over-2", "partitions: spread, spread_over: 2", kNotIntoKafka}}, "", kEditable},
         {"dial", {{"target"}, {"source", "dial: source"}}, "", kEditable},
         {"nat", {{"no"}, {"yes"}}, "dial=source"},
         {"on-gap", {{"stop"}, {"ledger", "on_gap: ledger"}}, "", kEditable},
@@ -41,7 +47,7 @@ std::span<const Option> option_table() {
                     {"target-topic", "target_topic: '{topic}.all'"},
                     {"rename", "rename: [{from: sales, to: sales.all}]"}}},
         {"topic-config", {{"default"},
-                          {"relay-only", "topic_config: {override: {sealane.relay.only: true}}"},
+                          {"relay-only", "topic_config: {override: {sealane.relay.only: true}}", kNotIntoKafka},
                           {"follow", "topic_config: {follow_retention: true}, alter_shared_topics: true"}}},
         {"line", {{"default"},
                   {"narrow", "bandwidth: 4KiB/s, connections: 1, queue_bytes: 1MiB"},
@@ -55,7 +61,6 @@ std::span<const Option> option_table() {
 std::span<const Conflict> conflict_table() {
     static const std::vector<Conflict> table{
         {{"partitions=spread", "global=yes", "regions=2"}, "T057"},
-        {{"partitions=spread", "groups-links"}, "T070"},
         {{"partitions", "cleanup=compact", "declared-partitions"}, "T067"},
         {{"dial=source", "pair=first-site"}, "T066"},
         {{"groups-links", "pair=first-region"}, "T068"},

@@ -30,7 +30,8 @@ class Choices {
 struct Option {
     struct Value {
         std::string_view name;
-        std::string_view link_keys = {};  // added to each link from a site
+        std::string_view link_keys = {};    // added to each link from a site
+        bool needs_sealane_target = false;  // the links into Apache Kafka do not get these keys
     };
     std::string_view name;
     std::vector<Value> values;    // the default is first

@@ -33,8 +33,14 @@ TEST(SavedDeployments, AClonedSiteIsRefused) {
 }
 
 TEST(SavedDeployments, BothRegionsSpreadASiteAlike) {
-    const std::string plan = "regions=2; groups-links=yes; declared-partitions=4; move billing";
-    EXPECT_EQ(broken_promises(plan, "partitions=spread"), "");
+    expect_promises_kept("regions=2; declared-partitions=4; partitions=spread");
+}
+
+TEST(SavedDeployments, AGroupMovesBetweenRegionsThatSpreadASiteDifferently) {
+    expect_promises_kept(
+        "regions=2; groups-links=yes; declared-partitions=4; partitions=spread; "
+        "grow-declared topology; rebuild west; move billing; move billing; evacuate billing"
+    );
 }
 
 TEST(SavedDeployments, ARegionSpreadsAlikeAfterGrowthAndARebuild) {
@@ -116,7 +122,7 @@ TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
 }
 
 TEST(SavedDeployments, ARegionContinuesFromItsBackup) {
-    expect_promises_kept("global=yes; east-backup=yes; expire store1; restore-backup east");
+    expect_promises_kept("global=yes; backup=east; expire store1; restore-backup east");
 }
 
 // This one does not keep its promises, but the product must not claim that it does.

@@ -72,6 +72,9 @@ Shell::Shell(Machines& machines)
       directory_(std::filesystem::temp_directory_path() / "sealane-drawn-XXXXXX") {
     const char* const created = ::mkdtemp(directory_.data());
     SEALANE_ASSERT(created != nullptr);
+    const std::string key_file = concat(directory_, "/", kHashKeyFile);
+    std::ofstream(key_file) << kHashKey;
+    std::filesystem::permissions(key_file, std::filesystem::perms::owner_read);
 }
 
 Shell::~Shell() {

@@ -27,6 +27,8 @@ class Shell {
     Shell& operator=(const Shell&) = delete;
     ~Shell();
 
+    // It has the topology file and the hash key.
+    [[nodiscard]] const std::string& directory() const { return directory_; }
     void save_topology(const std::string& text);
     // `line` begins with "sealane". The shell adds --topology, --output=json and --yes.
     Reply run(const std::string& line, const char* host = kHeadOffice);

@@ -22,10 +22,6 @@ std::string mirror_keys(const std::string& host) {
     return concat("host: '", host, "', address: '", host, ":9790', admin: '", host, ":9744'");
 }
 
-std::string crossing_keys(const std::string& to) {
-    return "to: " + to + ", topics: ['*'], why: replication";
-}
-
 class FileWriter {
  public:
     explicit FileWriter(const Layout& layout) : layout_(layout), choices_(layout.choices) {}
@@ -41,7 +37,7 @@ class FileWriter {
         }
         if (!fleet.empty()) add_fleet(fleet);
         if (choices_.has("groups-links")) add_groups_links();
-        if (choices_.has("east-backup")) add_backup(layout_.place_of("east"));
+        if (choices_.has("backup")) add_backup(layout_.place_of(choices_["backup"]));
         std::string text = "version: 1\nname: drawn\n";
         for (const auto& [name, entries] : lists_) text += concat(name, ":\n", entries);
         return text;
@@ -49,7 +45,44 @@ class FileWriter {
 
  private:
     [[nodiscard]] bool is_in_fleet(const Place& place) const {
-        return choices_.has("fleet") && place.tier == Tier::kSite && !place.is_pair();
+        return choices_.has("fleet") && place.tier == Tier::kSite && !place.is_pair() &&
+               !place.is_kafka;
+    }
+
+    [[nodiscard]] static bool has_rules(const Place& from, const Place& to) {
+        return from.tier == Tier::kSite && (to.tier == Tier::kRegion || to.tier == Tier::kLake);
+    }
+
+    [[nodiscard]] std::string format_key() const {
+        return choices_.has("schemas") ? "format: avro" : "format: json";
+    }
+
+    [[nodiscard]] std::string filter_keys() const {
+        if (choices_.meets("filter=field"))
+            return format_key() + ", where: {field: country, in: [KR]}, deletions: " +
+                   (choices_.has("cleanup") ? "all_keys" : "withhold");
+        std::vector<std::string> globs;
+        for (const char end : kCrossingKeyEnds) globs.push_back(std::string("'*-") + end + "'");
+        return "where: {part: key, in: " + yaml_list(globs) + "}";
+    }
+
+    [[nodiscard]] std::string mask_keys() const {
+        std::string keys = format_key() + ", keep: [sale, country], key: keep";
+        if (choices_.meets("mask=hash")) keys += ", hash: [customer]";
+        return keys + (choices_.has("schemas") ? ", schema: reduced" : "");
+    }
+
+    [[nodiscard]] std::string hash_key_of(const Place& place) const {
+        const bool hashes = place.tier == Tier::kSite && choices_.meets("mask=hash");
+        return hashes ? concat("hash_key: ", kHashKeyFile) : "";
+    }
+
+    [[nodiscard]] std::string crossing_keys(const Place& from, const std::string& to) const {
+        std::string keys = "to: " + to + ", topics: ['*'], why: replication";
+        if (choices_.has("schemas")) keys += ", schemas: true";
+        if (choices_.has("filter") && has_rules(from, layout_.place_of(to)))
+            keys += ", records: [{" + filter_keys() + "}]";
+        return keys;
     }
 
     void add(const std::string& list, const std::string& keys) {
@@ -58,7 +91,8 @@ class FileWriter {
 
     void add_place(const Place& place) {
         for (const std::string& name : place.clusters) {
-            add("domains", "name: " + name);
+            const std::string hash_key = hash_key_of(place);
+            add("domains", "name: " + name + (hash_key.empty() ? "" : ", " + hash_key));
             add("datacenters", "name: " + name);
             const std::string names =
                 concat("name: ", name, ", domain: ", name, ", datacenter: ", name);
@@ -87,6 +121,12 @@ class FileWriter {
         std::string keys = "brokers: " + yaml_list(brokers) +
                            ",\n     options: {offsets.topic.num.partitions: 1, "
                            "transaction.state.log.num.partitions: 1}";
+        if (place.is_kafka) keys = "kind: kafka, bootstrap: ['" + name + "-1:9093']";
+        if (choices_.has("schemas") && !place.topic.empty()) {
+            const std::string host =
+                is_in_fleet(place) ? "{site}-registry" : layout_.registry_host(place);
+            keys += concat(", schema_registry: {url: 'http://", host, ":", kRegistryPort, "'}");
+        }
         if (place.tier == Tier::kSite && !place.is_pair() && choices_.has("intermittent"))
             keys += ", intermittent: true";
         if (!place.is_aggregate() || place.partitions == 0 || name != place.name) return keys;
@@ -101,12 +141,15 @@ class FileWriter {
         std::string keys = "topics: [" + from.topic + "], kind: ";
         if (to.tier == Tier::kFarStandby) return keys + "replica, groups: [" + kGroup + "]";
         keys += "aggregate";
-        if (from.tier != Tier::kSite) return keys;
+        if (choices_.has("schemas")) keys += ", schemas: true";
+        if (!has_rules(from, to)) return keys;
+        if (choices_.has("mask")) keys += ", records: [{" + mask_keys() + "}]";
         for (const Option& option : option_table())
             for (const Option::Value& value : option.values)
-                if (!value.link_keys.empty() && choices_[option.name] == value.name)
+                if (!value.link_keys.empty() && choices_[option.name] == value.name &&
+                    !(to.is_kafka && value.needs_sealane_target))
                     keys += concat(", ", value.link_keys);
-        if (choices_.meets("partitions=spread") && layout_.spread_over > 0)
+        if (choices_.meets("partitions=spread") && layout_.spread_over > 0 && !to.is_kafka)
             keys += concat(", spread_over: ", layout_.spread_over);
         return keys;
     }
@@ -115,7 +158,7 @@ class FileWriter {
         for (const std::string& source : from.clusters)
             for (const std::string& target : to.clusters)
                 if (source != target)
-                    add("crossings", "from: " + source + ", " + crossing_keys(target));
+                    add("crossings", "from: " + source + ", " + crossing_keys(from, target));
     }
 
     void add_link(const Place& from, const Place& to, const std::string& keys) {
@@ -135,15 +178,16 @@ class FileWriter {
     }
 
     void add_backup(const Place& place) {
-        add("stores", concat("name: vault, url: ", kBackupFolder));
+        add("stores", concat("name: vault, url: ", kBackupFolder, "/", layout_.store_number));
         const std::string scope = "topics: [" + place.topic + "], interval: 2s";
-        add("links", "from: " + place.name + ", to: vault, kind: backup, " + scope);
+        add("links", "from: " + place.name_in_file() + ", to: vault, kind: backup, " + scope);
     }
 
     // A groups link cannot name a pair.
     void add_groups_links() {
         for (const auto& [from, to] : {std::pair("east", "west"), std::pair("west", "east")}) {
-            add("crossings", concat("from: ", from, ", ", crossing_keys(to)));
+            add("crossings",
+                concat("from: ", from, ", ", crossing_keys(layout_.place_of(from), to)));
             const std::string scope =
                 "topics: [" + layout_.place_of(from).topic + "], groups: [" + kGroup + ", drill.*]";
             add("links", concat("from: ", from, ", to: ", to, ", kind: groups, ", scope));
@@ -154,13 +198,14 @@ class FileWriter {
         const Place& site = layout_.place_of(sites.front());
         std::vector<std::string> crossings;
         std::vector<std::string> links;
-        for (const std::string& name : layout_.names_in(Tier::kRegion)) {
-            const Place& region = layout_.place_of(name);
+        for (const Place& region : layout_.places) {
+            if (!has_rules(site, region)) continue;
             for (const std::string& cluster : region.clusters)
-                crossings.push_back("{" + crossing_keys(cluster) + "}");
+                crossings.push_back("{" + crossing_keys(site, cluster) + "}");
             links.push_back("{to: " + region.name_in_file() + ", " + link_keys(site, region) + "}");
         }
-        std::string keys = "sites: " + yaml_list(sites) + ", datacenter: {}";
+        std::string keys =
+            "sites: " + yaml_list(sites) + ", datacenter: {}, domain: {" + hash_key_of(site) + "}";
         keys += ",\n     cluster: {" + cluster_keys(site, "{site}") + "}";
         keys += ",\n     mirrors: [{" + mirror_keys("{site}-m1") + "}]";
         keys += ",\n     crossings: " + yaml_list(crossings);
@@ -173,6 +218,23 @@ class FileWriter {
 };
 
 }  // namespace
+
+std::string kafka_stand_in_file(const std::string& cluster) {
+    const std::string keys = "pki/" + cluster;
+    std::string text = concat("node.id: 1\nlog.dir: ", kBrokerData, "\nlisteners:\n");
+    text += concat("  - {name: tls, address: '", cluster, "-1:9093', tls: {domain: ", cluster);
+    text += concat(
+        ", ca: ",
+        keys,
+        "/ca.crt, certificate: ",
+        keys,
+        "/broker.crt, key: ",
+        keys,
+        "/broker.key}}\n"
+    );
+    text += concat("  - {name: plain, address: '", cluster, "-1:", kApplicationPort, "'}\n");
+    return text + "offsets.topic.num.partitions: 1\ntransaction.state.log.num.partitions: 1\n";
+}
 
 std::string topology_file(const Layout& layout) {
     return FileWriter(layout).write();
