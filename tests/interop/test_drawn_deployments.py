@@ -1,6 +1,7 @@
 """The topology files of the simulation's scenario `deployments`, with the real `sealane apply`, real processes and librdkafka."""
 import collections
 import contextlib
+import hmac
 import json
 import re
 import shlex
@@ -16,12 +17,17 @@ from harness.waiting import wait_for
 
 FILES, KEYS, PARTITIONS = 20, 8, 2  # no drawn aggregate declares fewer partitions
 APPLICATION_PORT, FIRST_PAIR_PORT = 9092, 9095
+SIMULATED_ONLY = ("schemas=", "kafka-")  # other tests run real registries and Apache Kafka
+HASH_KEY = "0123456789abcdef" * 2
 
 
 def drawn_file(number):
-    """Its first line is a comment with the plan."""
+    """Its first line is a comment with the options."""
     program = programs.require(["sealane-simulation"]) / "sealane-simulation"
-    return subprocess.check_output([program, "--scenario=deployments", f"--seed={number}", "--show_topology"], text=True)
+    command = [program, "--scenario=deployments", f"--seed={number}", "--show_topology"]
+    plan = subprocess.check_output(command, text=True).splitlines()[0].removeprefix("# ")
+    options = [one for one in plan.split("; ") if " " not in one and not one.startswith(SIMULATED_ONLY)]
+    return subprocess.check_output([*command, f"--plan={'; '.join(options)}"], text=True)
 
 
 class Deployment:
@@ -29,7 +35,7 @@ class Deployment:
 
     def __init__(self, reader, text):
         self.reader, self.written = reader, collections.defaultdict(list)
-        self.options = set(re.findall(r"([\w-]+)=", text.splitlines()[0]))
+        self.options = dict(re.findall(r"([\w-]+)=([\w-]+)", text.splitlines()[0]))
         file = yaml.safe_load(text)
         file["paths"] = {"data": reader.hosts.local("/var/lib/sealane"), "run": reader.hosts.local("/run/sealane")}
         fleets = file.get("fleets", [])
@@ -38,7 +44,7 @@ class Deployment:
                 host = broker["listeners"][0]["address"].partition(":")[0]
                 broker |= {"admin": f"{host}:9644", "data_dir": str(reader.work / "data" / host)}
         for store in file.get("stores", []):
-            store["url"] = str(reader.work / "data/east-m1/backups")
+            store["url"] = str(reader.work / "data/backups")
         members = [site for fleet in fleets for site in fleet["sites"]]
         self.hosts = sorted({host.format(site=site) for host in re.findall(r"'([\w{}-]+):\d+'", text) for site in members or [""]})
         for host in self.hosts:
@@ -49,6 +55,7 @@ class Deployment:
         self.sites = sorted(name for name in names if re.fullmatch(r"store\d", name))
         self.aggregates = [name for name in names if name in ("east", "west", "global")]
         reader.write("topology.yaml", yaml.safe_dump(file))
+        reader.do(f"(umask 077; echo {HASH_KEY} > hash.key)")
         reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
         self.apply()
 
@@ -75,6 +82,8 @@ class Deployment:
                 unit = f"sealane-mirror@{cluster}" if "-m" in host else "sealane-broker"
                 self.reader.do(f"ssh root@{host} systemctl stop {unit}")
                 shutil.rmtree(self.reader.work / "data" / host, ignore_errors=True)
+        if self.options.get("backup") == cluster:  # a cluster with a new ID needs an empty store
+            shutil.rmtree(self.reader.work / "data/backups")
 
     def follow_advice(self):
         """Runs the commands of "Next" until the status is OK."""
@@ -98,13 +107,33 @@ class Deployment:
                 producer.init_transactions(60)
                 producer.begin_transaction()
             for number in range(KEYS):
-                value = f"sale {sum(map(len, self.written.values()))}"
-                key = f"{site} {value if 'cleanup' in self.options else number}"
-                producer.produce("sales", value, key)
+                sale = str(sum(map(len, self.written.values())))
+                value = {"sale": sale, "country": "KR" if number % 3 else "JP", "customer": site, "card": "secret"}
+                key = f"{site}-{sale if 'cleanup' in self.options else ''}-{number}"
+                producer.produce("sales", json.dumps(value), key)
                 self.written[key].append(value)
             assert producer.flush(60) == 0 and errors == [None] * KEYS
             if is_transactional:
                 producer.commit_transaction(60)
+
+    def after_rules(self):
+        """Returns the values of each key that the aggregates must have."""
+        values = collections.defaultdict(list)
+        for key, written in self.written.items():
+            if self.options.get("filter") == "key" and key[-1] not in "13467":
+                continue
+            for value in written:
+                if self.options.get("filter") != "field" or value["country"] == "KR":
+                    values[key].append(self.masked(value))
+                elif "cleanup" in self.options:
+                    values[key].append(None)
+        return values
+
+    def masked(self, value):
+        if "mask" not in self.options:
+            return value
+        hashed = {"customer": hmac.new(HASH_KEY.encode(), value["customer"].encode(), "sha256").hexdigest()}
+        return {"sale": value["sale"], "country": value["country"]} | (hashed if self.options["mask"] == "hash" else {})
 
     def read(self, place):
         """Returns the values of each key, in the order in which a consumer gets them."""
@@ -119,7 +148,7 @@ class Deployment:
                 record = consumer.poll(max(0, deadline - time.monotonic()))
                 assert record is not None, f"the partitions {unread} at {place} were not read to their ends"
                 if record.error() is None:
-                    values[record.key().decode()].append(record.value().decode())
+                    values[record.key().decode()].append(json.loads(record.value() or "null"))
                 elif record.error().code() == ck.KafkaError._PARTITION_EOF:
                     unread.discard(record.partition())
         return values
@@ -128,7 +157,7 @@ class Deployment:
         self.follow_advice()
         self.write()
         for place in self.aggregates:
-            assert self.read(place) == self.written, place
+            assert self.read(place) == self.after_rules(), place
         self.reader.do("sealane link verify")
 
 
