@@ -63,6 +63,7 @@ std::span<const Conflict> conflict_table() {
         {{"partitions=spread", "global=yes", "regions=2"}, "T057"},
         {{"partitions", "cleanup=compact", "declared-partitions"}, "T067"},
         {{"dial=source", "pair=first-site"}, "T066"},
+        {{"kafka-lake", "pair=first-site"}, "T032"},
         {{"groups-links", "pair=first-region"}, "T068"},
         {{"groups-links", "pair=last-place", "global=no"}, "T068"},
     };
