@@ -1,12 +1,12 @@
 // TopicKeeper: target topics with enough partitions. Their settings are in topic_configuring.cpp.
 
-#include "common/link/site_report_codes.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/relay_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
+#include "common/link/site_report_codes.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/key_translation.hpp"

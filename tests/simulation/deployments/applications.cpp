@@ -207,8 +207,11 @@ Result<TopicContent> Applications::read(const Place& place) {
     machines_.run("reader", [&](SimWorld& world) -> Task<void> {
         client::ClusterClient cluster(world, application_options(layout_, place));
         client::ConsumerOptions options{.max_wait = 50ms};
-        // An aggregate has no aborted records, so its consumers keep the default.
-        if (!place.is_aggregate()) options.isolation = client::Isolation::kReadCommitted;
+        // An aggregate has no aborted records, so its consumers keep the default. So do those of
+        // the lake, unless the sites have transactions.
+        const bool keeps_default = place.is_aggregate() || (place.tier == Tier::kLake &&
+                                                            !layout_.choices.has("transactions"));
+        if (!keeps_default) options.isolation = client::Isolation::kReadCommitted;
         client::Consumer consumer(cluster, options);
         content = co_await read_to_end(cluster, consumer, place);
         last_read_ = world.wall();

@@ -125,6 +125,23 @@ TEST(SavedDeployments, ARegionContinuesFromItsBackup) {
     expect_promises_kept("global=yes; backup=east; expire store1; restore-backup east");
 }
 
+TEST(SavedDeployments, SitesAndPairsContinueFromTheirBackups) {
+    expect_promises_kept("backup=store1; restore-backup store1");
+    expect_promises_kept("pair=first-region; backup=east; restore-backup east");
+}
+
+TEST(SavedDeployments, RulesKeepATableRight) {
+    expect_promises_kept("cleanup=compact; filter=field; mask=hash; rebuild east");
+}
+
+TEST(SavedDeployments, SitesWithCollidingSchemaIdsAreDecoded) {
+    expect_promises_kept("sites=2; global=yes; schemas=yes; mask=keep; add-field store1");
+}
+
+TEST(SavedDeployments, KafkaIsASiteAndATarget) {
+    expect_promises_kept("sites=2; kafka-site=yes; kafka-lake=yes; power-outage lake");
+}
+
 // This one does not keep its promises, but the product must not claim that it does.
 TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
     const std::string plan = "regions=2; groups-links=yes; move billing; move billing";
