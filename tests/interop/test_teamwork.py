@@ -205,6 +205,8 @@ def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
     pods = Pods(team)
     pods.save(600_000)
     team.run("alice", "sealane domain init")
+    silent = team.run("alice", "sealane domain renew", "east does not respond.*kubectl apply -f releases/east/site-secrets.yaml", code=4)
+    assert "\nkubectl" not in silent
     pods.start()
     team.apply("alice")
     team.run("alice", "sealane plan && sealane topology drift", "^0 differences, 0 unknown")

@@ -497,6 +497,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     planned.restrictions = co_await look_at_restrictions(context.world, planned);
     planned.pods =
         co_await compare_configurations(context.world, planned.topology, &HostFolder::in_pod);
+    std::ranges::copy(planned.pods.warnings, std::back_inserter(planned.warnings));
     co_return planned;
 }
 

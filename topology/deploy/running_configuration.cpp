@@ -8,6 +8,7 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/certificate_names.hpp"
+#include "topology/model/identity_files.hpp"
 
 #include <algorithm>
 
@@ -50,9 +51,17 @@ Task<Result<ConfigurationDigest>> fetch_configuration(runtime::World& world, std
         world.now() + kConfigurationTimeout,
         kConfigurationPageBytesMax
     );
-    if (!page) co_return fail(page.error().code(), "it does not respond at " + address);
-    if (page->status != 200)
+    if (!page)
+        co_return fail(
+            page.error().code(),
+            concat("it does not respond at ", address, " (", page.error().to_string(), ")")
+        );
+    if (page->status == 404)
         co_return fail(ErrorCode::kUnsupportedVersion, "its version does not report it");
+    if (page->status != 200)
+        co_return fail(
+            ErrorCode::kMalformed, concat(address, " responds with HTTP status ", page->status)
+        );
     SEALANE_CO_TRY(ConfigurationDigest digest, telemetry::parse_configuration_page(page->body));
     if (digest.keys.empty()) co_return fail(ErrorCode::kUnsupported, "it has no YAML file");
     co_return digest;
@@ -98,14 +107,19 @@ config::Node bound_to_ipv6(config::Node node) {
     return node;
 }
 
+// Whether a mirror's file names the CAs of its peers depends on all CA files.
+bool lacks_an_authority(const Topology& topology) {
+    return std::ranges::any_of(topology.domains, [](const Domain& domain) {
+        return !certificates_of_file(client_identity(domain).ca);
+    });
+}
+
 std::vector<std::string> outdated_keys(
-    const HostFolder& folder, const ConfigurationDigest& running
+    const HostFolder& folder, const config::Node& file, const ConfigurationDigest& running
 ) {
-    const ProcessFile file(folder.configuration.content);
-    const std::set<std::string> in_ipv6 =
-        keys_with_other_digests(running, bound_to_ipv6(file.root()));
+    const std::set<std::string> in_ipv6 = keys_with_other_digests(running, bound_to_ipv6(file));
     std::vector<std::string> keys;
-    for (const std::string& key : keys_with_other_digests(running, file.root()))
+    for (const std::string& key : keys_with_other_digests(running, file))
         if (change_of_key(key) != FileChange::kAccessPolicy &&
             (!folder.in_pod || in_ipv6.contains(key)))
             keys.push_back(printable(key));
@@ -117,13 +131,25 @@ Difference outdated_process(const HostFolder& folder, const std::vector<std::str
     for (const std::string& key : keys) list += (list.empty() ? "" : ", ") + key;
     return {
         concat(folder.name, " runs with a configuration that differs from the file in: ", list),
-        folder.in_pod ? concat(
-                            "run `",
-                            SuggestedCommand{"topology render", {}, {{"to", "releases"}}}.text(),
-                            "`, and upgrade its Helm release"
-                        )
-                      : SuggestedCommand{"topology apply"}.text()
+        folder.in_pod
+            ? concat(
+                  "run `",
+                  SuggestedCommand{"topology render", {}, {{"to", "releases"}}}.text(),
+                  "`, and upgrade its Helm release; if that restarts nothing, delete the pod"
+              )
+            : SuggestedCommand{"topology apply"}.text()
     };
+}
+
+// A restart helps only if a changed key needs one. Otherwise the mirror might not start again.
+void judge_refused_file(PlannedProcess& mirror, const std::set<std::string>& changed_keys) {
+    mirror.there.unread = std::ranges::count(changed_keys, FileChange::kRestart, change_of_key) > 0;
+    if (!mirror.there.unread && !changed_keys.empty())
+        mirror.trouble = Error(
+            ErrorCode::kBadConfig,
+            "it has refused its file, and runs with the earlier one; see journalctl -u " +
+                mirror.process.unit
+        );
 }
 
 }  // namespace
@@ -155,9 +181,23 @@ Task<ComparedConfigurations> compare_configurations(
                 folder.in_pod ? ", which runs on Kubernetes: " : ": ",
                 report.error().detail()
             ));
-        } else if (const auto keys = outdated_keys(folder, *report); !keys.empty()) {
-            compared.found.push_back(outdated_process(folder, keys));
+            continue;
         }
+        const ProcessFile file(folder.configuration.content);
+        std::vector<std::string> keys = outdated_keys(folder, file.root(), *report);
+        if (std::ranges::count(keys, "peers") > 0 && lacks_an_authority(topology)) {
+            std::erase(keys, "peers");
+            compared.unknown.push_back(
+                concat("the peers of ", folder.name, ": this machine lacks a domain's ca.crt")
+            );
+        }
+        if (!keys.empty()) compared.found.push_back(outdated_process(folder, keys));
+        if (report->omits_secrets)
+            compared.warnings.push_back(concat(
+                "the passwords and URL parameters in the configuration of ",
+                folder.name,
+                " are not compared"
+            ));
     }
     co_return compared;
 }
@@ -182,8 +222,7 @@ Task<void> find_unread_files(
             continue;
         if (one.process.cluster.empty()) {
             // A mirror that has not refused its file is about to reload it.
-            one.there.unread = running.has_refused_file && !keys.empty() &&
-                               one.configured.change_to(one.rendered) == FileChange::kNone;
+            if (running.has_refused_file && !one.has_work()) judge_refused_file(one, keys);
         } else if (!keys.empty() || !running.omits_secrets) {
             one.there.unread = !keys.empty();
             one.reports_configuration = true;

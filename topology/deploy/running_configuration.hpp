@@ -10,7 +10,8 @@ namespace sealane::topology {
 
 struct ComparedConfigurations {
     Differences found;
-    std::vector<std::string> unknown;  // a line for each process that has not reported
+    std::vector<std::string> unknown;   // a line for each process that has not reported
+    std::vector<std::string> warnings;  // about values that no process ever reports
 };
 
 // Compares the processes for which `is_compared` holds. Admins and viewers are left out, because

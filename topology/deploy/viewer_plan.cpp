@@ -93,6 +93,7 @@ Task<ViewerPlan> plan_as_viewer(OperationContext context, const Topology& topolo
         co_await compare_configurations(world, topology, [](const HostFolder&) { return true; });
     std::ranges::move(running.found, std::back_inserter(plan.processes));
     std::ranges::move(running.unknown, std::back_inserter(plan.unknown));
+    std::ranges::move(running.warnings, std::back_inserter(plan.unknown));
     plan.contents = co_await look_at_contents(context, topology, world.now() + kViewerLookTimeout);
     plan.harm = co_await find_expiring_records(world, topology, plan.contents);
     for (std::string& line :

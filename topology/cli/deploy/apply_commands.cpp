@@ -92,6 +92,11 @@ Task<ExitCode> show_viewer_plan(CommandContext context, const Topology& topology
 }
 
 void note_outdated_pods(const DeploymentPlan& planned) {
+    if (!planned.pods.unknown.empty())
+        note(
+            "To compare a pod, this machine must reach its admin port; see the chart's "
+            "networkPolicy.monitoring."
+        );
     if (!planned.pods.found.empty())
         note(
             "`sealane topology apply` changes no pod; for each one, " +
@@ -261,8 +266,8 @@ std::vector<CommandSpec> apply_commands() {
              "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
              "something would\n"
              "change, and 4 if something would stay pending, as on a host that does not answer.\n"
-             "A pod with another configuration counts as a change, and one that reports none as "
-             "pending.\n"
+             "It is also 2 if a pod runs with another configuration, and 4 if a pod could not be "
+             "compared.\n"
              "With --exit-code, it is 10 if `topology apply` would refuse the file.\n"
              "With only a viewer's key, it compares what the clusters show to a viewer, and exits "
              "with 4.",

@@ -57,6 +57,7 @@ Task<Drift> compare_reports(CommandContext context, const Topology& topology) {
     const auto is_compared = [is_viewer](const HostFolder& one) { return is_viewer || one.in_pod; };
     ComparedConfigurations running =
         co_await compare_configurations(context.world, topology, is_compared);
+    for (const std::string& warning : running.warnings) note("warning: " + warning);
     co_return Drift{std::move(running.found), {}, std::move(running.unknown)};
 }
 

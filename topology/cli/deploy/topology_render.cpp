@@ -224,11 +224,17 @@ Result<RenderedSecrets> render_secrets(const Topology& topology, const std::stri
     };
     RenderedSecrets rendered;
     const std::vector<ChartRelease> releases = chart_releases(topology, folders);
-    // A file that stayed behind would bring the old certificates back.
-    for (const ChartRelease& release : releases) SEALANE_CHECK(write(release));
+    std::set<std::string> in_sites;  // Secrets
     for (const ChartRelease& site : site_releases(topology, releases)) {
         SEALANE_TRY(std::string file, write(site));
-        if (!file.empty()) rendered.sites.push_back(std::move(file));
+        if (!file.empty()) rendered.releases[site.name] = std::move(file);
+        for (const ChartSecret& secret : site.secrets) in_sites.insert(secret.name);
+    }
+    // A file that stayed behind would bring the old certificates back.
+    for (const ChartRelease& release : releases) {
+        SEALANE_TRY(std::string file, write(release));
+        if (!file.empty() && !in_sites.contains(release.secrets.front().name))
+            rendered.releases[release.name] = std::move(file);
     }
     if (!fits_apply_job(topology, folders)) return rendered;
     SEALANE_TRY(const std::string text, read_text_file(topology.file, config::kYamlBytesMax));

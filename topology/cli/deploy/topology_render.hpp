@@ -7,8 +7,9 @@
 namespace sealane::topology {
 
 struct RenderedSecrets {
-    std::vector<std::string> sites;  // together, these files have the Secrets of all processes
-    std::string apply_job;           // empty if the topology can have no such job
+    // The files by release. Together they have the Secrets of all processes.
+    std::map<std::string, std::string> releases;
+    std::string apply_job;  // empty if the topology can have no such job
 };
 
 // Writes the Secrets of all Helm releases below the folder `into`, and leaves their values alone.

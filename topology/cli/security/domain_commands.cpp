@@ -19,7 +19,6 @@
 #include "topology/deploy/local_renewal.hpp"
 #include "topology/deploy/trial_chains.hpp"
 #include "topology/links/who_asks.hpp"
-#include "topology/model/kubernetes.hpp"
 #include "topology/model/pair.hpp"
 
 #include <boost/json/array.hpp>
@@ -464,8 +463,8 @@ Result<DueCertificates> renew_due_roles(
 }
 
 // The commands are printed even if nothing was due, because an earlier run cannot tell whether they
-// were run.
-Status hand_over_secrets(
+// were run. Returns a line for each cluster that has not shown that it trusts this machine's CA.
+Result<std::vector<std::string>> hand_over_secrets(
     const CommandContext& context, const Topology& topology, const HostSurvey& survey
 ) {
     const Invocation& invocation = context.invocation;
@@ -473,19 +472,24 @@ Status hand_over_secrets(
         const RenderedSecrets files,
         render_secrets(topology, invocation.has("to") ? invocation.text("to") : "releases")
     );
-    for (const Cluster& cluster : topology.clusters)
-        if (kubernetes_of(topology, cluster) != nullptr &&
-            !survey.copies.clusters.contains(cluster.name.value))
-            note(
-                "warning: " + cluster.name.value +
-                " did not respond, so make sure that it was deployed with this file and these CAs"
-            );
     note("To give the pods their certificates, run these commands. No pod restarts.");
-    for (const std::string& file : files.sites)
-        print("kubectl apply -f " + shell_word(file) + "\n");
+    std::vector<std::string> pending;
+    for (const auto& [release, file] : files.releases) {
+        const std::string command = "kubectl apply -f " + shell_word(file);
+        if (topology.find_cluster(release) == nullptr || survey.copies.clusters.contains(release)) {
+            print(command + "\n");
+        } else {
+            pending.push_back(
+                release +
+                " does not respond. If it was deployed with this file and these CAs, and its "
+                "certificates have expired, run: " +
+                command
+            );
+        }
+    }
     if (!files.apply_job.empty())
         note("If you use the apply job, also run: kubectl apply -f " + shell_word(files.apply_job));
-    return {};
+    return pending;
 }
 
 Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
@@ -515,12 +519,15 @@ Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
     if (worst == DueCertificates::kNone)
         note("found no certificate to renew within " + context.invocation.text("within"));
     Progress progress(context.invocation.enabled("quiet"));
-    if (has_pods) SEALANE_CO_CHECK(hand_over_secrets(context, topology, survey));
     std::vector<std::string> pending;
+    if (has_pods) {
+        SEALANE_CO_TRY(pending, hand_over_secrets(context, topology, survey));
+    }
     if (has_hosts) {
         SEALANE_CO_TRY(
-            pending, co_await deliver_certificates(context.operation(), topology, progress)
+            auto silent, co_await deliver_certificates(context.operation(), topology, progress)
         );
+        std::ranges::move(silent, std::back_inserter(pending));
     }
     for (const std::string& line : pending) note("pending until a rerun: " + line);
     if (worst == DueCertificates::kNeedOperator) co_return ExitCode::kUnhealthy;
@@ -542,7 +549,8 @@ CommandSpec renewal_command() {
             "domain. It asks nothing\n"
             "and restarts nothing, so it can run from a timer. The file must have been "
             "applied. The exit code is\n"
-            "4 if a host did not answer, and 10 if a CA or a certificate that it cannot renew is "
+            "4 if a host or cluster did not answer, and 10 if a CA or a certificate that it cannot "
+            "renew is "
             "due.\n"
             "For Kubernetes, it writes the Secrets below --to (default: releases), and prints the "
             "kubectl\ncommands that install them.",
