@@ -29,7 +29,7 @@ TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand"
 RENAMED = {name: "org.apache.kafka.tools." + name.rpartition(".")[2] for name in (ACLS, CONFIGS, CONSOLE_PRODUCE, DUMP)}
 folder = "kafka-tools"
 # Brokers, by version, and the folders with their jars.
-VERSIONS = {"2.7": "kafka2.7", "3.9": "kafka-tools", "4.4": "kafka-tools4"}
+VERSIONS = {"2.7": "kafka2.7", "2.8": "kafka2.8", "3.9": "kafka-tools", "4.4": "kafka-tools4"}
 
 
 def use_kafka_4():
@@ -78,7 +78,7 @@ class KafkaBroker:
         self.cluster_id = cluster_id
         self.bootstrap = f"127.0.0.1:{port}"
         self.properties = work / f"{name}.properties"
-        with_zookeeper = version == "2.7"
+        with_zookeeper = version in ("2.7", "2.8")
         self.properties.write_text((f"""\
 broker.id=1
 zookeeper.connect=127.0.0.1:{keeper}
