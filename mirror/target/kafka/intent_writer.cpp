@@ -80,8 +80,11 @@ Task<void> IntentWriter::learn_access(const std::vector<ForeignPart>& parts) {
             client::Isolation::kReadUncommitted,
             kIntentLookupTimeout
         );
-        if (fetched || fetched.error().code() != ErrorCode::kTopicAuthorizationFailed)
+        if (fetched || fetched.error().code() == ErrorCode::kBusy) co_return Status{};
+        if (fetched.error().code() != ErrorCode::kTopicAuthorizationFailed) {
+            is_readable_.erase(unknown[i]->moved.target_topic);  // the next round asks again
             co_return Status{};
+        }
         is_readable_[unknown[i]->moved.target_topic] = false;
         board_.world()
             .log("mirror.link")
