@@ -161,6 +161,6 @@ class Node:
             mount("-t", "tmpfs", "tmpfs", path)
         here = {"key": "kubernetes.io/hostname", "operator": "In", "values": [NAME]}
         return {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": f"volume-{number}"},
-                "spec": {"capacity": {"storage": "1Ti" if is_large else "100Gi"}, "accessModes": ["ReadWriteOnce"],
+                "spec": {"capacity": {"storage": "1Ti" if is_large else "200Gi"}, "accessModes": ["ReadWriteOnce"],
                          "storageClassName": "local", "local": {"path": str(path)},
                          "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [here]}]}}}}
