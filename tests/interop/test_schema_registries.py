@@ -6,21 +6,13 @@ import subprocess
 import urllib.request
 
 import pytest
-from harness.kafka_jars import java
 from harness.processes import Daemon, free_ports
-from harness.setting_up import CLIENTS, apicurio, python
+from harness.setting_up import CLIENTS, python
 from harness.waiting import wait_for
 from support.estate import Estate
+from support.schema_registry import start_apicurio
 
 SITES = ("seoul", "busan", "tokyo")
-
-
-def start_apicurio(stage, name, _bootstrap):
-    port = free_ports(1)[0]
-    env = os.environ | {"QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port)}
-    command = java("-jar", next(apicurio().glob("*-runner.jar")), memory="512m")
-    stage.start(Daemon(f"registry-{name}", command, stage.work, env=env, cwd=stage.work))
-    return f"http://127.0.0.1:{port}/apis/ccompat/v7"
 
 
 def start_karapace(program, stage, name, bootstrap):
@@ -44,12 +36,12 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     karapace = request.config.getoption("karapace")
     if product == "karapace" and karapace is None:
         pytest.skip("needs --karapace")
-    start = start_apicurio if product == "apicurio" else functools.partial(start_karapace, karapace)
     estate, program = Estate(workspace), python("registry", CLIENTS / "registry/requirements.txt")
     at = {name: {"bootstrap": estate.broker(name).address()} for name in SITES}
     at |= {name: {"bootstrap": workspace.broker(name).start().address()} for name in ("korea", "global")}
     for name, keys in at.items():
-        keys["registry"] = start(stage, name, keys["bootstrap"])
+        keys["registry"] = (start_apicurio(stage, f"registry-{name}") if product == "apicurio"
+                            else start_karapace(karapace, stage, name, keys["bootstrap"]))
     for keys in at.values():
         # Karapace checks that versions are backward compatible. Apicurio cannot do that for the Python client's Protobuf schemas.
         write = functools.partial(call, f"{keys['registry']}/subjects/ready/versions", {"schema": '"string"'})

@@ -9,13 +9,12 @@ import urllib.request
 
 import pytest
 from harness.clouds import WebServer
-from harness.kafka_jars import java
-from harness.processes import Daemon, free_ports
+from harness.processes import free_ports
 from harness.s3 import self_signed
-from harness.setting_up import CLIENTS, apicurio, python
+from harness.setting_up import CLIENTS, python
 from harness.waiting import wait_for
 from support.estate import Estate
-from support.schema_registry import MockRegistry, clusters_with_registries, decoded, framed, produce, stored
+from support.schema_registry import MockRegistry, clusters_with_registries, decoded, framed, produce, start_apicurio, stored
 
 
 @pytest.mark.parametrize("target", ["sealane", "kafka"])
@@ -309,14 +308,6 @@ def test_registries_with_several_urls_mutual_tls_and_oauth(workspace):
     topology["clusters"][1]["schema_registry"]["url"].append("http://registry.example")
     workspace.write("topology.yaml", json.dumps(topology))
     assert "the secret would cross the network without TLS" in estate.sealane("topology", "validate")[1]
-
-
-def start_apicurio(stage, name):
-    port = free_ports(1)[0]
-    env = os.environ | {"QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port)}
-    command = java("-jar", next(apicurio().glob("*-runner.jar")), memory="512m")
-    stage.start(Daemon(name, command, stage.work, env=env, cwd=stage.work))
-    return f"http://127.0.0.1:{port}/apis/ccompat/v7"
 
 
 @pytest.mark.long

@@ -1,11 +1,15 @@
 """A mock of Confluent's Schema Registry API, and records in its wire format."""
 import hashlib
 import json
+import os
 import struct
 import uuid
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.clouds import WebServer
+from harness.kafka_jars import java
+from harness.processes import Daemon, free_ports
+from harness.setting_up import apicurio
 
 
 class MockRegistry(WebServer):
@@ -136,6 +140,14 @@ class HostedRegistry(WebServer):
             case "POST", "subjects", subject if place := self.find(subject, body):
                 return 200, self.describe(place)
         return 404, {"message": "Schema not found"}
+
+
+def start_apicurio(stage, name):
+    port = free_ports(1)[0]
+    env = os.environ | {"QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port)}
+    command = java("-jar", next(apicurio().glob("*-runner.jar")), memory="512m")
+    stage.start(Daemon(name, command, stage.work, env=env, cwd=stage.work))
+    return f"http://127.0.0.1:{port}/apis/ccompat/v7"
 
 
 def framed(number, payload=b"payload"):
