@@ -2,6 +2,7 @@
 // Turns the JSON keys and values of `topic produce` into Avro, in Confluent's wire format.
 
 #include "common/config/service_access.hpp"
+#include "common/kafka/records/record.hpp"
 #include "common/schemas/avro.hpp"
 #include "common/schemas/schema.hpp"
 #include "topology/cli/cluster_session.hpp"
