@@ -2,6 +2,8 @@
 import struct
 
 import pytest
+from harness import kcat
+from harness.processes import Daemon, free_ports
 from harness.waiting import wait_for
 from support.estate import Estate
 from support.schema_registry import HostedRegistry, MockRegistry, clusters_with_registries, framed, messages, produce, stored
@@ -60,7 +62,7 @@ def test_ids_in_headers_are_translated(workspace, target, schemas):
 
     theirs.schemas[new_order]["schema"] = "another order"
     code, out = estate.sealane("link", "verify")
-    assert code == 65 and "3 different" in out, out
+    assert code == 65 and out.count("headers differs") == 3, out
 
 
 def test_guids_are_checked_and_need_a_registry_that_has_them(workspace):
@@ -96,6 +98,10 @@ def test_record_rules_keep_ids_in_headers(workspace):
     assert [(one.value(), one.headers()) for one in messages(hub)] == [(b'{"id":1}', [header])]
 
 
+def wait_for_broker(address):
+    wait_for("the broker responds", lambda: "1 brokers" in kcat.kcat(address, "-L", "-m", 2), 120, pause=0.5)
+
+
 def wait_imported(primary, standby):
     def state(registry):
         return registry.schemas, registry.versions, registry.deleted
@@ -108,22 +114,39 @@ def wait_imported(primary, standby):
 @pytest.mark.parametrize("kind", ["sealane", "kafka"])
 def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, kind):
     estate = Estate(workspace)
-    brokers = {name: estate.broker(name) if kind == "kafka" else workspace.broker(name).start() for name in ("east", "west")}
-    east, west = (workspace.add(HostedRegistry()) for _ in brokers)
-    clusters = {name: {"bootstrap": broker.address(), "schema_registry": {"url": registry.endpoint}}
-                for (name, broker), registry in zip(brokers.items(), (east, west), strict=True)}
+    east, west = (workspace.add(HostedRegistry()) for _ in range(2))
+    at = {name: f"127.0.0.1:{port}" for name, port in zip(("east", "west"), free_ports(2), strict=True)}
+    clusters, brokers = {"east": {"schema_registry": {"url": east.endpoint}}, "west": {"schema_registry": {"url": west.endpoint}}}, {}
 
     def must(*words):
         code, out = estate.sealane(*words)
         assert code == 0, out
 
-    for number in range(510):  # more than a page of the listing
+    if kind == "kafka":
+        for name, keys in clusters.items():
+            brokers[name] = estate.broker(name)
+            at[name] = keys["bootstrap"] = brokers[name].address()
+    else:
+        for name, keys in clusters.items():
+            listeners = [{"name": "tls", "address": f"127.0.0.1:{free_ports(1)[0]}"}, {"name": "plain", "tls": "none", "address": at[name]}]
+            keys["brokers"] = [{"id": 1, "listeners": listeners}]
+        estate.describe(clusters, IMPORTING)
+        must("domain", "ca", "here")
+        must("domain", "issue", "here")
+        must("topology", "render", f"--to={workspace.path('hosts')}")
+        for name in clusters:
+            command = [workspace.binaries / "sealane-broker", "--config=broker.yaml"]
+            brokers[name] = workspace.add(Daemon(name, command, workspace.directory, cwd=workspace.path(f"hosts/{name}-1")))
+            brokers[name].start()
+            wait_for_broker(at[name])
+        estate.at(at["east"], "topic", "create", "orders")
+    for number in range(4):
         east.add(f"unreplicated-{number}", f"schema {number}")
     east.add("money", "money")
     first = east.add("orders-value", "first", references=MONEY, metadata={"properties": {"confluent:version": "1"}})
     east.add("orders-value", "withdrawn")
     east.deleted.add(("orders-value", 2))
-    produce(brokers["east"].address(), b"payload", headers=[guid_header(east, first)])
+    produce(at["east"], b"payload", headers=[guid_header(east, first)])
     west.add("local-value", "of another application")
     estate.deploy(clusters, IMPORTING)
     estate.wait_status("STALLED", "it has subjects such as local-value and none of the primary's schemas")
@@ -141,9 +164,9 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
     wait_imported(east, west)
 
     west.hook = lambda request: (403, {"message": "User is denied"}) if request.method == "POST" else None
-    produce(brokers["east"].address(), framed(east.add("orders-value", "third")))
+    produce(at["east"], framed(east.add("orders-value", "third")))
     estate.wait_status("STALLED", "cannot import schemas into the registry of west: version 3 of the subject orders-value", "403")
-    wait_for("records are still replicated", lambda: len(stored(brokers["west"].address())) == 2, 60)
+    wait_for("records are still replicated", lambda: len(stored(at["west"])) == 2, 60)
     west.hook = lambda request: None
     estate.wait_verified(2)
 
@@ -152,7 +175,7 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
     must("link", "switchover", "east->west", "--yes")
     wait_imported(west, east)
     assert ("returns-value", 1) in west.versions and not [name for name, _ in west.versions if name.startswith("sealane.")]
-    produce(brokers["west"].address(), framed(west.add("orders-value", "fourth")))
+    produce(at["west"], framed(west.add("orders-value", "fourth")))
     wait_imported(west, east)
     estate.wait_verified(3)
 
@@ -166,6 +189,7 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
 
     west.hook = lambda request: None
     brokers["west"].start()
+    wait_for_broker(at["west"])
     must("link", "rejoin", "west->east", "--yes")
     estate.wait_status("STALLED", f"version 5 of the subject orders-value: it is schema {lost} there", "delete the version permanently")
     del west.versions["orders-value", 5], west.schemas[lost]

@@ -42,7 +42,6 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     for name, keys in at.items():
         keys["registry"] = (start_apicurio(stage, f"registry-{name}") if product == "apicurio"
                             else start_karapace(karapace, stage, name, keys["bootstrap"]))
-    for keys in at.values():
         # Karapace checks that versions are backward compatible. Apicurio cannot do that for the Python client's Protobuf schemas.
         write = functools.partial(call, f"{keys['registry']}/subjects/ready/versions", {"schema": '"string"'})
         wait_for("the registry accepts writes", write, 900, pause=1)

@@ -19,13 +19,17 @@ class Estate:
         self.space.write(name, text).chmod(0o600)
         return name
 
-    def deploy(self, clusters, links, mirror_settings=""):
-        """`clusters` has the keys of each cluster by its name."""
+    def describe(self, clusters, links):
+        """Writes the topology. `clusters` has the keys of each cluster by its name. One with `brokers` is a Sealane cluster."""
         self.space.write("topology.yaml", json.dumps({
             "version": 1, "name": "estate", "domains": [{"name": "here"}], "mirrors": [{"domain": "here", "admin": self.admin}],
             "paths": {"data": str(self.space.directory), "run": str(self.space.directory)},
-            "clusters": [{"name": name, "kind": "kafka", "domain": "here", "tls": "none"} | keys for name, keys in clusters.items()],
+            "clusters": [{"name": name, "domain": "here"} | ({} if "brokers" in keys else {"kind": "kafka", "tls": "none"}) | keys
+                         for name, keys in clusters.items()],
             "links": [{"kind": "aggregate", "topics": ["orders*"]} | link for link in links]}))
+
+    def deploy(self, clusters, links, mirror_settings=""):
+        self.describe(clusters, links)
         if self.mirror:
             self.mirror.stop()
         code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")

@@ -121,7 +121,7 @@ class HostedRegistry(WebServer):
                 return 200, body
             case "GET", "schemas":
                 places = sorted(self.versions.keys() - (set() if query["deleted"] == "true" else self.deleted))
-                return 200, json.dumps([self.describe(place) for place in places[int(query["offset"]):][:int(query["limit"])]])
+                return 200, json.dumps([self.describe(place) for place in places[int(query["offset"]):][:5]])  # a low search limit
             case "GET", "schemas", "ids", number if int(number) in self.schemas:
                 return 200, self.schemas[int(number)] | {"guid": str(self.guid(int(number)))}
             case "GET", "schemas", "ids", number, "versions" if int(number) in self.schemas:
