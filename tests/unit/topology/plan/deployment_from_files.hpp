@@ -177,6 +177,9 @@ class DeploymentFromFiles : public DeploymentModel {
         if (is_paired_ && file.witness.empty()) pairs.removed["main"];
         Situation seen =
             situation_of(with_departed_sites(parsed, survey.departed), survey, pairs, {});
+        // The model's brokers register without their port.
+        for (ProcessFacts& one : seen.processes)
+            if (one.addresses.contains(one.host + ":9093")) one.addresses = {one.host};
         for (ClusterFacts& cluster : seen.clusters) {
             if (cluster.name == "east") cluster.state = state();
             if (cluster.name == "west") cluster.role = SiteRole::kStandby;
