@@ -65,7 +65,7 @@ TEST(AvroEncoder, WritesWhatIsReadBackUnchanged) {
         {R"("double")", "-0.30000000000000004"},
         {R"("double")", R"("NaN")"},
         {R"("string")", R"("12")"},
-        {R"("bytes")", "\"z\u00ff\u0080\""},
+        {R"("bytes")", "\"z\u00ff\\u0080\""},
         {R"({"type":"enum","name":"E","symbols":["X","Y"]})", R"("Y")"},
         {R"({"type":"map","values":{"type":"array","items":"boolean"}})",
          R"({"a":[true,false],"b":[]})"},
