@@ -1,4 +1,5 @@
 """What Confluent's registry adds: schema IDs in headers, metadata and rules, and IMPORT mode for a standby."""
+import json
 import struct
 
 import pytest
@@ -61,8 +62,8 @@ def test_ids_in_headers_are_translated(workspace, target, schemas):
     estate.wait_verified(4)
 
     theirs.schemas[new_order]["schema"] = "another order"
-    code, out = estate.sealane("link", "verify")
-    assert code == 65 and out.count("headers differs") == 3, out
+    code, out = estate.sealane("link", "verify", "--output=json")
+    assert (code, json.loads(out)["links"][0]["different"]) == (65, 3), out
 
 
 def test_guids_are_checked_and_need_a_registry_that_has_them(workspace):
