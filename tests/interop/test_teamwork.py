@@ -282,7 +282,8 @@ def test_a_change_that_is_pending_at_the_standby_fails_the_rehearsal(team):
     hosts = {"east": EAST, "west": "127.0.0.12", "other": "127.0.0.13"}
 
     def save(partitions):
-        clusters = [{"name": name, "domain": "east", "hosts": [host], "options": {"num.partitions": partitions}} for name, host in hosts.items()]
+        options = {"num.partitions": partitions}
+        clusters = [{"name": name, "domain": "east", "hosts": [host], "options": options} for name, host in hosts.items()]
         pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "east"}}
         team.save("alice", [{"name": "east"}], clusters, pairs=[pair], mirrors=[{"domain": "east", "host": EAST}])
 
@@ -307,14 +308,16 @@ def test_the_daemons_report_invisible_characters_in_secrets_and_keep_them(team):
     team.save_east("alice", {})
     team.run("alice", "sealane domain init && umask 077 && touch secret")
     tls = {"domain": "east", "ca": "pki/east/ca.crt", "certificate": "pki/east/broker.crt", "key": "pki/east/broker.key"}
+    plain = {"enabled.mechanisms": ["PLAIN"], "plain.users.file": "secret"}
     listeners = [{"name": "tls", "address": f"{EAST}:9093", "tls": tls},
-                 {"name": "sasl", "address": f"{EAST}:9094", "tls": tls, "sasl": {"enabled.mechanisms": ["PLAIN"], "plain.users.file": "secret"}}]  # fmt: skip
+                 {"name": "sasl", "address": f"{EAST}:9094", "tls": tls, "sasl": plain}]  # fmt: skip
     sasl = {"mechanism": "PLAIN", "user": "u", "secret.file": "secret"}
     half = {"link": "a", "role": "consumer", "cluster": "east", "socket": "unix:/a.sock", "kind": "aggregate", "topics": {"include": ["a"]}}
     clusters = [{"name": "east", "bootstrap": [f"{EAST}:9094"], "tls": tls, "sasl": sasl}]
     team.reader.write("alice/broker.yaml", yaml.safe_dump({"node.id": 1, "log.dir": "data", "listeners": listeners}))
     team.reader.write("alice/mirror.yaml", yaml.safe_dump({"domain": "east", "data.dir": "data", "clusters": clusters, "halves": [half]}))
-    for text, warning in (("\ufeffu plain:a\n", "begins with a byte order mark"), ("u plain:a \r\n", "ends in a space"), ("u plain:a\r\n", "")):
+    warnings = {"\ufeffu plain:a\n": "begins with a byte order mark", "u plain:a \r\n": "ends in a space", "u plain:a\r\n": ""}
+    for text, warning in warnings.items():
         (team.reader.work / "alice/secret").write_bytes(text.encode())
         for program in ("broker", "mirror"):
             output = team.run("alice", f"sealane-{program} --config={program}.yaml --check_config", "is good")

@@ -156,7 +156,8 @@ def test_a_changed_key_deploys_something_else_or_is_reported(sandboxed, binaries
     for path, value in walk(file):
         name = name_of(path)
         is_leaf = not any(isinstance(part, dict) for _, part in walk(value))
-        if not is_leaf or isinstance(path[-1], int) or name in seen or any(re.match(rf"{key}(\.|$)", name) for key in READ_BY_PEOPLE_OR_COMMANDS):
+        is_exempt = any(re.match(rf"{key}(\.|$)", name) for key in READ_BY_PEOPLE_OR_COMMANDS)
+        if not is_leaf or isinstance(path[-1], int) or name in seen or is_exempt:
             continue
         seen.add(name)
         edits = {"changing": lambda mapping, key=path[-1]: mapping.update({key: another(mapping[key])}),
