@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 #include <ranges>
 #include <set>
 
@@ -238,10 +237,7 @@ std::set<std::string> files_read_by_apply(const Topology& topology) {
         });
     }
     for (const Pair& pair : topology.pairs) add_passwords(pair.access);
-    std::set<std::string> paths;
-    for (const std::string& file : files)
-        paths.insert(std::filesystem::path(file).lexically_normal().string());
-    return paths;
+    return {files.begin(), files.end()};
 }
 
 }  // namespace
@@ -316,11 +312,11 @@ Result<ChartRelease> apply_release(const Topology& topology, std::string_view te
     std::string values = values_heading(topology, kApplyJobNamespace);
     values += concat("brokers:\n  enabled: false\napply:\n  keysSecret: ", secret.name, "\n");
     values += "  keys:\n";
-    const std::filesystem::path folder = std::filesystem::path(topology.file).parent_path();
+    const std::string folder = topology.file.substr(0, topology.file.rfind('/') + 1);
     for (const std::string& path : files_read_by_apply(as_written)) {
         const std::string key = secret_key_of_path(path);
         values += key_item(key, path);
-        secret.files.push_back({{(folder / path).lexically_normal().string()}, key, true});
+        secret.files.push_back({{path.starts_with('/') ? path : folder + path}, key, true});
     }
     return ChartRelease{
         .name = "apply",

@@ -40,9 +40,13 @@ spec:
           volumeMounts:
             - {name: folder, mountPath: /topology}
             - {name: topology, mountPath: /topology/topology.yaml, subPath: topology.yaml, readOnly: true}
+            {{- /* The topology file may spell one path in two ways. */}}
+            {{- $mounts := dict }}
             {{- range $apply.keys }}
-            {{- $path := ternary .path (print "/topology/" .path) (isAbs .path) | clean }}
-            - {name: keys, mountPath: {{ quote $path }}, subPath: {{ quote .key }}, readOnly: true}
+            {{- $_ := set $mounts (ternary .path (print "/topology/" .path) (isAbs .path) | clean) .key }}
+            {{- end }}
+            {{- range $path, $key := $mounts }}
+            - {name: keys, mountPath: {{ quote $path }}, subPath: {{ quote $key }}, readOnly: true}
             {{- end }}
       volumes:
         - {name: folder, emptyDir: {}}
