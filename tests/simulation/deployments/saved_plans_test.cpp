@@ -135,7 +135,7 @@ TEST(SavedDeployments, RulesKeepATableRight) {
 }
 
 TEST(SavedDeployments, SitesWithCollidingSchemaIdsAreDecoded) {
-    expect_promises_kept("sites=2; global=yes; schemas=yes; mask=keep; add-field store1");
+    expect_promises_kept("sites=2; global=yes; schemas=yes; mask=hash; add-field store1");
 }
 
 TEST(SavedDeployments, KafkaIsASiteAndATarget) {

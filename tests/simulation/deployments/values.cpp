@@ -28,6 +28,14 @@ std::optional<std::string> take_avro_string(std::string_view& rest) {
     return text;
 }
 
+// Returns the type of the next value. A union takes its branch's number from the front of `rest`.
+boost::json::value take_avro_branch(const boost::json::value& type, std::string_view& rest) {
+    if (!type.is_array() || rest.empty()) return type;
+    const std::size_t branch = static_cast<unsigned char>(rest.front()) / 2U;
+    rest.remove_prefix(1);
+    return branch < type.get_array().size() ? type.get_array()[branch] : type;
+}
+
 }  // namespace
 
 std::string encode_json_value(const Fields& fields) {
@@ -81,7 +89,8 @@ Fields decode_avro_value(
     const boost::json::value schema = boost::json::parse(*text);
     Fields fields;
     for (const boost::json::value& field : schema.at("fields").as_array()) {
-        const auto taken = field.at("type") == "string" ? take_avro_string(bytes) : std::nullopt;
+        const bool is_string = take_avro_branch(field.at("type"), bytes) == "string";
+        const auto taken = is_string ? take_avro_string(bytes) : std::nullopt;
         if (!taken) return undecodable_value("it does not fit " + *text);
         fields[std::string(field.at("name").as_string())] = *taken;
     }
