@@ -139,6 +139,8 @@ void restore_backup(Deployment& deployment, const std::string& name) {
         kAtBackup
     );
     if (deployment.has_failed()) return;
+    // A pair's standby names the replaced topic until it has heard of the new one.
+    if (place.is_pair()) deployment.wait(3s);
     check_restored(deployment, place);
     deployment.note_loss(place, deployment.settled);
     deployment.has_deleted_topic = true;

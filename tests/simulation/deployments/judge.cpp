@@ -36,7 +36,8 @@ Judge::Judge(
     : layout_(layout), ledger_(ledger), contents_(std::move(contents)), now_ms_(now_ms) {
     for (const auto& [place, content] : contents_) {
         const std::set<RecordId>& ids = ids_[place] = ids_in(content);
-        anywhere_.insert(ids.begin(), ids.end());
+        // Apache Kafka stores no origins, so the product cannot tell what only the lake has.
+        if (layout_.place_of(place).tier != Tier::kLake) anywhere_.insert(ids.begin(), ids.end());
     }
 }
 

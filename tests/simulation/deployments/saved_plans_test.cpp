@@ -128,6 +128,7 @@ TEST(SavedDeployments, ARegionContinuesFromItsBackup) {
 TEST(SavedDeployments, SitesAndPairsContinueFromTheirBackups) {
     expect_promises_kept("backup=store1; restore-backup store1");
     expect_promises_kept("pair=first-region; backup=east; restore-backup east");
+    expect_promises_kept("pair=first-site; backup=store1; rebuild store1; restore-backup store1");
 }
 
 TEST(SavedDeployments, RulesKeepATableRight) {
