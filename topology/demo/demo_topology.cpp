@@ -219,8 +219,6 @@ Status complete_cluster(
     const std::vector<std::string> pairs = demo_pairs_of(tree, name->scalar);
     if (scale.brokers > 0) multiply_broker(cluster, *brokers, scale.brokers);
     const std::size_t count = brokers->items.size();
-    if (count > 1 && cluster.find("cluster_id") == nullptr && scale.new_id)
-        set_entry(cluster, "cluster_id", scalar_node(scale.new_id().to_string()));
     std::uint16_t port = first_port;
     for (Node& broker : brokers->items) {
         if (scale.tls_only) SEALANE_CHECK(drop_plain_listeners(broker, name->scalar));
@@ -236,6 +234,9 @@ Status complete_cluster(
         }
         port = static_cast<std::uint16_t>(port + 10);
     }
+    // A new entry may move the others, so `name` and `brokers` are invalid afterwards.
+    if (count > 1 && cluster.find("cluster_id") == nullptr && scale.new_id)
+        set_entry(cluster, "cluster_id", scalar_node(scale.new_id().to_string()));
     first_port = next_first_port(first_port, count > 1);
     return {};
 }
