@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/cloned_site.hpp"
 #include "mirror/link/name_filter.hpp"
+#include "mirror/target/other_sites.hpp"
 
 namespace sealane::mirror {
 
@@ -27,14 +28,12 @@ runtime::Task<Result<std::map<std::string, std::string>>> find_cloned_topics(
     LinkBoard& board, std::vector<kafka::MirrorLinkTopic> pins
 ) {
     const HalfConfig& own = board.context.half;
-    const auto may_be_other_site = [&own](const HalfConfig& other) {
-        return other.role == HalfRole::kProducer && other.kind == LinkKind::kAggregate &&
-               other.cluster == own.cluster && other.link != own.link &&
-               (own.source.empty() || other.source != own.source);
+    const auto is_other_site = [&own](const HalfConfig& other) {
+        return may_be_other_site(own, other);
     };
     std::map<std::string, std::string> cloned;
     if (pins.empty() || own.kind != LinkKind::kAggregate || SEALANE_MUTANT("unnoticed-clone") ||
-        std::ranges::none_of(board.context.config.halves, may_be_other_site))
+        std::ranges::none_of(board.context.config.halves, is_other_site))
         co_return cloned;
     const kafka::MirrorLinksRequest request{std::nullopt, board.source_cluster_id};
     SEALANE_CO_TRY(
@@ -45,7 +44,7 @@ runtime::Task<Result<std::map<std::string, std::string>>> find_cloned_topics(
         co_return fail(report.error_code, "listing the links into " + own.cluster);
     for (const auto& known : report.links)
         for (const HalfConfig& other : board.context.config.halves) {
-            if (other.link != known.name || !may_be_other_site(other)) continue;
+            if (other.link != known.name || !is_other_site(other)) continue;
             // A link keeps its pin of a topic that has moved to another link.
             const NameFilter filter(other.topics_include, other.topics_exclude);
             for (const kafka::MirrorLinkTopic& pin : pins)

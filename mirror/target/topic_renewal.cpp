@@ -1,13 +1,34 @@
 // TopicKeeper: what an aggregate link refuses until `sealane link renew`, and what it forgets then.
 
+#include "common/base/mutants.hpp"
+#include "common/link/cloned_site.hpp"
 #include "common/link/link_advice.hpp"
+#include "mirror/link/name_filter.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/other_sites.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace sealane::mirror {
+namespace {
+
+// Each new link reads the positions of all these, so their cost grows with the square of a fleet.
+constexpr std::size_t kMostComparedSites = 100;
+
+// The links of which this link's source may be a clone, by name.
+std::map<std::string, const HalfConfig*> compared_site_links(const HalfContext& context) {
+    std::map<std::string, const HalfConfig*> links;
+    if (context.half.kind != LinkKind::kAggregate || SEALANE_MUTANT("clone-reaches-kafka"))
+        return links;
+    for (const HalfConfig& other : context.config.halves)
+        if (links.size() < kMostComparedSites && may_be_other_site(context.half, other))
+            links.emplace(other.link, &other);
+    return links;
+}
+
+}  // namespace
 
 // A new link epoch leaves every topic without a cause, and not ready.
 void TopicKeeper::forget_released(const Topics& told) {
@@ -61,14 +82,23 @@ runtime::Task<Status> TopicKeeper::find_former_links(const std::vector<Topics::T
                !board_.foreign->carried_id(topic.name, target);
     };
     if (former_ || std::ranges::none_of(wanted, may_be_renamed)) co_return Status{};
+    const auto sites = compared_site_links(board_.context);
     std::set<std::string> current{board_.context.half.link};
-    for (const HalfConfig& half : board_.context.config.halves) current.insert(half.link);
+    for (const HalfConfig& half : board_.context.config.halves)
+        if (!sites.contains(half.link)) current.insert(half.link);
     SEALANE_CO_TRY(
         former_,
         co_await client::read_former_positions(cluster, std::move(current), kForeignPatience)
     );
-    std::erase_if(*former_, [this](const client::FormerPosition& one) {
-        return one.origin.cluster_id != board_.source_cluster_id;
+    // The configuration may have been reloaded meanwhile.
+    const auto present = compared_site_links(board_.context);
+    std::erase_if(*former_, [&](const client::FormerPosition& one) {
+        if (one.origin.cluster_id != board_.source_cluster_id) return true;
+        // A link keeps its positions of a topic that has moved to another link.
+        const auto site = present.find(one.link);
+        return site != present.end() &&
+               !NameFilter(site->second->topics_include, site->second->topics_exclude)
+                    .takes(one.origin.topic_name);
     });
     co_return Status{};
 }
@@ -84,6 +114,11 @@ bool TopicKeeper::stop_if_renamed(CarriedTopic& topic) {
                target.topic(kafka::positions_topic_of(one.link)) != nullptr;
     });
     if (former == former_->end()) return false;
+    if (compared_site_links(board_.context).contains(former->link)) {
+        const Error why = client::cloned_site_error(board_.context.half.link, former->link);
+        stop_topic(topic, Cause::kTargetRefused, why.detail());
+        return true;
+    }
     stop_topic(
         topic,
         Cause::kTargetRefused,

@@ -32,6 +32,10 @@ TEST(SavedDeployments, AClonedSiteIsRefused) {
     expect_promises_kept("clone store1");
 }
 
+TEST(SavedDeployments, KafkaGetsNothingFromAClonedSite) {
+    expect_promises_kept("kafka-lake=yes; clone store1");
+}
+
 TEST(SavedDeployments, BothRegionsSpreadASiteAlike) {
     expect_promises_kept("regions=2; declared-partitions=4; partitions=spread");
 }
