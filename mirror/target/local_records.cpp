@@ -2,6 +2,8 @@
 
 #include "common/client/consumer.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/link/link_positions.hpp"
+#include "common/link/link_topic.hpp"
 #include "common/link/origin_runs.hpp"
 #include "mirror/target/mapped_topic.hpp"
 
@@ -18,13 +20,45 @@ constexpr std::int64_t kSampledOffsets = 1000;
 constexpr std::size_t kSampledBytes = 4U << 20U;
 constexpr std::int32_t kSampleFetchBytes = 256 << 10;
 
+// Links write into Apache Kafka in transactions, or with the producer IDs that their positions
+// name.
+Task<Result<std::set<ProducerId>>> read_link_producers(
+    client::ClusterClient& cluster, Instant deadline
+) {
+    SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
+    const std::vector<std::string> names = cluster.metadata().topic_names();
+    std::set<ProducerId> producers;
+    const auto note = [&producers](const kafka::Record& record) -> Status {
+        kafka::LinkPositions one;
+        SEALANE_CHECK(one.apply(record));
+        for (const auto& [origin, position] : one.positions)
+            producers.insert({position.written.producer, position.intent.producer});
+        return {};
+    };
+    for (const std::string& name : names) {
+        if (!name.starts_with(kafka::positions_topic_of(""))) continue;
+        Offset next{0};
+        const Status read =
+            co_await client::read_on(cluster, {name, PartitionId(0)}, next, note, deadline);
+        if (!read && read.error().code() != ErrorCode::kTopicAuthorizationFailed)
+            co_return fail(read.error());
+    }
+    producers.erase(kNoProducerId);
+    co_return producers;
+}
+
 // Of the batches that clients can have written, those that no link can have written.
 std::vector<Offset> unexplained_batches(
-    const client::FetchedPartition& fetched, LinkRecords links, OffsetSpan sample
+    const client::FetchedPartition& fetched,
+    LinkRecords links,
+    const std::set<ProducerId>& link_producers,
+    OffsetSpan sample
 ) {
     std::vector<Offset> offsets;
     for (const kafka::RecordBatch& batch : fetched.batches) {
-        const bool is_of_link = links == LinkRecords::kInTransactions && batch->is_transactional();
+        const bool is_of_link =
+            links == LinkRecords::kInTransactions &&
+            (batch->is_transactional() || link_producers.contains(batch->producer_id()));
         if (!batch->is_control() && !is_of_link && batch->base_offset() < sample.end)
             offsets.push_back(std::max(batch->base_offset(), sample.start));
     }
@@ -57,6 +91,10 @@ Task<Result<bool>> find_local_record(
     LinkRecords links,
     Instant deadline
 ) {
+    std::set<ProducerId> link_producers;
+    if (links == LinkRecords::kInTransactions && !samples.empty()) {
+        SEALANE_CO_TRY(link_producers, co_await read_link_producers(cluster, deadline));
+    }
     std::map<TopicPartition, std::size_t> bytes;
     while (!samples.empty()) {
         SEALANE_CO_TRY(const auto fetched, co_await consumer.poll_batches(deadline));
@@ -67,7 +105,7 @@ Task<Result<bool>> find_local_record(
         if (fetched->error) co_return fail(*fetched->error);
         const TopicPartition& partition = fetched->partition;
         const OffsetSpan sample = samples.at(partition);
-        std::vector<Offset> offsets = unexplained_batches(*fetched, links, sample);
+        std::vector<Offset> offsets = unexplained_batches(*fetched, links, link_producers, sample);
         if (!offsets.empty()) {
             if (links != LinkRecords::kInRuns) co_return true;
             SEALANE_CO_TRY(

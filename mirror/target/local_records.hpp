@@ -9,7 +9,7 @@ namespace sealane::mirror {
 // How the records of links can be told from others in a topic.
 enum class LinkRecords {
     kInRuns,          // a Sealane target lists them in its offset map
-    kInTransactions,  // in Apache Kafka, links write only in transactions
+    kInTransactions,  // in Apache Kafka, by transactions or by the producer IDs in positions
     kNone,            // no link has written to the topic
 };
 

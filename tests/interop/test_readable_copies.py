@@ -10,7 +10,7 @@ import pytest
 from confluent_kafka.admin import AclBinding, AclOperation, AclPermissionType, AdminClient, NewTopic, ResourcePatternType, ResourceType
 from harness import kcat
 from harness.kafka_jars import CONSOLE_CONSUME, KafkaBroker, set_up_broker
-from harness.processes import Daemon, free_ports
+from harness.processes import Daemon
 from harness.waiting import wait_for
 from support.kafka_sites import SECONDS, Site
 
@@ -22,7 +22,7 @@ DAY_MS = 86_400_000
 class Copy:
     """An aggregate link from a Sealane broker into Apache Kafka."""
 
-    def __init__(self, workspace, target, access=None, replicas=1):
+    def __init__(self, workspace, target, replicas=1):
         self.source, self.target, self.sent = Site(workspace, "east", "stand-in", 1), target, [[] for _ in range(PARTITIONS)]
         self.source.start()
         self.source.wait_ready()
@@ -33,7 +33,7 @@ class Copy:
         half = {"link": "east->west", "kind": "aggregate", "socket": f"unix:{workspace.path('link.sock')}", "topics": {"include": [TOPIC]}}
         config = workspace.write("mirror.yaml", json.dumps({
             "domain": "test", "data.dir": str(workspace.path("mirror")), "topic.interval.ms": 500,
-            "clusters": [{"name": "east", "bootstrap": [self.source.plain]}, {"name": "west", "bootstrap": target.split(",")} | (access or {})],
+            "clusters": [{"name": "east", "bootstrap": [self.source.plain]}, {"name": "west", "bootstrap": target.split(",")}],
             "halves": [half | {"role": "consumer", "cluster": "east"}, half | {"role": "producer", "cluster": "west"}],
         }))  # fmt: skip
         self.mirror_of = lambda programs, name: workspace.add(Daemon(name, [programs / "sealane-mirror", f"--config={config}"], workspace.directory))
@@ -97,35 +97,23 @@ class Copy:
         assert [place.offset for place in committed] == self.ends()
 
 
-def start_kafka(workspace, version):
-    """Returns a broker, and how the user `mirror` logs in there. That user has no ACLs yet."""
+def start_kafka_without_idempotent_write(workspace, version):
     set_up_broker(version)
-    broker, login = KafkaBroker(workspace.directory, "west", version=version, heeds_rights=True), f"127.0.0.1:{free_ports(1)[0]}"
-    broker.properties.write_text(broker.properties.read_text().replace("listeners=PLAIN", f"listeners=SASL_PLAINTEXT://{login},PLAIN") + f"""\
-sasl.enabled.mechanisms=PLAIN
-listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_mirror="pencil";
+    broker = KafkaBroker(workspace.directory, "west", version=version, heeds_rights=True)
+    broker.properties.write_text(broker.properties.read_text().replace("super.users=User:ANONYMOUS", "") + f"""\
+allow.everyone.if.no.acl.found=true
 offsets.topic.num.partitions=1
 transaction.state.log.num.partitions=1
 zookeeper.connection.timeout.ms={1000 * SECONDS}
 """)
-    broker.format()
-    for daemon in filter(None, (broker.zookeeper, broker.daemon)):
+    for daemon in (broker.zookeeper, broker.daemon):
         workspace.add(daemon).start()
     broker.wait_ready()
-    password = workspace.write("password", "pencil")
-    password.chmod(0o600)
-    return broker, {"bootstrap": [login], "sasl": {"mechanism": "PLAIN", "user": "mirror", "secret.file": str(password)}}
-
-
-def allow_documented_operations(bootstrap, without=None):
-    needed = [(ResourceType.TOPIC, TOPIC, name) for name in ("CREATE", "READ", "WRITE", "ALTER", "ALTER_CONFIGS") if name != without]
-    needed += [(ResourceType.TOPIC, "__sealane_link.", name) for name in ("CREATE", "READ", "WRITE", "ALTER")]
-    needed += [(ResourceType.TRANSACTIONAL_ID, "sealane-link.", "WRITE")]
-    acls = [AclBinding(kind, prefix, ResourcePatternType.PREFIXED, "User:mirror", "*", AclOperation[name], AclPermissionType.ALLOW)
-            for kind, prefix, name in needed]  # fmt: skip
-    admin = AdminClient({"bootstrap.servers": bootstrap})
-    for future in admin.create_acls(acls, request_timeout=SECONDS).values():
-        future.result()
+    admin = AdminClient({"bootstrap.servers": broker.bootstrap})
+    for operation, permission in ((AclOperation.ALL, AclPermissionType.ALLOW), (AclOperation.IDEMPOTENT_WRITE, AclPermissionType.DENY)):
+        acl = AclBinding(ResourceType.BROKER, "kafka-cluster", ResourcePatternType.LITERAL, "User:ANONYMOUS", "*", operation, permission)
+        admin.create_acls([acl], request_timeout=SECONDS)[acl].result()
+    return broker
 
 
 def kill_mirror(copy, rng):
@@ -170,9 +158,8 @@ def test_a_hundred_kills_of_mirrors_and_leaders(workspace, seed):
 
 
 def test_a_link_of_the_last_release_changes_over_with_its_acls(workspace, older, seed):
-    broker, access = start_kafka(workspace, "2.8")
-    allow_documented_operations(broker.bootstrap)
-    rng, copy = random.Random(seed), Copy(workspace, broker.bootstrap, access)
+    broker = start_kafka_without_idempotent_write(workspace, "2.8")
+    rng, copy = random.Random(seed), Copy(workspace, broker.bootstrap)
     old = copy.mirror_of(older, "old-mirror")
     old.start()
     copy.write(20)
@@ -187,13 +174,10 @@ def test_a_link_of_the_last_release_changes_over_with_its_acls(workspace, older,
     assert copy.markers() == markers
 
 
-@pytest.mark.parametrize(("version", "lacking"), [("2.7", "IDEMPOTENT_WRITE"), ("2.8", "READ")])
-def test_a_mirror_that_lacks_an_acl_uses_transactions_and_says_so(workspace, version, lacking):
-    broker, access = start_kafka(workspace, version)
-    allow_documented_operations(broker.bootstrap, without=lacking)
-    copy = Copy(workspace, broker.bootstrap, access)
+def test_a_mirror_uses_transactions_and_says_so_where_kafka_2_7_requires_idempotent_write(workspace):
+    copy = Copy(workspace, start_kafka_without_idempotent_write(workspace, "2.7").bootstrap)
     copy.mirror.start()
     for _ in range(2):
         copy.write(5)
         copy.check_each_record_once()
-    assert f"allow the mirror {lacking}" in copy.mirror.logged()
+    assert "allow the mirror IDEMPOTENT_WRITE" in copy.mirror.logged()

@@ -16,6 +16,8 @@ using PartState = ForeignPart::State;
 
 constexpr Duration kLogEndsTimeout = 15s;
 constexpr Duration kIntentLookupTimeout = 3s;
+constexpr Duration kQuickStep = 500ms;
+constexpr Duration kSlowStep = 2s;
 // An old mirror's batches cause such refusals only until they are below the high watermark.
 constexpr int kRefusedSequencesBeforeFence = 4;
 
@@ -203,8 +205,19 @@ Task<Status> IntentWriter::write(std::vector<ForeignPart>& parts, Instant deadli
     if (all.empty()) co_return Status{};
     // Kafka checks sequence numbers only once it knows the producer. Until then, it would accept a
     // batch after one that it has refused.
-    SEALANE_CO_CHECK(co_await send(all, 1, deadline));
-    SEALANE_CO_CHECK(co_await send(all, SIZE_MAX, deadline));
+    const auto has_unsent = [](const Sent& sent) {
+        return !sent.part->error && sent.offsets.size() < sent.part->batches.size();
+    };
+    for (std::size_t limit = 1; std::ranges::any_of(all, has_unsent);) {
+        const Instant began = board_.world().now();
+        SEALANE_CO_CHECK(co_await send(all, limit, deadline));
+        // A slow line or a quota gets smaller steps, and each step has the full timeout.
+        const Instant now = board_.world().now();
+        const Instant rested = std::max(now, board_.foreign->producer().rests_until());
+        if (rested - began < kQuickStep) limit *= 16;
+        if (rested - began > kSlowStep) limit = std::max<std::size_t>(1, limit / 4);
+        if (now < deadline) deadline = rested + kForeignPatience;
+    }
     Status status{};
     const auto confirm_one = [&](std::size_t i) -> Task<Status> {
         ForeignPart& part = *all[i].part;

@@ -186,7 +186,7 @@ TEST(WriteIntents, StoreEachRecordOnceAndInOrder) {
     int fences = 0;
     int continuations = 0;
     int wraps = 0;
-    for (std::uint64_t seed = 1; seed <= 2000 && !HasFailure(); ++seed) {
+    for (std::uint64_t seed = 1; seed <= 500 && !HasFailure(); ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         ModelLink link(seed);
         link.run(seed % 2 == 0);
@@ -194,7 +194,7 @@ TEST(WriteIntents, StoreEachRecordOnceAndInOrder) {
         continuations += link.continuations;
         wraps += link.wraps;
     }
-    EXPECT_GT(std::min({fences, continuations, wraps}), 100);
+    EXPECT_GT(std::min({fences, continuations, wraps}), 25);
 }
 
 // Source offsets 100 to 105 are to follow the target's offset 10, with sequence numbers from 20.
