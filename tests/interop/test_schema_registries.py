@@ -73,5 +73,7 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     estate.wait_verified(3 * (40 + 60))
     (found,) = run(at["global"] | {"topic": "all.orders.{}"})
     assert len(found) == 6
+    if product == "karapace":  # it returns no descriptor for a subject's latest version, also at the source
+        del found["protobuf with the latest schema"]
     assert {label: filled(one) for label, one in found.items()} == dict.fromkeys(found, filled(orders))
     assert "warning" not in estate.sealane("link", "verify")[1]
