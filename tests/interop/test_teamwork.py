@@ -205,7 +205,7 @@ def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
     pods = Pods(team)
     pods.save(600_000)
     team.run("alice", "sealane domain init")
-    silent = team.run("alice", "sealane domain renew", "east does not respond.*kubectl apply -f releases/east/site-secrets.yaml", code=4)
+    silent = team.run("alice", "sealane domain renew", "east does not respond.*kubectl apply -f 'releases/east/site-secrets.yaml'", code=4)
     assert "\nkubectl" not in silent
     pods.start()
     team.apply("alice")
@@ -233,9 +233,9 @@ def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
     values = (pods.work / "releases/east/values.yaml").read_text()
     before = (pods.work / "east/pki/east/broker.crt").read_text()
     commands = team.run("alice", "sealane domain renew --within=100d --days=200 2>/dev/null").splitlines()
-    assert commands == [f"kubectl apply -f releases/{site}/site-secrets.yaml" for site in ("east", "hub")]
+    assert commands == [f"kubectl apply -f 'releases/{site}/site-secrets.yaml'" for site in ("east", "hub")]
     for command in commands:
-        pods.install_secrets(command.split()[-1])
+        pods.install_secrets(command.split("'")[1])
     for file in ("east/pki/east/broker.crt", "mirror-east/pki/east/mirror.crt"):
         assert before != (pods.work / file).read_text() == (pods.work / file.split("/", 1)[1]).read_text()
     assert (pods.work / "releases/east/values.yaml").read_text() == values
