@@ -173,7 +173,14 @@ std::vector<ForeignAppender::Part> ForeignAppender::collect() {
 ForeignAppender::Part ForeignAppender::part_of(const Key& key, CarriedPartition& carried) const {
     Part part;
     part.key = key;
-    const std::vector<SourceRun> runs = carried.copy.take(part_bytes());
+    // Only a source's transaction may exceed what the line has shown to take in good time.
+    const std::size_t queued = carried.copy.queued_bytes();
+    std::vector<SourceRun> runs = carried.copy.take(std::min(part_bytes(), pace_.bytes()));
+    const std::size_t left = carried.copy.queued_bytes();
+    if (runs.back().torn && !runs.back().records.empty() && left > 0 &&
+        queued - left < part_bytes() && !pace_.is_slow())
+        for (SourceRun& run : carried.copy.take(part_bytes() - (queued - left)))
+            runs.push_back(std::move(run));
     part.moved.origin = carried.origin;
     part.moved.target_topic = carried.target_topic;
     part.moved.next = runs.back().end;
@@ -285,7 +292,8 @@ void ForeignAppender::settle(const std::vector<Part>& parts, const Status& commi
                                 ? part.error->detail()
                                 : "the write was interrupted: " + committed.error().to_string();
         }
-        carried->second.copy.on_answer(board_.world().now(), answer);
+        while (carried->second.copy.parts_in_flight() > 0)
+            carried->second.copy.on_answer(board_.world().now(), answer);
         board_.stir(carried->second);
     }
 }
