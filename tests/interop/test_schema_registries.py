@@ -64,7 +64,8 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     assert len({call(f"{at[site]['registry']}/schemas/ids/3")["schema"] for site in SITES}) == len(SITES)
     links = [{"from": site, "to": "korea", "schemas": True} for site in SITES[:2]]
     links += [{"from": one, "to": "global", "schemas": True, "target_topic": "all.{topic}"} for one in ("korea", "tokyo")]
-    estate.deploy({name: {"bootstrap": keys["bootstrap"], "schema_registry": {"url": keys["registry"]}} for name, keys in at.items()}, links)
+    clusters = {name: {"bootstrap": keys["bootstrap"], "schema_registry": {"url": keys["registry"]}} for name, keys in at.items()}
+    estate.deploy(clusters, links)
     estate.wait_verified(3 * (20 + 30))
     estate.mirror.kill()
     # An old producer of Busan must not make its version the latest again.
