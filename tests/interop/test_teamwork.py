@@ -162,8 +162,8 @@ class Pods:
         hosts = {"east": EAST, "hub": "127.0.0.12"}
         clusters = [
             {"name": name, "domain": "east", "datacenter": "east", "options": {"log.retention.ms": retention} if name == "east" else {},
-             "brokers": [{"id": 1, "admin": f"{host}:{admin}", "listeners": [{"name": "tls", "address": f"{host}:9093"}]}]}
-            for name, host in hosts.items()
+             "brokers": [{"id": 1, "admin": f"0.0.0.0:{admin + 10 * i}", "listeners": [{"name": "tls", "address": f"{host}:9093"}]}]}
+            for i, (name, host) in enumerate(hosts.items())
         ]  # fmt: skip
         self.team.save(
             "alice", [{"name": "east"}], clusters, datacenters=[{"name": "east", "kubernetes": {"namespace": "east"}}],
@@ -189,7 +189,8 @@ class Pods:
         for site in ("east", "hub"):
             self.install_secrets(f"releases/{site}/site-secrets.yaml")
         stage = self.team.reader.stage
-        (self.work / "names").write_text("127.0.0.1 localhost mirror-east.east.svc.cluster.local\n")
+        pods = " ".join(f"{name}.east.svc.cluster.local" for name in ("mirror-east", "east-1.east-brokers", "hub-1.hub-brokers"))
+        (self.work / "names").write_text(f"127.0.0.1 localhost\n{EAST} {pods}\n")
         self.team.run("alice", "mount --bind names /etc/hosts")
         for name, values in self.releases().items():
             (self.work / name / "config.yaml").write_text(values.get("config") or values["configs"]["1"])
@@ -223,7 +224,7 @@ def test_pods_are_compared_by_their_digests_and_get_renewed_certificates(team):
     unknown = "the configuration of east-1, which runs on Kubernetes: "
     pods.save(600_000, admin=9646)
     team.apply("alice")
-    team.run("alice", "sealane plan", unknown + f"it does not respond at {EAST}:9646", code=4)
+    team.run("alice", "sealane plan", unknown + r"it does not respond at east-1\S+:9646", code=4)
     with http.server.HTTPServer((EAST, 9646), PageOfEarlierVersion) as server:
         threading.Thread(target=server.handle_request, daemon=True).start()
         team.run("alice", "sealane topology drift", unknown + "its version does not report it", "^0 differences, 2 unknown", code=4)

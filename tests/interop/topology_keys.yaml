@@ -95,10 +95,12 @@ asynchronous pair:
   name: shop
   paths: {run: /sockets}
   domains: [{name: east}]
-  clusters: [{name: east, domain: east, hosts: [e1]}, {name: west, domain: east, hosts: [w1]}]
+  clusters:
+    - {name: east, domain: east, hosts: [e1], schema_registry: {url: "https://r1"}}
+    - {name: west, domain: east, hosts: [w1], schema_registry: {url: "https://r2"}}
   pairs:
     - {name: main, clusters: [east, west], topics: ["*"], clients: {tls: none, advertised: "k{id}.{cluster}.example"},
-       on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms}
+       on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms, schemas: import}
   mirrors: [{domain: east, host: m1}]
 
 planned pair:
