@@ -36,10 +36,13 @@ class Copy:
             "clusters": [{"name": "east", "bootstrap": [self.source.plain]}, {"name": "west", "bootstrap": target.split(",")}],
             "halves": [half | {"role": "consumer", "cluster": "east"}, half | {"role": "producer", "cluster": "west"}],
         }))  # fmt: skip
-        self.mirror_of = lambda programs, name: workspace.add(Daemon(name, [programs / "sealane-mirror", f"--config={config}"], workspace.directory))
+        self.mirror_of = lambda programs, name: workspace.add(
+            Daemon(name, [programs / "sealane-mirror", f"--config={config}"], workspace.directory)
+        )
         self.mirror = self.mirror_of(workspace.binaries, "mirror")
         self.producer = ck.Producer({"bootstrap.servers": self.source.plain, "enable.idempotence": True, "batch.size": 12_000})
-        self.watcher = ck.Consumer({"bootstrap.servers": target, "group.id": "watcher", "isolation.level": "read_uncommitted", "log_level": 0})
+        self.watcher = ck.Consumer({"bootstrap.servers": target, "group.id": "watcher",
+                                    "isolation.level": "read_uncommitted", "log_level": 0})
 
     def write(self, count):
         """The records of partition 0 are so old that Kafka may forget their producer at any time. Partition 2 has large batches."""
@@ -77,12 +80,14 @@ class Copy:
                  SECONDS, self.mirror.logged, pause=0.1)  # fmt: skip
 
     def read(self, isolation):
-        keys = kcat.kcat(self.target, "-C", "-t", TOPIC, "-e", "-q", "-f", "%k\n", "-X", f"isolation.level={isolation}", seconds=SECONDS).split()
+        keys = kcat.kcat(self.target, "-C", "-t", TOPIC, "-e", "-q", "-f", "%k\n",
+                         "-X", f"isolation.level={isolation}", seconds=SECONDS).split()
         return [[key for key in keys if key.startswith(f"{index}.")] for index in range(PARTITIONS)]
 
     def check_each_record_once(self):
         for isolation in ("read_committed", "read_uncommitted"):
-            wait_for(f"{isolation} gives the source's records", lambda level=isolation: self.read(level) == self.sent, SECONDS, self.ends, pause=2)
+            wait_for(f"{isolation} gives the source's records", lambda level=isolation: self.read(level) == self.sent,
+                     SECONDS, self.ends, pause=2)
 
     def markers(self):
         return sum(self.ends()) - sum(map(len, self.sent))
@@ -150,7 +155,8 @@ def test_a_hundred_kills_of_mirrors_and_leaders(workspace, seed):
     assert copy.markers() == 0
     copy.check_default_group()
     total = sum(map(len, copy.sent))
-    java = west.broker.command(CONSOLE_CONSUME, "--bootstrap-server", west.plain, "--topic", TOPIC, "--from-beginning", "--max-messages", total,
+    java = west.broker.command(CONSOLE_CONSUME, "--bootstrap-server", west.plain, "--topic", TOPIC, "--from-beginning",
+                               "--max-messages", total,
                                "--formatter-property", "print.key=true", "--formatter-property", "print.value=false")  # fmt: skip
     keys = [line for line in workspace.run(*java, timeout=SECONDS)[1].splitlines() if line[:1].isdigit()]
     assert sorted(keys) == sorted(key for sent in copy.sent for key in sent)
