@@ -3,9 +3,9 @@
 #include "common/base/text.hpp"
 #include "common/config/drill_topic.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_advice.hpp"
-#include "common/link/site_report_codes.hpp"
 #include "mirror/target/producer_half.hpp"
 
 #include <algorithm>

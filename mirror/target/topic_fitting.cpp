@@ -6,7 +6,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/relay_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
-#include "common/link/site_report_codes.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/key_translation.hpp"

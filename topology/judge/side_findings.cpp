@@ -2,7 +2,7 @@
 
 #include "common/audit/audit_event.hpp"
 #include "common/config/scalar.hpp"
-#include "common/link/site_report_codes.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "topology/judge/reported_texts.hpp"
 
 #include <algorithm>

@@ -14,6 +14,7 @@ inline constexpr std::string_view kOther = "OTHER";
 inline constexpr std::string_view kSourceTruncated = "SOURCE_TRUNCATED";
 inline constexpr std::string_view kTopicDeleted = "TOPIC_DELETED";
 inline constexpr std::string_view kTlsFiles = "TLS_FILES";
+inline constexpr std::string_view kSourceCertificate = "SOURCE_CERTIFICATE";
 // A finding has one of these codes, kOther, or the name of the cause that has stopped a topic.
 inline constexpr std::string_view kSourceSilent = "SOURCE_SILENT";
 inline constexpr std::string_view kTargetSilent = "TARGET_SILENT";
@@ -30,6 +31,7 @@ inline constexpr std::string_view kSchemaMismatch = "SCHEMA_MISMATCH";
 inline constexpr std::string_view kSourceWithholds = "SOURCE_WITHHOLDS";
 inline constexpr std::string_view kStandbyNotFenced = "STANDBY_NOT_FENCED";
 inline constexpr std::string_view kAwaitsRejoin = "AWAITS_REJOIN";
+inline constexpr std::string_view kAwaitsRefill = "AWAITS_REFILL";
 inline constexpr std::string_view kThrottled = "THROTTLED";
 }  // namespace report_code
 
