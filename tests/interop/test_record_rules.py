@@ -254,7 +254,7 @@ def test_a_stock_deserializer_reads_protobuf_under_reduced_schemas(crossing):
     first, second = ORDER_PROTO % "", ORDER_PROTO % "optional string note = 8;"
     serdes.write(KEY_PROTO, ({"id": 7}, first, order), ({"id": 8}, first, order | {"country": "EU"}),
                  ({"id": 7}, second, order | {"note": "n"}))
-    key, value = (bytes.fromhex(part) for part in serdes.run("encode", serdes.site, [("key", KEY_PROTO, {"id": 7}), ("value", first, order)]))
+    key, value = map(bytes.fromhex, serdes.run("encode", serdes.site, [("key", KEY_PROTO, {"id": 7}), ("value", first, order)]))
     crossing.write((key, value + b"\x7a" + bytes([len(SECRET)]) + SECRET.encode()))  # field 15 is not in the schema
     rule = {"format": "protobuf", "where": {"field": "country", "in": ["KR"]}, "keep": ["country", "items.sku", "at", "tags.shop", "note"],
             "hash": ["id"], "key": "hash_fields", "deletions": "withhold"}

@@ -66,7 +66,8 @@ class ConverterRegistry(MockRegistry):
     def converter(self):
         options = {"url": f"{self.endpoint}/apis/registry/v2", "auto-register": "true", "as-confluent": "true", "headers.enabled": "false",
                    "dereference-schema": "true", "serializer.dereference-schema": "true"}
-        return {"": "io.apicurio.registry.utils.converter.AvroConverter"} | {f".apicurio.registry.{key}": one for key, one in options.items()}
+        prefixed = {f".apicurio.registry.{key}": one for key, one in options.items()}
+        return {"": "io.apicurio.registry.utils.converter.AvroConverter"} | prefixed
 
 
 JSON_CONVERTER = {"": "org.apache.kafka.connect.json.JsonConverter", ".schemas.enable": "false"}

@@ -22,7 +22,8 @@ def compiled(text):
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "schema.proto").write_text(text)
         standard = pathlib.Path(grpc_tools.__file__).parent / "_proto"
-        assert grpc_tools.protoc.main(["protoc", f"-I{folder}", f"-I{standard}", "--include_imports", f"-o{folder}/set", "schema.proto"]) == 0
+        options = [f"-I{folder}", f"-I{standard}", "--include_imports", f"-o{folder}/set"]
+        assert grpc_tools.protoc.main(["protoc", *options, "schema.proto"]) == 0
         return descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(folder, "set").read_bytes()).file
 
 
