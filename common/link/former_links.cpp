@@ -1,5 +1,6 @@
 #include "common/link/former_links.hpp"
 
+#include "common/link/link_topic_names.hpp"
 #include "common/link/many_partitions.hpp"
 
 #include <charconv>
@@ -9,6 +10,7 @@ namespace {
 
 // The inverse of positions_topic_of(). Other topics have no link.
 std::optional<std::string> link_of_positions_topic(std::string_view topic) {
+    if (!is_link_topic(topic)) return std::nullopt;
     std::string link;
     for (std::size_t i = kafka::positions_topic_of("").size(); i < topic.size(); ++i) {
         auto byte = static_cast<unsigned char>(topic[i]);

@@ -2,6 +2,7 @@
 
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/link_topic_names.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/ask_translation.hpp"
 #include "mirror/transport/frame_stream.hpp"
@@ -63,7 +64,7 @@ Task<Status> ReverseOffsets::find_links() {
     has_mirror_api_ = answer || answer.error().code() != ErrorCode::kUnsupportedVersion;
     if (!has_mirror_api_) {
         for (const std::string& name : context_.cluster.metadata().topic_names())
-            if (name.starts_with(kLinkTopicPrefix)) links_.try_emplace(name);
+            if (client::is_link_topic(name)) links_.try_emplace(name);
         co_return Status{};
     }
     if (!answer) co_return fail(answer.error());

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/link_positions.hpp"
 #include "common/link/link_topic.hpp"
+#include "common/link/link_topic_names.hpp"
 #include "common/link/origin_runs.hpp"
 #include "mirror/target/mapped_topic.hpp"
 
@@ -36,7 +37,7 @@ Task<Result<std::set<ProducerId>>> read_link_producers(
         return {};
     };
     for (const std::string& name : names) {
-        if (!name.starts_with(kafka::positions_topic_of(""))) continue;
+        if (!client::is_link_topic(name)) continue;
         Offset next{0};
         const Status read =
             co_await client::read_on(cluster, {name, PartitionId(0)}, next, note, deadline);

@@ -1,6 +1,7 @@
 #include "mirror/target/other_sources.hpp"
 
 #include "common/link/link_topic.hpp"
+#include "common/link/link_topic_names.hpp"
 #include "common/runtime/at_once.hpp"
 
 namespace sealane::mirror {
@@ -55,9 +56,8 @@ Task<Status> OtherSources::read() {
             if (link.kind == kafka::kAggregateLink)
                 pins[kafka::positions_topic_of(link.name)] = link.topics;
     } else {
-        const std::string prefix = kafka::positions_topic_of("");
         for (const std::string& name : cluster.metadata().topic_names())
-            if (name.starts_with(prefix)) pins.try_emplace(name);
+            if (client::is_link_topic(name)) pins.try_emplace(name);
     }
     pins.erase(kafka::positions_topic_of(board_.context.half.link));
     std::erase_if(links_, [&pins](const auto& link) { return !pins.contains(link.first); });

@@ -7,6 +7,7 @@
 #include "common/config/relay_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "common/kafka/records/link_report_codes.hpp"
+#include "common/link/link_topic_names.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/key_translation.hpp"
@@ -331,9 +332,8 @@ LinkRecords TopicKeeper::link_records_in(const std::string& target) const {
         if (topic.target == target && board_.foreign->carried_id(name, target))
             return LinkRecords::kInTransactions;
     const std::string own = kafka::positions_topic_of(board_.context.half.link);
-    const std::string prefix = kafka::positions_topic_of("");
     for (const std::string& name : board_.context.cluster.metadata().topic_names())
-        if (name.starts_with(prefix) && name != own) return LinkRecords::kInTransactions;
+        if (client::is_link_topic(name) && name != own) return LinkRecords::kInTransactions;
     return LinkRecords::kNone;
 }
 

@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/link_topic_names.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -56,7 +57,7 @@ Task<Status> ReplayWriter::join(SalvageJournal& journal) {
 
 Task<Status> ReplayWriter::fence_and_read(SalvageJournal& journal) {
     client::NewTopic topic;
-    topic.name = salvage_journal_topic(failover_);
+    topic.name = client::salvage_journal_topic(failover_);
     topic.partitions = 1;
     topic.configs = {
         {"cleanup.policy", "delete"}, {"retention.ms", "-1"}, {"retention.bytes", "-1"}
@@ -65,7 +66,7 @@ Task<Status> ReplayWriter::fence_and_read(SalvageJournal& journal) {
     const Status made = co_await admin.create_topic(std::move(topic), deadline());
     if (!made && made.error().code() != ErrorCode::kTopicAlreadyExists) co_return made;
     // Kafka lists a new topic before its leader serves it.
-    const TopicPartition log{salvage_journal_topic(failover_), PartitionId(0)};
+    const TopicPartition log{client::salvage_journal_topic(failover_), PartitionId(0)};
     SEALANE_CO_CHECK(
         co_await client::list_offset(primary_, log, client::StartAt::latest(), deadline())
     );
@@ -140,7 +141,7 @@ Task<Status> ReplayWriter::write_parts(std::vector<Part*> parts) {
     std::erase_if(parts, [](const Part* part) { return part->records.empty(); });
     SEALANE_CO_TRY(const auto journal, replay_batch(entries));
     std::vector<client::TransactionalProducer::Batches> batches;
-    batches.push_back({{salvage_journal_topic(failover_), PartitionId(0)}, {journal}});
+    batches.push_back({{client::salvage_journal_topic(failover_), PartitionId(0)}, {journal}});
     for (const Part* part : parts) {
         SEALANE_CO_TRY(const auto batch, replay_batch(part->records));
         batches.push_back({part->log.partition, {batch}});

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/link/link_positions.hpp"
+#include "common/link/link_topic_names.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <boost/json/parse.hpp>
@@ -62,10 +63,6 @@ Status SalvageJournal::apply(const kafka::Record& entry) {
     return {};
 }
 
-std::string salvage_journal_topic(std::string_view failover) {
-    return kafka::positions_topic_of("salvage.produced." + std::string(failover));
-}
-
 kafka::Record salvage_journal_entry(
     const SalvagedLog& log, const OffsetSet& offsets, WallTime now
 ) {
@@ -90,7 +87,7 @@ Task<Status> read_salvage_journal(
 ) {
     const Instant deadline = cluster.world().now() + patience;
     SEALANE_CO_CHECK(co_await read_produced_positions(cluster, failover, journal, deadline));
-    const TopicPartition partition{salvage_journal_topic(failover), PartitionId(0)};
+    const TopicPartition partition{client::salvage_journal_topic(failover), PartitionId(0)};
     SEALANE_CO_CHECK(co_await cluster.refresh({partition.topic}, deadline));
     if (extent == JournalExtent::kCommitted && cluster.metadata().topic(partition.topic) == nullptr)
         co_return Status{};
@@ -113,7 +110,7 @@ Task<Result<std::map<ProducerId, std::string>>> read_salvage_producers(
 ) {
     client::Admin admin(cluster);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(cluster.world().now() + patience));
-    const std::string prefix = salvage_journal_topic(link + "@");
+    const std::string prefix = client::salvage_journal_topic(link + "@");
     std::map<ProducerId, std::string> failovers;
     for (const client::TopicInfo& topic : topics) {
         if (!topic.name.starts_with(prefix)) continue;

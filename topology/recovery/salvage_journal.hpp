@@ -27,7 +27,6 @@ struct SalvageJournal {
     [[nodiscard]] Status apply(const kafka::Record& entry);
 };
 
-[[nodiscard]] std::string salvage_journal_topic(std::string_view failover);
 [[nodiscard]] kafka::Record salvage_journal_entry(
     const SalvagedLog& log, const OffsetSet& offsets, WallTime now
 );
