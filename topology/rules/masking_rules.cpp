@@ -210,6 +210,36 @@ void judge_reach_of_rule(Judgement& judgement, const Link& link, const config::R
     }
 }
 
+// The same for a crossing without rules whose pattern excludes the topics of one with rules.
+void judge_reach_of_crossing(Judgement& judgement, const Crossing& ruled, const Crossing& open) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.flows_at(ruled.from.value)) {
+        if (topology.domain_of(link.from.value) != ruled.from.value ||
+            topology.domain_of(link.to.value) != ruled.to.value)
+            continue;
+        for (const Text& selected : link.topics.include)
+            for (const Text& allowed : open.topics.include) {
+                const auto shared_with = [&](const Crossing& crossing) {
+                    return find_name(
+                        {source_topics(link),
+                         NameSet::just(selected.value),
+                         NameSet::just(allowed.value),
+                         NameSet::of(crossing.topics)}
+                    );
+                };
+                const auto masked = shared_with(ruled);
+                if (const auto topic = masked ? shared_with(open) : std::nullopt)
+                    return judgement.find(
+                        open.topics.mark,
+                        crossing_label(open),
+                        "a new topic such as '" + *topic + "' would match '" + allowed.value +
+                            "', and bypass the record rules for '" + *masked + "'",
+                        "list the topics that need no rule here, instead of a pattern"
+                    );
+            }
+    }
+}
+
 // An envelope's filter withholds tombstones, because it expects a delete event before each.
 void judge_filter_after_tombstones(
     Judgement& judgement, const Link& link, const config::RecordRule& rule
@@ -271,6 +301,16 @@ void judge_open_record_rules(Judgement& judgement) {
             if ((rule.masks() || !rule.where.empty()) &&
                 !is_rule_of_crossing(judgement.topology(), link, rule))
                 judge_reach_of_rule(judgement, link, rule);
+    const std::vector<Crossing>& crossings = judgement.topology().crossings;
+    for (const Crossing& ruled : crossings) {
+        if (ruled.records.empty()) continue;
+        for (const Crossing& open : crossings)
+            // An overlap is an error of its own.
+            if (open.records.empty() && open.from.value == ruled.from.value &&
+                open.to.value == ruled.to.value &&
+                !share_names(NameSet::of(open.topics), NameSet::of(ruled.topics)))
+                judge_reach_of_crossing(judgement, ruled, open);
+    }
 }
 
 void judge_unusable_record_rules(Judgement& judgement) {

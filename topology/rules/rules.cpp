@@ -697,8 +697,8 @@ constexpr std::array kRules{
     Rule{
         "T074",
         kWarning,
-        "new topics would bypass a link's record rule",
-        "A link replicates every topic that its patterns match. If its own rule covers only a part "
+        "new topics would bypass a record rule",
+        "A link replicates every topic that its patterns match. If a rule covers only a part "
         "of a pattern, a new topic can cross unfiltered and unmasked.",
         "Let the rule cover the whole pattern, and `exclude` the topics that need no rule.",
         judge_open_record_rules

@@ -149,6 +149,17 @@ links:
          "t.yaml:11:14: error[T065]: crossing a->b: it allows topics such as 'orders', for which "
          "another crossing has record rules; exclude them here, or narrow that crossing's topics\n"
         },
+        {"PatternBesideACrossingWithRules",
+         with(with(good, "[orders]", R"(["o*"])"), "*s", "orders") +
+             "  - {topics: {include: [\"o*\"], exclude: [orders]}, from: a, to: b, why: w}\n",
+         "t.yaml:11:14: warning[T074]: crossing a->b: a new topic such as 'o' would match 'o*', "
+         "and "
+         "bypass the record rules for 'orders'; list the topics that need no rule here, instead of "
+         "a pattern\n"},
+        {"NamedTopicsBesideACrossingWithRules",
+         with(with(good, "[orders]", "[orders, offers]"), "*s", "orders") +
+             "  - {topics: {include: [\"o*\"], exclude: [orders]}, from: a, to: b, why: w}\n",
+         ""},
         {"UnmaskedSalvage",
          with(with(good, "[orders]", "[orders, salvage.orders]"), "*s", "orders") +
              "  - {topics: [salvage.orders], from: a, to: b, why: w}\n",
