@@ -112,6 +112,7 @@ void warn_of_gaps(
     constexpr Duration kWarnsFor = std::chrono::days(7);
     for (const bool of_tombstones : {false, true}) {
         std::int64_t offsets = 0;
+        std::int64_t undecodable = 0;
         const GapEntry* latest = nullptr;
         for (const GapEntry& gap : ledger) {
             if (gap.link != status.link ||
@@ -119,7 +120,9 @@ void warn_of_gaps(
                 continue;
             const std::int64_t resent = exchange.resent_in(gap);
             if (resent > 0 && resent == gap.to - gap.from) continue;
-            offsets += gap.to - gap.from - resent;
+            const std::int64_t missing = gap.to - gap.from - resent;
+            offsets += missing;
+            if (gap.cause == mirror::name_of(Cause::kUndecodable)) undecodable += missing;
             if (latest == nullptr || latest->noted <= gap.noted) latest = &gap;
         }
         if (latest == nullptr || now.ms - latest->noted.ms > to_ms(kWarnsFor)) continue;
@@ -132,7 +135,13 @@ void warn_of_gaps(
             latest->source_topic,
             "-",
             latest->partition.value,
-            "; sealane link verify lists them"
+            "; sealane link verify lists them",
+            undecodable == 0 ? ""
+                             : concat(
+                                   ". The record rules could not decode ",
+                                   undecodable,
+                                   " of them; after correcting a rule, run sealane link resend"
+                               )
         ));
     }
 }

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 
 import pytest
-from confluent_kafka import TopicPartition
+from confluent_kafka import Producer, TopicPartition
 from harness.clouds import WebServer
 from harness.setting_up import CLIENTS, python
 from harness.waiting import wait_for
@@ -455,6 +455,59 @@ def test_skipped_records_are_sent_again_once_and_never_over_newer_ones(crossing)
     assert crossing.ids() == [0, 5, 6, 7, 1, 4, 2, 8]
     assert not any(SECRET.encode() in one.value() for one in crossing.arrived())
     assert "of which 3 were sent again" in crossing.sealane("link", "verify")[1]
+
+
+@pytest.mark.parametrize("crossing", ["sealane"], indirect=True)
+def test_a_table_is_right_after_skipped_change_events_were_sent_again(crossing):
+    def change(key, before, after):
+        rows = [country and {"id": key, "country": country} for country in (before, after)]
+        event = {"before": rows[0], "after": rows[1], "op": "u" if before and after else "c" if after else "d"}
+        return [(key, event), *([] if after else [(key, None)])]
+
+    def rows_at_hub():
+        return {int(key) for key, event in {one.key(): json.loads(one.value()) for one in crossing.arrived()}.items() if event["after"]}
+
+    rule = debezium_recipe()
+    crossing.write(*change(1, None, "KR"), *change(2, None, "KR"), *change(5, None, "KR"))
+    crossing.apply(rule, on_gap="ledger")
+    crossing.wait_verified(3)
+    crossing.apply({"format": "json", "keep": ["before", "after"], "key": "keep", "where": {"field": "op", "exists": True},
+                    "deletions": "withhold"}, on_gap="ledger")
+    crossing.write(*change(1, "KR", "US"), *change(2, "KR", None), *change(3, None, "KR"), *change(4, None, "KR"), *change(5, "KR", None))
+    crossing.wait_status("could not decode 5 of them", "sealane link resend")
+    crossing.apply(rule, on_gap="ledger")
+    crossing.write(*change(1, "US", "US"), *change(4, "KR", "US"), *change(5, None, "US"))
+    crossing.wait_verified(1)
+    code, out = crossing.sealane("link", "resend", "site->hub", "orders", "--yes")
+    assert code == 3 and "4 sent" in out and "1 held back" in out, out
+    assert rows_at_hub() == {3}
+
+
+@pytest.mark.parametrize("crossing", ["sealane"], indirect=True)
+def test_a_record_that_crossed_under_earlier_rules_is_not_replaced_by_a_skipped_one(crossing):
+    crossing.write(("a", {"id": 1, "amount": {"value": 5}, "country": "KR"}), ("a", {"id": 2, "country": "US"}))
+    crossing.apply(SALES_RULE, on_gap="ledger")
+    crossing.wait_status("could not decode 1 of them")
+    crossing.apply(SALES_RULE | {"keep": ["id", "amount.*"], "where": {"field": "country", "in": ["KR"]}, "deletions": "withhold"})
+    crossing.write(("b", {"id": 3, "country": "KR"}))
+    crossing.wait_verified(1)
+    code, out = crossing.sealane("link", "resend", "site->hub", "--yes")
+    assert code == 3 and "1 held back" in out, out
+    assert crossing.ids() == [2, 3]
+
+
+@pytest.mark.parametrize("crossing", ["kafka"], indirect=True)
+def test_a_salvage_journal_at_the_target_is_not_taken_for_a_link(crossing):
+    journal = "__sealane_link.salvage.produced.east-_3ewest_401"
+    producer = Producer({"bootstrap.servers": crossing.hub.address()})
+    for topic in (journal, "orders"):
+        crossing.at(crossing.hub.address(), "topic", "create", topic, "--partitions=1")
+    producer.produce(journal, json.dumps({"topic": "old", "topic_id": "", "partition": 0, "offsets": [[0, 1]]}))
+    assert producer.flush(30) == 0
+    crossing.write((0, {"id": 0}))
+    crossing.apply(SALES_RULE)
+    crossing.wait_verified(1)
+    assert crossing.ids() == [0]
 
 
 @pytest.mark.long

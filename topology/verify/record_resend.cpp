@@ -12,6 +12,7 @@
 #include "topology/verify/resend_schemas.hpp"
 #include "topology/verify/rule_comparison.hpp"
 
+#include <functional>
 #include <span>
 
 namespace sealane::topology {
@@ -74,7 +75,9 @@ struct SkippedPartition {
 
     std::vector<kafka::Record> records;                 // transformed, with their source offsets
     std::vector<std::optional<std::string>> keys;       // of `records`, as at the source
-    std::map<std::string, Offset, std::less<>> newest;  // each key's last record that is not sent
+    std::map<std::string, Offset, std::less<>> newest;  // each key's last record that has crossed
+    // Later records of those keys, which the present rules withhold but earlier rules may not have.
+    std::map<Offset, std::string> withheld;
     std::size_t bytes = 0;
     ResendCounts counts;
 
@@ -101,7 +104,7 @@ class Resender {
     )
         : topology_(pool.topology()),
           link_(link),
-          options_(options),
+          options_(std::move(options)),
           source_(source),
           target_(target),
           by_(who_asks(pool.topology(), link.to.value)),
@@ -124,7 +127,9 @@ class Resender {
         );
         std::map<std::pair<TopicPartition, Uuid>, SkippedPartition> partitions;
         for (const LedgeredGap& gap : gaps) {
-            if (!gap.is_undecodable() || !link_.topics.selects(gap.source.topic)) continue;
+            if (!gap.is_undecodable() || !link_.topics.selects(gap.source.topic) ||
+                options_.topic.value_or(gap.source.topic) != gap.source.topic)
+                continue;
             SkippedPartition& one = partitions[{gap.source, gap.topic_id}];
             one.source = gap.source;
             one.topic_id = gap.topic_id;
@@ -170,7 +175,8 @@ class Resender {
         one.counts.unpassed += one.count_due(one.position, Offset(INT64_MAX));
         if (one.position == kNoOffset) co_return Status{};
         SEALANE_CO_CHECK(co_await find_delivered(one));
-        SEALANE_CO_CHECK(co_await read_source(one));
+        SEALANE_CO_CHECK(co_await read_source(one, rules.from));
+        SEALANE_CO_CHECK(co_await find_crossed_earlier(one));
         hold_back_superseded(one);
         one.counts.sent += std::ssize(one.records);
         if (!producer_) co_return Status{};
@@ -200,16 +206,40 @@ class Resender {
         co_return Status{};
     }
 
-    // A run keeps the distances between offsets, so a skipped record leaves its target offset
-    // unused.
     Task<Status> find_delivered(SkippedPartition& one) {
+        const auto note = [&one](Offset offset) {
+            if (one.is_due(offset)) {
+                one.unneeded.add(offset, offset + 1);
+                ++one.counts.delivered;
+            }
+            one.at_target.add(offset, offset + 1);
+        };
+        co_return co_await visit_at_target(one, one.skipped, note);
+    }
+
+    Task<Status> find_crossed_earlier(SkippedPartition& one) {
+        if (one.withheld.empty()) co_return Status{};
+        OffsetSet offsets;
+        offsets.add(one.withheld.begin()->first, one.withheld.rbegin()->first + 1);
+        const auto note = [&one](Offset offset) {
+            if (const auto key = one.withheld.find(offset); key != one.withheld.end())
+                one.newest.at(key->second) = std::max(one.newest.at(key->second), offset);
+        };
+        co_return co_await visit_at_target(one, std::move(offsets), note);
+    }
+
+    // Visits those of the source offsets whose records the link has stored at the target. A run
+    // keeps the distances between offsets, so a record that did not cross leaves its offset unused.
+    Task<Status> visit_at_target(
+        const SkippedPartition& one, OffsetSet offsets, std::function<void(Offset)> visit
+    ) {
         SEALANE_CO_TRY(
             const auto start,
             co_await client::list_offset(
                 target_, one.target, client::StartAt::earliest(), deadline()
             )
         );
-        for (const auto& [from, to] : one.skipped.ranges()) {
+        for (const auto& [from, to] : offsets.ranges()) {
             for (Offset next = from; next < to;) {
                 const kafka::MirrorRunsRequest request{
                     one.target.topic, one.target.partition, one.origin, next, 16
@@ -227,7 +257,7 @@ class Resender {
                         std::max(start.offset, part.start + shift), part.end + shift
                     };
                     if (stored.count() > 0)
-                        SEALANE_CO_CHECK(co_await note_stored(one, stored, shift));
+                        SEALANE_CO_CHECK(co_await visit_run(one.target, stored, shift, visit));
                 }
                 next = found.runs.back().source_end_offset;
             }
@@ -235,16 +265,16 @@ class Resender {
         co_return Status{};
     }
 
-    Task<Status> note_stored(SkippedPartition& one, LogExtent extent, std::int64_t shift) {
-        RecordCursor cursor(target_, one.target, extent.start, extent.end, options_.timeout);
+    Task<Status> visit_run(
+        TopicPartition target,
+        LogExtent extent,
+        std::int64_t shift,
+        std::function<void(Offset)> visit
+    ) {
+        RecordCursor cursor(target_, std::move(target), extent.start, extent.end, options_.timeout);
         Status read;
         while ((read = co_await cursor.fill()) && cursor.front() != nullptr) {
-            const Offset offset = cursor.front()->offset - shift;
-            if (one.is_due(offset)) {
-                one.unneeded.add(offset, offset + 1);
-                ++one.counts.delivered;
-            }
-            one.at_target.add(offset, offset + 1);
+            visit(cursor.front()->offset - shift);
             cursor.pop();
         }
         co_await cursor.stop();
@@ -252,7 +282,7 @@ class Resender {
     }
 
     // The link delivers the records from its position on after those of this run.
-    Task<Status> read_source(SkippedPartition& one) {
+    Task<Status> read_source(SkippedPartition& one, Offset rules_from) {
         SEALANE_CO_TRY(const auto* const transform, transforms_.of(one.source.topic));
         SEALANE_CO_TRY(
             const auto start,
@@ -274,14 +304,33 @@ class Resender {
             const kafka::Record& record = *cursor.front();
             if (one.is_due(record.offset)) {
                 read = co_await take_skipped(one, *transform, record);
-            } else if (record.key) {
-                const auto known = one.newest.find(record.key->text());
-                if (known != one.newest.end()) known->second = record.offset;
+            } else if (record.key && one.newest.contains(record.key->text())) {
+                read = co_await note_later(one, *transform, record, rules_from);
             }
             cursor.pop();
         }
         co_await cursor.stop();
         co_return read;
+    }
+
+    // A later record replaces a skipped one only if it has crossed. A filter withholds the
+    // tombstone after a delete event, for example, so that the target still needs the event.
+    Task<Status> note_later(
+        SkippedPartition& one,
+        const masking::RecordTransform& transform,
+        kafka::Record record,
+        Offset rules_from
+    ) {
+        const std::string key(record.key->text());
+        SEALANE_CO_TRY(const auto result, co_await transforms_.apply_to_record(transform, record));
+        const bool had_other_rules = record.offset < rules_from;
+        if (!result.records.empty() || (had_other_rules && one.bytes > kResendHeldBytesMax)) {
+            one.newest.at(key) = record.offset;
+        } else if (had_other_rules) {
+            one.bytes += kResendBytesPerRecord + key.size();
+            one.withheld.emplace(record.offset, key);
+        }
+        co_return Status{};
     }
 
     Task<Status> take_skipped(
@@ -412,7 +461,7 @@ Task<Result<ResendReport>> run_resender(
             "the records of link " + link.name.value + " cannot be sent again, because " +
                 obstacle + "; produce them again at the source"
         );
-    Resender resender(pool, link, options, *source, *target);
+    Resender resender(pool, link, std::move(options), *source, *target);
     if (mode == ResendMode::kWrite) SEALANE_CO_CHECK(co_await resender.begin_writing());
     co_return co_await resender.run();
 }
@@ -420,7 +469,7 @@ Task<Result<ResendReport>> run_resender(
 }  // namespace
 
 Task<Result<ResendReport>> plan_resend(ClusterPool& pool, const Link& link, ResendOptions options) {
-    return run_resender(pool, link, options, ResendMode::kCount);
+    return run_resender(pool, link, std::move(options), ResendMode::kCount);
 }
 
 Task<Result<ResendReport>> resend_records(

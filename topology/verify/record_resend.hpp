@@ -9,7 +9,8 @@
 namespace sealane::topology {
 
 struct ResendOptions {
-    // A record whose key has a later one at the source is held back, unless this is set.
+    std::optional<std::string> topic;  // at the source; empty for all of the link's topics
+    // A record is held back if a later one of its key has crossed, unless this is set.
     bool overwrites = false;
     Duration timeout{};  // of each request
 };

@@ -237,7 +237,8 @@ constexpr std::array kResendColumns{
     ResendColumn{
         &ResendCounts::superseded,
         "superseded",
-        "held back, because their keys have newer records; --overwrite sends them"
+        "held back, because newer records of their keys have crossed. A table does not need them, "
+        "and --overwrite would replace its newer values"
     },
     ResendColumn{&ResendCounts::undecodable, "undecodable", "still undecodable"},
     ResendColumn{&ResendCounts::missing, "missing", "no longer at the source"},
@@ -274,7 +275,9 @@ boost::json::object resend_json(const ResendReport& report) {
 }
 
 Task<Result<ExitCode>> resend_command(RuleCommand command) {
-    const ResendOptions options{command.context.invocation.enabled("overwrite"), command.timeout};
+    const Invocation& invocation = command.context.invocation;
+    ResendOptions options{std::nullopt, invocation.enabled("overwrite"), command.timeout};
+    if (invocation.arguments.size() > 1) options.topic = invocation.arguments[1];
     SEALANE_CO_TRY(ResendReport report, co_await plan_resend(command.pool, command.link, options));
     if (std::ranges::any_of(report, [](const auto& row) { return row.second.settled() > 0; })) {
         note(
@@ -325,17 +328,17 @@ std::vector<CommandSpec> record_rule_commands() {
          .arguments_max = 2,
          .body = std::bind_front(run_rule_command, skip_command)},
         {.words = "link resend",
-         .arguments = "LINK",
+         .arguments = "LINK [TOPIC]",
          .summary = "Send skipped records again after correcting the record rules",
          .details = "Applies the deployed rules to the undecodable records in the gap ledger, and "
                     "appends each to the\n"
                     "target once. It needs both clusters and the hash key, and pauses the link "
                     "meanwhile.\n"
-                    "A record whose key has a newer record is held back. The exit code is 3 if any "
-                    "record is left.",
+                    "A record is held back if a newer one of its key has crossed. The exit code is "
+                    "3 if any record is left.",
          .flags = {"topology", "overwrite", "yes"},
          .arguments_min = 1,
-         .arguments_max = 1,
+         .arguments_max = 2,
          .body = std::bind_front(run_rule_command, resend_command)},
     };
 }
