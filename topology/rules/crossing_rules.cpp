@@ -121,7 +121,9 @@ void judge_plain_between_domains(Judgement& judgement) {
                 end->mark,
                 "link " + link.name.value,
                 "cluster " + cluster->name.value + " offers no TLS listener",
-                "add a listener with tls: domain"
+                cluster->kind == ClusterKind::kKafka
+                    ? "set its tls, and name its TLS port in bootstrap"
+                    : "add a listener with tls: domain"
             );
         }
     }
