@@ -34,7 +34,7 @@ bool is_assigned(
 }  // namespace
 
 Task<Result<GroupsOfTopics>> groups_of_topics(
-    ClusterClient& cluster, std::set<std::string> topics, Instant deadline
+    ClusterClient& cluster, std::set<std::string> topics, GroupTest is_needed, Instant deadline
 ) {
     Admin admin(cluster);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
@@ -52,6 +52,9 @@ Task<Result<GroupsOfTopics>> groups_of_topics(
         // A cluster still lists its share groups after they were switched off.
         if (kind == GroupKind::kShare && !offsets &&
             offsets.error().code() == ErrorCode::kUnsupportedVersion)
+            continue;
+        if (!offsets && offsets.error().code() == ErrorCode::kGroupAuthorizationFailed &&
+            !is_needed(group.group_id))
             continue;
         if (!offsets) co_return fail(offsets.error().in("group " + group.group_id));
         std::erase_if(*offsets, [&topics](const auto& one) {

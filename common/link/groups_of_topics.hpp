@@ -3,6 +3,7 @@
 
 #include "common/client/group_kinds.hpp"
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -15,10 +16,12 @@ struct GroupOfTopics {
     GroupOffsets offsets;
 };
 using GroupsOfTopics = std::map<std::string, GroupOfTopics>;
+using GroupTest = std::function<bool(const std::string&)>;
 
 // The groups that have committed offsets in `topics`, or a member that is assigned one of them.
+// A group that ACLs keep from the caller is an error if `is_needed`, and is left out otherwise.
 [[nodiscard]] runtime::Task<Result<GroupsOfTopics>> groups_of_topics(
-    ClusterClient& cluster, std::set<std::string> topics, Instant deadline
+    ClusterClient& cluster, std::set<std::string> topics, GroupTest is_needed, Instant deadline
 );
 
 }  // namespace sealane::client

@@ -125,8 +125,10 @@ Task<Result<GroupsOfTopics>> idle_groups(
 ) {
     std::set<std::string> topics;
     for (const kafka::MirrorLinkEnd& end : ends) topics.insert(end.topic);
+    const auto every_group = [](const std::string&) { return true; };
     SEALANE_CO_TRY(
-        auto groups, co_await groups_of_topics(old_primary, std::move(topics), deadline)
+        auto groups,
+        co_await groups_of_topics(old_primary, std::move(topics), every_group, deadline)
     );
     std::string names;
     for (const auto& [name, group] : groups)

@@ -6,7 +6,7 @@ import random
 import re
 
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.kafka_jars import DUMP, set_up_broker
 from harness.waiting import wait_for
 from support.kafka_sites import OTHER, PARTITIONS, SECONDS, Application, KafkaSites
@@ -151,6 +151,15 @@ def test_waves_and_their_rollback(workspace, seed, east):
     trial.count()
     assert kafka.values(PRICES) == sealane.values(PRICES) == list("123456")
     trial.end()
+
+
+def test_a_group_outside_the_link_that_acls_hide_does_not_disturb_a_switchover(workspace, seed):
+    trial = Trial(workspace, seed, ("stand-in", "stand-in"), outbound={"groups": ["shop.*"]})
+    with contextlib.closing(Consumer({"bootstrap.servers": trial.sites["east"].plain, "group.id": "other"})) as other:
+        other.commit(offsets=[TopicPartition(PRICES, 0, 1)], asynchronous=False)
+    trial.estate.at("east", "acl", "add", "--deny-principal=User:mirror", "--operation=all", "--group=other")
+    assert "GROUP_AUTHORIZATION_FAILED" not in trial.estate.finish("link", "switchover", "east->west")
+    assert "whether groups still use" not in trial.estate.run("link", "status")[1]
 
 
 @pytest.mark.long

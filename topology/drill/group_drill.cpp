@@ -11,6 +11,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/missed_records.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/model/groups_of_pair.hpp"
 #include "topology/model/name_sets.hpp"
 
@@ -49,7 +50,8 @@ class GroupDrill {
                 ErrorCode::kNotFound, link_.from.value + " has none of the link's topics"
             );
         SEALANE_CO_TRY(
-            const auto groups, co_await client::groups_of_topics(source_, topics, soon())
+            const auto groups,
+            co_await client::groups_of_topics(source_, topics, is_group_of(link_), soon())
         );
         for (const std::string& topic : topics) {
             SEALANE_CO_CHECK(

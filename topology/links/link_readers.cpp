@@ -134,7 +134,12 @@ Task<Result<std::vector<StrandedGroup>>> fetch_stranded_groups(PartRequest reque
         return group_name_at_target(request.pool.topology(), request.link, group);
     };
     return find_stranded_groups(
-        request.source(), request.target(), std::move(topics), renamed, request.deadline
+        request.source(),
+        request.target(),
+        std::move(topics),
+        is_group_of(request.link),
+        renamed,
+        request.deadline
     );
 }
 

@@ -9,6 +9,7 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/site_progress.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/links/topic_roots.hpp"
 #include "topology/model/remote_sites.hpp"
 
@@ -243,7 +244,10 @@ Task<Result<std::vector<std::string>>> read_missed_records(
     for (const client::TopicInfo& topic : listed)
         if (!topic.name.starts_with("__") && link.topics.selects(topic.name))
             topics.insert(topic.name);
-    SEALANE_CO_TRY(const auto groups, co_await client::groups_of_topics(*source, topics, deadline));
+    SEALANE_CO_TRY(
+        const auto groups,
+        co_await client::groups_of_topics(*source, topics, is_group_of(link), deadline)
+    );
     co_return co_await describe_missed_records(pool, link, groups, deadline);
 }
 

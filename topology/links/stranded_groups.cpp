@@ -34,11 +34,13 @@ Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,
     std::set<std::string> topics,
+    client::GroupTest is_needed,
     std::function<std::string(const std::string&)> name_at_new,
     Instant deadline
 ) {
     SEALANE_CO_TRY(
-        const auto groups, co_await groups_of_topics(old_primary, std::move(topics), deadline)
+        const auto groups,
+        co_await groups_of_topics(old_primary, std::move(topics), std::move(is_needed), deadline)
     );
     std::set<std::string> names;
     for (const auto& [name, group] : groups)

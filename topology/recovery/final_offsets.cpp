@@ -7,6 +7,7 @@
 #include "common/link/many_partitions.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <algorithm>
@@ -161,7 +162,8 @@ Task<Status> commit_all_groups(
     std::set<std::string> topics;
     for (const kafka::MirrorLinkTopic& topic : state.bound) topics.insert(topic.source_topic);
     SEALANE_CO_TRY(
-        const auto groups, co_await client::groups_of_topics(*source, std::move(topics), deadline)
+        const auto groups,
+        co_await client::groups_of_topics(*source, std::move(topics), is_group_of(link), deadline)
     );
     std::vector<std::string> names;
     for (const auto& [name, group] : groups)

@@ -81,7 +81,10 @@ Task<Status> add_unreplicated_groups(
     Instant deadline
 ) {
     SEALANE_CO_TRY(
-        auto groups, co_await groups_of_topics(at.old_primary, std::move(topics), deadline)
+        auto groups,
+        co_await groups_of_topics(
+            at.old_primary, std::move(topics), is_group_of(at.reverse), deadline
+        )
     );
     client::Admin admin(at.new_primary);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/link/groups_of_topics.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/topic_move.hpp"
 
@@ -56,7 +57,10 @@ Task<Result<std::string>> describe_wave(ClusterPool& pool, const Link& wave, Ins
     for (const Text& topic : wave.topics.include) text += " " + topic.value;
     std::set<std::string> topics;
     for (const kafka::MirrorLinkTopic& topic : whole.bound) topics.insert(topic.source_topic);
-    SEALANE_CO_TRY(const auto groups, co_await client::groups_of_topics(*source, topics, deadline));
+    SEALANE_CO_TRY(
+        const auto groups,
+        co_await client::groups_of_topics(*source, topics, is_group_of(wave), deadline)
+    );
     for (const auto& [name, group] : groups) {
         const auto moves = [&wave](const auto& commit) {
             return wave.topics.selects(commit.first.topic);
