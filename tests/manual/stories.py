@@ -196,6 +196,23 @@ def sites(reader):
 
 
 @story()
+def restored_source(reader):
+    """A source that was restored from a snapshot cannot deliver an old primary's tail again, so the rejoin saves it."""
+    start_demo(reader)
+    reader.do("sealane topic create logs.app --cluster=seoul --partitions=1 && seq 10 | sealane topic produce logs.app --cluster=seoul")
+    reader.expect("sealane topic consume logs.app --cluster=tokyo --count=10", "10")
+    reader.do("sealane demo kill seoul && cp -a demo/clusters/seoul snapshot && sealane demo up")
+    reader.do("sealane link pause 'korea->tokyo' && seq 11 20 | sealane topic produce logs.app --cluster=seoul")
+    reader.expect("sealane topic consume logs.app --cluster=korea --count=20", "20")
+    reader.do("sealane link pause 'seoul->korea' && sealane demo kill seoul")
+    reader.do("rm -r demo/clusters/seoul && mv snapshot demo/clusters/seoul && sealane demo up")
+    reader.do("seq 101 120 | sealane topic produce logs.app --cluster=seoul")
+    reader.do("sealane failover 'korea->tokyo' --force && sealane rejoin 'korea->tokyo' --yes")
+    salvaged = re.findall(r'"value":"(\d+)"', reader.do("sealane salvage read 'korea->tokyo'"))
+    check(salvaged == [str(number) for number in range(11, 21)], f"the rejoin has not saved the last copies: {salvaged}")
+
+
+@story()
 def aggregates(reader):
     """An aggregate link fetches again what only the lost primary had, so those records are neither lost nor salvaged."""
     start_demo(reader)

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/origin_runs.hpp"
+#include "common/link/restore_signs.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/name_sets.hpp"
@@ -39,10 +40,20 @@ Task<Result<RunsByOrigin>> read_origin_runs(
     co_return found;
 }
 
+bool rewrites_records(const config::RecordRule& rule) {
+    return rule.masks() || !rule.added_headers.empty() || rule.passes_tombstones() ||
+           rule.envelope != config::Envelope::kNone;
+}
+
 class RefetchSearch {
  public:
-    RefetchSearch(ClusterPool& pool, client::ClusterClient& new_primary, Instant deadline)
-        : pool_(pool), new_primary_(new_primary), deadline_(deadline) {}
+    RefetchSearch(
+        ClusterPool& pool,
+        client::ClusterClient& old_primary,
+        client::ClusterClient& new_primary,
+        Instant deadline
+    )
+        : pool_(pool), old_primary_(old_primary), new_primary_(new_primary), deadline_(deadline) {}
 
     // `known` is the link as the old primary has it.
     Task<void> add_link(const Link& link, kafka::MirrorLinksResponse::Link known) {
@@ -50,7 +61,12 @@ class RefetchSearch {
         const auto source = pool_.get(active.from.value);
         const bool answers = source && pool_.silent(active.from.value) == nullptr &&
                              co_await (*source)->refresh_all(source_limit());
-        links_.push_back({std::move(known), answers ? *source : nullptr, link.or_from.has_value()});
+        links_.push_back(
+            {std::move(known),
+             answers ? *source : nullptr,
+             link.or_from.has_value(),
+             std::ranges::any_of(link.records, rewrites_records)}
+        );
     }
 
     // The source offsets of these runs that the new primary has or will get.
@@ -67,6 +83,9 @@ class RefetchSearch {
         co_await add_held_by_source(*link, origin, safe);
         const Offset first = runs.front().source_base_offset;
         const Offset end = runs.back().source_end_offset;
+        if (const OffsetRanges held = safe.within(first, end);
+            held.size() > 0 && !co_await has_same_records(*link, target, origin, held))
+            co_return OffsetRanges{};
         if (safe.within(first, end).size() == end - first) co_return safe;
         const kafka::MirrorRunsRequest request{target.topic, target.partition, origin, first};
         auto there = co_await read_origin_runs(new_primary_, request, end, deadline_);
@@ -82,6 +101,7 @@ class RefetchSearch {
         kafka::MirrorLinksResponse::Link known;
         client::ClusterClient* source = nullptr;  // null: it does not answer
         bool source_is_pair = false;              // its topic IDs may differ from the origins'
+        bool rewrites_records = false;
     };
 
     [[nodiscard]] Instant source_limit() const {
@@ -104,7 +124,29 @@ class RefetchSearch {
         if (start && end) safe.add(start->offset, end->offset);
     }
 
+    // A source that was restored from a snapshot has other records at the same offsets, and so does
+    // a new primary that has fetched them. A failed comparison counts as a difference.
+    Task<bool> has_same_records(
+        const Following& link, TopicPartition target, kafka::MirrorOrigin origin, OffsetRanges held
+    ) {
+        if (link.rewrites_records) co_return true;
+        const auto last = co_await client::sample_last_record(
+            *link.source,
+            {origin.topic_name, origin.partition_index},
+            {held.ranges().begin()->first, held.ranges().rbegin()->second},
+            source_limit() - pool_.world().now()
+        );
+        if (!last) co_return false;
+        client::CopiedLog copy{std::move(origin), {}, false, target.partition};
+        copy.position.target_topic = target.topic;
+        const auto is_rewritten = co_await client::is_rewritten(
+            old_primary_, std::move(copy), *last, deadline_ - pool_.world().now()
+        );
+        co_return is_rewritten && !*is_rewritten;
+    }
+
     ClusterPool& pool_;
+    client::ClusterClient& old_primary_;
     client::ClusterClient& new_primary_;
     Instant deadline_;
     std::vector<Following> links_;
@@ -142,7 +184,7 @@ Task<Result<std::map<TopicPartition, OffsetRanges>>> find_refetched(
     SEALANE_CO_TRY(
         const auto known, co_await old_primary->send_any(kafka::MirrorLinksRequest{}, deadline)
     );
-    RefetchSearch search(pool, *new_primary, deadline);
+    RefetchSearch search(pool, *old_primary, *new_primary, deadline);
     for (const Link* link : following)
         for (const auto& one : known.links)
             if (one.name == link->name.value) co_await search.add_link(*link, one);

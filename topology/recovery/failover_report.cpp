@@ -143,7 +143,7 @@ std::string failover_plan_text(const FailoverPlan& plan) {
     text += plan.source_text + ".\n" + loss_text(plan);
     for (const std::string& aggregate : plan.following)
         text += "Not lost: the records of link " + aggregate + ", which " + link.to.value +
-                " fetches again from their source.\n";
+                " fetches again if their source still has them.\n";
     if (!plan.dropped_copy.empty()) text += "Warning: " + plan.dropped_copy + "\n";
     if (!plan.obstacle.empty()) text += plan.obstacle + "\n";
     if (link.from_kafka)
