@@ -43,3 +43,13 @@ def test_an_open_transaction_is_named_when_completeness_stands_still(reader):
     reader.until("sealane status", r"the transaction of till has been open since .*\[open-transaction]")
     reader.do("exec 7>&-")
     reader.until("sealane status", r"(?s)\AWrites: +yes(?!.*complete until)")
+
+
+def test_the_loss_of_a_recreated_topic_is_a_lower_bound(reader):
+    start_regions(reader)
+    reader.until("sealane topic origins trips --cluster=korea", r"^seoul +10 +0 +0 ")
+    reader.do("sealane topic delete trips --cluster=seoul --yes && sealane topic create trips --cluster=seoul")
+    reader.do("seq 5 | sealane topic produce trips --cluster=seoul")
+    reader.until("sealane status", "sealane link renew")
+    reader.do("sealane link renew 'seoul->korea' --yes")
+    reader.until("sealane topic origins trips --cluster=korea", r"^seoul +15 +0 or more ")

@@ -223,7 +223,9 @@ Task<void> add_sibling_losses(
         if (is_sibling && (found->has_expired_records || !found->counts.empty()))
             origins.warnings.push_back(
                 concat("to copy what ", name, " still has, add a link from there to ") +
-                origins.cluster + " with `refill: true`, and apply the topology"
+                origins.cluster +
+                " with `refill: true`, and apply the topology. Its consumers then get " +
+                "those records after newer ones, even if they have read them elsewhere"
             );
     }
     for (const auto& [id, count] : most) {

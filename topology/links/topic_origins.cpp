@@ -118,6 +118,13 @@ std::map<std::string, RootCounts> count_roots(
     const bool is_filtered = std::ranges::any_of(routes, has_filter);
     const bool wants_all = std::ranges::all_of(routes, wants_whole_log);
     std::map<std::string, RootCounts> counts;
+    std::map<std::pair<std::string, std::string>, Uuid> topic_ids;
+    for (const auto& [origin, holders] : roots) {
+        const std::string cluster = cluster_id_of_root(origin);
+        if (topic_ids.try_emplace({cluster, origin.topic_name}, origin.topic_id).first->second !=
+            origin.topic_id)
+            counts[cluster].has_recreated_topic = true;
+    }
     for (const auto& [origin, holders] : roots)
         for (const auto& [partition, held] : holders) {
             const kafka::RootState& root = held.state;
@@ -172,8 +179,9 @@ std::vector<std::string> root_count_cells(
     const std::string& name, const std::optional<RootCounts>& counts
 ) {
     if (!counts) return {name, "unknown", "unknown", "unknown"};
-    const std::string most =
+    std::string most =
         counts->unknown == 0 ? "" : " to " + count_text(counts->lost + counts->unknown);
+    if (counts->has_recreated_topic) most += " or more";
     return {
         name,
         count_text(counts->arrived),
@@ -204,6 +212,7 @@ boost::json::object root_counts_json(
         {"arrived", null_if_negative(counts.arrived)},
         {"lost", null_if_negative(counts.lost)},
         {"possibly_lost", null_if_negative(counts.unknown)},
+        {"has_recreated_topic", counts.has_recreated_topic},
         {"filtered_at_most", null_if_negative(counts.filtered)}
     };
 }
@@ -273,8 +282,14 @@ Task<Result<TopicOrigins>> read_topic_origins(
     for (const SiteRoute& route : routes) add_reported_bounds(route, stored, origins);
     if (origins.counts && std::ranges::all_of(routes, wants_whole_log))
         co_await add_sibling_losses(pool, routes, *roots, origins);
-    for (const SiteProgress& site : origins.sites)
+    for (const SiteProgress& site : origins.sites) {
         if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
+        if (counts_of_site(origins, site).value_or(RootCounts{}).has_recreated_topic)
+            origins.warnings.push_back(
+                site.site + ": its topic was recreated; records that had not left the site by " +
+                "then are lost, and are not counted"
+            );
+    }
     co_return origins;
 }
 

@@ -15,6 +15,8 @@ struct RootCounts {
     std::int64_t lost = 0;
     std::int64_t filtered = 0;  // an upper bound
     std::int64_t unknown = 0;   // they may be lost
+    // Nothing tells how many records the deleted topic had after the last one that has arrived.
+    bool has_recreated_topic = false;
 };
 
 struct TopicOrigins {

@@ -50,7 +50,8 @@ export function originPicture(visit, cluster, name) {
       ...origins.other_clusters.map((other) => node("p", "soft", `Cluster ${other.cluster_id}, which does not report: ${count(other.arrived)} arrived, ${count(other.lost)} or more lost.`)));
     const rows = origins.sites.filter((site) => !site.relay_only || site.arrived).map((site) => ({ ...site, minute: Math.floor(clock() / SILENT_MS) }));
     sites.update(rows, (site) => site.site, (site) => [site.site, bar(site), count(site.arrived),
-      node("span", site.lost ? "bad" : "", count(site.lost), site.possibly_lost ? ` to ${count(site.lost + site.possibly_lost)}` : null),
+      node("span", site.lost ? "bad" : "", count(site.lost), site.possibly_lost ? ` to ${count(site.lost + site.possibly_lost)}` : null,
+        site.has_recreated_topic ? " or more" : null),
       count(site.filtered_at_most), site.routes.map((route) => path(route, cluster)), completeness(site)]);
   });
   return node("div", "", words, sites);
