@@ -9,8 +9,6 @@
 namespace sealane::topology {
 namespace {
 
-using mirror::kLog0;
-using mirror::kLog1;
 using mirror::testing::LinkBench;
 using runtime::Task;
 
@@ -18,7 +16,7 @@ Task<LinkVerdict> verify_log_topic(LinkBench& b) {
     Link link;
     link.name.value = "link";
     link.kind = LinkKind::kAggregate;
-    link.topics.include.emplace_back().value = kLog0.topic;
+    link.topics.include.emplace_back().value = mirror::kLog0.topic;
     const auto verdict = co_await verify_link(
         b.cluster("source"), b.cluster("target"), link, [](std::int64_t) {}, b.soon()
     );
@@ -29,9 +27,12 @@ Task<LinkVerdict> verify_log_topic(LinkBench& b) {
 Task<void> deliver_log0_to_log1(LinkBench& b, std::int32_t records) {
     client::ClusterClient& source = b.cluster("source");
     client::ClusterClient& target = b.cluster("target");
-    const auto topic = co_await source.topic(kLog0.topic, b.soon());
+    const auto topic = co_await source.topic(mirror::kLog0.topic, b.soon());
     const kafka::MirrorOrigin origin{
-        source.metadata().cluster_id(), topic.value().id, kLog0.topic, kLog0.partition
+        source.metadata().cluster_id(),
+        topic.value().id,
+        mirror::kLog0.topic,
+        mirror::kLog0.partition
     };
     const auto link = co_await target.send_any(kafka::MirrorPositionsRequest{"link", {}}, b.soon());
     kafka::MirrorAppendRequest::Run run = broker::testing::run_of(Offset(0), {records});
@@ -40,7 +41,7 @@ Task<void> deliver_log0_to_log1(LinkBench& b, std::int32_t records) {
     append.link_name = "link";
     append.link_epoch = link.value().link_epoch;
     append.timeout_ms = 3000;
-    append.topics.push_back({kLog1.topic, {{kLog1.partition, origin, {run}}}});
+    append.topics.push_back({mirror::kLog1.topic, {{mirror::kLog1.partition, origin, {run}}}});
     const auto response = co_await target.send_any(append, b.soon());
     const auto& appended = response.value().topics.at(0).partitions.at(0);
     EXPECT_EQ(appended.error_code, ErrorCode::kNone) << appended.error_message.value_or("");
@@ -49,9 +50,9 @@ Task<void> deliver_log0_to_log1(LinkBench& b, std::int32_t records) {
 TEST(VerifyDuplicates, FindsASecondCopyInAnotherPartition) {
     LinkBench bench(mirror::LinkKind::kAggregate);
     bench.run([](LinkBench& b) -> Task<void> {
-        co_await b.create("source", kLog0.topic, 2, {{"retention.ms", "-1"}});
-        EXPECT_TRUE(co_await b.produce("source", kLog0, "zero", 5));
-        EXPECT_TRUE(co_await b.produce("source", kLog1, "one", 5));
+        co_await b.create("source", mirror::kLog0.topic, 2, {{"retention.ms", "-1"}});
+        EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "zero", 5));
+        EXPECT_TRUE(co_await b.produce("source", mirror::kLog1, "one", 5));
         co_await b.sleep(15s);
         const LinkVerdict before = co_await verify_log_topic(b);
         EXPECT_EQ(before.compared(), 10);
