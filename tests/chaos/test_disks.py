@@ -46,8 +46,9 @@ def test_disks_are_added_replaced_and_removed(cluster):
     run(cluster, "disk", "balance", 1)
     assert replica_counts(cluster) == [2, 2, 2]
 
+    cluster.nodes[1].stop()
     second.rename(cluster.directory / "unmounted")
-    restart_with(cluster, second, third)
+    cluster.nodes[1].start()
     assert "cluster disk replace 1" in run(cluster, "health", code=10)
     assert f'sealane_disk_offline{{log_dir="{second}"}} 1' in cluster.nodes[1].page("/metrics")[1]
     assert "is online" in run(cluster, "disk", "replace", 1, third, "--yes", code=1)
