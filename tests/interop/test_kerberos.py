@@ -60,7 +60,8 @@ def test_clients_log_in_as_the_users_that_the_rules_give(workspace, kdc):
     settings = workspace.write("client.properties", "security.protocol=SASL_PLAINTEXT\nsasl.kerberos.service.name=kafka\n"
                                f"sasl.jaas.config={jaas(kdc.keytab('ann', 'ANN'), 'ANN')}\n")
     producer = kafka_jars.java("-cp", kafka_jars.class_path(kafka_jars.VERSIONS["4.4"]), "org.apache.kafka.tools.ConsoleProducer")
-    printed = workspace.run(*producer, "--bootstrap-server", login, "--topic", "orders", "--command-config", settings, stdin="from Java\n")
+    printed = workspace.run(*producer, "--bootstrap-server", login, "--topic", "orders", "--command-config", settings,
+                            stdin="from Java\n", timeout=180)
     assert kcat.kcat_read(login, "orders", *KCAT_LOGIN)[1] == ["from kcat", "from Java"], printed
 
 
