@@ -250,16 +250,17 @@ std::vector<CommandSpec> render_commands() {
         {.words = "topology render",
          .arguments = "[FILE]",
          .summary = "Write the configurations and keys that each host needs in /etc/sealane",
-         .details = "Writes one folder for each broker and for each domain's mirror. Copy a folder "
-                    "to its host, as in\n"
-                    "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
-                    "In a datacenter on Kubernetes, each cluster and mirror gets a folder with "
-                    "values.yaml for the\n"
-                    "Helm chart, and secrets.yaml with its keys. A cluster's site.yaml and "
-                    "site-secrets.yaml also\n"
-                    "hold its mirrors. apply.yaml and apply-secrets.yaml are for the job that runs "
-                    "`sealane apply`.\n"
-                    "Unchanged files are not rewritten. A domain's CA key is never copied.",
+         .details =
+             "Writes one folder for each broker and for each domain's mirror. Copy a folder "
+             "to its host, as in\n"
+             "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
+             "In a datacenter on Kubernetes, each cluster and mirror gets a folder with "
+             "values.yaml for the\n"
+             "Helm chart, and secrets.yaml with its keys. A cluster's site.yaml and "
+             "site-secrets.yaml also\n"
+             "hold its mirrors. apply.yaml and apply-secrets.yaml are for the job that runs "
+             "`sealane apply`.\n"
+             "Unchanged files are not rewritten. A CA key is copied only with `renewal: hosts`.",
          .flags = {"topology", "to"},
          .arguments_min = 0,
          .arguments_max = 1,
