@@ -1,5 +1,6 @@
 #include "mirror/app/mirror.hpp"
 
+#include "common/config/key_changes.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/identity/certificate_watch.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -98,16 +99,32 @@ LinkStatus to_link_status(
     return status;
 }
 
-// What a running process cannot change.
-Status check_same_process(const MirrorConfig& now, const MirrorConfig& next) {
-    const char* what = now.domain != next.domain                 ? "domain"
-                       : now.data_dir != next.data_dir           ? "data.dir"
-                       : now.admin_address != next.admin_address ? "admin.address"
-                       : now.links != next.links                 ? "links"
-                       : now.shards != next.shards               ? "shards"
-                                                                 : nullptr;
-    if (what == nullptr) return {};
-    return fail(ErrorCode::kBadConfig, std::string(what) + " changes with a restart only");
+// Returns the changed keys of the file that apply to the whole process, and so to each link.
+std::vector<std::string_view> changed_process_keys(
+    const MirrorConfig& now, const MirrorConfig& next
+) {
+    std::vector<std::string_view> keys;
+    const auto compare = [&](std::string_view key, auto member) {
+        if (now.*member != next.*member) keys.push_back(key);
+    };
+    compare("domain", &MirrorConfig::domain);
+    compare("data.dir", &MirrorConfig::data_dir);
+    compare("admin.address", &MirrorConfig::admin_address);
+    compare("links", &MirrorConfig::links);
+    compare("shards", &MirrorConfig::shards);
+    compare("topic.interval.ms", &MirrorConfig::topic_interval);
+    compare("group.interval.ms", &MirrorConfig::group_interval);
+    compare("stalled.after.ms", &MirrorConfig::stalled_after);
+    compare("lagging.records", &MirrorConfig::lagging_records);
+    compare("lagging.age.ms", &MirrorConfig::lagging_age);
+    return keys;
+}
+
+Status check_reloadable(const std::vector<std::string_view>& changed_keys) {
+    for (const std::string_view key : changed_keys)
+        if (config::change_of_key(key) == config::FileChange::kRestart)
+            return fail(ErrorCode::kBadConfig, std::string(key) + " changes with a restart only");
+    return {};
 }
 
 Result<LinkDoor::Taker> taker_at(ConsumerHalf& half, const LinkDoor::Call& call) {
@@ -173,15 +190,17 @@ class Mirror::Impl final : public runtime::MetricSource {
     Task<Status> change(MirrorConfig next) {
         next = with_pair_logs(std::move(next));
         SEALANE_CO_CHECK(validate(next));
-        SEALANE_CO_CHECK(check_same_process(config(), next));
+        const std::vector<std::string_view> process_keys = changed_process_keys(config(), next);
+        SEALANE_CO_CHECK(check_reloadable(process_keys));
         co_await stop_heartbeats();
         co_await change_bandwidths(producers_, next);
         co_await change_bandwidths(consumers_, next);
-        const auto stays = [this, &next](const HalfConfig& half) {
+        const auto stays = [this, &next, &process_keys](const HalfConfig& half) {
             const auto keeps_ca = [this, &next](const std::string& peer) {
                 return config().peer_trust(peer) == next.peer_trust(peer);
             };
-            return std::ranges::find(next.halves, half) != next.halves.end() &&
+            return process_keys.empty() &&
+                   std::ranges::find(next.halves, half) != next.halves.end() &&
                    std::ranges::all_of(half.peers(), keeps_ca) &&
                    find_access(config(), half.cluster) == find_access(next, half.cluster);
         };
@@ -394,10 +413,11 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
 
     Task<void> end_changed_backups(const MirrorConfig& next) {
+        const bool ends_all = !changed_process_keys(config(), next).empty();
         std::vector<std::unique_ptr<BackupLink>> ended;
         for (std::unique_ptr<BackupLink>& backup : backups_) {
             const std::string& cluster = backup->config().cluster;
-            if (std::ranges::count(next.backups, backup->config()) == 0 ||
+            if (ends_all || std::ranges::count(next.backups, backup->config()) == 0 ||
                 find_access(config(), cluster) != find_access(next, cluster))
                 ended.push_back(std::move(backup));
         }

@@ -2,6 +2,7 @@
 import base64
 import http.server
 import json
+import re
 import threading
 import time
 
@@ -9,7 +10,7 @@ import confluent_kafka
 import pytest
 import yaml
 from harness.checks import unmatched
-from harness.processes import Daemon
+from harness.processes import Daemon, free_ports
 
 EAST = "127.0.0.11"
 
@@ -395,3 +396,27 @@ def test_a_viewer_and_the_operator_see_the_harm_first(team):
     team.apply("alice")
     team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 2})
     assert "expire" not in team.run("alice", "sealane plan", "CN=billing,O=east may connect to east again", code=2)
+
+
+def test_a_mirror_applies_or_refuses_each_key_of_its_process(workspace):
+    half = {"link": "a", "role": "consumer", "cluster": "east", "socket": f"unix:{workspace.path('a.sock')}", "kind": "aggregate",
+            "topics": {"include": ["a"]}}  # fmt: skip
+    clusters = [{"name": "east", "bootstrap": [f"127.0.0.1:{free_ports(1)[0]}"]}]
+    file = {"domain": "east", "data.dir": str(workspace.path("data")), "clusters": clusters, "halves": [half]}
+    path = workspace.write("mirror.yaml", json.dumps(file))
+    mirror = workspace.add(Daemon("mirror", [workspace.binaries / "sealane-mirror", f"--config={path}"], workspace.directory)).start()
+    mirror.wait_until(lambda: "ready " in mirror.logged(), 60)
+
+    def reload(values):
+        seen = len(mirror.logged())
+        workspace.write("next.yaml", json.dumps(values)).replace(path)
+        outcome = re.compile("(configuration changed|configuration is not used).*\n")
+        mirror.wait_until(lambda: outcome.search(mirror.logged(), seen), 60)
+        return outcome.search(mirror.logged(), seen)[0]
+
+    for key, value in {"domain": "west", "data.dir": "other", "admin.address": "127.0.0.1:0", "shards": 1}.items():
+        assert f"{key} changes with a restart only" in reload(file | {key: value})
+    for key in ("topic.interval.ms", "group.interval.ms", "stalled.after.ms", "lagging.records", "lagging.age.ms"):
+        file[key] = 5000
+        assert "begun=1" in reload(file), key
+    assert "begun=0" in reload(file)

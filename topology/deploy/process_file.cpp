@@ -2,42 +2,17 @@
 
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
-#include "common/config/added_keys.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/record_rules.hpp"
 #include "common/config/yaml.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 
 namespace sealane::topology {
 namespace {
 
 using config::Node;
-
-struct KeyRule {
-    std::string_view key;
-    FileChange change;
-    // A key of the list's items, which all sites of a link must change together.
-    std::string_view joint_key = {};
-};
-
-// Every other key needs a restart.
-constexpr auto kKeyRules = std::to_array<KeyRule>({
-    {"super.users", FileChange::kAccessPolicy},
-    {"sealane.viewer.principals", FileChange::kAccessPolicy},
-    {"clusters", FileChange::kReload},
-    {"peers", FileChange::kReload},
-    {config::kAddedKeysList, FileChange::kReload},
-    {"backups", FileChange::kReload},
-    {"halves", FileChange::kReload},
-    {"halves", FileChange::kReload, "pair"},
-    {"halves", FileChange::kReload, "lease.ms"},
-    {"halves", FileChange::kReload, "witness.peer"},
-    {"halves", FileChange::kReload, "automatic.failover"},
-    {"halves", FileChange::kReload, "synchronous"},  // its presence, and not its topics
-});
 
 bool has_same_values(const Node* one, const Node* other) {
     if (one == nullptr || other == nullptr) return one == other;
@@ -98,11 +73,6 @@ std::optional<FileHeading> parse_heading(std::string_view text) {
 
 }  // namespace
 
-FileChange change_of_key(std::string_view top_level_key) {
-    const auto rule = std::ranges::find(kKeyRules, top_level_key, &KeyRule::key);
-    return rule == kKeyRules.end() ? FileChange::kRestart : rule->change;
-}
-
 ProcessFile::ProcessFile(std::string_view text) : heading_(parse_heading(text)) {
     config::Problems problems("");
     root_ = config::parse_yaml(text, problems);
@@ -127,7 +97,7 @@ FileChange ProcessFile::change_to(const ProcessFile& next) const {
     for (const Node* root : {&root_, &next.root_})
         for (const config::NodeEntry& entry : root->entries)
             if (!has_same_values(root_.find(entry.key), next.root_.find(entry.key)))
-                change = std::max(change, change_of_key(entry.key));
+                change = std::max(change, config::change_of_key(entry.key));
     return change;
 }
 
@@ -156,7 +126,7 @@ std::map<std::string, LinkTerms> ProcessFile::link_terms() const {
     for (const Node& half : items("halves")) {
         LinkTerms& terms = all[text_under(half, "link")];
         terms.is_witness |= text_under(half, "role") == "witness";
-        for (const KeyRule& rule : kKeyRules)
+        for (const config::KeyChange& rule : config::kKeyChanges)
             if (!rule.joint_key.empty() && half.find(rule.joint_key) != nullptr)
                 terms.values.push_back(concat(rule.joint_key, text_under(half, rule.joint_key)));
     }

@@ -2,6 +2,7 @@
 // The configuration file of a broker or a mirror as values, so that its layout, its comments and
 // the order of its keys decide nothing.
 
+#include "common/config/key_changes.hpp"
 #include "common/config/node.hpp"
 
 #include <map>
@@ -11,10 +12,7 @@
 
 namespace sealane::topology {
 
-// What a running process needs to take a change of its file. A later value includes the earlier.
-// kAccessPolicy: a broker also takes the change from its cluster's access policy.
-enum class FileChange : std::uint8_t { kNone, kAccessPolicy, kReload, kRestart };
-[[nodiscard]] FileChange change_of_key(std::string_view top_level_key);
+using config::FileChange;
 
 // What the clients of a pair know of one broker.
 struct PairListenerValues {

@@ -120,7 +120,7 @@ std::vector<std::string> outdated_keys(
     const std::set<std::string> in_ipv6 = keys_with_other_digests(running, bound_to_ipv6(file));
     std::vector<std::string> keys;
     for (const std::string& key : keys_with_other_digests(running, file))
-        if (change_of_key(key) != FileChange::kAccessPolicy &&
+        if (config::change_of_key(key) != FileChange::kAccessPolicy &&
             (!folder.in_pod || in_ipv6.contains(key)))
             keys.push_back(printable(key));
     return keys;
@@ -143,7 +143,8 @@ Difference outdated_process(const HostFolder& folder, const std::vector<std::str
 
 // A restart helps only if a changed key needs one. Otherwise the mirror might not start again.
 void judge_refused_file(PlannedProcess& mirror, const std::set<std::string>& changed_keys) {
-    mirror.there.unread = std::ranges::count(changed_keys, FileChange::kRestart, change_of_key) > 0;
+    mirror.there.unread =
+        std::ranges::count(changed_keys, FileChange::kRestart, config::change_of_key) > 0;
     if (!mirror.there.unread && !changed_keys.empty())
         mirror.trouble = Error(
             ErrorCode::kBadConfig,
