@@ -363,13 +363,59 @@ def test_a_reformatted_file_is_not_rewritten_and_its_broker_is_still_recognized(
     team.run("alice", "sealane domain init && sealane apply --yes")
     time.sleep(1)  # A host compares the times of a file and of a start in whole seconds.
     for host in (EAST, other):
-        file = team.reader.hosts.root / host / "etc/broker.yaml"
-        file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()), indent=4))
+        remove_comments(team, host)
     team.run("alice", "sealane plan", "0 of 2 processes to change")
     save(other, EAST)
     team.apply("alice", f"{other} runs broker b-1, and would run a-1", code=78)
     save(EAST)
     team.apply("alice", f"retire b-1 on {other}: done")
+
+
+def remove_comments(team, host):
+    file = team.reader.hosts.root / host / "etc/broker.yaml"
+    file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()), indent=4))
+
+
+def test_a_host_that_has_missed_a_revision_keeps_its_broker_without_comments(team):
+    def save(a, b):
+        clusters = [{"name": name, "domain": "east", "brokers": [{"id": 1, "host": host, "data_dir": str(team.reader.work / host)}]}
+                    for name, host in {"a": a, "b": b}.items()]  # fmt: skip
+        team.save("alice", [{"name": "east"}], clusters)
+
+    other, third = "127.0.0.12", "127.0.0.13"
+    for host in (EAST, other, third):
+        team.reader.hosts.add(host)
+    save(EAST, other)
+    team.run("alice", "sealane domain init && sealane apply --yes")
+    remove_comments(team, other)
+    # Only the third host has the revision that moves cluster a to the host of b.
+    newest = json.loads((team.reader.hosts.root / other / "etc/applied/production.json").read_text())
+    newest["serial"] += 1
+    for process in newest["processes"]:
+        process["host"] = {"a-1": other, "b-1": third}[process["name"]]
+    (team.reader.hosts.root / third / "etc/applied").mkdir(parents=True)
+    (team.reader.hosts.root / third / "etc/applied/production.json").write_text(json.dumps(newest) + "\n")
+    save(other, third)
+    team.run("alice", "sealane domain issue east")
+    team.apply("alice", f"{other} runs broker b-1, and would run a-1", code=78)
+
+
+def test_a_broker_that_another_topology_has_taken_over_is_not_retired(team):
+    other = "127.0.0.12"
+    a, b, c = ({"name": name, "domain": "east", "hosts": [host]} for name, host in {"a": EAST, "b": other, "c": "127.0.0.13"}.items())
+    team.save("alice", [{"name": "east"}], [a, b])
+    team.run("alice", "sealane domain init && sealane apply --yes && cp -a . ../bob")
+    team.save("bob", [{"name": "east"}], [b], name="split")
+    team.apply("bob")
+    remove_comments(team, other)
+    team.save("alice", [{"name": "east"}], [a])
+    for _ in range(2):
+        assert "retire" not in team.apply("alice")
+    team.run("bob", "sealane plan", "0 of 1 processes to change")
+    team.save("bob", [{"name": "east"}], [b, c], name="split")
+    team.run("bob", "sealane domain issue east && sealane apply --yes")
+    team.save("bob", [{"name": "east"}], [c], name="split")
+    team.apply("bob", f"retire b-1 on {other}: done")
 
 
 def test_a_viewer_and_the_operator_see_the_harm_first(team):

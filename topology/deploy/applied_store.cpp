@@ -15,6 +15,7 @@
 #include "topology/model/remote_sites.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -34,6 +35,7 @@ constexpr Duration kRemoteLoginTime = 500ms;
 constexpr std::size_t kOpenCommandsMax = 200;  // each has three file descriptors
 constexpr std::string_view kRecordAnswer = "sealane-applied 1 ";
 
+// Prints the machine's ID, this topology's record, and the later records of other topologies.
 // Containers share the boot ID, and clones of a disk share the inode.
 constexpr std::string_view kReadRecord =
     R"sh(boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) &&
@@ -41,6 +43,10 @@ constexpr std::string_view kReadRecord =
 echo "sealane-applied 1 $machine"
 [ ! -f "$f.json" ] || cat "$f.json"
 echo
+for other in "${f%/*}"/*.json; do
+    [ "$other" = "$f.json" ] || [ "$f.json" -nt "$other" ] || cat "$other" 2>/dev/null || :
+    echo
+done
 )sh";
 
 constexpr std::string_view kOpenRecords = R"sh(umask 022
@@ -154,11 +160,12 @@ Status add_host_answer(CopyCollector& collector, const std::string& host, std::s
     if (begin == std::string_view::npos)
         return fail(ErrorCode::kMalformed, "its shell gave no answer");
     answer.remove_prefix(begin + kRecordAnswer.size());
-    const std::string_view machine = answer.substr(0, answer.find('\n'));
-    answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
-    collector.add_of_host(
-        host, machine.empty() ? host : std::string(machine), answer.substr(0, answer.find('\n'))
-    );
+    std::vector<std::string_view> lines;
+    for (const auto line : std::views::split(answer, '\n')) lines.emplace_back(line);
+    if (lines.size() < 2) lines.resize(2);
+    collector.add_of_host(host, lines[0].empty() ? host : std::string(lines[0]), lines[1]);
+    for (const std::string_view record : lines | std::views::drop(2))
+        collector.add_of_other_topology(host, record);
     return {};
 }
 

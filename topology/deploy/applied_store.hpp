@@ -15,6 +15,10 @@ struct HostRecord {
     // The units that another deployment of the same name runs there, according to the host's copy.
     std::set<std::string> foreign_units = {};
     bool is_shared = false;  // that deployment keeps one of them, so its copy stays too
+    // The name of each unit's process. A host that has missed a revision keeps the earlier names.
+    std::map<std::string, std::string> process_names = {};
+    // The units that a topology of another name has configured since this one was last stored.
+    std::set<std::string> taken_units = {};
 };
 
 struct AppliedCopies {

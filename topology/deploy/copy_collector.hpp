@@ -25,6 +25,15 @@ class CopyCollector {
         parse(host, text);
     }
 
+    // `text` was stored on the host after this topology's copy.
+    void add_of_other_topology(const std::string& host, std::string_view text) {
+        const auto other = parse_applied(text);
+        if (!other) return;
+        for (const AppliedProcess& one : other->processes)
+            if (one.host == host && !one.is_retired)
+                copies.hosts.at(host).taken_units.insert(one.unit);
+    }
+
     // A host that was down for long may have a copy that only its ID connects with the file.
     void choose_newest() {
         std::set<std::string> own_ids;
@@ -66,7 +75,14 @@ class CopyCollector {
     }
 
     void describe(const std::string& host, const Copy& copy, HostRecord& record) const {
-        record = {record.machine, record.digest, copy.is_own ? copy.applied.serial : 0};
+        record = {
+            .machine = record.machine,
+            .digest = record.digest,
+            .serial = copy.is_own ? copy.applied.serial : 0,
+            .taken_units = record.taken_units
+        };
+        for (const AppliedProcess& one : (copy.is_own ? copy.applied : copies.newest).processes)
+            if (one.host == host) record.process_names[one.unit] = one.name;
         if (copy.is_own) return;
         for (const AppliedProcess& one : copy.applied.processes) {
             if (one.host != host || one.is_retired) continue;

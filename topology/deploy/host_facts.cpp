@@ -178,8 +178,7 @@ Situation situation_of(
     }
     situation.conflicts = pairs.refusals;
     std::ranges::move(
-        host_refusals(survey.processes, survey.copies.newest),
-        std::back_inserter(situation.conflicts)
+        host_refusals(survey.processes, survey.copies), std::back_inserter(situation.conflicts)
     );
     situation.joint_changes = changes_of_terms(topology, survey);
     if (auto dissolution = dissolution_of(topology, survey, pairs))

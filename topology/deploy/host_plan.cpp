@@ -88,7 +88,7 @@ std::set<std::string> pairs_with_other(
     return pairs;
 }
 
-// Another topology, or the package, may have configured the host since.
+// The package, or a file that was distributed by hand, may have configured the host since.
 bool is_configured_by(const Topology& topology, const PlannedProcess& one) {
     const ProcessFile& file = one.configured;
     if (file.heading()) return file.heading()->topology == topology.name.value;

@@ -17,22 +17,20 @@ constexpr std::string_view kToStartEmpty =
     "To start an empty broker there, stop the old one and delete /etc/sealane/broker.yaml";
 
 // Returns the name of the broker that the host is configured as. It is empty if that is not known.
-std::string configured_broker(const PlannedProcess& one, const AppliedTopology& applied) {
+std::string configured_broker(const PlannedProcess& one, const AppliedCopies& applied) {
     if (one.process.cluster.empty()) return {};
     const ProcessFile& file = one.configured;
-    if (file.heading()) return file.heading()->broker;
-    for (const AppliedProcess& before : applied.processes)
-        if (before.key() == std::tie(one.process.host, one.process.unit) &&
-            file.could_be_of(before.name))
-            return before.name;
-    return {};
+    if (const auto host = applied.hosts.find(one.process.host); host != applied.hosts.end()) {
+        const auto& names = host->second.process_names;
+        const auto stored = names.find(one.process.unit);
+        if (stored != names.end() && file.could_be_of(stored->second)) return stored->second;
+    }
+    return file.heading() ? file.heading()->broker : "";
 }
 
 // A cluster that the file no longer has was renamed, and its broker keeps the host.
 std::string other_broker(
-    const PlannedProcess& one,
-    const std::vector<PlannedProcess>& all,
-    const AppliedTopology& applied
+    const PlannedProcess& one, const std::vector<PlannedProcess>& all, const AppliedCopies& applied
 ) {
     const std::string running = configured_broker(one, applied);
     if (running.empty()) return {};
@@ -310,7 +308,7 @@ void plan_takeover(PlannedProcess& one) {
 }
 
 std::vector<std::string> host_refusals(
-    const std::vector<PlannedProcess>& all, const AppliedTopology& applied
+    const std::vector<PlannedProcess>& all, const AppliedCopies& applied
 ) {
     std::vector<std::string> refusals;
     for (const PlannedProcess& one : all) {

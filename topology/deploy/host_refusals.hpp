@@ -1,7 +1,7 @@
 #pragma once
 // Changes that would separate a process from its data or from its clients. No I/O.
 
-#include "topology/deploy/applied_topology.hpp"
+#include "topology/deploy/applied_store.hpp"
 
 namespace sealane::topology {
 
@@ -19,7 +19,7 @@ void plan_takeover(PlannedProcess& one);
 
 // A sentence for each of these changes.
 [[nodiscard]] std::vector<std::string> host_refusals(
-    const std::vector<PlannedProcess>& all, const AppliedTopology& applied = {}
+    const std::vector<PlannedProcess>& all, const AppliedCopies& applied = {}
 );
 
 }  // namespace sealane::topology

@@ -25,6 +25,18 @@ void drop_renamed_hosts(HostSurvey& survey) {
     });
 }
 
+// Another topology has configured these units since, so they are no longer this one's to retire.
+void drop_taken_units(HostSurvey& survey) {
+    const auto is_taken = [&hosts = survey.copies.hosts](const auto& process) {
+        return hosts.contains(process.host) &&
+               hosts.at(process.host).taken_units.contains(process.unit);
+    };
+    std::erase_if(survey.departed.processes, is_taken);
+    std::erase_if(survey.processes, [&is_taken](const PlannedProcess& one) {
+        return one.is_retired && is_taken(one.process);
+    });
+}
+
 // Such a cluster was renamed, is completely retired, or is not on hosts.
 void drop_sites_without_brokers(AppliedTopology& departed) {
     std::erase_if(departed.sites, [&departed](const AppliedSite& site) {
@@ -99,6 +111,7 @@ runtime::Task<Result<HostSurvey>> survey_hosts(
             co_return fail(ErrorCode::kBadConfig, "--forget: " + host + " is not a retired host");
     }
     drop_renamed_hosts(survey);
+    drop_taken_units(survey);
     drop_sites_without_brokers(survey.departed);
     for (const AppliedProcess& one : survey.departed.processes) {
         std::erase_if(all, [&one](const auto& idle) { return is_same_process(idle, one); });

@@ -22,7 +22,8 @@ struct PairListenerValues {
     std::string advertised;
 };
 
-// The first line that Sealane writes. No value of the file names its topology or its cluster.
+// The first line of a rendered file. It identifies a file that no applied revision explains: one
+// that was distributed by hand, or deployed before version 0.4.0.
 struct FileHeading {
     std::string topology;
     std::string broker;  // such as "east-1"; empty for a mirror
