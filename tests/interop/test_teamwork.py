@@ -348,6 +348,10 @@ def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
     team.run("alice", "sealane topology drift", *found, "^2 differences, 0 unknown", code=2)
     team.run("alice", f"sealane acl remove {everything} && cp other declared && sealane apply --yes")
     team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+    east["access"]["users"][0]["password_file"] = "third"
+    team.save("alice", [{"name": "east"}], [east])
+    team.run("alice", "umask 077 && echo third > third && sealane topology drift", "user shop", code=2)
+    team.run("alice", "sealane apply --yes && sealane topology drift", "^0 differences, 0 unknown")
     listeners[1]["address"] = f"{EAST}:9099"
     team.save("alice", [{"name": "east"}], [east])
     team.run("alice", "sealane topology drift", r"^\? the passwords of east were not tried", "1 unknown", code=2)

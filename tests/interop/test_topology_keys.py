@@ -143,13 +143,16 @@ def test_the_examples_have_every_key_that_the_parser_knows(binaries, tmp_path):
 @pytest.mark.parametrize("example", EXAMPLES)
 def test_a_changed_key_deploys_something_else_or_is_reported(sandboxed, binaries, tmp_path, example):
     program, file, ineffective = Program(binaries, tmp_path), EXAMPLES[example], []
-    (tmp_path / "host").write_text(f'mkdir -p "reached/$1" && exec {PRETEND_HOST} "$PWD/reached" "$1" sh -s\n')
-    for name in ("password1", "password2"):
-        (tmp_path / name).touch(0o600)
-        (tmp_path / name).write_text(name)
+    (tmp_path / "host").write_text(f'mkdir -p "reached/$1" && PATH={binaries}:$PATH exec {PRETEND_HOST} "$PWD/reached" "$1" sh -s\n')
+    # No plan shows a password, so a changed `password_file` is reported as missing. test_teamwork.py deploys one.
+    (tmp_path / "password1").touch(0o600)
+    (tmp_path / "password1").write_text("password1")
     observers = [program.rendered, program.planned] if "reach" in file else [program.rendered]
     before = [observe(file) for observe in observers]
     assert before[0] is not None, program.run(file, "topology", "validate")
+    if "reach" in file:
+        _, (code, plan, _), _ = before[1]
+        assert code == 2, f"the plan is incomplete, so it may hide a change: {plan}"
     assert before == [observe(file) for observe in observers]
     earlier = itertools.takewhile(lambda name: name != example, EXAMPLES)
     seen = {name_of(path) for name in earlier for path, _ in walk(EXAMPLES[name])}

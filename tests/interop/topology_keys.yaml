@@ -1,5 +1,13 @@
 # Topologies that together have every key, for test_topology_keys.py. No value is its key's default, and the first use of a key is the
 # one that is tested. Only a file with `reach` is also planned, which takes longer, so it has the keys that are not rendered.
+planned pair:
+  version: 1
+  name: shop
+  reach: [sh, host, "{host}1"]
+  domains: [{name: east}]
+  clusters: [{name: east, domain: east, hosts: [127.0.0.11]}, {name: west, domain: east, hosts: [127.0.0.21]}]
+  pairs: [{name: main, clusters: [east, west], topics: ["*"], clients: {domain: east, certificate_names: [kafka1.example]}}]
+
 planned:
   version: 1
   name: shop
@@ -102,14 +110,6 @@ asynchronous pair:
     - {name: main, clusters: [east, west], topics: ["*"], clients: {tls: none, advertised: "k{id}.{cluster}.example"},
        on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms, schemas: import}
   mirrors: [{domain: east, host: m1}]
-
-planned pair:
-  version: 1
-  name: shop
-  reach: [sh, host, "{host}1"]
-  domains: [{name: east}]
-  clusters: [{name: east, domain: east, hosts: [127.0.0.11]}, {name: west, domain: east, hosts: [127.0.0.21]}]
-  pairs: [{name: main, clusters: [east, west], topics: ["*"], clients: {domain: east, certificate_names: [kafka1.example]}}]
 
 links:
   version: 1
