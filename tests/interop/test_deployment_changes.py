@@ -81,7 +81,10 @@ class Deployment:
     def apply(self, *patterns, code=0, flags=""):
         self.renew()
         self.sealane(f"topology apply --yes --timeout=120s {flags}", *patterns, code=code)
-        if code == 0:
+        if code == 0 and self.is_in_pods:
+            # The broker is no real pod, so its configuration is unknown. Any remaining work would give code 2.
+            assert "Pending" not in self.sealane("topology plan", "the configuration of east-1, which runs on Kubernetes", code=4)
+        elif code == 0:
             self.sealane("topology plan")
 
     def power_off(self, number):
