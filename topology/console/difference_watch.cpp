@@ -1,6 +1,6 @@
 #include "topology/console/difference_watch.hpp"
 
-#include "topology/deploy/access_survey.hpp"
+#include "topology/deploy/access/access_survey.hpp"
 #include "topology/rules/rules.hpp"
 
 #include <algorithm>

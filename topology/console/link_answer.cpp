@@ -1,7 +1,7 @@
 #include "topology/console/link_answer.hpp"
 
 #include "topology/base/response_timeout.hpp"
-#include "topology/deploy/certificate_ends.hpp"
+#include "topology/deploy/certificates/certificate_ends.hpp"
 #include "topology/judge/mirror_findings.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"

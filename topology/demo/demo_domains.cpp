@@ -1,6 +1,6 @@
 #include "topology/demo/demo_domains.hpp"
 
-#include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/certificates/domain_keys.hpp"
 #include "topology/model/pair.hpp"
 
 #include <algorithm>

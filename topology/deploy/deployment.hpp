@@ -2,14 +2,14 @@
 // Makes hosts and clusters what the topology file says, one step after the other.
 
 #include "topology/base/operation.hpp"
-#include "topology/deploy/access_changes.hpp"
-#include "topology/deploy/cluster_contents.hpp"
-#include "topology/deploy/content_resets.hpp"
-#include "topology/deploy/host_survey.hpp"
-#include "topology/deploy/pair_changes.hpp"
-#include "topology/deploy/restrictions.hpp"
-#include "topology/deploy/running_configuration.hpp"
-#include "topology/deploy/steps.hpp"
+#include "topology/deploy/access/access_changes.hpp"
+#include "topology/deploy/access/restrictions.hpp"
+#include "topology/deploy/clusters/cluster_contents.hpp"
+#include "topology/deploy/clusters/content_resets.hpp"
+#include "topology/deploy/clusters/pair_changes.hpp"
+#include "topology/deploy/hosts/host_survey.hpp"
+#include "topology/deploy/hosts/running_configuration.hpp"
+#include "topology/deploy/steps/steps.hpp"
 
 namespace sealane::topology {
 

@@ -3,10 +3,10 @@
 #include "common/base/text.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
-#include "topology/deploy/host_facts.hpp"
-#include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/clusters/link_primaries.hpp"
+#include "topology/deploy/hosts/host_facts.hpp"
+#include "topology/deploy/hosts/skipped_sites.hpp"
 #include "topology/deploy/rule_changes.hpp"
-#include "topology/deploy/skipped_sites.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "topology/cluster/cluster_state.hpp"
-#include "topology/deploy/host_plan.hpp"
+#include "topology/deploy/hosts/host_plan.hpp"
 #include "topology/links/cluster_pool.hpp"
 
 #include <boost/json/array.hpp>

@@ -1,9 +1,9 @@
 #pragma once
 // The harm that a deployment would do, in numbers and names. A plan begins with it.
 
-#include "topology/deploy/access_changes.hpp"
-#include "topology/deploy/applied_topology.hpp"
-#include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/access/access_changes.hpp"
+#include "topology/deploy/clusters/cluster_contents.hpp"
+#include "topology/deploy/revisions/applied_topology.hpp"
 
 namespace sealane::topology {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What a deployment changes about record rules. A record that has crossed cannot be taken back.
 
-#include "topology/deploy/process_file.hpp"
+#include "topology/deploy/hosts/process_file.hpp"
 #include "topology/model/topology.hpp"
 
 #include <set>

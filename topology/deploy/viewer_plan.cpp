@@ -3,12 +3,12 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/cluster/cluster_reader.hpp"
-#include "topology/deploy/access_plan.hpp"
-#include "topology/deploy/broker_options.hpp"
+#include "topology/deploy/access/access_plan.hpp"
+#include "topology/deploy/access/restriction_survey.hpp"
+#include "topology/deploy/clusters/broker_options.hpp"
+#include "topology/deploy/clusters/pair_changes.hpp"
 #include "topology/deploy/harm.hpp"
-#include "topology/deploy/pair_changes.hpp"
-#include "topology/deploy/restriction_survey.hpp"
-#include "topology/deploy/running_configuration.hpp"
+#include "topology/deploy/hosts/running_configuration.hpp"
 #include "topology/model/identity_files.hpp"
 
 #include <algorithm>

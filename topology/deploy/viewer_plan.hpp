@@ -2,9 +2,9 @@
 // The part of a plan that a viewer's certificate can show, for the review of a change. It needs no
 // key of a broker or a CA, and no login to a host.
 
-#include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/access/restrictions.hpp"
+#include "topology/deploy/clusters/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
-#include "topology/deploy/restrictions.hpp"
 
 namespace sealane::topology {
 

@@ -1,8 +1,8 @@
 #include "topology/status/pending_changes.hpp"
 
 #include "topology/base/suggested_command.hpp"
-#include "topology/deploy/running_configuration.hpp"
-#include "topology/deploy/unfinished_mark.hpp"
+#include "topology/deploy/clusters/unfinished_mark.hpp"
+#include "topology/deploy/hosts/running_configuration.hpp"
 #include "topology/model/kubernetes.hpp"
 
 namespace sealane::topology {

@@ -2,7 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "topology/cluster/cluster_report.hpp"
-#include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/clusters/pair_changes.hpp"
 #include "topology/report/answer_report.hpp"
 #include "topology/report/link_report.hpp"
 #include "topology/report/pair_report.hpp"

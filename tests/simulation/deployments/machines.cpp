@@ -4,7 +4,7 @@
 #include "mirror/app/config_file.hpp"
 #include "tests/simulation/deployments/topology_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
-#include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/clusters/cluster_contents.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/render.hpp"
 #include "topology/rules/rules.hpp"

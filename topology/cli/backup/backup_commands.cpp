@@ -11,7 +11,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/question.hpp"
-#include "topology/deploy/git_ignore.hpp"
+#include "topology/deploy/certificates/git_ignore.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>

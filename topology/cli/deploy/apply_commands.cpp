@@ -11,10 +11,10 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/recovery/confirmed_plan.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/deploy/certificate_ends.hpp"
+#include "topology/deploy/certificates/certificate_ends.hpp"
+#include "topology/deploy/certificates/domain_keys.hpp"
+#include "topology/deploy/clusters/protection_wait.hpp"
 #include "topology/deploy/deployment_report.hpp"
-#include "topology/deploy/domain_keys.hpp"
-#include "topology/deploy/protection_wait.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/link_status.hpp"
 

@@ -6,7 +6,7 @@
 #include "topology/base/child_process.hpp"
 #include "topology/cli/cluster/setting_changes.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/deploy/host_access.hpp"
+#include "topology/deploy/hosts/host_access.hpp"
 #include "topology/plan/render.hpp"
 
 #include <algorithm>

@@ -9,7 +9,7 @@
 #include "topology/cli/monitor/status_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/deploy/principal_names.hpp"
+#include "topology/deploy/access/principal_names.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/rules/rules.hpp"
 

@@ -8,7 +8,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/console/console_guard.hpp"
 #include "topology/console/console_pages.hpp"
-#include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/certificates/domain_keys.hpp"
 
 #include <boost/json/serialize.hpp>
 

@@ -5,7 +5,7 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/pair_session.hpp"
-#include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/certificates/certificate_names.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/links/who_asks.hpp"

@@ -6,7 +6,7 @@
 #include "topology/console/record_search.hpp"
 #include "topology/console/records_answer.hpp"
 #include "topology/console/topic_answer.hpp"
-#include "topology/deploy/unfinished_mark.hpp"
+#include "topology/deploy/clusters/unfinished_mark.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>

@@ -2,7 +2,7 @@
 #include "common/identity/issue.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/deploy/deployment_report.hpp"
-#include "topology/deploy/host_refusals.hpp"
+#include "topology/deploy/hosts/host_refusals.hpp"
 
 namespace sealane::topology::testing {
 namespace {

@@ -1,6 +1,6 @@
 // What the command line reports of a pair that needs an operator, and whether its advice works.
 #include "tests/unit/topology/pair/listening_pair.hpp"
-#include "topology/deploy/isolation_check.hpp"
+#include "topology/deploy/isolation/isolation_check.hpp"
 #include "topology/report/pair_report.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // A pair is removed from the topology, or its topics change.
-#include "topology/deploy/pair_removal.hpp"
+#include "topology/deploy/clusters/pair_removal.hpp"
 
 #include "common/client/transactional_producer.hpp"
 #include "tests/unit/topology/pair/three_sites.hpp"

@@ -3,7 +3,7 @@
 #include "common/client/scram_users.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
-#include "topology/deploy/unfinished_mark.hpp"
+#include "topology/deploy/clusters/unfinished_mark.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"

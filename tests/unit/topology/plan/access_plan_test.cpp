@@ -1,5 +1,5 @@
 // From the people, users and ACLs of the topology file to a cluster's access policy.
-#include "topology/deploy/access_plan.hpp"
+#include "topology/deploy/access/access_plan.hpp"
 
 #include "topology/model/parse.hpp"
 #include "topology/plan/render.hpp"

@@ -6,8 +6,8 @@
 #include "common/config/yaml.hpp"
 #include "common/config/yaml_text.hpp"
 #include "tests/unit/topology/plan/deployment_model.hpp"
-#include "topology/deploy/copy_collector.hpp"
-#include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/hosts/host_facts.hpp"
+#include "topology/deploy/revisions/copy_collector.hpp"
 #include "topology/model/parse.hpp"
 
 namespace sealane::topology::testing {

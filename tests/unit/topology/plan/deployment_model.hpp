@@ -3,8 +3,8 @@
 // form a pair with the single broker of west, and third or fourth is then the witness.
 
 #include "common/base/text.hpp"
-#include "topology/deploy/broker_steps.hpp"
-#include "topology/deploy/step_safety.hpp"
+#include "topology/deploy/steps/broker_steps.hpp"
+#include "topology/deploy/steps/step_safety.hpp"
 
 #include <gtest/gtest.h>
 

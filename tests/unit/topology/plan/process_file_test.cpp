@@ -1,5 +1,5 @@
 // The layout of a host's file decides no restart.
-#include "topology/deploy/process_file.hpp"
+#include "topology/deploy/hosts/process_file.hpp"
 
 #include "common/telemetry/configuration_digest.hpp"
 #include "tests/unit/topology/plan/deployment_from_files.hpp"

@@ -1,5 +1,5 @@
 // What the revocations, DENY entries and exclusions of a file match.
-#include "topology/deploy/restrictions.hpp"
+#include "topology/deploy/access/restrictions.hpp"
 
 #include "topology/model/parse.hpp"
 #include "topology/model/principal.hpp"

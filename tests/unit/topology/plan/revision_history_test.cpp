@@ -1,5 +1,5 @@
 // Several people apply files from checkouts that may be outdated.
-#include "topology/deploy/revision_history.hpp"
+#include "topology/deploy/revisions/revision_history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,171 @@
+#include "topology/deploy/clusters/pair_removal.hpp"
+
+#include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/pair.hpp"
+#include "common/link/leases.hpp"
+#include "topology/base/response_timeout.hpp"
+#include "topology/links/link_status.hpp"
+#include "topology/links/who_asks.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr ResponseTimeout kRemovalStepTimeout{30s};
+// A mirror takes up a new file, and restores what was released, in a fraction of this time.
+constexpr Duration kMirrorsReactWithin = 1s;
+constexpr Duration kLookAtKeptLinksEvery = 100ms;
+
+Instant removal_deadline(ClusterPool& pool) {
+    return pool.world().now() + kRemovalStepTimeout;
+}
+
+kafka::AlterMirrorLinkRequest removal_order(std::string link, std::int8_t operation) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = std::move(link);
+    request.operation = operation;
+    request.asked_by = who_sits_here();
+    return request;
+}
+
+Task<Status> send_removal_order(
+    ClusterPool& pool, std::string cluster, kafka::AlterMirrorLinkRequest request
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+    const auto done = co_await send_link_order(*there, std::move(request), removal_deadline(pool));
+    if (done || done.error().code() == ErrorCode::kResourceNotFound) co_return Status{};
+    co_return fail(done.error().in(cluster));
+}
+
+// The records of removed links that lead to the cluster.
+Task<Result<std::vector<kafka::MirrorLinksResponse::Link>>> removed_links_at(
+    ClusterPool& pool, const PairChanges& changes, std::string cluster
+) {
+    auto report = co_await stored_links_of(pool, cluster);
+    if (!report) co_return fail(report.error().in(cluster));
+    std::erase_if(report->links, [&changes](const auto& link) {
+        return std::ranges::none_of(changes.removed, [&link](const auto& entry) {
+            return entry.second.links.contains(link.name);
+        });
+    });
+    co_return std::move(report->links);
+}
+
+// Whether a mirror has restored the link's lease or synchronous replication since their release.
+Task<Result<bool>> is_still_run(
+    ClusterPool& pool, std::string cluster, std::string pair, std::string link
+) {
+    SEALANE_CO_TRY(const bool is_leased, co_await requires_lease(pool, cluster, link));
+    if (is_leased || pair.empty()) co_return is_leased;
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+    SEALANE_CO_TRY(
+        const auto described,
+        co_await there->send_any(kafka::DescribePairRequest{pair}, removal_deadline(pool))
+    );
+    co_return described.sync.state.is_on();
+}
+
+Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& changes) {
+    std::map<std::string, std::string> pairs;  // by link; empty outside pairs
+    for (const std::string& link : changes.leased_links) pairs[link] = "";
+    for (const auto& [name, pair] : changes.removed)
+        for (const std::string& link : pair.links) pairs[link] = name;
+    if (pairs.empty()) co_return Status{};
+    co_await pool.world().sleep(kMirrorsReactWithin);
+    SEALANE_CO_CHECK(co_await release_removed_links(pool, changes));
+    co_await pool.world().sleep(kMirrorsReactWithin);
+    for (const std::string& cluster : changes.clusters) {
+        for (const auto& [link, pair] : pairs) {
+            const auto is_run = co_await is_still_run(pool, cluster, pair, link);
+            if (!is_run && is_run.error().code() == ErrorCode::kUnsupportedVersion) continue;
+            if (!is_run) co_return fail(is_run.error().in(cluster));
+            if (!*is_run) continue;
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "a mirror still runs " + (pair.empty() ? "link " + link : "pair " + pair) + " at " +
+                    cluster + "; keep its host under `mirrors` until the removal is applied"
+            );
+        }
+    }
+    co_return Status{};
+}
+
+// A link that stays belongs to the pair until its mirrors have registered it again. If they do not
+// run, `sealane topology drift` keeps reporting the pair.
+Task<void> await_kept_links(ClusterPool& pool, const PairChanges& changes) {
+    const auto is_of_removed_pair = [&changes](const kafka::MirrorLinksResponse::Link& link) {
+        return kafka::follows_source(link.state) &&
+               std::ranges::any_of(changes.removed, [&link](const auto& entry) {
+                   const auto names_log = [log = config::pair_groups_log(entry.first)](
+                                              const auto& side
+                                          ) { return std::ranges::count(side.include, log) > 0; };
+                   return entry.second.kept_links.contains(link.name) &&
+                          std::ranges::any_of(link.scope.patterns, names_log);
+               });
+    };
+    const Instant deadline = removal_deadline(pool);
+    for (const std::string& cluster : changes.clusters) {
+        while (pool.world().now() < deadline) {
+            const auto report = co_await stored_links_of(pool, cluster);
+            if (!report || std::ranges::none_of(report->links, is_of_removed_pair)) break;
+            co_await pool.world().sleep(kLookAtKeptLinksEvery);
+        }
+    }
+}
+
+}  // namespace
+
+Task<Status> begin_pair_removal(ClusterPool& pool, const PairChanges& changes) {
+    for (const std::string& cluster : changes.clusters) {
+        SEALANE_CO_TRY(const auto links, co_await removed_links_at(pool, changes, cluster));
+        for (const auto& link : links)
+            if (!kafka::has_opened(link.state))
+                SEALANE_CO_CHECK(co_await send_removal_order(
+                    pool, cluster, removal_order(link.name, kafka::kLinkPause)
+                ));
+    }
+    co_return co_await release_removed_links(pool, changes);
+}
+
+Task<Status> release_removed_links(ClusterPool& pool, const PairChanges& changes) {
+    for (const std::string& cluster : changes.clusters) {
+        SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+        for (const auto& [name, pair] : changes.removed) {
+            for (const std::string& link : pair.links)
+                SEALANE_CO_CHECK(co_await send_removal_order(
+                    pool, cluster, removal_order(link, kafka::kLinkRelease)
+                ));
+            for (const std::string& link : pair.kept_links)
+                SEALANE_CO_CHECK(co_await client::end_sync(*there, link, removal_deadline(pool)));
+        }
+        for (const std::string& link : changes.leased_links)
+            SEALANE_CO_CHECK(co_await client::waive_lease(*there, link, removal_deadline(pool)));
+    }
+    co_return Status{};
+}
+
+Task<Status> finish_pair_removal(ClusterPool& pool, const PairChanges& changes) {
+    SEALANE_CO_CHECK(co_await check_no_mirror_is_left(pool, changes));
+    co_await await_kept_links(pool, changes);
+    for (const std::string& cluster : changes.clusters) {
+        SEALANE_CO_TRY(const auto links, co_await removed_links_at(pool, changes, cluster));
+        for (const auto& link : links) {
+            // The record stays, because it keeps the copies read-only. It loses its scope and its
+            // pause, so that a later link of this name runs.
+            if (link.state == kafka::kLinkPaused)
+                SEALANE_CO_CHECK(co_await send_removal_order(
+                    pool, cluster, removal_order(link.name, kafka::kLinkResume)
+                ));
+            auto without_scope = removal_order(link.name, kafka::kLinkUpsert);
+            without_scope.source_cluster_id = link.source_cluster_id;
+            SEALANE_CO_CHECK(co_await send_removal_order(pool, cluster, std::move(without_scope)));
+        }
+    }
+    co_return Status{};
+}
+
+}  // namespace sealane::topology
