@@ -100,9 +100,7 @@ Status reduce_change_event(
     if (!rows.after) tree.set("after", FieldAction::kClear);
     if (!op.empty()) tree.set("op", FieldAction::kHash);
     const auto new_op = [op](std::optional<std::string_view>) { return std::string(op); };
-    SEALANE_TRY(const std::string value, fields.rewrite(record, tree, new_op));
-    record.value = BufferSlice::copy_of(value);
-    return {};
+    return fields.replace(record, tree, new_op);
 }
 
 // A truncation has neither a key nor a row.

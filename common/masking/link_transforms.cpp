@@ -68,25 +68,28 @@ Result<const RecordTransform*> LinkTransforms::of(const std::string& topic) {
         .first->second.get();
 }
 
-runtime::Task<Status> LinkTransforms::fetch_schema(schemas::SchemaId id) {
+runtime::Task<Status> LinkTransforms::fetch_schema(schemas::WireId id) {
     const auto lock = registry_lock_;
     const auto turn = co_await lock->take();
     if (schemas_.contains(id)) co_return Status{};
-    const auto fetched = co_await registry_->fetch(id);
+    const auto fetched = co_await registry_->resolve(id);
     auto earlier = expired_.extract(id);
     const bool is_unknown = !fetched && fetched.error().code() == ErrorCode::kNotFound;
     if (fetched) {
         schemas_.emplace(id, parse_fetched_schema(*fetched));
     } else if (earlier) {
         schemas_.insert(std::move(earlier));
-    } else if (is_unknown && std::ranges::count(settings_.deleted_ids, id) > 0) {
+    } else if (is_unknown && id.id == 0) {
+        // The list of deleted IDs takes no GUIDs, so the operator must be able to skip the record.
+        schemas_.emplace(id, fail(ErrorCode::kMalformed, "the registry lacks its schema's GUID"));
+    } else if (is_unknown && std::ranges::count(settings_.deleted_ids, id.id) > 0) {
         schemas_.emplace(id, fail(ErrorCode::kMalformed, "its schema was deleted"));
     } else {
         co_return fail(
             ErrorCode::kBusy,
             concat(
                 "the record rules need schema ",
-                id,
+                schemas::wire_id_text(id),
                 " from the source's registry: ",
                 fetched.error().detail(),
                 is_unknown ? "; restore it, or list the ID under the link's schemas.deleted_ids"

@@ -39,7 +39,7 @@ class LinkTransforms {
     void stop();
 
  private:
-    [[nodiscard]] runtime::Task<Status> fetch_schema(schemas::SchemaId id);
+    [[nodiscard]] runtime::Task<Status> fetch_schema(schemas::WireId id);
 
     runtime::World& world_;
     Settings settings_;

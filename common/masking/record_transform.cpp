@@ -51,6 +51,22 @@ bool reveals_withheld_key(
     return is_chosen && record.key && judge.meets_all(rule.where).value_or(false);
 }
 
+// Deserializers need a schema ID in a header as much as one in a prefix, so that stays too.
+void keep_headers(
+    const config::RecordRule& rule, const std::vector<std::string>& globs, kafka::Record& record
+) {
+    const auto is_needed_id = [&](const kafka::RecordHeader& header) {
+        constexpr std::size_t kMessageIndexBytes = 8;
+        const std::size_t id_bytes = schemas::id_bytes_in(header);
+        if (id_bytes == 0 || header.value->size() > id_bytes + kMessageIndexBytes) return false;
+        if (header.key.contains("value")) return record.value.has_value();
+        return record.key && rule.key != KeyAction::kHash;
+    };
+    std::erase_if(record.headers, [&](const kafka::RecordHeader& header) {
+        return !matches_any_glob(globs, header.key) && !is_needed_id(header);
+    });
+}
+
 // A rule with an envelope names a column without its row.
 std::string_view path_in_rule(const config::RecordRule& rule, std::string_view path) {
     const bool is_column = rule.envelope != config::Envelope::kNone &&
@@ -118,30 +134,18 @@ Status RecordTransform::mask(const Step& step, kafka::Record& record, FieldPaths
             rule.format, schemas_, rule.reduces_schema_of(false) ? &reduced_values_ : nullptr
         };
         FieldPaths paths;
-        SEALANE_TRY(const std::string value, fields.rewrite(record, step.fields, hashed, &paths));
+        SEALANE_CHECK(fields.replace(record, step.fields, hashed, &paths));
         for (const std::string& path : paths) made_up.emplace(path_in_rule(rule, path));
-        record.value = BufferSlice::copy_of(value);
     }
     if (rule.key == KeyAction::kDrop) record.key.reset();
     if (rule.key == KeyAction::kHash && record.key)
         record.key = BufferSlice::copy_of(hash(record.key->text()));
-    if (rule.key == KeyAction::kHashFields && record.key && !record.key->empty()) {
+    if (rule.key == KeyAction::kHashFields && has_fields(record, true)) {
         const ValueFields fields{rule.format, schemas_, &reduced_keys_, true};
-        const auto key = fields.rewrite(record, hashed_key_fields(), hashed);
+        const Status key = fields.replace(record, hashed_key_fields(), hashed);
         if (!key) return fail(key.error().code(), "in its key, " + key.error().detail());
-        record.key = BufferSlice::copy_of(*key);
     }
-    // Deserializers need a schema ID in a header as much as one in a prefix.
-    const auto is_needed_id = [&](const kafka::RecordHeader& header) {
-        constexpr std::size_t kMessageIndexBytes = 8;
-        const std::size_t id_bytes = schemas::id_bytes_in(header);
-        if (id_bytes == 0 || header.value->size() > id_bytes + kMessageIndexBytes) return false;
-        if (header.key.contains("value")) return record.value.has_value();
-        return record.key && rule.key != KeyAction::kHash;
-    };
-    std::erase_if(record.headers, [&](const kafka::RecordHeader& header) {
-        return !matches_any_glob(rule.headers, header.key) && !is_needed_id(header);
-    });
+    keep_headers(rule, rule.headers, record);
     return {};
 }
 
@@ -168,7 +172,7 @@ Result<bool> RecordTransform::transform(kafka::Record& record, TransformedBatch&
         if (outcome != kCrosses) {
             is_deletion = true;
             record.value.reset();
-            record.headers.clear();
+            keep_headers(step.rule, {}, record);
         }
         if (step.masks) SEALANE_CHECK(mask(step, record, batch.made_up_fields));
         const bool has_envelope = step.rule.envelope != config::Envelope::kNone;
@@ -205,11 +209,12 @@ Result<TransformedBatch> RecordTransform::apply(const kafka::RecordBatch& batch,
             const auto reads_keys = [](const Step& step) {
                 return step.rule.needs_translation_of(true);
             };
-            const auto key_id = schemas::schema_id_of(*record, true);
-            const bool is_key =
-                key_id && !schemas_.contains(*key_id) && std::ranges::any_of(steps_, reads_keys);
-            result.missing_schema = schemas::schema_id_of(*record, is_key);
-            SEALANE_ASSERT(result.missing_schema.has_value());
+            const auto key = schemas::framed_part(*record, true);
+            const bool is_key = key && !key->id.is_unreadable() && !schemas_.contains(key->id) &&
+                                std::ranges::any_of(steps_, reads_keys);
+            const auto part = schemas::framed_part(*record, is_key);
+            SEALANE_ASSERT(part.has_value());
+            result.missing_schema = part->id;
             break;
         } else {
             result.undecodable.push_back({record->offset, passes.error().detail()});

@@ -19,7 +19,7 @@ struct TransformedBatch {
     OldRows old_rows = OldRows::kUnused;        // unless the rule has chosen what deletions do
     FieldPaths made_up_fields;                  // as in rewrite_avro()
     // If it is set, the result is incomplete. Add that schema, and apply the rules again.
-    std::optional<schemas::SchemaId> missing_schema;
+    std::optional<schemas::WireId> missing_schema;
 };
 
 class RecordTransform {

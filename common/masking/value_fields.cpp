@@ -2,8 +2,15 @@
 
 namespace sealane::masking {
 
+bool has_fields(const kafka::Record& record, bool is_key) {
+    const auto& part = is_key ? record.key : record.value;
+    if (!part || !part->empty()) return part.has_value();
+    const auto framed = schemas::framed_part(record, is_key);
+    return framed && !framed->indexes.empty();
+}
+
 const Result<AvroReduction>& ReducedSchemas::of(
-    schemas::SchemaId id, const schemas::AvroSchema& schema, const FieldTree& tree
+    schemas::WireId id, const schemas::AvroSchema& schema, const FieldTree& tree
 ) {
     const auto [entry, is_new] = avro_.try_emplace(id);
     auto& derived = entry->second;
@@ -18,7 +25,7 @@ const Result<AvroReduction>& ReducedSchemas::of(
 }
 
 const Result<ProtobufReduction>& ReducedSchemas::of(
-    schemas::SchemaId id, const schemas::ProtobufSchema& schema, const FieldTree& tree
+    schemas::WireId id, const schemas::ProtobufSchema& schema, const FieldTree& tree
 ) {
     const auto [entry, is_new] = protobuf_.try_emplace(id);
     auto& derived = entry->second;
@@ -36,24 +43,13 @@ Result<std::string> ValueFields::rewrite(
     const FieldVisitor& visit,
     FieldPaths* made_up
 ) const {
-    const auto id = schemas::schema_id_of(record, is_key);
-    const std::string_view part = (is_key ? record.key : record.value)->text();
-    const std::string prefix(part.substr(0, id ? 1 + sizeof(*id) : 0));
-    const std::string_view payload = part.substr(prefix.size());
-    const auto with_prefix = [&prefix](Result<std::string> text) {
-        if (text) text->insert(0, prefix);
-        return text;
-    };
-    if (format == config::ValueFormat::kJson)
-        return with_prefix(rewrite_json(payload, tree, visit));
-    if (!id && std::ranges::any_of(record.headers, schemas::id_bytes_in))
-        return fail(
-            ErrorCode::kMalformed,
-            "it has its schema ID in a header; record rules need the serializer to write the ID "
-            "before the payload"
-        );
-    if (!id) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
-    const auto found = parsed.find(*id);
+    const auto framed = schemas::framed_part(record, is_key);
+    const std::string_view payload =
+        framed ? framed->payload : (is_key ? record.key : record.value)->text();
+    if (format == config::ValueFormat::kJson) return rewrite_json(payload, tree, visit);
+    if (!framed) return fail(ErrorCode::kMalformed, "it does not begin with a schema ID");
+    if (framed->id.is_unreadable()) return fail(schemas::unreadable_id());
+    const auto found = parsed.find(framed->id);
     if (found == parsed.end()) return fail(ErrorCode::kNotFound);
     if (!found->second) return fail(ErrorCode::kMalformed, found->second.error().detail());
     const auto* const avro = std::get_if<schemas::AvroSchema>(&*found->second);
@@ -65,15 +61,35 @@ Result<std::string> ValueFields::rewrite(
         );
     if (avro == nullptr) {
         const auto& schema = std::get<schemas::ProtobufSchema>(*found->second);
-        if (reduced == nullptr) return with_prefix(rewrite_protobuf(schema, payload, tree, visit));
-        const Result<ProtobufReduction>& reduction = reduced->of(*id, schema, tree);
+        SEALANE_TRY(const std::string value, framed->protobuf_value());
+        if (reduced == nullptr) return rewrite_protobuf(schema, value, tree, visit);
+        const Result<ProtobufReduction>& reduction = reduced->of(framed->id, schema, tree);
         if (!reduction) return fail(reduction.error());
-        return with_prefix(rewrite_protobuf(schema, payload, tree, visit, &*reduction));
+        return rewrite_protobuf(schema, value, tree, visit, &*reduction);
     }
-    if (reduced == nullptr) return with_prefix(rewrite_avro(*avro, payload, tree, visit, made_up));
-    const Result<AvroReduction>& reduction = reduced->of(*id, *avro, tree);
+    if (reduced == nullptr) return rewrite_avro(*avro, payload, tree, visit, made_up);
+    const Result<AvroReduction>& reduction = reduced->of(framed->id, *avro, tree);
     if (!reduction) return fail(reduction.error());
-    return with_prefix(reduce_avro_value(*avro, *reduction, payload, visit));
+    return reduce_avro_value(*avro, *reduction, payload, visit);
+}
+
+Status ValueFields::replace(
+    kafka::Record& record, const FieldTree& tree, const FieldVisitor& visit, FieldPaths* made_up
+) const {
+    SEALANE_TRY(std::string payload, rewrite(record, tree, visit, made_up));
+    std::optional<BufferSlice>& part = is_key ? record.key : record.value;
+    const auto framed = schemas::framed_part(record, is_key);
+    if (framed && !framed->id.is_in_header) {
+        payload.insert(0, part->text().substr(0, part->size() - framed->payload.size()));
+    } else if (format != config::ValueFormat::kJson) {
+        // A reduced Protobuf schema has its message types at other indexes.
+        const std::size_t size =
+            format == config::ValueFormat::kAvro ? 0 : schemas::message_index_bytes(payload);
+        schemas::set_message_indexes(record, is_key, std::string_view(payload).substr(0, size));
+        payload.erase(0, size);
+    }
+    part = BufferSlice::copy_of(payload);
+    return {};
 }
 
 }  // namespace sealane::masking

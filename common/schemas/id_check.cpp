@@ -1,5 +1,6 @@
 #include "common/schemas/id_check.hpp"
 
+#include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/schemas/subjects.hpp"
@@ -126,6 +127,13 @@ std::map<SchemaId, std::string> digests_of(const std::vector<Schema>& schemas) {
             identity::sha256_hex(boost::json::serialize(with_sorted_keys(std::move(content))));
     }
     return digests;
+}
+
+std::int64_t checksum_of(const std::vector<Schema>& schemas) {
+    std::string texts;
+    for (const Schema& schema : schemas) texts += schema.text;
+    std::erase_if(texts, [](char c) { return c == ' ' || c == '\n'; });
+    return crc32c(BufferSlice::copy_of(texts).view());
 }
 
 Task<IdVerdict> check_id(Registry* registry, IdMeaning source, IdAtTarget target) {

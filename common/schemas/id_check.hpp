@@ -33,5 +33,7 @@ struct IdAtTarget {
 // The digests of schemas as Registry::fetch() returns them, by ID. They cover the references, and
 // ignore IDs, subjects, and the blanks and the order of keys in JSON.
 [[nodiscard]] std::map<SchemaId, std::string> digests_of(const std::vector<Schema>& schemas);
+// The checksum of such schemas that kafka::LinkUsedSchema stores.
+[[nodiscard]] std::int64_t checksum_of(const std::vector<Schema>& schemas);
 
 }  // namespace sealane::schemas

@@ -230,6 +230,13 @@ Task<Result<SchemaId>> Registry::id_of(Uuid guid) {
     co_return fail(ErrorCode::kNotFound, concat("GET ", url(), path, ": the GUID is not known"));
 }
 
+Task<Result<std::vector<Schema>>> Registry::resolve(WireId id) {
+    if (id.id == 0) {
+        SEALANE_CO_TRY(id.id, co_await id_of(id.guid));
+    }
+    co_return co_await fetch(id.id);
+}
+
 Task<Result<std::vector<Registration>>> Registry::subjects_of(SchemaId id) {
     const auto body = co_await call("GET", concat("/schemas/ids/", id, "/versions?deleted=true"));
     SEALANE_CO_TRY(const boost::json::array items, list_in(body));

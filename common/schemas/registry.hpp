@@ -49,6 +49,8 @@ class Registry {
     );
     // kNotFound: the registry does not know the GUID, or has no GUIDs at all.
     [[nodiscard]] runtime::Task<Result<SchemaId>> id_of(Uuid guid);
+    // As fetch(), also for a GUID.
+    [[nodiscard]] runtime::Task<Result<std::vector<Schema>>> resolve(WireId id);
     // Includes versions that are deleted, but not for good. Empty if the ID is not known.
     [[nodiscard]] runtime::Task<Result<std::vector<Registration>>> subjects_of(SchemaId id);
     // In ascending order. Empty if the subject is not known.

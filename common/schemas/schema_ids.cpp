@@ -14,6 +14,7 @@ namespace {
 namespace layout = kafka::batch_layout;
 
 constexpr std::size_t kGuidBytes = 16;
+constexpr std::size_t kIdPrefixBytes = 1 + sizeof(SchemaId);
 
 // IDs are positive. One of 8 bytes looks like 0.
 bool begins_with_id(const BufferSlice& bytes) {
@@ -31,6 +32,7 @@ bool is_id_header(const kafka::RecordHeader& header, bool is_key) {
 struct LocatedId {
     WireId wire;
     const std::byte* at = nullptr;  // the first byte of the number or the GUID
+    std::string_view indexes = {};  // as in FramedPart
 };
 
 // Protobuf's message indexes may follow the ID in Confluent's header. Apicurio's content ID has 8
@@ -41,10 +43,12 @@ LocatedId id_in_header(const kafka::RecordHeader& header) {
     if (header.key.starts_with("__") && begins_with_id(bytes)) {
         found.at = bytes.data() + 1;
         found.wire.id = load_be<SchemaId>(found.at);
+        found.indexes = bytes.text().substr(kIdPrefixBytes);
     } else if (header.key.starts_with("__") && bytes.size() > kGuidBytes &&
                bytes.view()[0] == std::byte{1}) {
         found.at = bytes.data() + 1;
         std::ranges::copy(bytes.text().substr(1, kGuidBytes), found.wire.guid.bytes.begin());
+        found.indexes = bytes.text().substr(1 + kGuidBytes);
     } else if (header.key.ends_with(".contentId") && bytes.size() == sizeof(std::int64_t) &&
                load_be<std::int32_t>(bytes.data()) == 0) {
         found.at = bytes.data() + sizeof(std::int32_t);
@@ -53,31 +57,36 @@ LocatedId id_in_header(const kafka::RecordHeader& header) {
     return found;
 }
 
-// Calls `visit(use, found)` for each ID of a key or value. `found` is null for a part that has
-// bytes and no ID. Clients differ in which of two headers they read, so it visits both.
+// Calls `visit(use, found)` for each ID of the key or the value. `found` is null for a part that
+// has bytes and no ID. Clients differ in which of two headers they read, so it visits both.
+Status for_each_id_of(const kafka::Record& record, bool is_key, auto& visit) {
+    const auto& part = is_key ? record.key : record.value;
+    if (!part) return {};
+    IdUse use{record.offset, is_key};
+    bool has_header = false;
+    for (const kafka::RecordHeader& header : record.headers) {
+        if (!is_id_header(header, is_key)) continue;
+        has_header = true;
+        const LocatedId found = id_in_header(header);
+        SEALANE_CHECK(visit(use, &found));
+    }
+    if (has_header || part->empty()) return {};
+    use.may_be_number = part->size() == sizeof(std::int64_t);
+    LocatedId prefix{{}, part->data() + 1};
+    if (begins_with_id(*part)) prefix.wire.id = load_be<SchemaId>(prefix.at);
+    return visit(use, prefix.wire.id == 0 ? nullptr : &prefix);
+}
+
+// The same for all keys and values of a batch.
 Status for_each_part(const kafka::RecordBatch& batch, Offset from, auto visit) {
     if (batch->is_control()) return {};
     SEALANE_TRY(auto reader, kafka::RecordReader::open(batch));
     while (true) {
         SEALANE_TRY(const auto record, reader.next());
         if (!record) return {};
-        for (const bool is_key : {true, false}) {
-            const auto& part = is_key ? record->key : record->value;
-            if (!part || record->offset < from) continue;
-            IdUse use{record->offset, is_key};
-            bool has_header = false;
-            for (const kafka::RecordHeader& header : record->headers) {
-                if (!is_id_header(header, is_key)) continue;
-                has_header = true;
-                const LocatedId found = id_in_header(header);
-                SEALANE_CHECK(visit(use, &found));
-            }
-            if (has_header || part->empty()) continue;
-            use.may_be_number = part->size() == sizeof(std::int64_t);
-            LocatedId prefix{{}, part->data() + 1};
-            if (begins_with_id(*part)) prefix.wire.id = load_be<SchemaId>(prefix.at);
-            SEALANE_CHECK(visit(use, prefix.wire.id == 0 ? nullptr : &prefix));
-        }
+        if (record->offset < from) continue;
+        for (const bool is_key : {true, false})
+            SEALANE_CHECK(for_each_id_of(*record, is_key, visit));
     }
 }
 
@@ -124,20 +133,61 @@ MutableBuffer with_records(const kafka::RecordBatch& batch, kafka::Codec codec, 
 
 }  // namespace
 
-std::optional<SchemaId> schema_id_of(const kafka::Record& record, bool is_key) {
-    const auto& part = is_key ? record.key : record.value;
-    const auto has_id = [is_key](const auto& header) { return is_id_header(header, is_key); };
-    if (!part || !begins_with_id(*part) || std::ranges::any_of(record.headers, has_id))
-        return std::nullopt;
-    return load_be<SchemaId>(part->data() + 1);
+std::optional<FramedPart> framed_part(const kafka::Record& record, bool is_key) {
+    std::optional<FramedPart> framed;
+    const auto note = [&](IdUse, const LocatedId* found) {
+        if (found == nullptr) return Status{};
+        const std::string_view part = (is_key ? record.key : record.value)->text();
+        if (!framed) {
+            const std::size_t prefix = found->wire.is_in_header ? 0 : kIdPrefixBytes;
+            framed = {found->wire, found->indexes, part.substr(prefix)};
+        } else if (framed->id != found->wire || framed->indexes != found->indexes) {
+            framed->id = {.is_in_header = true};
+        }
+        return Status{};
+    };
+    (void)for_each_id_of(record, is_key, note);  // `note` never fails
+    return framed;
+}
+
+Error unreadable_id() {
+    return {
+        ErrorCode::kMalformed, "its headers have several schema IDs, or one of an unsupported kind"
+    };
+}
+
+// With other bytes in the header, the payload would decide which message type it is read as.
+Result<std::string> FramedPart::protobuf_value() const {
+    if (id.is_in_header && (indexes.empty() || message_index_bytes(indexes) != indexes.size()))
+        return fail(ErrorCode::kMalformed, "its schema ID's header has no valid message indexes");
+    return std::string(indexes).append(payload);
+}
+
+// A count precedes the indexes. It has one byte, because no schema nests 64 messages.
+std::size_t message_index_bytes(std::string_view bytes) {
+    constexpr unsigned kContinues = 0x80;
+    const auto byte = [bytes](std::size_t at) { return static_cast<unsigned char>(bytes[at]); };
+    if (bytes.empty() || byte(0) >= kContinues || byte(0) % 2 != 0) return 0;
+    std::size_t size = 1;
+    for (unsigned left = byte(0) / 2U; left > 0; ++size) {
+        if (size == bytes.size()) return 0;
+        if (byte(size) < kContinues) --left;
+    }
+    return size;
+}
+
+void set_message_indexes(kafka::Record& record, bool is_key, std::string_view indexes) {
+    for (kafka::RecordHeader& header : record.headers) {
+        if (!is_id_header(header, is_key)) continue;
+        std::string value(header.value->text().substr(0, id_bytes_in(header)));
+        header.value = BufferSlice::copy_of(value.append(indexes));
+    }
 }
 
 std::size_t id_bytes_in(const kafka::RecordHeader& header) {
     if (!is_id_header(header, true) && !is_id_header(header, false)) return 0;
     const LocatedId found = id_in_header(header);
-    if (found.wire.is_unreadable()) return 0;
-    return static_cast<std::size_t>(found.at - header.value->data()) +
-           (found.wire.id != 0 ? sizeof(SchemaId) : kGuidBytes);
+    return found.wire.is_unreadable() ? 0 : header.value->size() - found.indexes.size();
 }
 
 std::string guid_text(const Uuid& guid) {

@@ -13,8 +13,24 @@
 
 namespace sealane::schemas {
 
-// Returns nothing if that part of the record does not begin with an ID.
-[[nodiscard]] std::optional<SchemaId> schema_id_of(const kafka::Record& record, bool is_key);
+// A key or value that names its schema. The views point into the record.
+struct FramedPart {
+    WireId id;                 // it is also unreadable if two headers differ
+    std::string_view indexes;  // what follows the ID in a header
+    std::string_view payload;  // without the prefix
+    // The message indexes and then the message, as they follow a prefix. It fails with kMalformed
+    // unless a header has exactly the indexes.
+    [[nodiscard]] Result<std::string> protobuf_value() const;
+};
+// Returns nothing if that part of the record has no ID.
+[[nodiscard]] std::optional<FramedPart> framed_part(const kafka::Record& record, bool is_key);
+// Why a part with an unreadable ID cannot be decoded.
+[[nodiscard]] Error unreadable_id();
+
+// How many leading bytes are Protobuf's message indexes. 0: they are incomplete.
+[[nodiscard]] std::size_t message_index_bytes(std::string_view bytes);
+// Replaces what follows the ID in the headers of that part.
+void set_message_indexes(kafka::Record& record, bool is_key, std::string_view indexes);
 
 // How many leading bytes of the header's value are a schema ID or GUID. 0: it has none.
 [[nodiscard]] std::size_t id_bytes_in(const kafka::RecordHeader& header);
@@ -41,6 +57,8 @@ using IdUses = std::map<WireId, IdUse>;
 
 // Registries count their IDs up from 1 or 100001, so a larger number is part of a payload.
 inline constexpr SchemaId kLargestPlausibleId = 1 << 24;
+// Likewise, a number is taken for a new ID only if it exceeds a known one by at most this much.
+inline constexpr SchemaId kMostNewIds = 100;
 
 // What looks like an ID in the keys or in the values from offset `from` on, each with its first
 // use.

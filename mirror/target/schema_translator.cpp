@@ -1,10 +1,10 @@
 #include "mirror/target/schema_translator.hpp"
 
-#include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/link/link_advice.hpp"
 #include "common/link/link_topic.hpp"
+#include "common/schemas/id_check.hpp"
 #include "mirror/link/link_types.hpp"
 #include "mirror/link/schema_intervals.hpp"
 #include "mirror/target/key_translation.hpp"
@@ -54,10 +54,7 @@ std::vector<kafka::LinkUsedSchema> SchemaTranslator::used_in(const std::string& 
 
 Task<Result<std::int64_t>> SchemaTranslator::checksum_of(schemas::SchemaId id) {
     SEALANE_CO_TRY(const auto all, co_await registry_.fetch(id));
-    std::string texts;
-    for (const schemas::Schema& schema : all) texts += schema.text;
-    std::erase_if(texts, [](char c) { return c == ' ' || c == '\n'; });
-    co_return crc32c(BufferSlice::copy_of(texts).view());
+    co_return schemas::checksum_of(all);
 }
 
 Task<Status> SchemaTranslator::check_used(const std::string& topic) {

@@ -295,6 +295,9 @@ def test_a_record_is_sent_again_under_a_reduced_schema_that_only_it_uses(crossin
         {"id": hashed("2")}, {"id": hashed("2"), "amount": {"value": 5}}]
     assert b"card" not in b"".join(request.body for request in serdes.hub.requests)
     crossing.wait_verified(1)
+    number = int.from_bytes(last.value()[1:5], "big")
+    serdes.hub.schemas[number - 1] = {"schema": '"string"'}
+    crossing.wait_status("STALLED", f"has lost or changed schema {number}")
 
 
 @pytest.mark.long

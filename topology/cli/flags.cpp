@@ -159,7 +159,7 @@ DEFINE_string(shift_by, "", "COUNT: move each committed offset by this much, as 
 DEFINE_string(
     input, "text", "text|json: json reads the lines that `topic consume --output=json` prints"
 );
-DEFINE_string(decode, "", "key,value: print these parts as JSON if they begin with a schema ID");
+DEFINE_string(decode, "", "key,value: print these parts as JSON if they have a schema ID");
 DEFINE_string(registry, "", "URL: the schema registry; default: the cluster's schema_registry");
 DEFINE_string(
     schema, "", "FILE: register this Avro schema as TOPIC-value, and write values with it"

@@ -26,23 +26,26 @@ Result<std::string> json_on_one_line(std::string_view payload, std::size_t limit
 
 }  // namespace
 
-runtime::Task<Result<RecordDecoder::Format>> RecordDecoder::fetch_format(schemas::SchemaId id) {
-    const auto found = co_await registry_.fetch(id);
-    if (!found && found.error().code() == ErrorCode::kNotFound) co_return Format(found.error());
-    if (!found) co_return fail(found.error().in("the schema registry"));
-    const std::string& type = found->back().type;
-    if (type == "JSON") co_return Format(JsonSchema{});
+RecordDecoder::Format RecordDecoder::format_of(const std::vector<schemas::Schema>& fetched) {
+    const std::string& type = fetched.back().type;
+    if (type == "JSON") return JsonSchema{};
     if (type == "PROTOBUF") {
-        auto parsed = schemas::parse_protobuf_schema(*found);
-        co_return parsed ? Format(*std::move(parsed)) : Format(parsed.error());
+        auto parsed = schemas::parse_protobuf_schema(fetched);
+        return parsed ? Format(*std::move(parsed)) : Format(parsed.error());
     }
-    if (type != "AVRO")
-        co_return Format(Error(ErrorCode::kUnsupported, type + " is not supported"));
+    if (type != "AVRO") return Error(ErrorCode::kUnsupported, type + " is not supported");
     std::vector<std::string> texts;
-    for (const schemas::Schema& schema : *found) texts.push_back(schema.text);
+    for (const schemas::Schema& schema : fetched) texts.push_back(schema.text);
     auto parsed = schemas::parse_avro_schema(texts);
-    co_return parsed ? Format(*std::move(parsed))
-                     : Format(parsed.error().in("the schema is invalid"));
+    return parsed ? Format(*std::move(parsed)) : Format(parsed.error().in("the schema is invalid"));
+}
+
+runtime::Task<Result<RecordDecoder::Known>> RecordDecoder::fetch(schemas::WireId id) {
+    if (id.is_unreadable()) co_return Known{0, schemas::unreadable_id()};
+    const auto found = co_await registry_.resolve(id);
+    if (found) co_return Known{found->back().id, format_of(*found)};
+    if (found.error().code() == ErrorCode::kNotFound) co_return Known{id.id, found.error()};
+    co_return fail(found.error().in("the schema registry"));
 }
 
 runtime::Task<Result<DecodedRecord>> RecordDecoder::decode(
@@ -50,21 +53,21 @@ runtime::Task<Result<DecodedRecord>> RecordDecoder::decode(
 ) {
     DecodedRecord decoded;
     for (const bool is_key : {true, false}) {
-        const auto id = schemas::schema_id_of(record, is_key);
-        if (!id || !(is_key ? parts_.keys : parts_.values)) continue;
-        if (!formats_.contains(*id)) {
-            SEALANE_CO_TRY(Format fetched, co_await fetch_format(*id));
-            if (formats_.size() >= kMostCachedSchemas) formats_.clear();
-            formats_.emplace(*id, std::move(fetched));
+        const auto framed = schemas::framed_part(record, is_key);
+        if (!framed || !(is_key ? parts_.keys : parts_.values)) continue;
+        if (!known_.contains(framed->id)) {
+            SEALANE_CO_TRY(Known fetched, co_await fetch(framed->id));
+            if (known_.size() >= kMostCachedSchemas) known_.clear();
+            known_.emplace(framed->id, std::move(fetched));
         }
-        const Format& format = formats_.at(*id);
-        const std::string_view payload =
-            (is_key ? record.key : record.value)->text().substr(1 + sizeof(schemas::SchemaId));
-        DecodedPart part{*id, std::string()};
+        const auto& [id, format] = known_.at(framed->id);
+        const std::string_view payload = framed->payload;
+        DecodedPart part{id, std::string()};
         if (const auto* const avro = std::get_if<schemas::AvroSchema>(&format)) {
             part.json = schemas::avro_to_json(*avro, payload, json_limit);
         } else if (const auto* const protobuf = std::get_if<schemas::ProtobufSchema>(&format)) {
-            part.json = schemas::protobuf_to_json(*protobuf, payload, json_limit);
+            part.json = framed->protobuf_value();
+            if (part.json) part.json = schemas::protobuf_to_json(*protobuf, *part.json, json_limit);
         } else if (const auto* const error = std::get_if<Error>(&format)) {
             part.json = fail(*error);
         } else {

@@ -12,11 +12,11 @@
 namespace sealane::topology {
 
 struct DecodedPart {
-    schemas::SchemaId schema_id = 0;
-    Result<std::string> json;  // one line, or why the part cannot be decoded
+    schemas::SchemaId schema_id = 0;  // 0: a header names no schema that the registry has
+    Result<std::string> json;         // one line, or why the part cannot be decoded
 };
 
-// A part is absent if it was not asked for, or begins with no schema ID.
+// A part is absent if it was not asked for, or has no schema ID.
 struct DecodedRecord {
     std::optional<DecodedPart> key;
     std::optional<DecodedPart> value;
@@ -35,11 +35,16 @@ class RecordDecoder {
  private:
     struct JsonSchema {};
     using Format = std::variant<schemas::AvroSchema, schemas::ProtobufSchema, JsonSchema, Error>;
-    [[nodiscard]] runtime::Task<Result<Format>> fetch_format(schemas::SchemaId id);
+    struct Known {
+        schemas::SchemaId id = 0;
+        Format format;
+    };
+    [[nodiscard]] static Format format_of(const std::vector<schemas::Schema>& fetched);
+    [[nodiscard]] runtime::Task<Result<Known>> fetch(schemas::WireId id);
 
     schemas::Registry registry_;
     config::SchemaFraming parts_;
-    std::map<schemas::SchemaId, Format> formats_;
+    std::map<schemas::WireId, Known> known_;
 };
 
 }  // namespace sealane::topology

@@ -117,7 +117,7 @@ class Resender {
     Task<Result<ResendReport>> run() {
         SEALANE_CO_CHECK(co_await rules_.load(target_, deadline()));
         SEALANE_CO_TRY(
-            schemas_, co_await ResendSchemas::open(topology_, link_, target_, deadline())
+            schemas_, co_await ResendSchemas::open(topology_, link_, target_, options_.timeout)
         );
         SEALANE_CO_TRY(
             const auto gaps, co_await read_ledgered_gaps(target_, link_.name.value, deadline())

@@ -1,6 +1,7 @@
 #include "topology/verify/resend_schemas.hpp"
 
 #include "common/masking/rule_fields.hpp"
+#include "common/schemas/id_check.hpp"
 #include "common/schemas/subjects.hpp"
 #include "topology/links/link_topics.hpp"
 
@@ -9,7 +10,7 @@ namespace sealane::topology {
 using runtime::Task;
 
 Task<Result<std::unique_ptr<ResendSchemas>>> ResendSchemas::open(
-    const Topology& topology, const Link& link, client::ClusterClient& target, Instant deadline
+    const Topology& topology, const Link& link, client::ClusterClient& target, Duration timeout
 ) {
     if (link.schemas.empty()) co_return nullptr;
     const Cluster* const from = topology.find_cluster(link.from.value);
@@ -20,22 +21,25 @@ Task<Result<std::unique_ptr<ResendSchemas>>> ResendSchemas::open(
             "link " + link.name.value +
                 " translates schema IDs, so both clusters need schema_registry"
         );
+    const Instant deadline = target.world().now() + timeout;
     SEALANE_CO_TRY(auto notes, co_await client::read_copy_notes(target, link.name.value, deadline));
     co_return std::make_unique<ResendSchemas>(
-        target.world(), link, *from->schema_registry, *to->schema_registry, std::move(notes)
+        target, link, *from->schema_registry, *to->schema_registry, std::move(notes), timeout
     );
 }
 
 Task<Result<kafka::RecordBatch>> ResendSchemas::translate(
     std::string topic, kafka::RecordBatch batch
 ) {
+    const config::SchemaFraming framing = link_.schemas.framing_of(topic);
+    SEALANE_CO_CHECK(schemas::ids_in(batch, framing, batch->base_offset()));
     for (const bool is_key : {true, false}) {
-        config::SchemaFraming part = link_.schemas.framing_of(topic);
-        (is_key ? part.values : part.keys) = false;
+        // With detection, each pass would also translate the other part's header.
+        const config::SchemaFraming part{is_key && framing.keys, !is_key && framing.values, true};
         SEALANE_CO_TRY(const auto uses, schemas::ids_in(batch, part, batch->base_offset()));
         auto& known = translated_[{topic, is_key}];
         for (const auto& [wire, use] : uses) {
-            if (use.is_key != is_key || known.contains(wire)) continue;
+            if (known.contains(wire)) continue;
             const auto found = co_await name_at_target(topic, wire, use);
             if (!found)
                 co_return fail(found.error().in("translating schema " + schemas::wire_id_text(wire))
@@ -76,7 +80,8 @@ Task<Result<schemas::SchemaId>> ResendSchemas::id_at_target(
         return rule.reduces_schema_of(use.is_key);
     };
     const bool is_reduced = std::ranges::any_of(rules, reduces);
-    const bool has_ids = !link_.schemas.framing_of(topic).is_detected || is_reduced ||
+    const bool has_ids = wire.is_in_header || !link_.schemas.framing_of(topic).is_detected ||
+                         is_reduced ||
                          notes_[target_topic].has_ids_in(
                              use.is_key ? &TranslatedId::is_in_keys : &TranslatedId::is_in_values
                          );
@@ -102,7 +107,21 @@ Task<Result<schemas::SchemaId>> ResendSchemas::id_at_target(
         reference.role = Schema::kReference;
         copier.remember(reference);
     }
-    co_return co_await copier.copy(std::move(own), {});
+    SEALANE_CO_TRY(const schemas::SchemaId id, co_await copier.copy(std::move(own), {}));
+    SEALANE_CO_CHECK(co_await note_use(target_topic, id));
+    co_return id;
+}
+
+Task<Status> ResendSchemas::note_use(std::string topic, schemas::SchemaId id) {
+    SEALANE_CO_TRY(const auto stored, co_await target_.fetch(id));
+    const Instant deadline = cluster_.world().now() + timeout_;
+    SEALANE_CO_TRY(const auto info, co_await cluster_.topic(topic, deadline));
+    const kafka::LinkUsedSchema used{
+        topic, info.id, link_.schemas.subject_prefix, id, schemas::checksum_of(stored)
+    };
+    std::vector<kafka::Record> notes(1);
+    SEALANE_CO_TRY(notes.front(), kafka::note_of(used, cluster_.world().wall()));
+    co_return co_await notebook_.write(std::move(notes), deadline);
 }
 
 }  // namespace sealane::topology

@@ -3,6 +3,7 @@
 // It registers a schema that the target lacks, because only skipped records may have used it.
 
 #include "common/link/copy_notes.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/schemas/schema_ids.hpp"
 #include "common/schemas/subject_copier.hpp"
 #include "topology/links/link_status.hpp"
@@ -13,16 +14,23 @@ class ResendSchemas {
  public:
     // Null if the link translates no IDs. `link` must outlive the result.
     [[nodiscard]] static runtime::Task<Result<std::unique_ptr<ResendSchemas>>> open(
-        const Topology& topology, const Link& link, client::ClusterClient& target, Instant deadline
+        const Topology& topology, const Link& link, client::ClusterClient& target, Duration timeout
     );
     ResendSchemas(
-        runtime::World& world,
+        client::ClusterClient& cluster,
         const Link& link,
         const config::RegistryAccess& source,
         const config::RegistryAccess& target,
-        client::NotesOfCopies notes
+        client::NotesOfCopies notes,
+        Duration timeout
     )
-        : link_(link), source_(world, source), target_(world, target), notes_(std::move(notes)) {}
+        : link_(link),
+          cluster_(cluster),
+          notebook_(cluster, link.name.value),
+          source_(cluster.world(), source),
+          target_(cluster.world(), target),
+          notes_(std::move(notes)),
+          timeout_(timeout) {}
 
     // The records have passed the rules of that source topic.
     [[nodiscard]] runtime::Task<Result<kafka::RecordBatch>> translate(
@@ -37,11 +45,16 @@ class ResendSchemas {
     [[nodiscard]] runtime::Task<Result<schemas::SchemaId>> id_at_target(
         std::string topic, schemas::WireId wire, schemas::IdUse use
     );
+    // The mirror then checks that the target's registry keeps the schema.
+    [[nodiscard]] runtime::Task<Status> note_use(std::string topic, schemas::SchemaId id);
 
     const Link& link_;
+    client::ClusterClient& cluster_;  // the target
+    client::LinkNotebook notebook_;
     schemas::Registry source_;
     schemas::Registry target_;
     client::NotesOfCopies notes_;
+    Duration timeout_;
     // By source topic, and whether they are of its keys.
     std::map<std::pair<std::string, bool>, std::map<schemas::WireId, schemas::WireId>> translated_;
 };

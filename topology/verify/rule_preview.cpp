@@ -133,21 +133,22 @@ class RulePreviewer {
 
     void convert_to_json(kafka::Record& record, bool is_key, PreviewedRecord::Outcome outcome)
         const {
-        const auto id = schemas::schema_id_of(record, is_key);
-        if (!id) return;
+        const auto framed = schemas::framed_part(record, is_key);
+        if (!framed) return;
         const masking::ParsedSchemas& reduced = transform_->reduced_schemas(is_key);
         const bool is_reduced =
-            outcome == PreviewedRecord::Outcome::kCrosses && reduced.contains(*id);
+            outcome == PreviewedRecord::Outcome::kCrosses && reduced.contains(framed->id);
         const masking::ParsedSchemas& known = is_reduced ? reduced : transforms_.schemas();
-        const auto schema = known.find(*id);
+        const auto schema = known.find(framed->id);
         if (schema == known.end() || !schema->second) return;
-        std::optional<BufferSlice>& part = is_key ? record.key : record.value;
-        const std::string_view payload = part->text().substr(1 + sizeof(*id));
         const auto* const avro = std::get_if<schemas::AvroSchema>(&*schema->second);
         const auto* const protobuf = std::get_if<schemas::ProtobufSchema>(&*schema->second);
-        const auto json = avro != nullptr ? schemas::avro_to_json(*avro, payload)
-                                          : schemas::protobuf_to_json(*protobuf, payload);
-        if (json) part = BufferSlice::copy_of(*json);
+        const auto json = avro != nullptr
+                              ? schemas::avro_to_json(*avro, framed->payload)
+                              : framed->protobuf_value().and_then([&](const auto& value) {
+                                    return schemas::protobuf_to_json(*protobuf, value);
+                                });
+        if (json) (is_key ? record.key : record.value) = BufferSlice::copy_of(*json);
     }
 
     client::ClusterClient& source_;

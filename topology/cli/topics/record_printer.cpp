@@ -139,8 +139,8 @@ std::string RecordPrinter::decoded_text_of(
                     read.record.offset.value,
                     " of ",
                     read.partition.to_string(),
-                    " cannot be decoded with schema ",
-                    part->schema_id,
+                    " cannot be decoded",
+                    part->schema_id == 0 ? "" : concat(" with schema ", part->schema_id),
                     ": ",
                     part->json.error().detail()
                 ));

@@ -38,7 +38,7 @@ class ProtobufRulesTest : public testing::Test {
             fetched.push_back({id, "", "PROTOBUF", text, {}});
             if (id > 1) fetched.back().references.push_back({"other.proto", id - 1});
         }
-        parsed.insert_or_assign(1, parse_fetched_schema(fetched));
+        parsed.insert_or_assign({1}, parse_fetched_schema(fetched));
     }
     void use_proto3(const std::string& text) { use_schema({"syntax = 'proto3'; " + text}); }
     void mask(ProtoPaths keep, ProtoPaths hash = {}) {
@@ -113,6 +113,29 @@ TEST_F(ProtobufRulesTest, RemovedAndUnknownFieldsAreAbsentFromTheValueAndTheSche
         "  string city = 1;\n}\n"
     );
     EXPECT_EQ(outcome(first_type("")), "its message type has none of the rule's fields");
+}
+
+TEST_F(ProtobufRulesTest, MessageIndexesInAHeaderFollowTheReducedSchema) {
+    use_proto3("message Secret { string pin = 1; } message M { string a = 1; string pin = 2; }");
+    parsed.emplace(schemas::WireId{1, {}, true}, parse_fetched_schema(fetched));
+    mask({"a"});
+    const std::string id("\0\0\0\0\1", 5);
+    const auto transformed = [&](const std::string& indexes, const std::string& message) {
+        kafka::Record record = kafka::text_record("k", message);
+        record.headers.push_back({"__value_schema_id", BufferSlice::copy_of(id + indexes)});
+        return apply(rule, record);
+    };
+    for (const std::string& kept : {wire_bytes(1, "x"), std::string()}) {
+        const std::string removed = kept.empty() ? "" : wire_bytes(2, "secret");
+        const kafka::Record masked = transformed("\2\2", kept + removed).records.at(0);
+        EXPECT_EQ(masked.value->text(), kept);
+        EXPECT_EQ(masked.headers.at(0).value->text(), id + '\0');
+    }
+    // The payload must not complete the indexes, nor the header begin the message.
+    const std::string message = wire_bytes(1, "secret");
+    EXPECT_EQ(transformed("", "\2\2" + message).undecodable.size(), 1U);
+    EXPECT_EQ(transformed("\2", "\2" + message).undecodable.size(), 1U);
+    EXPECT_EQ(transformed("\2\2" + message, "").undecodable.size(), 1U);
 }
 
 TEST_F(ProtobufRulesTest, KeptScalarsKeepTheirBytes) {

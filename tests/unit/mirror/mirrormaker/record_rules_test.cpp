@@ -67,7 +67,7 @@ class RecordRulesTest : public testing::Test {
     }
     // Transforms a value of schema 1, and decodes it with the schema that the target gets.
     std::string decoded(const std::vector<std::string>& texts, const std::string& payload) {
-        avro.insert_or_assign(1, schemas::parse_avro_schema(texts));
+        avro.insert_or_assign({1}, schemas::parse_avro_schema(texts));
         std::string value = outcome(std::string("\0\0\0\0\1", 5) + payload);
         if (!value.starts_with('\0')) return value;
         const auto schema = schemas::parse_avro_schema({reduced(texts)}).value();
@@ -207,7 +207,7 @@ TEST_F(RecordRulesTest, AvroKeepsItsSchema) {
     const std::string rest = "8"s + kRfcText + "\0\6xyzFLOT\3\14\2x\2\2y\4\0"s;
     const std::string masked = outcome("\0\0\0\0\1\16"s + rest);
     EXPECT_EQ(
-        schemas::avro_to_json(std::get<schemas::AvroSchema>(*avro.at(1)), masked.substr(5))
+        schemas::avro_to_json(std::get<schemas::AvroSchema>(*avro.at({1})), masked.substr(5))
             .value_or(masked),
         R"({"id":7,"mail":")"s + kRfcHash + R"(","note":null,"f":0,"tags":{"y":2}})"
     );
@@ -486,12 +486,49 @@ TEST_F(RecordRulesTest, TheFieldsOfAKeyAreHashedLikeThoseOfAValue) {
     use("format: avro, key: hash_fields");
     const std::string id = "\0\0\0\0\2"s;
     const auto batch = batch_of({kafka::text_record(id + "\16", std::nullopt)});
-    EXPECT_EQ(transform->apply(batch, Offset(0))->missing_schema, 2);
+    EXPECT_EQ(transform->apply(batch, Offset(0))->missing_schema, schemas::WireId{2});
     avro.emplace(2, schemas::parse_avro_schema({R"("long")"}));
     EXPECT_EQ(deletion(id + "\16"), "tombstone of " + id + "\200\1" + hashed("7").substr(1, 64));
     const auto number = batch_of({kafka::text_record("\0\0\0\0\3\16"s, "\0\0\0\0\11abc"s)});
-    EXPECT_EQ(transform->apply(number, Offset(0))->missing_schema, 3);
+    EXPECT_EQ(transform->apply(number, Offset(0))->missing_schema, schemas::WireId{3});
     EXPECT_EQ(deletion("plain"), "in its key, it does not begin with a schema ID");
+}
+
+TEST_F(RecordRulesTest, AnIdInAHeaderNamesTheSchemaUnlessHeadersDiffer) {
+    using std::string_literals::operator""s;
+    use("format: avro, keep: [a], key: keep");
+    // The payload begins like the prefix of schema 1, which would keep the last byte.
+    kafka::Record record = kafka::text_record("k", "\0\0\0\0\1\16"s);
+    const kafka::RecordHeader id{"__value_schema_id", BufferSlice::copy_of("\0\0\0\0\2secret"s)};
+    record.headers = {id, id};
+    const schemas::WireId wire{2, {}, true};
+    avro.emplace(1, schemas::parse_avro_schema({R"({"type": "record", "name": "R", "fields": [
+        {"name": "a", "type": "int"}]})"}));
+    EXPECT_EQ(transform->apply(batch_of({record}), Offset(0))->missing_schema, wire);
+    avro.emplace(wire, schemas::parse_avro_schema({R"({"type": "record", "name": "R", "fields": [
+        {"name": "a", "type": {"type": "fixed", "name": "F", "size": 5}},
+        {"name": "b", "type": "int"}]})"}));
+    const kafka::Record masked = transform->apply(batch_of({record}), Offset(0))->records.at(0);
+    EXPECT_EQ(masked.value->text(), "\0\0\0\0\1\0"s);
+    EXPECT_EQ(masked.headers.at(1).value->text(), "\0\0\0\0\2"s);
+
+    const std::string refusal = schemas::unreadable_id().detail();
+    record.headers.back().value = BufferSlice::copy_of("\0\0\0\0\1"s);
+    EXPECT_EQ(outcome(record), refusal);
+    record.headers = {{"apicurio.value.globalId", BufferSlice::copy_of("\0\0\0\0\0\0\0\2"s)}};
+    EXPECT_EQ(outcome(record), refusal);
+}
+
+TEST_F(RecordRulesTest, ATombstoneKeepsTheHeaderWithItsKeysSchema) {
+    using std::string_literals::operator""s;
+    use("format: json, where: {field: c, in: [KR]}, deletions: all_keys");
+    kafka::Record record = kafka::text_record("k", R"({"c":"EU"})");
+    for (const char* name : {"__value_schema_id", "__key_schema_id", "token"})
+        record.headers.push_back({name, BufferSlice::copy_of("\0\0\0\0\1"s)});
+    const kafka::Record left = transform->apply(batch_of({record}), Offset(0))->records.at(0);
+    EXPECT_FALSE(left.value);
+    ASSERT_EQ(left.headers.size(), 1U);
+    EXPECT_EQ(left.headers.front().key, "__key_schema_id");
 }
 
 TEST_F(RecordRulesTest, AReducedJsonSchemaAcceptsWhatTheMaskLeaves) {
