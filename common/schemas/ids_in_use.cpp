@@ -169,7 +169,8 @@ Task<Status> IdsInUse::sample(
     std::map<std::string, std::size_t> counts;
     std::vector<TopicPartition> chosen;
     for (const TopicPartition& one : due)
-        if (++counts[one.topic] <= kPartitionsInSample) chosen.push_back(one);
+        if (++counts[one.topic] <= kPartitionsInSample || which == Sample::kNewestOfAllPartitions)
+            chosen.push_back(one);
     const auto read = [&](std::size_t i) -> Task<Status> {
         if (is_stopped_ || cluster.world().now() >= deadline)
             co_return fail(ErrorCode::kDeadlineExceeded, "there was no time to read every topic");
@@ -238,6 +239,29 @@ Task<std::vector<IdMeaning>> IdsInUse::resolve(
         std::ranges::move(meanings, std::back_inserter(all));
     }
     co_return all;
+}
+
+Task<Result<std::vector<UsedId>>> IdsInUse::missing_from(Registry& copy) const {
+    SEALANE_CO_TRY(const SubjectVersions versions, co_await copy.all_versions());
+    std::set<SchemaId> known{0};
+    for (const auto& [key, one] : versions) known.insert(one.id);
+    std::vector<UsedId> missing;
+    for (const auto& [part, found] : parts_) {
+        const bool has_ids = has_subject(versions, topic_subject(part.first, part.second));
+        for (const auto& [wire, seen] : found.ids) {
+            if (wire.guid.is_zero()) {
+                const SchemaId distance = wire.id - *std::prev(known.upper_bound(wire.id));
+                const bool may_be_new = distance <= kMostNewIds && !seen.use.may_be_number;
+                if (distance == 0 || !(wire.is_in_header || has_ids || may_be_new)) continue;
+            } else {
+                const auto id = co_await copy.id_of(wire.guid);
+                if (id) continue;
+                if (id.error().code() != ErrorCode::kNotFound) co_return fail(id.error());
+            }
+            missing.push_back({part.first, part.second, wire.id, wire.guid, wire.is_in_header});
+        }
+    }
+    co_return missing;
 }
 
 }  // namespace sealane::schemas

@@ -17,10 +17,10 @@ class IdsInUse {
  public:
     [[nodiscard]] Status add(const TopicPartition& partition, const kafka::RecordBatch& batch);
 
-    enum class Sample : std::uint8_t { kNewest, kOldestAndNewest };
-    // Reads a few records from up to four partitions of each topic. A later call continues with
-    // other partitions and newer records, and forgets the IDs of records that are gone. After an
-    // error or at the deadline, the sample is incomplete.
+    enum class Sample : std::uint8_t { kNewest, kOldestAndNewest, kNewestOfAllPartitions };
+    // Reads a few records from up to four partitions of each topic, or from all. A later call
+    // continues with other partitions and newer records, and forgets the IDs of records that are
+    // gone. After an error or at the deadline, the sample is incomplete.
     [[nodiscard]] runtime::Task<Status> sample(
         client::ClusterClient& cluster, std::set<std::string> topics, Sample which, Instant deadline
     );
@@ -30,6 +30,9 @@ class IdsInUse {
     [[nodiscard]] runtime::Task<std::vector<IdMeaning>> resolve(
         Registry* registry, std::function<bool(const UsedId&)> is_wanted = nullptr
     );
+    // Returns the IDs that a copy of the source's registry lacks. Without the source, it takes a
+    // prefix for an ID if the copy has the topic's subject, or a slightly smaller ID.
+    [[nodiscard]] runtime::Task<Result<std::vector<UsedId>>> missing_from(Registry& copy) const;
     [[nodiscard]] bool contains(const UsedId& id) const;
     // A sample in progress ends after its current request.
     void stop() { is_stopped_ = true; }

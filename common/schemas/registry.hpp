@@ -28,6 +28,7 @@ using Registrations = std::map<SchemaId, Registration>;
 // By subject and version.
 using SubjectVersions = std::map<std::pair<std::string, std::int32_t>, SubjectVersion>;
 inline constexpr std::size_t kLargestRegistryBytes = 256U << 20U;  // that a link imports
+[[nodiscard]] bool has_subject(const SubjectVersions& all, const std::string& subject);
 [[nodiscard]] bool has_same_text(const SubjectVersion& one, const SubjectVersion& other);
 
 // A source's registry may be replaced or restored, so a schema is read again if a record uses it
@@ -65,13 +66,17 @@ class Registry {
         const Schema& schema, std::string subject, const Registrations& known
     );
 
-    // These five are in registry_import.cpp. The first one includes soft-deleted versions.
+    // These are in registry_import.cpp. The first one includes soft-deleted versions.
     [[nodiscard]] runtime::Task<Result<SubjectVersions>> all_versions();
+    [[nodiscard]] runtime::Task<Result<std::string>> mode();
     [[nodiscard]] runtime::Task<Result<bool>> is_importing();
     // Sets the mode of the whole registry to IMPORT or READWRITE. It keeps all schemas.
     [[nodiscard]] runtime::Task<Status> set_importing(bool is_importing);
     [[nodiscard]] runtime::Task<Status> import_version(SubjectVersion one);
     [[nodiscard]] runtime::Task<Status> soft_delete(SubjectVersion one);
+    [[nodiscard]] runtime::Task<Result<CompatibilityLevel>> level_of(std::string subject);
+    // Writes only if the registry has another level.
+    [[nodiscard]] runtime::Task<Status> import_level(CompatibilityLevel wanted);
 
     void stop() { http_->stop(); }
 

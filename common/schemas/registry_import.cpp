@@ -1,8 +1,9 @@
-// The requests that copy a whole registry with its IDs and version numbers.
+// The requests that copy a whole registry with its IDs, version numbers and compatibility levels.
 
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "common/schemas/registry.hpp"
+#include "common/schemas/schema_ids.hpp"
 #include "common/store/web_formats.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -30,10 +31,20 @@ Result<SubjectVersion> listed_version(const boost::json::value& item) {
             part != nullptr && !part->is_null())
             request[key] = *part;
     one.request = boost::json::serialize(request);
+    one.guid = parse_guid(store::json_text(item, "/guid"));
     return one;
 }
 
+std::string config_path(const std::string& subject) {
+    return subject.empty() ? "/config" : "/config/" + store::url_encoded(subject);
+}
+
 }  // namespace
+
+bool has_subject(const SubjectVersions& all, const std::string& subject) {
+    const auto first = all.lower_bound({subject, 0});
+    return first != all.end() && first->second.subject == subject;
+}
 
 bool has_same_text(const SubjectVersion& one, const SubjectVersion& other) {
     return one.request == other.request ||
@@ -84,9 +95,14 @@ runtime::Task<Result<SubjectVersions>> Registry::all_versions() {
     co_return live;
 }
 
-runtime::Task<Result<bool>> Registry::is_importing() {
+runtime::Task<Result<std::string>> Registry::mode() {
     SEALANE_CO_TRY(const BufferSlice body, co_await call("GET", "/mode"));
-    co_return store::json_text(store::parse_json(body.text()), "/mode") == "IMPORT";
+    co_return store::json_text(store::parse_json(body.text()), "/mode");
+}
+
+runtime::Task<Result<bool>> Registry::is_importing() {
+    SEALANE_CO_TRY(const std::string name, co_await mode());
+    co_return name == "IMPORT";
 }
 
 runtime::Task<Status> Registry::set_importing(bool is_importing) {
@@ -117,6 +133,29 @@ runtime::Task<Status> Registry::soft_delete(SubjectVersion one) {
         concat("/subjects/", store::url_encoded(one.subject), "/versions/", one.version);
     const auto deleted = co_await call("DELETE", path);
     if (!deleted && deleted.error().code() != ErrorCode::kNotFound) co_return fail(deleted.error());
+    co_return Status{};
+}
+
+runtime::Task<Result<CompatibilityLevel>> Registry::level_of(std::string subject) {
+    const auto body = co_await call("GET", config_path(subject));
+    if (!body && (subject.empty() || body.error().code() != ErrorCode::kNotFound))
+        co_return fail(body.error());
+    CompatibilityLevel found{std::move(subject), ""};
+    if (body)
+        found.level = store::json_text(store::parse_json(body->text()), "/compatibilityLevel");
+    co_return found;
+}
+
+runtime::Task<Status> Registry::import_level(CompatibilityLevel wanted) {
+    SEALANE_CO_TRY(const CompatibilityLevel present, co_await level_of(wanted.subject));
+    if (present == wanted) co_return Status{};
+    const std::string path = config_path(wanted.subject);
+    if (wanted.level.empty()) {
+        SEALANE_CO_CHECK(co_await call("DELETE", path));
+    } else {
+        const boost::json::object body{{"compatibility", wanted.level}};
+        SEALANE_CO_CHECK(co_await call("PUT", path, boost::json::serialize(body)));
+    }
     co_return Status{};
 }
 

@@ -110,14 +110,26 @@ struct SubjectVersion {
     SchemaId id = 0;           // 0: the registry has deleted the version permanently
     bool is_deleted = false;   // its ID still resolves
     std::string request = {};  // the JSON object that registers it
+    Uuid guid = {};            // if the registry lists GUIDs
     static void fields(auto& io, auto& m) {
         io.field("Subject", m.subject, kafka::Since{0});
         io.field("Version", m.version, kafka::Since{0});
         io.field("Id", m.id, kafka::Since{0});
         io.field("IsDeleted", m.is_deleted, kafka::Since{0});
         io.field("Request", m.request, kafka::Since{0});
+        io.field("Guid", m.guid, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const SubjectVersion&, const SubjectVersion&) = default;
+};
+
+struct CompatibilityLevel {
+    std::string subject;  // empty: it is the registry's default
+    std::string level;    // empty: the subject has none of its own
+    static void fields(auto& io, auto& m) {
+        io.field("Subject", m.subject, kafka::Since{0});
+        io.field("Level", m.level, kafka::Since{0});
+    }
+    friend bool operator==(const CompatibilityLevel&, const CompatibilityLevel&) = default;
 };
 
 // What the two sides of a link with `schemas: import` tell each other in their pings.
@@ -127,10 +139,18 @@ struct RegistryUpdate {
     std::int64_t round = 0;
     std::vector<SubjectVersion> changes = {};  // since the last ping
     std::string error = {};                    // of the last listing
+    bool is_last_round = false;  // the target side also asks for every level to be read again
+    std::vector<CompatibilityLevel> levels = {};  // read since the last ping, changed or not
+    bool has_all_levels = false;  // those of the round's subjects have all been sent
+    std::string level_error = {};
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});
         io.field("Changes", m.changes, kafka::Since{0});
         io.field("Error", m.error, kafka::Since{0});
+        io.field("IsLastRound", m.is_last_round, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Levels", m.levels, kafka::Since{0}, kafka::Tagged{1});
+        io.field("HasAllLevels", m.has_all_levels, kafka::Since{0}, kafka::Tagged{2});
+        io.field("LevelError", m.level_error, kafka::Since{0}, kafka::Tagged{3});
     }
     friend bool operator==(const RegistryUpdate&, const RegistryUpdate&) = default;
 };

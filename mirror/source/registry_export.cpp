@@ -6,6 +6,8 @@ namespace sealane::mirror {
 namespace {
 
 constexpr std::size_t kRegistryBytesInPing = 256U << 10U;
+// No request lists the levels, so reading them again makes 10 requests a second by default.
+constexpr int kLevelsInTurn = 20;
 
 }  // namespace
 
@@ -21,13 +23,17 @@ runtime::Task<void> RegistryExport::loop(runtime::TaskGroup& tasks, std::functio
         if (is_due) co_await list();
         if (tasks.stopping()) co_return;
         if (is_due) ping();
-        if (round == asked_round_)
+        const bool has_more = co_await read_levels();
+        if (tasks.stopping()) co_return;
+        if (!unsent_levels_.empty()) ping();
+        if (round == asked_round_ && !has_more)
             co_await woken_.wait_until(context_.world.now() + context_.config.topic_interval);
     }
 }
 
-void RegistryExport::on_request(std::int64_t round) {
-    if (std::exchange(asked_round_, round) != round) woken_.notify_all();
+void RegistryExport::on_request(const schemas::RegistryUpdate& request) {
+    is_last_round_ = request.is_last_round;
+    if (std::exchange(asked_round_, request.round) != request.round) woken_.notify_all();
 }
 
 void RegistryExport::list_soon() {
@@ -47,6 +53,7 @@ runtime::Task<bool> RegistryExport::is_listing_due() {
 
 runtime::Task<void> RegistryExport::list() {
     const std::int64_t round = asked_round_;
+    const bool reads_all_levels = is_last_round_ && round != listed_round_;
     next_listing_ = context_.world.now() + schema_check_interval(context_.config);
     auto all = co_await registry_->all_versions();
     error_ = all ? "" : all.error().detail();
@@ -56,24 +63,46 @@ runtime::Task<void> RegistryExport::list() {
     }
     for (const auto& [key, one] : listed_)
         if (!all->contains(key)) unsent_.push_back({one.subject, one.version});
+    std::set<std::string> subjects{""};
     for (const auto& [key, one] : *all) {
+        subjects.insert(one.subject);
+        if (!schemas::has_subject(listed_, one.subject)) unread_levels_.insert(one.subject);
         if (!listed_.contains(key) || listed_.at(key) != one) unsent_.push_back(one);
         largest_id_ = std::max(largest_id_, one.id);
     }
+    if (reads_all_levels) unread_levels_ = subjects;
+    if (stale_levels_.empty() && listed_round_ != 0) stale_levels_ = std::move(subjects);
     // A schema has a larger ID than its references, which must arrive first.
     std::ranges::sort(unsent_, {}, &schemas::SubjectVersion::id);
     listed_ = *std::move(all);
     listed_round_ = round;
 }
 
+// Records may be waiting for a new round, so that goes first.
+runtime::Task<bool> RegistryExport::read_levels() {
+    for (int i = 0; i < kLevelsInTurn; ++i) {
+        std::set<std::string>& due = unread_levels_.empty() ? stale_levels_ : unread_levels_;
+        if (due.empty() || asked_round_ == 0 || asked_round_ != listed_round_) co_return false;
+        auto level = co_await registry_->level_of(*due.begin());
+        level_error_ = level ? "" : level.error().detail();
+        if (!level) co_return false;
+        due.erase(due.begin());
+        unsent_levels_.push_back(*std::move(level));
+    }
+    co_return !unread_levels_.empty();
+}
+
 schemas::RegistryUpdate RegistryExport::take_update() {
-    schemas::RegistryUpdate update{.error = error_};
+    schemas::RegistryUpdate update{.error = error_, .level_error = level_error_};
     for (std::size_t bytes = 0; !unsent_.empty() && bytes < kRegistryBytesInPing;) {
         bytes += unsent_.front().subject.size() + unsent_.front().request.size();
         update.changes.push_back(std::move(unsent_.front()));
         unsent_.pop_front();
     }
-    if (unsent_.empty()) update.round = listed_round_;
+    if (!unsent_.empty()) return update;
+    update.round = listed_round_;
+    update.levels = std::exchange(unsent_levels_, {});
+    update.has_all_levels = unread_levels_.empty();
     return update;
 }
 

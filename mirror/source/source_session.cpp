@@ -372,7 +372,7 @@ void SourceSession::take_ping(const Ping& ping) {
     note_stored(ping.stored);
     report_target();
     lease_.hear_target(ping.lease);
-    registry_export_.on_request(ping.registry.round);
+    registry_export_.on_request(ping.registry);
     if (ping.bandwidth.limit >= 0) target_limit_ = ping.bandwidth.limit;
 }
 

@@ -95,7 +95,9 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
     if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
     tasks_.spawn([this] { return gaps_.loop(tasks_); });
     // A link from or to a pair changes its clusters at a failover, which only the leader follows.
-    if (half.standby_is_quick && !sources_.is_pair() && !targets_ && half.dials()) {
+    // A worker would not know which schemas the leader has imported.
+    if (half.standby_is_quick && !sources_.is_pair() && !targets_ && half.dials() &&
+        !half.schemas.imports) {
         const auto source_turn = [this]() -> std::optional<std::size_t> {
             const bool is_unlimited =
                 bandwidth_ && bandwidth_->limit == 0 && board_.context.half.bandwidth == 0;
@@ -196,6 +198,7 @@ Task<Status> ProducerHalf::run_session() {
     LogStartKeeper log_starts(board_, session);
     const auto on_recreated = std::bind_front(&TopicKeeper::on_made_again, &topics_);
     intake_.emplace(board_, session, sources_.socket(), sources_.turn(), on_recreated);
+    if (importer_) intake_->hold_for(*importer_);
     board_.stream = &stream;
     session.on_stop([this] {
         if (board_.other_stream != nullptr) board_.other_stream->close();
@@ -591,7 +594,7 @@ void ProducerHalf::ping(LeaseWord lease) {
     said.repeats_authority = std::exchange(authority_is_sent_, true) && board_.has_channels;
     if (!said.repeats_authority) said.authority = authority_;
     said.lease = std::move(lease);
-    if (importer_) said.registry.round = importer_->round();
+    if (importer_) said.registry = importer_->request();
     said.bandwidth.limit = board_.context.half.bandwidth;
     for (auto& [key, carried] : board_.copies) {
         const LagGauge& lag = carried.copy.lag();

@@ -1,5 +1,6 @@
 #include "mirror/target/record_intake.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "mirror/target/source_choice.hpp"
 
 #include <utility>
@@ -62,6 +63,7 @@ void RecordIntake::start() {
         schema_watch_.emplace(board_).start(session_);
     session_.on_stop([this] {
         if (translator_) translator_->stop();
+        if (importer_ != nullptr) importer_->wake();
         for (FrameStream* stream : streams_) stream->close();
     });
     session_.spawn([this] { return credit_loop(); });
@@ -141,7 +143,7 @@ bool RecordIntake::defer(const Frame& frame) {
         data != nullptr && framing_of(assignment).has_ids() &&
         !translator_->is_ready(board_.by_id(assignment)->target_topic, data->schemas);
     if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame) &&
-        !rules_.is_due(frame))
+        !rules_.is_due(frame) && awaited_ids(frame).empty())
         return false;
     enqueue(assignment, frame);
     return true;
@@ -169,6 +171,8 @@ Task<void> RecordIntake::deferred_loop() {
         last = assignment;
         if (rules_.is_due(frames.front())) co_await rules_.run(std::get<Started>(frames.front()));
         if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
+        if (importer_ != nullptr)
+            co_await importer_->await_import(awaited_ids(frames.front()), session_);
         if (session_.stopping()) co_return;
         if (const auto* const started = std::get_if<Started>(&frames.front()))
             take_started(*started);
@@ -237,6 +241,15 @@ bool RecordIntake::take(const Frame& frame) {
         return false;
     }
     return true;
+}
+
+std::set<schemas::WireId> RecordIntake::awaited_ids(const Frame& frame) {
+    const auto* const data = importer_ != nullptr ? std::get_if<Data>(&frame) : nullptr;
+    const CarriedPartition* const carried =
+        data != nullptr ? board_.by_id(data->assignment) : nullptr;
+    // The keys of a pair's coordinator logs begin with a zero byte too.
+    if (carried == nullptr || config::is_reserved_topic(carried->origin.topic_name)) return {};
+    return importer_->awaited_ids(data->records);
 }
 
 config::SchemaFraming RecordIntake::framing_of(std::int64_t assignment) {

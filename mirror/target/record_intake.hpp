@@ -5,6 +5,7 @@
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/restore_check.hpp"
 #include "mirror/target/rule_watch.hpp"
+#include "mirror/target/schema_importer.hpp"
 #include "mirror/target/schema_translator.hpp"
 #include "mirror/target/schema_watch.hpp"
 #include "mirror/target/tombstone_watch.hpp"
@@ -39,6 +40,8 @@ class RecordIntake {
     [[nodiscard]] Status on_welcome(const Hello& hello, const Welcome& welcome);
     // The leading mirror calls this before start().
     [[nodiscard]] runtime::Task<Status> watch_tombstones();
+    // It calls this too if the link imports schemas. Records then wait for theirs.
+    void hold_for(SchemaImporter& importer) { importer_ = &importer; }
     void start();
     // The next frame of the control connection that is not about records or log ends. A Topics
     // frame is returned whole. It also fails when a data connection does.
@@ -69,6 +72,7 @@ class RecordIntake {
     void recheck_schemas(std::int64_t assignment);
     [[nodiscard]] runtime::Task<void> deferred_loop();
     [[nodiscard]] runtime::Task<void> check_restore(std::int64_t assignment, const Frame& frame);
+    [[nodiscard]] std::set<schemas::WireId> awaited_ids(const Frame& frame);
     [[nodiscard]] config::SchemaFraming framing_of(std::int64_t assignment);
     void stop_untranslated(std::int64_t assignment, std::string why);
     void take_started(const Started& started);
@@ -92,6 +96,7 @@ class RecordIntake {
     std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::optional<SchemaWatch> schema_watch_;             // if the target declares a registry
+    SchemaImporter* importer_ = nullptr;                  // with `schemas: import`
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them
 };
 

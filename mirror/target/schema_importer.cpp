@@ -3,6 +3,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/link/link_order.hpp"
+#include "common/schemas/schema_ids.hpp"
 #include "mirror/link/link_types.hpp"
 #include "mirror/link/schema_intervals.hpp"
 
@@ -14,6 +15,9 @@ namespace {
 
 constexpr Duration kLastListingTimeout = 10s;
 constexpr schemas::SchemaId kReservedSchemaIds = 1000;
+// Records may be waiting for the next schemas meanwhile.
+constexpr Duration kLevelImportTurn = 200ms;
+constexpr Duration kLastLevelImportTime = 5s;
 
 std::size_t stored_bytes(const schemas::SubjectVersion& one) {
     return one.subject.size() + one.request.size();
@@ -42,9 +46,7 @@ std::vector<schemas::SubjectVersion> withdrawn_versions(
 ) {
     std::vector<schemas::SubjectVersion> withdrawn;
     for (const auto& [key, one] : present) {
-        const auto sibling = wanted.lower_bound({one.subject, 0});
-        if (one.is_deleted || wanted.contains(key) || sibling == wanted.end() ||
-            sibling->second.subject != one.subject)
+        if (one.is_deleted || wanted.contains(key) || !schemas::has_subject(wanted, one.subject))
             continue;
         withdrawn.emplace_back(one).is_deleted = true;
     }
@@ -57,7 +59,8 @@ SchemaImporter::SchemaImporter(LinkBoard& board, std::function<void()> ping)
     : board_(board),
       ping_(std::move(ping)),
       registry_(board.world(), *board.context.config.registry_of(board.context.half.cluster)),
-      woken_(board.world().waits()) {}
+      woken_(board.world().waits()),
+      imported_(board.world().waits()) {}
 
 Task<void> SchemaImporter::loop(runtime::TaskGroup& tasks, std::function<bool()> is_active) {
     tasks.on_stop([this] {
@@ -83,6 +86,8 @@ void SchemaImporter::begin_session() {
     wanted_.clear();
     wanted_bytes_ = 0;
     source_error_.clear();
+    level_error_.clear();
+    has_all_levels_ = false;
     asked_at_ = board_.world().now();
     if (round_ != 0) round_ = ++last_round_;
 }
@@ -104,10 +109,26 @@ void SchemaImporter::take(const schemas::RegistryUpdate& update) {
     }
     if (wanted_bytes_ > schemas::kLargestRegistryBytes) source_error_ = "it has too many schemas";
     if (!update.changes.empty()) asked_at_ = board_.world().now();
-    if (update.changes.empty() && (update.round == 0 || update.round == listed_round_)) return;
+    take_levels(update);
+    if (update.changes.empty() && update.levels.empty() &&
+        (update.round == 0 || update.round == listed_round_))
+        return;
     if (update.round != 0) listed_round_ = update.round;
     has_news_ = true;
     woken_.notify_all();
+}
+
+void SchemaImporter::take_levels(const schemas::RegistryUpdate& update) {
+    level_error_ = printable(update.level_error);
+    has_all_levels_ = update.has_all_levels;
+    if (!has_all_levels_) has_imported_levels_ = false;
+    for (const auto& [subject, level] : update.levels) {
+        if (!subject.empty() && !schemas::has_subject(wanted_, subject)) continue;
+        const bool is_known = levels_.contains(subject) && levels_.at(subject) == level;
+        // Checking a known level again would keep the new primary's registry closed for longer.
+        if (!is_known || phase_ != Phase::kLastRound) due_levels_.insert(subject);
+        levels_[subject] = level;
+    }
 }
 
 Task<Status> SchemaImporter::step() {
@@ -155,7 +176,9 @@ Task<Status> SchemaImporter::follow(bool is_standby) {
         next_check_ = std::min(
             next_check_, board_.world().now() + schema_sample_interval(board_.context.config)
         );
-    co_return imported;
+    const Status leveled = co_await import_levels(kLevelImportTurn);
+    if (leveled && !due_levels_.empty()) has_news_ = true;
+    co_return imported ? leveled : imported;
 }
 
 Task<Status> SchemaImporter::open() {
@@ -167,7 +190,8 @@ Task<Status> SchemaImporter::open() {
         if (!is_importing) co_return Status{};
         ask_for_listing();
     }
-    if (listed_round_ != round_ && board_.stream != nullptr && source_error_.empty() &&
+    const bool has_listing = listed_round_ == round_ && (has_all_levels_ || !level_error_.empty());
+    if (!has_listing && board_.stream != nullptr && source_error_.empty() &&
         board_.world().now() < asked_at_ + kLastListingTimeout)
         co_return Status{};
     SEALANE_CO_TRY(present_, co_await registry_.all_versions());
@@ -178,6 +202,7 @@ Task<Status> SchemaImporter::open() {
     Status reserved;
     if (!is_complete) reserved = co_await reserve_ids();
     if (!reserved && reserved.error().code() == ErrorCode::kNetworkException) co_return reserved;
+    const Status leveled = co_await import_levels(kLastLevelImportTime);
     SEALANE_CO_CHECK(co_await registry_.set_importing(false));
     board_.world()
         .log("mirror.schemas")
@@ -185,10 +210,14 @@ Task<Status> SchemaImporter::open() {
             "registry set to READWRITE",
             {{"link", board_.context.half.link},
              {"has_all_schemas", is_complete},
+             {"has_all_levels", leveled.has_value() && is_complete && has_imported_levels_},
              {"has_reserved_ids", !is_complete && reserved.has_value()}}
         );
     phase_ = Phase::kOpen;
     round_ = 0;
+    levels_.clear();
+    due_levels_.clear();
+    largest_imported_id_ = 0;
     co_return Status{};
 }
 
@@ -246,8 +275,25 @@ Task<Status> SchemaImporter::import_changes() {
             if (outcome) outcome = fail(error);
         }
     }
-    if (outcome) imported_round_ = round;
+    if (!outcome) co_return outcome;
+    imported_round_ = round;
+    if (round_ != 0 && round == round_) note_imported_ids();
+    imported_.notify_all();
     co_return outcome;
+}
+
+Task<Status> SchemaImporter::import_levels(Duration time) {
+    const Instant deadline = board_.world().now() + time;
+    while (!due_levels_.empty() && board_.world().now() < deadline) {
+        const std::string subject = due_levels_.extract(due_levels_.begin()).value();
+        const schemas::CompatibilityLevel wanted{subject, levels_.at(subject)};
+        const Status done = co_await registry_.import_level(wanted);
+        if (done) continue;
+        due_levels_.insert(subject);
+        co_return fail(done.error().code(), "a compatibility level: " + done.error().detail());
+    }
+    if (due_levels_.empty() && has_all_levels_) has_imported_levels_ = true;
+    co_return Status{};
 }
 
 Task<Status> SchemaImporter::import_one(schemas::SubjectVersion one) {
@@ -275,6 +321,11 @@ Task<Status> SchemaImporter::import_one(schemas::SubjectVersion one) {
     co_return Status{};
 }
 
+bool SchemaImporter::is_following() const {
+    return board_.running() &&
+           (phase_ == Phase::kImporting || board_.direction.acls == AclReach::kAll);
+}
+
 std::optional<LinkFinding> SchemaImporter::finding() const {
     const std::string& cluster = board_.context.half.cluster;
     const auto stalled = [](std::string text) {
@@ -290,18 +341,28 @@ std::optional<LinkFinding> SchemaImporter::finding() const {
             "cannot import schemas into the registry of " + cluster + ": " + target_error_ +
             ". Records are still replicated"
         );
-    const bool is_standby = board_.direction.acls == AclReach::kAll;
-    if (!board_.running() || (phase_ != Phase::kImporting && !is_standby)) return std::nullopt;
+    if (!is_following()) return std::nullopt;
     if (!source_error_.empty())
         return stalled(
             "cannot list the source's registry: " + source_error_ + ". Records are still replicated"
         );
-    if (phase_ == Phase::kImporting && imported_round_ == round_) return std::nullopt;
+    if (!level_error_.empty())
+        return stalled("cannot read a compatibility level at the source: " + level_error_);
+    if (phase_ == Phase::kImporting && imported_round_ == round_ && has_imported_levels_)
+        return std::nullopt;
     if (round_ != 0 && listed_round_ != round_ &&
         board_.world().now() > asked_at_ + board_.context.config.stalled_after)
         return stalled(
             "the source's mirror sends no schemas; upgrade it, and give it schemas: import too"
         );
+    if (overdue_round_ > imported_round_)
+        return stalled(concat(
+            "records with schema ID ",
+            schemas::wire_id_text(overdue_id_),
+            " have reached ",
+            cluster,
+            " before the import of schemas has ended, so a failover now may leave them undecodable"
+        ));
     return LinkFinding{Verdict::kStarting, "importing schemas into the registry of " + cluster};
 }
 

@@ -5,7 +5,7 @@ import struct
 import pytest
 from harness import kcat
 from harness.processes import Daemon, free_ports
-from harness.waiting import wait_for
+from harness.waiting import wait_for, wait_until
 from support.estate import Estate
 from support.schema_registry import HostedRegistry, MockRegistry, clusters_with_registries, framed, messages, produce, stored
 
@@ -99,30 +99,58 @@ def test_record_rules_keep_ids_in_headers(workspace):
     assert [(one.value(), one.headers()) for one in messages(hub)] == [(b'{"id":1}', [header])]
 
 
+def test_record_rules_and_consume_read_ids_in_headers(workspace):
+    def order(*names):
+        return json.dumps({"type": "record", "name": "Order", "fields": [{"name": name, "type": "string"} for name in names]})
+
+    def consumed(address, registry):
+        out = estate.at(address, "topic", "consume", "orders", "--offset=beginning", "--exit", "--output=json",
+                        f"--registry={registry.endpoint}")
+        return [(one["value_schema_id"], one["value_decoded"]) for one in map(json.loads, out.splitlines())]
+
+    estate = Estate(workspace)
+    clusters, (site, ours), (hub, theirs) = clusters_with_registries(estate, "site", "hub", kind=HostedRegistry)
+    theirs.add("other", "the hub's own")
+    number = ours.add("orders-value", order("card", "item"))
+    for header in id_headers(ours, number):
+        produce(site, b"\14secret\6pen", headers=[header])
+    assert consumed(site, ours) == 3 * [(number, {"card": "secret", "item": "pen"})]
+    rule = {"format": "avro", "keep": ["item"], "key": "keep", "schema": "reduced"}
+    estate.deploy(clusters, [{"from": "site", "to": "hub", "schemas": True, "records": [rule]}])
+    estate.wait_verified(3)
+    assert stored(hub) == 3 * [(None, b"\6pen")]
+    assert consumed(hub, theirs) == 3 * [(theirs.versions["orders-value", 1], {"item": "pen"})]
+    assert estate.sealane("link", "preview", "site->hub", "orders")[1].count('{"item":"pen"}') == 3
+
+    produce(site, b"\14secret\6pen", headers=[("__value_schema_id", b"\1" + bytes(range(16)))])
+    estate.wait_status("STALLED", "cannot decode the value at offset 3", "GUID")
+    assert len(stored(hub)) == 3
+
+
 def wait_for_broker(address):
     wait_for("the broker responds", lambda: "1 brokers" in kcat.kcat(address, "-L", "-m", 2), 120, pause=0.5)
 
 
 def wait_imported(primary, standby):
     def state(registry):
-        return registry.schemas, registry.versions, registry.deleted
+        return registry.schemas, registry.versions, registry.deleted, registry.levels
 
     wait_for("the standby has the primary's schemas", lambda: state(standby) == state(primary), 90, lambda: state(standby))
     wait_for("the modes follow the roles", lambda: (primary.mode, standby.mode) == ("READWRITE", "IMPORT"), 60)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("kind", ["sealane", "kafka"])
-def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, kind):
-    estate = Estate(workspace)
+def expect(estate, expected_code, *words):
+    code, out = estate.sealane(*words)
+    assert code == expected_code, out
+    return out
+
+
+def start_hosted_sites(estate, kind, links):
+    """Returns the clusters' keys, their brokers and their addresses by name, and then the registries of east and west."""
+    workspace = estate.space
     east, west = (workspace.add(HostedRegistry()) for _ in range(2))
     at = {name: f"127.0.0.1:{port}" for name, port in zip(("east", "west"), free_ports(2), strict=True)}
     clusters, brokers = {"east": {"schema_registry": {"url": east.endpoint}}, "west": {"schema_registry": {"url": west.endpoint}}}, {}
-
-    def must(*words):
-        code, out = estate.sealane(*words)
-        assert code == 0, out
-
     if kind == "kafka":
         for name, keys in clusters.items():
             brokers[name] = estate.broker(name)
@@ -131,16 +159,24 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
         for name, keys in clusters.items():
             listeners = [{"name": "tls", "address": f"127.0.0.1:{free_ports(1)[0]}"}, {"name": "plain", "tls": "none", "address": at[name]}]
             keys["brokers"] = [{"id": 1, "listeners": listeners}]
-        estate.describe(clusters, IMPORTING)
-        must("domain", "ca", "here")
-        must("domain", "issue", "here")
-        must("topology", "render", f"--to={workspace.path('hosts')}")
+        estate.describe(clusters, links)
+        expect(estate, 0, "domain", "ca", "here")
+        expect(estate, 0, "domain", "issue", "here")
+        estate.render_mirror()
         for name in clusters:
             command = [workspace.binaries / "sealane-broker", "--config=broker.yaml"]
             brokers[name] = workspace.add(Daemon(name, command, workspace.directory, cwd=workspace.path(f"hosts/{name}-1")))
             brokers[name].start()
             wait_for_broker(at[name])
         estate.at(at["east"], "topic", "create", "orders")
+    return clusters, brokers, at, east, west
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["sealane", "kafka"])
+def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, kind):
+    estate = Estate(workspace)
+    clusters, brokers, at, east, west = start_hosted_sites(estate, kind, IMPORTING)
     for number in range(4):
         east.add(f"unreplicated-{number}", f"schema {number}")
     east.add("money", "money")
@@ -148,13 +184,15 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
     east.add("orders-value", "withdrawn")
     east.deleted.add(("orders-value", 2))
     produce(at["east"], b"payload", headers=[guid_header(east, first)])
+    east.levels |= {"": "FULL", "money": "NONE", "orders-value": "FORWARD"}
     west.add("local-value", "of another application")
     estate.deploy(clusters, IMPORTING)
     estate.wait_status("STALLED", "it has subjects such as local-value and none of the primary's schemas")
-    assert west.mode == "READWRITE"
+    assert (west.mode, west.levels) == ("READWRITE", {"": "BACKWARD"})
     west.schemas, west.versions = {}, {}
     estate.wait_verified(1)
-    assert west.versions == east.versions
+    assert (west.versions, west.levels) == (east.versions, east.levels)
+    del east.levels["money"]
     wait_imported(east, west)
 
     purged = east.add("money", "purged")
@@ -173,7 +211,9 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
 
     # Only the listing after the switchover finds this version, which has no new ID.
     east.add("returns-value", "third")
-    must("link", "switchover", "east->west", "--yes")
+    east.levels["orders-value"] = "FULL_TRANSITIVE"
+    expect(estate, 0, "link", "switchover", "east->west", "--yes")
+    assert (west.mode, west.levels["orders-value"]) == ("READWRITE", "FULL_TRANSITIVE")
     wait_imported(west, east)
     assert ("returns-value", 1) in west.versions and not [name for name, _ in west.versions if name.startswith("sealane.")]
     produce(at["west"], framed(west.add("orders-value", "fourth")))
@@ -184,18 +224,108 @@ def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, k
     lost = west.add("orders-value", "lost")
     estate.wait_status("STALLED", "cannot list the source's registry", "503")
     brokers["west"].kill()
-    must("link", "failover", "west->east", "--yes")
-    wait_for("the new primary's registry accepts schemas", lambda: east.mode == "READWRITE", 60)
+    expect(estate, 0, "link", "failover", "west->east", "--yes")
     assert east.add("orders-value", "fifth") > lost
 
     west.hook = lambda request: None
     brokers["west"].start()
     wait_for_broker(at["west"])
-    must("link", "rejoin", "west->east", "--yes")
+    expect(estate, 0, "link", "rejoin", "west->east", "--yes")
     estate.wait_status("STALLED", f"version 5 of the subject orders-value: it is schema {lost} there", "delete the version permanently")
     del west.versions["orders-value", 5], west.schemas[lost]
     wait_imported(east, west)
     estate.wait_verified(3)
+
+
+def test_records_wait_for_their_schemas_or_the_failover_names_them(workspace):
+    def count_at_import(request):
+        if request.method == "POST":
+            counts.append(len(stored(at["west"])))
+
+    estate, counts = Estate(workspace), []
+    clusters, brokers, at, east, west = start_hosted_sites(estate, "kafka", IMPORTING)
+    produce(at["east"], framed(east.add("orders-value", "first")))
+    estate.deploy(clusters, IMPORTING)
+    estate.wait_verified(1)
+    west.hook = count_at_import
+    produce(at["east"], framed(east.add("orders-value", "second")), codec="zstd")
+    estate.wait_verified(2)
+    # This key is a timestamp, which looks like ID 107225.
+    produce(at["east"], b"payload", key=struct.pack(">q", 107225 << 24), headers=[guid_header(east, east.add("orders-value", "third"))])
+    estate.wait_verified(3)
+    assert counts == [1, 2]
+
+    east.hook = lambda request: (503, "")
+    lost = east.add("orders-value", "lost")
+    produce(at["east"], framed(lost))
+    produce(at["east"], b"payload", headers=[guid_header(east, lost)])
+    wait_for("an outage of the registry holds no record back", lambda: len(stored(at["west"])) == 5, 60)
+    estate.wait_status("STALLED", "cannot list the source's registry")
+
+    brokers["east"].kill()
+    west.hook = lambda request: (403, {"message": "User is denied"}) if request.method == "PUT" else None
+    out = expect(estate, 3, "link", "failover", "east->west", "--yes", "--timeout=5s")
+    assert "registry of west is in IMPORT mode" in out and f"""'{{"mode":"READWRITE"}}' {west.endpoint}/mode""" in out, out
+    named = [line.strip() for line in out.splitlines() if " schema ID " in line]
+    assert named == [f"schema ID {one} in the values of orders" for one in (east.guid(lost), lost)], out
+    west.hook = lambda request: None
+    out = expect(estate, 3, "failover", "--cluster=east", "--yes", "--output=json")
+    assert '"complete":false' in out.replace(" ", "") and f"schema ID {lost} in" in out and "IMPORT mode" not in out, out
+    west.schemas[lost], west.versions["orders-value", 4] = east.schemas[lost], lost
+    expect(estate, 0, "link", "failover", "east->west", "--yes")
+
+
+@pytest.mark.long
+def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspace):
+    def wait_protected(answer):
+        def status():
+            return estate.sealane("status")[1]
+        wait_for(f"the status says {answer}", lambda: f"Protected: {answer}" in status(), 90, status, 0.5)
+
+    estate = Estate(workspace)
+    estate.pairs = [{"name": "shop", "clusters": ["east", "west"], "topics": ["orders"], "synchronous": True, "schemas": "import",
+                     "clients": {"tls": "none", "ports": free_ports(2)}}]
+    clusters, _, at, east, west = start_hosted_sites(estate, "sealane", [])
+    estate.deploy(clusters, [])
+    wait_protected("yes")
+    for text in ("first", "second", "third"):
+        produce(at["east"], framed(number := east.add("orders-value", text)))
+        assert number in west.schemas
+
+    west.hook = lambda request: (503, "")
+    for text in ("fourth", "fifth"):
+        produce(at["east"], framed(east.add("orders-value", text)))
+    wait_protected("NO")
+    west.hook = lambda request: None
+    wait_protected("yes")
+    expect(estate, 0, "switchover", "shop", "--yes")
+    assert (west.mode, west.versions) == ("READWRITE", east.versions)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("links", [IMPORTING, [{"from": "east", "to": "west", "schemas": True}]], ids=["import", "translation"])
+def test_an_idle_link_seldom_asks_the_registries_and_a_removed_one_never(workspace, links):
+    def exceeds(count):
+        """Watches both registries for two check intervals."""
+        for registry in (east, west):
+            registry.requests.clear()
+        return wait_until(lambda: max(len(east.requests), len(west.requests)) > count, 12)
+
+    estate = Estate(workspace)
+    clusters, _, at, east, west = start_hosted_sites(estate, "kafka", links)
+    produce(at["east"], *(framed(east.add("orders-value", f"version {number}")) for number in range(8)))
+    produce(at["east"], b"plain", topic="returns")
+    other = {"name": "other", "from": "east", "to": "west", "topics": ["returns"]}
+    estate.deploy(clusters, [*links, other])
+    estate.wait_verified(9)
+    assert not exceeds(400), [one.path for one in east.requests + west.requests]
+    print(len(east.requests), len(west.requests), [one.path for one in east.requests + west.requests])
+    assert east.requests and west.requests
+
+    estate.describe(clusters, [other])
+    estate.mirror.config.write_text(estate.render_mirror())
+    wait_for("the mirror has dropped the links", lambda: set(estate.mirror.links()) == {"other"}, 60)
+    assert not exceeds(0), [one.path for one in east.requests + west.requests]
 
 
 def test_an_import_needs_a_replica_link_and_a_registry_of_its_own(workspace):

@@ -5,5 +5,5 @@ sealane_client_library(sealane_topology_recovery
             last_word.cpp record_stream.cpp replay_writer.cpp salvage.cpp
             newer_values.cpp salvage_catalog.cpp salvage_journal.cpp salvage_replay.cpp salvage_selection.cpp
             stranded_topics.cpp failback.cpp site.cpp site_report.cpp working_primary.cpp far_salvage.cpp far_standby.cpp
-            resume_point.cpp source_renewal.cpp source_renewal_steps.cpp
-    DEPS sealane_topology_links sealane_topology_verify)
+            promoted_registry.cpp resume_point.cpp source_renewal.cpp source_renewal_steps.cpp
+    DEPS sealane_schemas sealane_topology_links sealane_topology_verify)

@@ -8,6 +8,7 @@
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/promoted_registry.hpp"
 #include "topology/recovery/working_primary.hpp"
 
 #include <algorithm>
@@ -261,6 +262,17 @@ Task<Status> fail_site_move(
     co_return Status{};
 }
 
+Task<void> check_site_registry(
+    ClusterPool& pool, const SiteOrder& order, SiteMove& move, const SiteHooks& hooks
+) {
+    const std::string problems =
+        co_await check_promoted_registry(pool, *move.link, order.timeout, hooks.interrupted);
+    move.has_registry_problem = !problems.empty();
+    if (problems.empty()) co_return;
+    if (!move.reason.empty() && !move.reason.ends_with('\n')) move.reason += '\n';
+    move.reason += problems;
+}
+
 }  // namespace
 
 bool SiteMove::is_new() const {
@@ -270,7 +282,8 @@ bool SiteMove::is_new() const {
 
 bool SitePlan::is_complete() const {
     return std::ranges::all_of(moves, [](const SiteMove& move) {
-        return move.state == MoveState::kMoved || move.state == MoveState::kElsewhere;
+        return (move.state == MoveState::kMoved || move.state == MoveState::kElsewhere) &&
+               !move.has_registry_problem;
     });
 }
 
@@ -356,9 +369,12 @@ Task<Result<SitePlan>> plan_site(ClusterPool& pool, SiteOrder order) {
 Task<SitePlan> run_site(ClusterPool& pool, SitePlan plan, SiteHooks hooks) {
     const auto run_move = [&plan, &hooks](ClusterPool& own, SiteMove& move) -> Task<void> {
         if (move.state != MoveState::kPlanned && move.state != MoveState::kElsewhere) co_return;
+        // A reason names another primary than the link's target.
+        const bool leads_to_primary = move.reason.empty();
         Status done{};
         if (move.switchover) done = co_await switch_site_move(own, plan.order, move, hooks);
         if (move.failover) done = co_await fail_site_move(own, plan.order, move, hooks);
+        if (done && leads_to_primary) co_await check_site_registry(own, plan.order, move, hooks);
         if (done) co_return;
         if (move.state == MoveState::kPlanned) move.state = MoveState::kUnfinished;
         move.reason = done.error().is_stopped() ? "interrupted" : sentence_of(done.error());

@@ -41,6 +41,7 @@ struct SiteMove {
     bool needs_rejoin = false;
     std::optional<bool> lossless = {};   // the outcome of a synchronous pair's failover
     bool is_worse_than_planned = false;  // as in FailoverOutcome
+    bool has_registry_problem = false;   // `reason` ends with check_promoted_registry()'s text
 
     // Whether running it starts something that an earlier run has not ordered.
     [[nodiscard]] bool is_new() const;
@@ -52,7 +53,8 @@ struct SitePlan {
     // Clusters of the datacenter that have no replica link to or from any other cluster.
     std::vector<std::string> without_standby = {};
 
-    // Whether no pair or replica link has its primary in the datacenter any more.
+    // Whether no pair or replica link has its primary in the datacenter any more, and applications
+    // can use the new primaries' schema registries.
     [[nodiscard]] bool is_complete() const;
 };
 

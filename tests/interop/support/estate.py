@@ -8,6 +8,7 @@ from harness.waiting import wait_for
 class Estate:
     def __init__(self, space, has_admin=True):
         self.space, self.mirror, self.admin = space, None, f"127.0.0.1:{free_ports(1)[0] if has_admin else 0}"
+        self.pairs = []
 
     def broker(self, name, extra="", listeners=None):
         """Starts a Sealane broker that serves only Kafka's own APIs."""
@@ -26,17 +27,21 @@ class Estate:
             "paths": {"data": str(self.space.directory), "run": str(self.space.directory)},
             "clusters": [{"name": name, "domain": "here"} | ({} if "brokers" in keys else {"kind": "kafka", "tls": "none"}) | keys
                          for name, keys in clusters.items()],
-            "links": [{"kind": "aggregate", "topics": ["orders*"]} | link for link in links]}))
+            "links": [{"kind": "aggregate", "topics": ["orders*"]} | link for link in links]}
+            | ({"pairs": self.pairs} if self.pairs else {})))
+
+    def render_mirror(self):
+        """Returns the mirror's file."""
+        code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")
+        assert code == 0, out
+        return self.space.path("hosts/mirror-here/mirror/here.yaml").read_text() + "topic.interval.ms: 300\n"
 
     def deploy(self, clusters, links, mirror_settings=""):
         self.describe(clusters, links)
         if self.mirror:
             self.mirror.stop()
-        code, out = self.sealane("topology", "render", f"--to={self.space.path('hosts')}")
-        assert code == 0, out
-        host = self.space.path("hosts/mirror-here")
-        self.mirror = self.space.mirror("mirror", (host / "mirror/here.yaml").read_text() + "topic.interval.ms: 300\n" + mirror_settings)
-        self.mirror.wrapper = ["env", "-C", host]
+        self.mirror = self.space.mirror("mirror", self.render_mirror() + mirror_settings)
+        self.mirror.wrapper = ["env", "-C", self.space.path("hosts/mirror-here")]
         self.mirror.start()
 
     def sealane(self, *words):

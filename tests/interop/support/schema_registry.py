@@ -67,10 +67,13 @@ class MockRegistry(WebServer):
 
 
 class HostedRegistry(WebServer):
-    """Follows the source of Confluent's registry for GUIDs, metadata, modes and soft deletes. `versions` goes by (subject, version)."""
+    """Follows the source of Confluent's registry for GUIDs, metadata, modes, levels and soft deletes.
+
+    `versions` goes by (subject, version), and `levels` by subject, with "" for the default."""
 
     def __init__(self):
         self.schemas, self.versions, self.deleted, self.mode = {}, {}, set(), "READWRITE"
+        self.levels = {"": "BACKWARD"}
         super().__init__()
 
     @staticmethod
@@ -119,6 +122,13 @@ class HostedRegistry(WebServer):
                     return 422, {"message": "Cannot import since found existing subjects"}
                 self.mode = body["mode"]
                 return 200, body
+            case "GET", "config", *name if "".join(name) in self.levels:
+                return 200, {"compatibilityLevel": self.levels["".join(name)]}
+            case "PUT", "config", *name:
+                self.levels["".join(name)] = body["compatibility"]
+                return 200, body
+            case "DELETE", "config", subject if subject in self.levels:
+                return 200, {"compatibilityLevel": self.levels.pop(subject)}
             case "GET", "schemas":
                 places = sorted(self.versions.keys() - (set() if query["deleted"] == "true" else self.deleted))
                 return 200, json.dumps([self.describe(place) for place in places[int(query["offset"]):][:5]])  # a low search limit

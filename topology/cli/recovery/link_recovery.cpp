@@ -20,6 +20,7 @@
 #include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/promoted_registry.hpp"
 #include "topology/recovery/promotion.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/renewal.hpp"
@@ -135,6 +136,15 @@ Task<ExitCode> on_link(
     co_return code ? *code : refuse_operation(code.error());
 }
 
+// Returns whether applications can use the registry of the link's target, and says why not.
+Task<bool> confirm_registry(const LinkSession& session, const Link& link) {
+    const std::string problems = co_await check_promoted_registry(
+        session.pool, link, session.timeout, session.context.interrupted
+    );
+    if (!problems.empty()) note(std::string_view(problems).substr(0, problems.size() - 1));
+    co_return problems.empty();
+}
+
 void print_failover(
     const LinkSession& session, const FailoverPlan& plan, const FailoverOutcome& outcome
 ) {
@@ -211,7 +221,9 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
             "warning: --was-waived does not change a failover that has ended, so the status may "
             "omit the loss until the old primary is back"
         );
-    co_return outcome->is_worse_than_planned ? ExitCode::kObjectiveMissed : ExitCode::kOk;
+    const bool has_registry = co_await confirm_registry(session, plan.link);
+    co_return has_registry && !outcome->is_worse_than_planned ? ExitCode::kOk
+                                                              : ExitCode::kObjectiveMissed;
 }
 
 Task<Result<ExitCode>> report_abort(const LinkSession& session, AbortOutcome outcome) {
@@ -361,6 +373,7 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
             from + " does not follow yet: " + outcome->rejoin_error->to_string() +
             "\nTo resume, run: " + session.command("rejoin")
         );
+    const bool has_registry = co_await confirm_registry(session, session.link);
     if (json)
         print_json(boost::json::object{
             {"link", session.name},
@@ -373,7 +386,8 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
         co_return ExitCode::kObjectiveMissed;
     }
     if (outcome->rejoin_error && session.link.has_kafka()) co_return ExitCode::kObjectiveMissed;
-    if (!outcome->rejoin_error || session.link.synchronous.include.empty()) co_return ExitCode::kOk;
+    if (!outcome->rejoin_error || session.link.synchronous.include.empty())
+        co_return has_registry ? ExitCode::kOk : ExitCode::kObjectiveMissed;
     note("Synchronous writes at " + to + " may be blocked until " + from + " has rejoined.");
     co_return ExitCode::kObjectiveMissed;
 }

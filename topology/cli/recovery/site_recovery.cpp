@@ -38,7 +38,9 @@ ExitCode site_exit_code(const SitePlan& done) {
         std::ranges::none_of(done.moves, &SiteMove::is_worse_than_planned))
         return ExitCode::kOk;
     if (has(SiteMove::State::kUnfinished)) return ExitCode::kUnreachable;
-    return has(SiteMove::State::kMoved) ? ExitCode::kObjectiveMissed : ExitCode::kFailed;
+    const bool has_moved = has(SiteMove::State::kMoved) ||
+                           std::ranges::any_of(done.moves, &SiteMove::has_registry_problem);
+    return has_moved ? ExitCode::kObjectiveMissed : ExitCode::kFailed;
 }
 
 Task<ExitCode> move_site(CommandContext context, ClusterPool& pool, SiteOrder order) {
