@@ -143,11 +143,9 @@ class RulePreviewer {
         if (schema == known.end() || !schema->second) return;
         const auto* const avro = std::get_if<schemas::AvroSchema>(&*schema->second);
         const auto* const protobuf = std::get_if<schemas::ProtobufSchema>(&*schema->second);
-        const auto json = avro != nullptr
-                              ? schemas::avro_to_json(*avro, framed->payload)
-                              : framed->protobuf_value().and_then([&](const auto& value) {
-                                    return schemas::protobuf_to_json(*protobuf, value);
-                                });
+        Result<std::string> json = avro != nullptr ? schemas::avro_to_json(*avro, framed->payload)
+                                                   : framed->protobuf_value();
+        if (json && protobuf != nullptr) json = schemas::protobuf_to_json(*protobuf, *json);
         if (json) (is_key ? record.key : record.value) = BufferSlice::copy_of(*json);
     }
 
