@@ -168,7 +168,6 @@ def start_hosted_sites(estate, kind, links):
             brokers[name] = workspace.add(Daemon(name, command, workspace.directory, cwd=workspace.path(f"hosts/{name}-1")))
             brokers[name].start()
             wait_for_broker(at[name])
-        estate.at(at["east"], "topic", "create", "orders")
     return clusters, brokers, at, east, west
 
 
@@ -177,6 +176,7 @@ def start_hosted_sites(estate, kind, links):
 def test_a_standby_imports_schemas_and_the_mode_follows_the_primary(workspace, kind):
     estate = Estate(workspace)
     clusters, brokers, at, east, west = start_hosted_sites(estate, kind, IMPORTING)
+    estate.at(at["east"], "topic", "create", "orders")
     for number in range(4):
         east.add(f"unreplicated-{number}", f"schema {number}")
     east.add("money", "money")
@@ -264,7 +264,7 @@ def test_records_wait_for_their_schemas_or_the_failover_names_them(workspace):
 
     brokers["east"].kill()
     west.hook = lambda request: (403, {"message": "User is denied"}) if request.method == "PUT" else None
-    out = expect(estate, 3, "link", "failover", "east->west", "--yes", "--timeout=5s")
+    out = expect(estate, 3, "link", "failover", "east->west", "--yes", "--force", "--timeout=5s")
     assert "registry of west is in IMPORT mode" in out and f"""'{{"mode":"READWRITE"}}' {west.endpoint}/mode""" in out, out
     named = [line.strip() for line in out.splitlines() if " schema ID " in line]
     assert named == [f"schema ID {one} in the values of orders" for one in (east.guid(lost), lost)], out
@@ -287,6 +287,8 @@ def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspac
                      "clients": {"tls": "none", "ports": free_ports(2)}}]
     clusters, _, at, east, west = start_hosted_sites(estate, "sealane", [])
     estate.deploy(clusters, [])
+    create = ("topic", "create", "orders", f"--bootstrap={at['east']}")
+    wait_for("the pair has begun", lambda: workspace.sealane(*create)[0] == 0, 60, pause=0.5)
     wait_protected("yes")
     for text in ("first", "second", "third"):
         produce(at["east"], framed(number := east.add("orders-value", text)))
@@ -318,8 +320,8 @@ def test_an_idle_link_seldom_asks_the_registries_and_a_removed_one_never(workspa
     other = {"name": "other", "from": "east", "to": "west", "topics": ["returns"]}
     estate.deploy(clusters, [*links, other])
     estate.wait_verified(9)
-    assert not exceeds(400), [one.path for one in east.requests + west.requests]
-    print(len(east.requests), len(west.requests), [one.path for one in east.requests + west.requests])
+    # Two checks of eight IDs take up to 48 requests, and an import also asks for the next ID every 300 ms.
+    assert not exceeds(130 if links is IMPORTING else 70), [one.path for one in east.requests + west.requests]
     assert east.requests and west.requests
 
     estate.describe(clusters, [other])
