@@ -277,10 +277,10 @@ def test_records_wait_for_their_schemas_or_the_failover_names_them(workspace):
 
 @pytest.mark.long
 def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspace):
-    def wait_protected(answer):
+    def wait_status(text):
         def status():
-            return estate.sealane("status")[1]
-        wait_for(f"the status says {answer}", lambda: f"Protected: {answer}" in status(), 90, status, 0.5)
+            return " ".join(estate.sealane("status")[1].split())
+        wait_for(f"the status has {text}", lambda: text in status(), 60, status, 0.5)
 
     estate = Estate(workspace)
     estate.pairs = [{"name": "shop", "clusters": ["east", "west"], "topics": ["orders"], "synchronous": True, "schemas": "import",
@@ -289,7 +289,7 @@ def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspac
     estate.deploy(clusters, [])
     create = ("topic", "create", "orders", f"--bootstrap={at['east']}")
     wait_for("the pair has begun", lambda: workspace.sealane(*create)[0] == 0, 60, pause=0.5)
-    wait_protected("yes")
+    wait_status("shop east west ready")
     for text in ("first", "second", "third"):
         produce(at["east"], framed(number := east.add("orders-value", text)))
         assert number in west.schemas
@@ -297,9 +297,9 @@ def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspac
     west.hook = lambda request: (503, "")
     for text in ("fourth", "fifth"):
         produce(at["east"], framed(east.add("orders-value", text)))
-    wait_protected("NO")
+    wait_status("Protected: NO")
     west.hook = lambda request: None
-    wait_protected("yes")
+    wait_status("shop east west ready")
     expect(estate, 0, "switchover", "shop", "--yes")
     assert (west.mode, west.versions) == ("READWRITE", east.versions)
 
