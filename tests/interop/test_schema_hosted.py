@@ -297,7 +297,7 @@ def test_a_synchronous_write_waits_for_its_schema_but_not_for_an_outage(workspac
     west.hook = lambda request: (503, "")
     for text in ("fourth", "fifth"):
         produce(at["east"], framed(east.add("orders-value", text)))
-    wait_status("Protected: NO")
+    wait_status("shop east west not ready")
     west.hook = lambda request: None
     wait_status("shop east west ready")
     expect(estate, 0, "switchover", "shop", "--yes")
