@@ -354,7 +354,7 @@ TEST_P(Hub, TwoLinksThatReplicateOneGroupComeToRest) {
         const std::int64_t written = b.status().groups.at(0).offsets;
         co_await b.sleep(kSettled);
         EXPECT_EQ(b.status().groups.at(0).offsets, written);
-        EXPECT_EQ(co_await next_at_hub(b), GetParam() == Target::kSealane ? "b1" : "b0");
+        EXPECT_EQ(co_await next_at_hub(b), "b1");
     });
 }
 
