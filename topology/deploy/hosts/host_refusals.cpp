@@ -28,6 +28,37 @@ std::string configured_broker(const PlannedProcess& one, const AppliedCopies& ap
     return file.heading() ? file.heading()->broker : "";
 }
 
+// Several copies may name a unit, as after a new name. The file's heading then says who wrote it.
+bool belongs_to(const PlannedProcess& one, const HostRecord& host, const NeighborRecord& neighbor) {
+    const std::string& unit = one.process.unit;
+    if (neighbor.is_former_name || !neighbor.units.contains(unit)) return false;
+    if (const auto& heading = one.configured.heading()) return heading->topology == neighbor.name;
+    return neighbor.knows_host_name && (neighbor.is_later || !host.process_names.contains(unit));
+}
+
+std::string other_deployment(const PlannedProcess& one, const AppliedCopies& applied) {
+    const auto host = applied.hosts.find(one.process.host);
+    if (host == applied.hosts.end() || one.configuration_there().empty() || one.there.unused_broker)
+        return {};
+    for (const NeighborRecord& neighbor : host->second.neighbors)
+        if (belongs_to(one, host->second, neighbor))
+            return concat(
+                one.process.unit,
+                " on ",
+                one.process.host,
+                " belongs to the deployment ",
+                neighbor.name,
+                ", and would be replaced by this file's ",
+                one.name,
+                ". Choose another host. To rename that deployment, first apply its file with only "
+                "the new name. If it is gone or has given up this process, delete "
+                "/etc/sealane/applied/",
+                neighbor.name,
+                ".json there"
+            );
+    return {};
+}
+
 // A cluster that the file no longer has was renamed, and its broker keeps the host.
 std::string other_broker(
     const PlannedProcess& one, const std::vector<PlannedProcess>& all, const AppliedCopies& applied
@@ -313,7 +344,8 @@ std::vector<std::string> host_refusals(
     std::vector<std::string> refusals;
     for (const PlannedProcess& one : all) {
         if (one.trouble || one.is_retired) continue;
-        std::string text = other_broker(one, all, applied);
+        std::string text = other_deployment(one, applied);
+        if (text.empty()) text = other_broker(one, all, applied);
         if (text.empty()) text = ProcessChange(one).refusal();
         if (!text.empty()) refusals.push_back(std::move(text));
     }

@@ -1,5 +1,5 @@
 #pragma once
-// Changes that would separate a process from its data or from its clients. No I/O.
+// Changes that would separate a process from its data, its clients or its deployment. No I/O.
 
 #include "topology/deploy/revisions/applied_store.hpp"
 

@@ -28,8 +28,9 @@ void drop_renamed_hosts(HostSurvey& survey) {
 // Another topology has configured these units since, so they are no longer this one's to retire.
 void drop_taken_units(HostSurvey& survey) {
     const auto is_taken = [&hosts = survey.copies.hosts](const auto& process) {
+        const auto has_it = [&](const NeighborRecord& one) { return one.has_taken(process.unit); };
         return hosts.contains(process.host) &&
-               hosts.at(process.host).taken_units.contains(process.unit);
+               std::ranges::any_of(hosts.at(process.host).neighbors, has_it);
     };
     std::erase_if(survey.departed.processes, is_taken);
     std::erase_if(survey.processes, [&is_taken](const PlannedProcess& one) {

@@ -1,5 +1,6 @@
 #include "topology/deploy/revisions/applied_store.hpp"
 
+#include "common/base/printable.hpp"
 #include "common/base/shell_word.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
@@ -35,7 +36,7 @@ constexpr Duration kRemoteLoginTime = 500ms;
 constexpr std::size_t kOpenCommandsMax = 200;  // each has three file descriptors
 constexpr std::string_view kRecordAnswer = "sealane-applied 1 ";
 
-// Prints the machine's ID, this topology's record, and the later records of other topologies.
+// Prints the machine's ID, this topology's record, and "AGE NAME RECORD" for each other topology.
 // Containers share the boot ID, and clones of a disk share the inode.
 constexpr std::string_view kReadRecord =
     R"sh(boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) &&
@@ -44,7 +45,11 @@ echo "sealane-applied 1 $machine"
 [ ! -f "$f.json" ] || cat "$f.json"
 echo
 for other in "${f%/*}"/*.json; do
-    [ "$other" = "$f.json" ] || [ "$f.json" -nt "$other" ] || cat "$other" 2>/dev/null || :
+    [ "$other" != "$f.json" ] && [ -f "$other" ] || continue
+    age=later name=${other##*/}
+    [ ! "$f.json" -nt "$other" ] || age=earlier
+    printf '%s %s ' "$age" "${name%.json}"
+    cat "$other" 2>/dev/null || :
     echo
 done
 )sh";
@@ -164,8 +169,13 @@ Status add_host_answer(CopyCollector& collector, const std::string& host, std::s
     for (const auto line : std::views::split(answer, '\n')) lines.emplace_back(line);
     if (lines.size() < 2) lines.resize(2);
     collector.add_of_host(host, lines[0].empty() ? host : std::string(lines[0]), lines[1]);
-    for (const std::string_view record : lines | std::views::drop(2))
-        collector.add_of_other_topology(host, record);
+    for (std::string_view line : lines | std::views::drop(2)) {
+        const bool is_later = line.starts_with("later ");
+        if (!is_later && !line.starts_with("earlier ")) continue;
+        line.remove_prefix(line.find(' ') + 1);
+        const std::string_view name = line.substr(0, line.find(' '));
+        collector.add_of_neighbor(host, printable(name), is_later, line.substr(name.size()));
+    }
     return {};
 }
 

@@ -8,6 +8,20 @@
 
 namespace sealane::topology {
 
+// The copy that a deployment of another name has stored on a host.
+struct NeighborRecord {
+    std::string name;
+    // The units that it runs there. If it calls the host by another name, those on all its hosts.
+    std::set<std::string> units;
+    bool knows_host_name = false;
+    bool is_later = false;        // than this deployment's copy, or the host has none
+    bool is_former_name = false;  // the file has all its processes and links
+
+    [[nodiscard]] bool has_taken(const std::string& unit) const {
+        return is_later && knows_host_name && units.contains(unit);
+    }
+};
+
 struct HostRecord {
     std::string machine;  // equal for two names of one host
     std::string digest;   // of its copy
@@ -17,8 +31,7 @@ struct HostRecord {
     bool is_shared = false;  // that deployment keeps one of them, so its copy stays too
     // The name of each unit's process. A host that has missed a revision keeps the earlier names.
     std::map<std::string, std::string> process_names = {};
-    // The units that a topology of another name has configured since this one was last stored.
-    std::set<std::string> taken_units = {};
+    std::vector<NeighborRecord> neighbors = {};
 };
 
 struct AppliedCopies {
@@ -30,7 +43,8 @@ struct AppliedCopies {
 };
 
 // Asks `hosts`, and then the other hosts that the newest copy names, except the `forgotten` ones.
-// `places` has the file's processes, sites and CAs. Copies of other deployments do not count.
+// `places` has the file's processes, sites, links and CAs. Copies of other deployments do not
+// count.
 [[nodiscard]] runtime::Task<AppliedCopies> read_applied(
     OperationContext context,
     const Topology& topology,

@@ -280,6 +280,9 @@ AppliedTopology places_of_file(const Topology& topology, const std::vector<Plann
     for (const Cluster& cluster : topology.clusters)
         if (cluster.kind == ClusterKind::kSealane)
             places.sites.push_back(applied_site(topology, cluster));
+    for (const Link& link : topology.links) places.links.push_back(applied_link(link));
+    for (const BackupLink& link : topology.backups)
+        places.links.push_back({link.name.value, link.from.value, "", "backup", "", "", {}, {}});
     return places;
 }
 
@@ -300,9 +303,6 @@ AppliedTopology next_revision(
     deployed += files_of_pods(topology);
     for (const Cluster& cluster : topology.clusters)
         deployed += add_applied_contents(cluster, next.contents);
-    for (const Link& link : topology.links) next.links.push_back(applied_link(link));
-    for (const BackupLink& link : topology.backups)
-        next.links.push_back({link.name.value, link.from.value, "", "backup", "", "", {}, {}});
     const std::string digest = identity::sha256_hex(deployed).substr(0, kRevisionDigestLength);
     if (!next.digests.empty() && next.digests.back() == digest) return next;
     ++next.revision;

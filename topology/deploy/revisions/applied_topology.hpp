@@ -81,7 +81,7 @@ struct AppliedTopology {
 // Unknown keys are ignored, and missing ones are empty. kMalformed: the text is no such record.
 [[nodiscard]] Result<AppliedTopology> parse_applied(std::string_view text);
 
-// The processes and sites of the file, without a revision.
+// The processes, sites and links of the file, without a revision.
 [[nodiscard]] AppliedTopology places_of_file(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );

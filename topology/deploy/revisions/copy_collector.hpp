@@ -25,13 +25,24 @@ class CopyCollector {
         parse(host, text);
     }
 
-    // `text` was stored on the host after this topology's copy.
-    void add_of_other_topology(const std::string& host, std::string_view text) {
+    // `text` is the copy of the topology `name`. Call this after add_of_host().
+    void add_of_neighbor(
+        const std::string& host, std::string name, bool is_later, std::string_view text
+    ) {
         const auto other = parse_applied(text);
         if (!other) return;
+        NeighborRecord neighbor{
+            .name = std::move(name),
+            .units = {},
+            .knows_host_name =
+                std::ranges::count(other->processes, host, &AppliedProcess::host) > 0,
+            .is_later = is_later,
+            .is_former_name = continues_deployment(places_, *other)
+        };
         for (const AppliedProcess& one : other->processes)
-            if (one.host == host && !one.is_retired)
-                copies.hosts.at(host).taken_units.insert(one.unit);
+            if (!one.is_retired && (one.host == host || !neighbor.knows_host_name))
+                neighbor.units.insert(one.unit);
+        copies.hosts.at(host).neighbors.push_back(std::move(neighbor));
     }
 
     // A host that was down for long may have a copy that only its ID connects with the file.
@@ -79,7 +90,7 @@ class CopyCollector {
             .machine = record.machine,
             .digest = record.digest,
             .serial = copy.is_own ? copy.applied.serial : 0,
-            .taken_units = record.taken_units
+            .neighbors = record.neighbors
         };
         for (const AppliedProcess& one : (copy.is_own ? copy.applied : copies.newest).processes)
             if (one.host == host) record.process_names[one.unit] = one.name;

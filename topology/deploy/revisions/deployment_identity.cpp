@@ -60,6 +60,12 @@ bool shares_a_cluster(const AppliedTopology& one, const AppliedTopology& other) 
     return std::ranges::find_first_of(these, those, is_same_site) != these.end();
 }
 
+bool continues_deployment(const AppliedTopology& file, const AppliedTopology& former) {
+    const AppliedTopology lost = departures(former, file);
+    return shares_a_cluster(file, former) && lost.links.empty() &&
+           std::ranges::all_of(lost.processes, &AppliedProcess::is_retired);
+}
+
 std::vector<AppliedAuthority> authorities_in_file(const Domain& domain) {
     std::vector<AppliedAuthority> found;
     if (const auto trusted = certificates_of_file(client_identity(domain).ca))

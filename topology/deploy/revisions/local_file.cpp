@@ -19,7 +19,6 @@ constexpr Duration kGitTimeout = 60s;
 // after a rebase, a squash, or an `apply` that came before the commit.
 constexpr std::string_view kDescribeLocalFile = R"sh(exec 2>/dev/null
 cd "$folder" || exit 0
-case $CI$JENKINS_URL$TF_BUILD$TEAMCITY_VERSION in "" | 0 | false) ;; *) echo "pipeline yes" ;; esac
 echo "folder_created $(stat -c %.3W . | tr -cd 0-9)"
 echo "written $(stat -L -c %.3Z "$file" | tr -cd 0-9)"
 git ls-files --error-unmatch "$file" >/dev/null && head=$(git rev-parse --verify HEAD) || exit 0
@@ -30,7 +29,9 @@ echo "blob $(git hash-object "$file")"
 echo "committed_blob $(git rev-parse --verify "HEAD:$file")"
 echo "shallow $(git rev-parse --is-shallow-repository)"
 stop_at() {
-    { [ "$5" = committed ] && git merge-base --is-ancestor "$2" HEAD; } ||
+    has_commit=yes
+    git merge-base --is-ancestor "$2" HEAD || { has_commit=; echo "lacks $2"; }
+    { [ "$5" = committed ] && [ -n "$has_commit" ]; } ||
         [ -n "$(log --format=%H --ignore-missing --since="@$3" --find-object="$4" HEAD "^$2" -- "$file")" ] ||
         return 0
     echo "revision $1"
@@ -63,17 +64,19 @@ std::string local_file_script(const std::filesystem::path& file, const RevisionH
 
 LocalFile parse_local_file(std::string_view output) {
     std::map<std::string, std::string> facts;
+    std::set<std::string> lacked;
     for (const auto part : std::views::split(output, '\n')) {
         const std::string line(part.begin(), part.end());
-        if (const std::size_t space = line.find(' '); space != std::string::npos)
-            facts[line.substr(0, space)] = line.substr(space + 1);
+        const std::size_t space = line.find(' ');
+        if (space == std::string::npos) continue;
+        facts[line.substr(0, space)] = line.substr(space + 1);
+        if (line.starts_with("lacks ")) lacked.insert(line.substr(space + 1));
     }
     const auto number = [&facts](const char* name) {
         return config::parse_int(facts[name]).value_or(0);
     };
     LocalFile local;
     local.folder_created_ms = number("folder_created");
-    local.is_in_pipeline = facts.contains("pipeline");
     local.written_ms = number("written");
     if (!is_git_hash(facts["commit"]) || !is_git_hash(facts["blob"])) return local;
     local.checkout.commit = facts["commit"];
@@ -81,6 +84,7 @@ LocalFile parse_local_file(std::string_view output) {
     local.checkout.blob = facts["blob"];
     local.checkout.is_committed = facts["blob"] == facts["committed_blob"];
     local.is_shallow_clone = facts["shallow"] == "true";
+    if (!local.is_shallow_clone) local.lacked_commits = std::move(lacked);
     local.revision_in_git = number("revision");
     return local;
 }

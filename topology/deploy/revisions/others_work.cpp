@@ -1,8 +1,10 @@
 #include "topology/deploy/revisions/others_work.hpp"
 
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "topology/deploy/certificates/older_certificates.hpp"
 #include "topology/deploy/revisions/local_file.hpp"
+#include "topology/deploy/short_list.hpp"
 
 #include <algorithm>
 
@@ -31,7 +33,14 @@ void check_descent(DeploymentPlan& planned, LocalFile local, const std::set<std:
             before.revision,
             "; fetch the whole history with `git fetch --unshallow`"
         ));
-    if (lost.empty()) return;
+    if (lost.empty()) {
+        // The plan's first lines already name a revision that the file repeats.
+        const auto reverted =
+            reverted_revisions(before.history, before.topology, file.topology, local);
+        if (!reverted.empty() && !local.repeats_a_revision)
+            planned.harm.push_back("This file undoes " + undone_text(reverted));
+        return;
+    }
     if (undone.contains(std::to_string(before.revision))) {
         planned.warnings.push_back("this file undoes " + undone_text(lost));
         return;
@@ -74,6 +83,22 @@ void check_certificate_ages(
         ". Use the current secrets folder. To deploy the older certificates, pass --undo=",
         kUndoCertificates
     ));
+}
+
+// A file that was distributed by hand, or before version 0.4.0, has no revision that protects it.
+void warn_of_other_headings(DeploymentPlan& planned) {
+    std::map<std::string, std::set<std::string>> units_by_topology;
+    for (const PlannedProcess& one : planned.hosts.processes) {
+        const auto& heading = one.configured.heading();
+        if (!one.is_retired && heading && heading->topology != planned.topology.name.value)
+            units_by_topology[heading->topology].insert(
+                one.process.unit + " on " + one.process.host
+            );
+    }
+    for (const auto& [name, units] : units_by_topology)
+        planned.warnings.push_back(
+            concat("the topology ", printable(name), " has configured ", short_list(units))
+        );
 }
 
 void check_shared_hosts(DeploymentPlan& planned) {
@@ -129,6 +154,7 @@ runtime::Task<Status> protect_others_work(
     record_revision(planned.hosts, local.checkout);
     check_certificate_ages(planned, context.world.wall(), undone);
     check_shared_hosts(planned);
+    warn_of_other_headings(planned);
     co_return Status();
 }
 

@@ -73,11 +73,11 @@ bool was_applied_by_earlier_job(const PastRevision& past, const LocalFile& local
 }
 
 // Git has no trace of a file that was edited before it was applied, but it shows a checkout that
-// has gone back behind that revision's commit.
+// lacks the commit on which that edit was made.
 bool is_commit_missing(const PastRevision& past, const LocalFile& local) {
     return is_missing_in_git(past, local) &&
-           (past.checkout.is_committed || local.checkout.commit_time_s < past.checkout.commit_time_s
-           );
+           (past.checkout.is_committed || local.lacked_commits.contains(past.checkout.commit) ||
+            local.checkout.commit_time_s < past.checkout.commit_time_s);
 }
 
 bool has_had_revision(const PastRevision& past, const LocalFile& local) {
@@ -110,21 +110,44 @@ std::size_t count_ancestors(
     return count;
 }
 
-// A checkout that is merely old has not been written since the last revision was applied. A person
-// who goes back to an earlier commit in their own folder means to roll back, but a runner that
-// keeps its folder does the same when it reruns an old job.
+// A checkout that is merely old has not been written since the last revision was applied. The rerun
+// of a pipeline's job writes the file anew, even in the same folder, but lacks the later commits.
 bool is_deliberate_revert(
     const std::vector<UndoneRevision>& undone, const PastRevision& last, const LocalFile& local
 ) {
-    const auto is_own = [&local](const UndoneRevision& one) {
-        return !local.is_in_pipeline && was_applied_from_here(*one.revision, local);
-    };
     const auto is_missing = [&local](const UndoneRevision& one) {
         return is_missing_in_git(*one.revision, local);
     };
-    return local.repeats_a_revision &&
-           (std::ranges::all_of(undone, is_own) ||
-            (std::ranges::none_of(undone, is_missing) && local.written_ms > last.applied_at_ms));
+    return local.repeats_a_revision && std::ranges::none_of(undone, is_missing) &&
+           local.written_ms > last.applied_at_ms;
+}
+
+// Returns the revisions from the index `first` on whose changes the file lacks, the newest first. A
+// third value may be a deliberate edit of the applied one, unless `conflicts` holds for the
+// revision.
+std::vector<UndoneRevision> revisions_lacked(
+    const RevisionHistory& history,
+    const std::vector<ValueChanges>& changes,
+    std::size_t first,
+    const FileValues& applied,
+    const FileValues& file,
+    auto conflicts
+) {
+    std::vector<UndoneRevision> lacked;
+    std::set<std::string> reported;
+    for (std::size_t i = history.size(); i-- > first;) {
+        UndoneRevision one{&history[i], {}};
+        for (const ValueChange& change : changes[i]) {
+            ValueChange now{
+                change.path, value_at(applied, change.path), value_at(file, change.path)
+            };
+            const bool is_lost = now.after == change.before || conflicts(history[i]);
+            if (is_lost && now.before != now.after && reported.insert(change.path).second)
+                one.changes.push_back(std::move(now));
+        }
+        if (!one.changes.empty()) lacked.push_back(std::move(one));
+    }
+    return lacked;
 }
 
 std::string change_phrase(const ValueChange& change) {
@@ -206,23 +229,31 @@ std::vector<UndoneRevision> undone_revisions(
 ) {
     const std::vector<ValueChanges> changes = changes_of_revisions(history, applied);
     const std::size_t ancestors = count_ancestors(history, changes, file, local);
-    std::vector<UndoneRevision> undone;
-    std::set<std::string> reported;
-    for (std::size_t i = history.size(); i-- > ancestors;) {
-        UndoneRevision one{&history[i], {}};
-        for (const ValueChange& change : changes[i]) {
-            ValueChange now{
-                change.path, value_at(applied, change.path), value_at(file, change.path)
-            };
-            // Without git, a third value may be a deliberate edit of the applied one.
-            const bool is_lost = now.after == change.before || is_missing_in_git(history[i], local);
-            if (is_lost && now.before != now.after && reported.insert(change.path).second)
-                one.changes.push_back(std::move(now));
-        }
-        if (!one.changes.empty()) undone.push_back(std::move(one));
-    }
+    const auto is_missing = [&local](const PastRevision& past) {
+        return is_missing_in_git(past, local);
+    };
+    auto undone = revisions_lacked(history, changes, ancestors, applied, file, is_missing);
     if (!undone.empty() && is_deliberate_revert(undone, history.back(), local)) undone.clear();
     return undone;
+}
+
+std::vector<UndoneRevision> reverted_revisions(
+    const RevisionHistory& history,
+    const FileValues& applied,
+    const FileValues& file,
+    const LocalFile& local
+) {
+    // Otherwise, every removal from a file outside git would name the revision that added the item.
+    const bool has_whole_history = !local.checkout.commit.empty() && !local.is_shallow_clone;
+    std::size_t first = history.size();
+    while (first > 0 && history[first - 1].revision > local.revision_in_git &&
+           (first == history.size() ||
+            (has_whole_history && !history[first - 1].checkout.commit.empty())))
+        --first;
+    const auto never = [](const PastRevision&) { return false; };
+    return revisions_lacked(
+        history, changes_of_revisions(history, applied), first, applied, file, never
+    );
 }
 
 std::string undone_text(const std::vector<UndoneRevision>& undone) {

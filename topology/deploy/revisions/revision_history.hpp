@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace sealane::topology {
@@ -38,7 +39,8 @@ struct LocalFile {
     bool is_shallow_clone = false;
     std::int64_t revision_in_git = 0;  // the newest one that git's history contains
     bool repeats_a_revision = false;   // it deploys the same as an earlier revision
-    bool is_in_pipeline = false;       // the environment is that of a CI runner
+    // The commits of later revisions that git's whole history shows to be no ancestors of HEAD.
+    std::set<std::string> lacked_commits = {};
 };
 
 // An empty side means that the path does not exist there.
@@ -64,6 +66,14 @@ struct UndoneRevision {
 // Returns the revisions that the file lacks by accident, the newest first. The result is empty if
 // the file descends from the applied revision, or deliberately reverts to an earlier one.
 [[nodiscard]] std::vector<UndoneRevision> undone_revisions(
+    const RevisionHistory& history,
+    const FileValues& applied,
+    const FileValues& file,
+    const LocalFile& local
+);
+// For a file that is accepted, returns the revisions whose values it sets back although git does
+// not have them. A deliberate edit cannot be told from a lost one, as after `git stash`.
+[[nodiscard]] std::vector<UndoneRevision> reverted_revisions(
     const RevisionHistory& history,
     const FileValues& applied,
     const FileValues& file,

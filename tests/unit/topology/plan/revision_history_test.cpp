@@ -43,6 +43,9 @@ class AppliedFiles {
         );
         return "";
     }
+    [[nodiscard]] std::string reverted_by(const std::string& text, const LocalFile& local) const {
+        return undone_text(reverted_revisions(history_, files_.back(), file_values(text), local));
+    }
     [[nodiscard]] std::int64_t now_ms() const { return 1000 * std::ssize(files_); }
 
  private:
@@ -153,18 +156,37 @@ TEST(RevisionHistory, RefusesTheRerunOfAnOldJobInTheSameFolder) {
             LocalFile job = clone_of("ci@runner", commit, time_s);
             job.checkout.is_committed = is_committed;
             job.written_ms = 1'000'000;
-            job.is_in_pipeline = true;
             return job;
         };
         AppliedFiles applied = with_two_revisions(job_of("c1", 10), job_of("c2", 20));
         EXPECT_NE(applied.apply(kFirstFile, job_of("c1", 10)), "") << is_committed;
-        LocalFile rollback = job_of("c1", 10);
-        rollback.is_in_pipeline = false;
-        EXPECT_EQ(AppliedFiles(applied).apply(kFirstFile, rollback), "") << is_committed;
+        LocalFile branch = job_of("c4", 40);
+        branch.lacked_commits = {"c2"};
+        for (const std::string& text : {kFirstFile, kFirstFileEdited})
+            EXPECT_NE(applied.apply(text, branch), "") << is_committed;
+        LocalFile shallow = job_of("c1", 10);
+        shallow.is_shallow_clone = true;
+        EXPECT_NE(applied.apply(kFirstFile, shallow), "") << is_committed;
         LocalFile revert = job_of("c3", 30);
         revert.revision_in_git = is_committed ? 2 : 0;
         EXPECT_EQ(applied.apply(kFirstFile, revert), "") << is_committed;
     }
+}
+
+TEST(RevisionHistory, NamesAnUncommittedRevisionThatItsAuthorSetsBack) {
+    LocalFile edited = clone_of("alice@a", "c1", 10);
+    edited.checkout.is_committed = false;
+    const AppliedFiles applied = with_two_revisions(clone_of("alice@a", "c1", 10), edited);
+    LocalFile pulled = clone_of("alice@a", "c2", 20);
+    pulled.revision_in_git = 1;
+    for (const std::string& text : {kFirstFile, kFirstFileEdited}) {
+        EXPECT_EQ(AppliedFiles(applied).apply(text, pulled), "");
+        EXPECT_TRUE(applied.reverted_by(text, pulled).starts_with("revision 2, which alice@a"));
+    }
+    const std::string continued = east_with("alice", "{name: a, config: {retention.ms: 5}}");
+    EXPECT_EQ(applied.reverted_by(continued, pulled), "");
+    pulled.revision_in_git = 2;
+    EXPECT_EQ(applied.reverted_by(kFirstFileEdited, pulled), "");
 }
 
 TEST(RevisionHistory, RefusesAThirdValueOnlyIfGitShowsAConflict) {
