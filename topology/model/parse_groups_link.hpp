@@ -13,8 +13,8 @@ namespace sealane::topology {
     if (link.or_from || link.or_to)
         r.wrong(
             link.or_from ? "from" : "to",
-            "a groups link joins two single clusters",
-            "name one cluster"
+            "a groups link joins two clusters outside pairs",
+            "remove the link, or make this region a single cluster; a pair moves its own groups"
         );
     return link;
 }

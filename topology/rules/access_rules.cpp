@@ -33,6 +33,37 @@ bool maps_subjects(const Cluster& cluster) {
     });
 }
 
+std::string leading_dot_text(const std::string& pattern) {
+    return "'" + pattern + "' is a glob, so it matches only names that begin with a dot";
+}
+
+bool has_only_topic_characters(std::string_view text) {
+    return text.find_first_not_of(
+               "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+           ) == std::string_view::npos;
+}
+
+// The parser refuses a star anywhere but at the end.
+void judge_acl_patterns(
+    Judgement& judgement, const char* kind, const Text& owner, const DeclaredAccess& access
+) {
+    std::set<std::string> reported;
+    for (const identity::AclEntry& acl : access.acls) {
+        const bool is_prefix = acl.pattern_type == identity::PatternType::kPrefixed;
+        const std::string pattern = acl.resource_name + (is_prefix ? "*" : "");
+        const bool is_impossible = acl.resource_type == identity::ResourceType::kTopic &&
+                                   pattern != "*" && !has_only_topic_characters(acl.resource_name);
+        if ((pattern != ".*" && !is_impossible) || !reported.insert(pattern).second) continue;
+        judgement.find(
+            owner.mark,
+            kind + owner.value,
+            "in its ACLs, " + (is_impossible ? "'" + pattern + "' can match no topic's name"
+                                             : leading_dot_text(pattern)),
+            is_impossible ? "write a list of NAME or PREFIX*" : "write \"*\""
+        );
+    }
+}
+
 }  // namespace
 
 void judge_unenforced_access(Judgement& judgement) {
@@ -117,8 +148,7 @@ void judge_regular_expressions(Judgement& judgement) {
                     judgement.find(
                         pattern.mark,
                         where,
-                        "'" + pattern.value +
-                            "' is a glob, so it matches only names that begin with a dot",
+                        leading_dot_text(pattern.value),
                         "write \"" + glob_for_regex(pattern.value) + "\""
                     );
     };
@@ -134,6 +164,10 @@ void judge_regular_expressions(Judgement& judgement) {
     for (const Pair& pair : topology.pairs) check("pair " + pair.name.value, pair.synchronous);
     for (const Crossing& one : topology.crossings)
         check("crossing " + one.from.value + "->" + one.to.value, one.topics);
+    for (const Cluster& one : topology.clusters)
+        judge_acl_patterns(judgement, "cluster ", one.name, one.access);
+    for (const Pair& one : topology.pairs)
+        judge_acl_patterns(judgement, "pair ", one.name, one.access);
 }
 
 }  // namespace sealane::topology

@@ -54,6 +54,23 @@ bool denies_topics(const AclEntry& acl) {
            acl.resource_name != identity::kWildcard;
 }
 
+std::string pattern_of_acl(const AclEntry& acl) {
+    return acl.resource_name + (acl.pattern_type == identity::PatternType::kPrefixed ? "*" : "");
+}
+
+// Says what an entry matches for which no topics are listed.
+std::string unlisted_resources_text(const AclEntry& acl) {
+    using enum identity::ResourceType;
+    if (acl.resource_type == kCluster) return "the cluster";
+    const std::string kind = acl.resource_type == kTopic   ? "topic"
+                             : acl.resource_type == kGroup ? "group"
+                                                           : "transactional ID";
+    if (acl.pattern_type == identity::PatternType::kPrefixed)
+        return concat("each ", kind, " that begins with '", acl.resource_name, "'");
+    if (acl.resource_name == identity::kWildcard) return "every " + kind;
+    return concat("only the ", kind, " of that name");
+}
+
 // The links of a fleet or a pair share one line of the file.
 struct Exclusion {
     std::set<std::string> owners;
@@ -178,11 +195,22 @@ class RestrictionResolver {
         std::set<std::string> allowed;
         std::set<std::string> denied;
         std::set<std::string> patterns;
+        std::set<std::string> unlisted;
         for (const AclEntry& acl : scope.access->acls) {
             const bool denies = acl.permission == identity::AclPermission::kDeny;
             (denies ? denied : allowed).insert(acl.principal);
-            const bool is_prefix = acl.pattern_type == identity::PatternType::kPrefixed;
-            if (denies_topics(acl)) patterns.insert(acl.resource_name + (is_prefix ? "*" : ""));
+            if (denies_topics(acl)) {
+                patterns.insert(pattern_of_acl(acl));
+            } else if (denies) {
+                unlisted.insert(concat(
+                    "the DENY on '",
+                    pattern_of_acl(acl),
+                    "' at ",
+                    scope.name,
+                    " matches ",
+                    unlisted_resources_text(acl)
+                ));
+            }
         }
         for (const std::string& one : allowed)
             check_permission(concat("the ALLOW for ", one, " at ", scope.name), one, known);
@@ -196,6 +224,7 @@ class RestrictionResolver {
         }
         for (const std::string& one : patterns)
             resolve_topics(concat("the DENY on '", one, "' at ", scope.name), one, scope.clusters);
+        std::ranges::copy(unlisted, std::back_inserter(found_.matches));
     }
 
     [[nodiscard]] std::set<std::string> matching_topics(
@@ -214,14 +243,22 @@ class RestrictionResolver {
     }
 
     void resolve_topics(const std::string& what, const std::string& glob, ClusterNames clusters) {
+        const std::string meant = glob_for_regex(glob);
+        // The topics that the pattern would also match as a regular expression.
+        std::set<std::string> missed = matching_topics(meant, clusters);
         if (const auto topics = matching_topics(glob, clusters); !topics.empty()) {
-            found_.matches.push_back(concat(what, " matches ", short_list(topics)));
+            for (const std::string& topic : topics) missed.erase(topic);
+            found_.matches.push_back(concat(
+                what,
+                " matches ",
+                short_list(topics),
+                missed.empty() ? "" : ", but not " + short_list(missed)
+            ));
             return;
         }
-        const std::string meant = glob_for_regex(glob);
-        if (const auto topics = matching_topics(meant, clusters); !topics.empty()) {
+        if (!missed.empty()) {
             found_.warnings.push_back(concat(
-                what, " matches no topic; for ", short_list(topics), ", write \"", meant, "\""
+                what, " matches no topic; for ", short_list(missed), ", write \"", meant, "\""
             ));
             return;
         }

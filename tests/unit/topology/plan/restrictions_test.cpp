@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
@@ -25,7 +27,7 @@ Restrictions restrictions_with(
     EXPECT_TRUE(topology) << topology.error().detail();
     RestrictionFacts facts;
     facts.certificates["d"] = {{"User:CN=billing,O=d", "pki/d/billing.crt"}};
-    facts.topics["a"] = {"eu.pii.names"};
+    facts.topics["a"] = {"eu", "eu.pii.names"};
     return topology ? resolve_restrictions(*topology, facts) : Restrictions();
 }
 
@@ -101,6 +103,22 @@ TEST(Restrictions, WarnOfWhatMatchesNothingOrIsNotEnforced) {
             "\"*pii*\""
         })
     );
+}
+
+TEST(Restrictions, SayWhatEveryDenialMatches) {
+    const Restrictions found = restrictions_with(
+        "",
+        "options: {authorizer.class.name: StandardAuthorizer}, access: {acls: [{deny: '*', "
+        "operations: [all], topics: ['*', '.*', 'eu.*'], groups: [g, 'h*'], cluster: true}]}"
+    );
+    for (const char* const line :
+         {"the DENY on '*' at a matches every topic",
+          "the DENY on 'eu.*' at a matches eu.pii.names, but not eu",
+          "the DENY on 'g' at a matches only the group of that name",
+          "the DENY on 'h*' at a matches each group that begins with 'h'",
+          "the DENY on 'kafka-cluster' at a matches the cluster"})
+        EXPECT_EQ(std::ranges::count(found.matches, line), 1) << line;
+    EXPECT_TRUE(found.warnings.at(0).starts_with("the DENY on '.*' at a matches no topic; for eu"));
 }
 
 TEST(Restrictions, FollowTheMappingRules) {

@@ -41,6 +41,16 @@ links:
          with(plain, "[t.*]", "{include: [t.*], exclude: ['.*pii.*']}"),
          "t.yaml:8:74: warning[T077]: link a->b: '.*pii.*' is a glob, so it matches only names "
          "that begin with a dot; write \"*pii*\"\n"},
+        {"AclPatternFromMirrorMaker",
+         at_a("access: {trial: true, acls: [{deny: x, operations: [read, write], topics: ['.*', "
+              "t.*, '*']}]}"),
+         "t.yaml:5:12: warning[T077]: cluster a: in its ACLs, '.*' is a glob, so it matches only "
+         "names that begin with a dot; write \"*\"\n"},
+        {"AclForAnImpossibleTopic",
+         at_a("access: {trial: true, acls: [{deny: x, operations: [read], topics: ['a|b'], groups: "
+              "['a|b']}]}"),
+         "t.yaml:5:12: warning[T077]: cluster a: in its ACLs, 'a|b' can match no topic's name; "
+         "write a list of NAME or PREFIX*\n"},
     };
 }
 
