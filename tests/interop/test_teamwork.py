@@ -98,14 +98,23 @@ def test_git_shows_what_a_file_descends_from(team):
     team.run("alice", "git revert --no-edit HEAD")
     team.apply("alice")
     team.run("alice", "git checkout -q HEAD~")
-    team.run("alice", "CI=true sealane plan --exit-code", "would undo revision 5", code=10)
-    team.run("alice", "CI= sealane plan --exit-code", "so it undoes revision 5", code=2)
+    team.run("alice", "CI= sealane plan --exit-code", "would undo revision 5", code=10)
+    team.run("alice", "git checkout -q - && git checkout -q HEAD~ -- topology.yaml")
+    team.run("alice", "sealane plan --exit-code", "so it undoes revision 5", code=2)
+
+    # Git has no trace of revision 6, which is an edit on top of a branch.
+    team.run("alice", "git reset -q --hard && git switch -qc side && git commit -q --allow-empty -m side")
+    team.save_east("alice", {"a": 100_000, "b": 700_000})
+    team.apply("alice")
+    team.save_east("alice", {"a": 100_000, "b": 100_000, "c": 100_000})
+    team.run("alice", "sealane plan --exit-code", "^Effects\n +This file undoes revision 6, which", code=2)
+    team.run("alice", "git switch -q - && git commit -qam later && sealane plan --exit-code", "would undo revision 6", code=10)
 
 
 def test_two_deployments_of_one_name_share_a_host(team):
     shared = "127.0.0.50"
 
-    def save(checkout, sites, port):
+    def save(checkout, sites, port, **more):
         source, target = sites
         team.reader.hosts.add(shared)
         team.save(
@@ -115,17 +124,23 @@ def test_two_deployments_of_one_name_share_a_host(team):
             crossings=[{"from": source, "to": target, "topics": ["logs"], "why": "reports"}],
             links=[{"from": source, "to": target, "kind": "aggregate", "topics": ["logs"]}],
             mirrors=[{"domain": name, "host": shared, "admin": f"{shared}:{port + i}"} for i, name in enumerate(sites)],
+            **more,
         )
         team.run(checkout, "sealane domain init")
 
     save("one", {"shop": 11, "hub": 12}, 9744)
     team.apply("one")
+    save("analytics", {"shop": 41, "hub": 42}, 9544, name="analytics")
+    team.apply("analytics", f"sealane-mirror@shop on {shared} belongs to the deployment production", code=78)
     save("staging", {"shop": 31, "hub": 32}, 9944)
     team.apply("staging", f"sealane-mirror@shop on {shared} belongs to another deployment", code=78)
     save("two", {"web": 21, "lake": 22}, 9844)
     assert "retire" not in team.apply("two", f"{shared} also belongs to another deployment")
     for checkout in ("one", "two"):
         team.run(checkout, "sealane plan", "Revision 1 was applied", "0 of 4 processes to change")
+    team.run("one", "sed -i s/production/renamed/ topology.yaml")
+    team.apply("one", "warning: the topology production has configured")
+    team.run("one", "sealane plan", "0 of 4 processes to change")
 
 
 def test_every_restriction_takes_effect_or_is_reported(team):
@@ -329,18 +344,28 @@ def test_the_daemons_report_invisible_characters_in_secrets_and_keep_them(team):
 
 
 @pytest.mark.long
-def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
+def test_drift_finds_what_defeats_the_file_and_notes_the_rest(team):
     listeners = [{"name": "tls", "address": f"{EAST}:9093"},
                  {"name": "sasl", "address": f"{EAST}:9094", "sasl": {"mechanisms": ["SCRAM-SHA-512"]}}]  # fmt: skip
     acls = [{"allow": "shop", "operations": ["read"], "topics": ["*"]}]
     east = {"name": "east", "domain": "east", "brokers": [{"id": 1, "host": EAST, "listeners": listeners}],
             "options": {"authorizer.class.name": "StandardAuthorizer"},
+            "topics": [{"name": "orders", "config": {"retention.ms": 900_000}}],
             "access": {"users": [{"name": "shop", "password_file": "declared"}], "acls": acls}}  # fmt: skip
     team.reader.hosts.add(EAST)
     team.save("alice", [{"name": "east"}], [east])
     team.run("alice", "umask 077 && echo first > declared && echo second > other && sealane domain init && sealane apply --yes")
     team.run("alice", "sealane acl add --cluster=east --allow-principal=User:audit --operation=read --topic=orders")
-    team.run("alice", "sealane topology drift", "^0 differences, 0 unknown")
+    team.run("alice", "sealane user set audit --cluster=east --password-file=other")
+    team.run("alice", "sealane topic set orders retention.bytes=9 --cluster=east")
+    notes = ("^note: east has ACLs outside the file for User:audit", "^note: east has the user audit",
+             "^note: topic orders .* retention.bytes=9,")  # fmt: skip
+    assert "retention.ms" not in team.run("alice", "sealane topology drift", *notes, "^0 differences, 0 unknown")
+
+    writing = "--cluster=east --allow-principal=User:shop --operation=write --topic=orders"
+    team.run("alice", f"sealane acl add {writing} && ssh root@{EAST} systemctl disable sealane-broker")
+    team.run("alice", "sealane topology drift", "lacks: allow User:shop WRITE", "east-1 .* would not start after a reboot", code=2)
+    team.run("alice", f"sealane acl remove {writing} && ssh root@{EAST} systemctl enable sealane-broker")
 
     everything = "--cluster=east '--allow-principal=User:*' --operation=all '--topic=*'"
     team.run("alice", f"sealane acl add {everything} && sealane user set shop --cluster=east --password-file=other")
@@ -352,6 +377,10 @@ def test_drift_finds_a_sweeping_acl_and_a_changed_password(team):
     team.save("alice", [{"name": "east"}], [east])
     team.run("alice", "umask 077 && echo third > third && sealane topology drift", "user shop", code=2)
     team.run("alice", "sealane apply --yes && sealane topology drift", "^0 differences, 0 unknown")
+    team.save("alice", [{"name": "east", "revoked": ["User:shop"]}], [east])
+    team.run("alice", "sealane apply --yes && sealane topology drift", "^0 differences, 0 unknown")
+    team.save("alice", [{"name": "east"}], [east])
+    team.apply("alice")
     listeners[1]["address"] = f"{EAST}:9099"
     team.save("alice", [{"name": "east"}], [east])
     team.run("alice", "sealane topology drift", r"^\? the passwords of east were not tried", "1 unknown", code=2)
@@ -410,6 +439,8 @@ def test_a_broker_that_another_topology_has_taken_over_is_not_retired(team):
     team.save("alice", [{"name": "east"}], [a, b])
     team.run("alice", "sealane domain init && sealane apply --yes && cp -a . ../bob")
     team.save("bob", [{"name": "east"}], [b], name="split")
+    team.apply("bob", "belongs to the deployment production.*delete /etc/sealane/applied/production.json", code=78)
+    team.run("bob", f"ssh root@{other} rm /etc/sealane/applied/production.json")
     team.apply("bob")
     remove_comments(team, other)
     team.save("alice", [{"name": "east"}], [a])
@@ -446,6 +477,38 @@ def test_a_viewer_and_the_operator_see_the_harm_first(team):
     team.apply("alice")
     team.save_east("alice", {"orders": 9_000_000}, {"viewers": ["review"]}, options={"num.partitions": 2})
     assert "expire" not in team.run("alice", "sealane plan", "CN=billing,O=east may connect to east again", code=2)
+
+
+@pytest.mark.long
+def test_the_plan_names_the_clients_that_a_pair_would_lose(team):
+    def save(topics, acls, ports=(9095, 9096)):
+        clusters = [{"name": "east", "domain": "east", "hosts": [EAST], "topics": [{"name": "orders", "partitions": 1}]},
+                    {"name": "west", "domain": "east", "hosts": ["127.0.0.12"]}]  # fmt: skip
+        pair = {"name": "main", "clusters": ["east", "west"], "topics": topics, "acls": True, "access": {"acls": acls},
+                "clients": {"domain": "east", "ports": ports}}  # fmt: skip
+        team.save("alice", [{"name": "east"}], clusters, pairs=[pair], mirrors=[{"domain": "east", "host": EAST}])
+
+    allowed = [{"allow": "CN=billing,O=east", "operations": ["write"], "topics": ["orders*"]}]
+    save(["orders*"], allowed)
+    team.run("alice", "sealane domain init && sealane domain issue east billing && sealane apply --yes")
+    keys = team.reader.work / "alice/pki/east"
+    producer = confluent_kafka.Producer({
+        "bootstrap.servers": f"{EAST}:9095", "security.protocol": "ssl", "client.id": "invoicer", "ssl.ca.location": f"{keys}/ca.crt",
+        "ssl.certificate.location": f"{keys}/billing.crt", "ssl.key.location": f"{keys}/billing.key",
+    })  # fmt: skip
+    producer.produce("orders", "x")
+    assert producer.flush(60) == 0
+    team.reader.until("(cd alice && sealane topic list --cluster=west)", "orders")
+    save(["orders*"], [])
+    team.run("alice", "sealane plan", "east is affected by the loss of WRITE on topic orders: invoicer", code=2)
+    save(["orders*"], [*allowed, {"deny": "CN=billing,O=east", "operations": ["write"], "topics": [".*"]}])
+    warnings = (r"warning\[T077\]", r"warning: the DENY on '\.\*' .* matches no topic")
+    assert "affected" not in team.run("alice", "sealane plan", *warnings, code=2)
+    save(["orders*"], allowed, ports=(9195, 9196))
+    team.run("alice", "sealane plan", "east is affected by the new addresses of pair main: invoicer", code=2)
+    save(["orders.*"], allowed)
+    harm = ("affected by the removal of topic orders from pair main: invoicer", "Pair main no longer replicates orders,")
+    team.apply("alice", *harm, "topic orders is no longer in the pair", flags="--timeout=1h")
 
 
 def test_a_mirror_applies_or_refuses_each_key_of_its_process(workspace):

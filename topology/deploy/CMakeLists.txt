@@ -9,14 +9,14 @@ sealane_library(sealane_topology_access
     DEPS sealane_topology_model sealane_config sealane_kafka sealane_link_keys sealane_sasl)
 sealane_client_library(sealane_topology_deploy
     SOURCES deployment.cpp deployment_report.cpp deployment_run.cpp differences.cpp harm.cpp rule_changes.cpp viewer_plan.cpp
-            access/access_changes.cpp access/access_survey.cpp access/former_users.cpp access/manual_access.cpp
-            access/principal_names.cpp access/restriction_survey.cpp
+            access/access_changes.cpp access/access_survey.cpp access/client_rules.cpp access/former_users.cpp
+            access/manual_access.cpp access/principal_names.cpp access/restriction_survey.cpp
             certificates/certificate_delivery.cpp certificates/certificate_ends.cpp certificates/certificate_names.cpp
             certificates/domain_keys.cpp certificates/git_ignore.cpp certificates/local_renewal.cpp
             certificates/older_certificates.cpp certificates/retired_authorities.cpp
             clusters/broker_options.cpp clusters/cluster_contents.cpp clusters/cluster_steps.cpp clusters/content_resets.cpp
             clusters/link_primaries.cpp clusters/pair_changes.cpp clusters/pair_offsets.cpp clusters/pair_removal.cpp
-            clusters/protection_wait.cpp clusters/unfinished_mark.cpp
+            clusters/protection_wait.cpp clusters/undeclared_retention.cpp clusters/unfinished_mark.cpp
             hosts/dropped_disks.cpp hosts/host_access.cpp hosts/host_facts.cpp hosts/host_plan.cpp hosts/host_refusals.cpp
             hosts/host_survey.cpp hosts/older_mirrors.cpp hosts/retired_sites.cpp hosts/running_configuration.cpp
             hosts/skipped_sites.cpp

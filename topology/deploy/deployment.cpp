@@ -428,18 +428,15 @@ Task<Restrictions> look_at_restrictions(runtime::World& world, const DeploymentP
 }
 
 Task<std::vector<std::string>> look_for_harm(runtime::World& world, const DeploymentPlan& planned) {
-    std::vector<Lockout> lockouts = planned.access.lockouts;
-    for (const PlannedProcess& one : planned.hosts.processes)
-        if (!planned.pairs.removed.empty() && !one.is_retired &&
-            planned.pairs.clusters.contains(one.process.cluster))
-            for (const std::string& pair : dropped_pair_listeners(one))
-                lockouts.push_back({one.process.cluster, pair, "", "the removal of pair " + pair});
     auto lines = co_await find_expiring_records(world, planned.topology, planned.contents);
     for (std::string& line :
-         co_await find_refused_clients(world, planned.topology, std::move(lockouts)))
+         co_await find_refused_clients(world, planned.topology, planned.access.losses))
         lines.push_back(std::move(line));
     std::ranges::move(
-        ending_protection(planned.hosts.copies.newest, planned.topology), std::back_inserter(lines)
+        ending_protection(
+            planned.hosts.copies.newest, planned.topology, planned.pairs.dropped_topics
+        ),
+        std::back_inserter(lines)
     );
     co_return lines;
 }
@@ -493,7 +490,8 @@ Task<Result<DeploymentPlan>> plan_deployment(
     warn_of_blanks_in_passwords(planned);
     auto too_old = co_await find_older_mirrors(context, planned.topology, planned.hosts.processes);
     std::ranges::move(too_old, std::back_inserter(planned.pairs.refusals));
-    planned.harm = co_await look_for_harm(context.world, planned);
+    auto harm = co_await look_for_harm(context.world, planned);
+    std::ranges::move(harm, std::back_inserter(planned.harm));
     planned.restrictions = co_await look_at_restrictions(context.world, planned);
     planned.pods =
         co_await compare_configurations(context.world, planned.topology, &HostFolder::in_pod);

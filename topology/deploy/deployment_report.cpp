@@ -75,8 +75,25 @@ std::string unshipped_effect(const DeploymentPlan& planned, const AppliedLink& l
     return text;
 }
 
+// A refill keeps the order only if it precedes the other links into its target.
+bool is_late_refill(const DeploymentPlan& planned, const Link& link) {
+    const std::vector<AppliedLink>& applied = planned.hosts.copies.newest.links;
+    return link.refill && !starts_empty(planned, link.to.value) &&
+           std::ranges::count(applied, link.name.value, &AppliedLink::name) == 0 &&
+           std::ranges::count(applied, link.to.value, &AppliedLink::to) > 0;
+}
+
 PlanLines record_lines(const DeploymentPlan& planned) {
     std::set<std::string> lines;
+    for (const Link& link : planned.topology.links)
+        if (is_late_refill(planned, link))
+            lines.insert(concat(
+                "Link ",
+                link.name.value,
+                " appends older records after those that ",
+                link.to.value,
+                " has. The groups there read them, also if they have read them in another region"
+            ));
     for (const AppliedLink& link : planned.hosts.copies.newest.links)
         if (planned.unshipped.contains(link.name)) lines.insert(unshipped_effect(planned, link));
     for (const PlannedProcess& one : planned.hosts.processes)

@@ -12,6 +12,7 @@
 #include "topology/model/name_sets.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -131,14 +132,20 @@ bool changes_cleanup(const TopicSettings& change) {
 }
 
 HarmLines refused_clients_text(
-    const std::string& cluster, const std::vector<Lockout>& lockouts, const ClusterClients& seen
+    const std::string& cluster, const AccessLosses& losses, const ClusterClients& seen
 ) {
     std::map<std::string, std::set<std::string>> by_reason;
-    for (const Lockout& lockout : lockouts)
-        for (const SeenClient& client : seen.clients)
-            if (lockout.cluster == cluster && client.connections > 0 &&
+    const auto rules = losses.rules.find(cluster);
+    for (const SeenClient& client : seen.clients) {
+        if (client.connections == 0) continue;
+        for (const Lockout& lockout : losses.lockouts)
+            if (lockout.cluster == cluster &&
                 lockout.covers(client.identity.pair, client.identity.principal))
                 by_reason[lockout.reason].insert(client.name());
+        if (rules == losses.rules.end()) continue;
+        for (const std::string& reason : rules->second.losses_of(client))
+            by_reason[reason].insert(client.name());
+    }
     HarmLines lines;
     for (const auto& [reason, names] : by_reason)
         lines.push_back(concat(
@@ -157,10 +164,35 @@ HarmLines refused_clients_text(
     return lines;
 }
 
-bool had_synchronous_topics(const FileValues& values, const std::string& pair) {
-    const std::string path = "pairs[" + pair + "].synchronous";
-    const auto first = values.lower_bound(path);
-    return first != values.end() && first->first.starts_with(path) && first->second != "false";
+// The key may be a boolean, one pattern, a list, or a mapping with `include` and `exclude`.
+NameSet stored_synchronous_topics(const FileValues& values, const std::string& pair) {
+    const std::string key = "pairs[" + pair + "].synchronous";
+    NameSet names;
+    for (const auto& [path, value] : values) {
+        if (!path.starts_with(key)) continue;
+        const std::string_view rest = std::string_view(path).substr(key.size());
+        const std::size_t open = rest.find('[');
+        std::string pattern = value;
+        if (open != std::string_view::npos)
+            pattern = rest.substr(open + 1, rest.rfind(']') - open - 1);
+        if (const auto is_on = config::parse_bool(value); is_on && rest.empty()) {
+            if (!*is_on) continue;
+            pattern = "*";
+        }
+        (rest.starts_with(".exclude") ? names.exclude : names.include).push_back(pattern);
+    }
+    return names;
+}
+
+std::string ending_synchrony(const FileValues& before, const Pair& pair) {
+    const NameSet had = stored_synchronous_topics(before, pair.name.value);
+    if (had.include.empty()) return {};
+    const std::string text = "Pair " + pair.name.value + " is no longer synchronous";
+    if (pair.synchronous.include.empty()) return text;
+    const NameSet has = NameSet::of(pair.synchronous);
+    if (had == has) return {};
+    const auto topic = find_name({had, NameSet::of(pair.topics)}, {has});
+    return topic ? text + " for topics such as '" + *topic + "'" : "";
 }
 
 }  // namespace
@@ -199,12 +231,13 @@ Task<HarmLines> find_expiring_records(
 }
 
 Task<HarmLines> find_refused_clients(
-    runtime::World& world, const Topology& topology, std::vector<Lockout> lockouts
+    runtime::World& world, const Topology& topology, const AccessLosses& losses
 ) {
     std::map<std::string, ClusterClients> seen;
     std::vector<std::string> names;
-    for (const Lockout& one : lockouts)
-        if (seen.try_emplace(one.cluster).second) names.push_back(one.cluster);
+    for (const Lockout& one : losses.lockouts) seen.try_emplace(one.cluster);
+    for (const auto& [cluster, change] : losses.rules) seen.try_emplace(cluster);
+    std::ranges::copy(std::views::keys(seen), std::back_inserter(names));
     ClusterPool pool(world, topology);
     const auto read = [&](std::string name) -> Task<void> {
         const auto cluster = pool.get(name);
@@ -221,20 +254,29 @@ Task<HarmLines> find_refused_clients(
     HarmLines lines;
     for (const auto& [cluster, clients] : seen)
         std::ranges::move(
-            refused_clients_text(cluster, lockouts, clients), std::back_inserter(lines)
+            refused_clients_text(cluster, losses, clients), std::back_inserter(lines)
         );
     co_return lines;
 }
 
-HarmLines ending_protection(const AppliedTopology& before, const Topology& topology) {
+HarmLines ending_protection(
+    const AppliedTopology& before,
+    const Topology& topology,
+    const std::map<std::string, std::set<std::string>>& dropped_topics
+) {
     HarmLines lines;
     for (const Pair& pair : topology.pairs) {
         const std::string& name = pair.name.value;
-        if (pair.synchronous.include.empty() && had_synchronous_topics(before.topology, name))
-            lines.push_back(
-                "Pair " + name +
-                " is no longer synchronous, so a failover can lose acknowledged records"
-            );
+        if (dropped_topics.contains(name))
+            lines.push_back(concat(
+                "Pair ",
+                name,
+                " no longer replicates ",
+                short_list(dropped_topics.at(name)),
+                ", which its clients can then neither read nor write"
+            ));
+        if (std::string text = ending_synchrony(before.topology, pair); !text.empty())
+            lines.push_back(text + ", so a failover can lose acknowledged records");
         const auto failover = before.topology.find("pairs[" + name + "].failover");
         if (!pair.automatic_failover && failover != before.topology.end() &&
             failover->second == "automatic")
@@ -243,10 +285,11 @@ HarmLines ending_protection(const AppliedTopology& before, const Topology& topol
     std::map<std::string, std::set<std::string>> links_by_topic;
     for (const AppliedLink& old : before.links) {
         const Link* const link = topology.find_link(old.name);
-        if (link == nullptr || !link->pair.empty()) continue;
+        if (link == nullptr || dropped_topics.contains(link->pair)) continue;
         const NameSet had{old.include, old.exclude};
         if (const NameSet has = NameSet::of(link->topics); had != has)
-            if (const auto topic = find_name({had}, {has})) links_by_topic[*topic].insert(old.name);
+            if (const auto topic = find_name({had}, {has}))
+                links_by_topic[*topic].insert(link->pair.empty() ? old.name : "pair " + link->pair);
     }
     for (const auto& [topic, links] : links_by_topic)
         lines.push_back(

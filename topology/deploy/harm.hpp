@@ -11,13 +11,16 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<std::vector<std::string>> find_expiring_records(
     runtime::World& world, const Topology& topology, const std::vector<PlannedContents>& contents
 );
-// The clients that are connected now, and fall under one of the lockouts.
+// The clients that are connected now, and would lose access.
 [[nodiscard]] runtime::Task<std::vector<std::string>> find_refused_clients(
-    runtime::World& world, const Topology& topology, std::vector<Lockout> lockouts
+    runtime::World& world, const Topology& topology, const AccessLosses& losses
 );
-// What the pairs and links that stay in the file would no longer protect.
+// What the pairs and links that stay in the file would no longer protect. `dropped_topics`
+// has the existing topics that each pair would lose.
 [[nodiscard]] std::vector<std::string> ending_protection(
-    const AppliedTopology& before, const Topology& topology
+    const AppliedTopology& before,
+    const Topology& topology,
+    const std::map<std::string, std::set<std::string>>& dropped_topics
 );
 
 }  // namespace sealane::topology

@@ -96,8 +96,8 @@ Task<ViewerPlan> plan_as_viewer(OperationContext context, const Topology& topolo
     std::ranges::move(running.warnings, std::back_inserter(plan.unknown));
     plan.contents = co_await look_at_contents(context, topology, world.now() + kViewerLookTimeout);
     plan.harm = co_await find_expiring_records(world, topology, plan.contents);
-    for (std::string& line :
-         co_await find_refused_clients(world, topology, revocations_in_file(topology, silent)))
+    const AccessLosses losses{revocations_in_file(topology, silent)};
+    for (std::string& line : co_await find_refused_clients(world, topology, losses))
         plan.harm.push_back(std::move(line));
     plan.restrictions =
         resolve_restrictions(topology, co_await read_restriction_facts(world, topology, silent));

@@ -31,6 +31,9 @@ text() {
     cat "$d/$1"
     echo
 }
+disabled() {
+    [ "$(systemctl show --property=UnitFileState --value "$1" 2>/dev/null)" != disabled ] || echo disabled
+}
 unread() {
     began=$(TZ=UTC systemctl show --property=ExecMainStartTimestamp --value "$1" 2>/dev/null)
     [ -n "$began" ] && [ -f "$d/$2" ] || return 0
@@ -155,6 +158,7 @@ std::string look_script(
     script += "printf '" + std::string(kAnswer) +
               "%s %s\\n' \"$program\" \"$(systemctl is-active " + shell_word(unit) +
               " 2>/dev/null)\"\n";
+    script += "disabled " + shell_word(unit) + "\n";
     // Mirrors read theirs again by themselves.
     if (!unit.contains('@') && !files.empty())
         script += "unread " + shell_word(unit) + " " + shell_word(files.front().path) + "\n";
@@ -189,6 +193,10 @@ Result<ServiceState> parse_look(std::string_view answer) {
         if (what == "end") return state;
         if (what == "unread") {
             state.unread = state.active;
+            continue;
+        }
+        if (what == "disabled") {
+            state.is_disabled = true;
             continue;
         }
         if (what == "unused") {

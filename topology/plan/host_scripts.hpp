@@ -39,6 +39,7 @@ struct ServiceState {
     bool unread = false;  // a broker's configuration was written after it had started
     std::map<std::string, FileThere> files;  // those that are there
     std::optional<UnusedBroker> unused_broker = {};
+    bool is_disabled = false;  // systemd would not start it after a reboot
 };
 
 // kReload: a running mirror takes other links by itself; a version that can't is restarted.

@@ -14,6 +14,7 @@
 #include "topology/deploy/clusters/broker_options.hpp"
 #include "topology/deploy/clusters/cluster_contents.hpp"
 #include "topology/deploy/clusters/pair_changes.hpp"
+#include "topology/deploy/clusters/undeclared_retention.hpp"
 #include "topology/deploy/differences.hpp"
 #include "topology/deploy/hosts/host_survey.hpp"
 #include "topology/deploy/hosts/running_configuration.hpp"
@@ -37,11 +38,14 @@ struct Drift {
     std::vector<std::string> unknown;
     // What no run of this kind can compare. It must not hide a cluster that does not respond.
     std::vector<std::string> out_of_reach;
+    // What was set by hand beside the file. It changes no exit code.
+    std::vector<std::string> notes = {};
 
     void add(Drift more) {
         std::ranges::move(more.found, std::back_inserter(found));
         std::ranges::move(more.unknown, std::back_inserter(unknown));
         std::ranges::move(more.out_of_reach, std::back_inserter(out_of_reach));
+        std::ranges::move(more.notes, std::back_inserter(notes));
     }
     [[nodiscard]] std::vector<std::string> all_unknown() const {
         std::vector<std::string> all = unknown;
@@ -86,6 +90,11 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
             );
         } else if (one.has_work()) {
             drift.found.push_back(difference_of(one));
+        } else if (one.there.is_disabled) {
+            drift.found.push_back(
+                {one.name + " on " + one.process.host + " would not start after a reboot",
+                 "on that host, run: systemctl enable " + one.process.unit}
+            );
         }
     }
     const AccessSurvey entries =
@@ -99,6 +108,7 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
         drift.unknown.push_back(what + ": " + why.detail());
     ManualAccess manual = co_await find_manual_access(context.world, topology, entries);
     std::ranges::move(manual.found, std::back_inserter(drift.found));
+    drift.notes = std::move(manual.notes);
     // A firewall may admit only applications to their listener, which is no reason for an alert.
     std::ranges::move(manual.unchecked, std::back_inserter(drift.out_of_reach));
     co_return drift;
@@ -159,6 +169,16 @@ Task<Drift> compare_contents(CommandContext context, const Topology& topology, I
             );
         for (std::string& line : one.plan.impossible)
             drift.found.push_back({one.cluster + ": " + std::move(line), "change the file"});
+        if (one.trouble) continue;
+        auto settings = co_await find_undeclared_retention(context.world, topology, one);
+        if (settings) {
+            std::ranges::move(*settings, std::back_inserter(drift.notes));
+        } else {
+            drift.notes.push_back(
+                "the other topic settings of " + one.cluster +
+                " were not read: " + settings.error().detail()
+            );
+        }
     }
     co_return drift;
 }
@@ -267,6 +287,7 @@ Task<Status> write_metrics(CommandContext context, const Topology& topology, con
 std::string drift_text(const Drift& drift) {
     std::string text;
     for (const Difference& one : drift.found) text += one.what + "\n    " + one.next + "\n";
+    for (const std::string& one : drift.notes) text += "note: " + one + "\n";
     const std::vector<std::string> unknown = drift.all_unknown();
     for (const std::string& one : unknown) text += "? " + one + "\n";
     return text + std::to_string(drift.found.size()) + " differences, " +
@@ -283,7 +304,8 @@ Task<ExitCode> drift(CommandContext context) {
         const std::vector<std::string> unknown = found.all_unknown();
         print_json(boost::json::object{
             {"differences", differences_json(found.found)},
-            {"unknown", boost::json::array(unknown.begin(), unknown.end())}
+            {"unknown", boost::json::array(unknown.begin(), unknown.end())},
+            {"notes", boost::json::array(found.notes.begin(), found.notes.end())}
         });
     } else {
         print(drift_text(found));
@@ -302,15 +324,18 @@ std::vector<CommandSpec> drift_commands() {
         {.words = "topology drift",
          .arguments = "[FILE]",
          .summary = "Show where the running system differs from the topology file",
-         .details = "Reports what `topology plan` would change, and also what the hosts' files do "
-                    "not show: brokers and\n"
-                    "links that are not in the file, brokers that are down, and settings that were "
-                    "changed at run time.\n"
-                    "A pod is compared by the digest of its configuration. If it reports none, it "
-                    "counts as unknown.\n"
-                    "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
-                    "differs, 2 if\n"
-                    "something does, and 4 if something could not be compared.",
+         .details =
+             "Reports what `topology plan` would change, and also what the hosts' files do "
+             "not show: brokers and\n"
+             "links that are not in the file, brokers that are down, and broker settings that were "
+             "changed at run time.\n"
+             "Users, ACLs and retention settings beside those of the file are notes, unless an ACL "
+             "defeats it.\n"
+             "A pod is compared by the digest of its configuration. If it reports none, it "
+             "counts as unknown.\n"
+             "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
+             "differs, 2 if\n"
+             "something does, and 4 if something could not be compared.",
          .flags = {"topology", "metrics"},
          .arguments_min = 0,
          .arguments_max = 1,

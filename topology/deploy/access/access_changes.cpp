@@ -1,5 +1,6 @@
 #include "topology/deploy/access/access_changes.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/client/admin_request.hpp"
 #include "common/client/scram_users.hpp"
@@ -8,7 +9,6 @@
 #include "topology/deploy/access/former_users.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/links/pair_identities.hpp"
-#include "topology/model/identity_files.hpp"
 #include "topology/model/pair.hpp"
 
 namespace sealane::topology {
@@ -69,7 +69,7 @@ void announce_revocations(
 ) {
     for (const std::string& principal : policy.next.revoked)
         if (!policy.trouble && std::ranges::count(policy.current.revoked, principal) == 0)
-            access.lockouts.push_back(Lockout::of_revocation(cluster, principal));
+            access.losses.lockouts.push_back(Lockout::of_revocation(cluster, principal));
     for (const std::string& principal : policy.current.revoked)
         if (std::ranges::count(policy.next.revoked, principal) == 0)
             access.effects.push_back(principal + " may connect to " + cluster + " again");
@@ -109,7 +109,7 @@ PlannedAccess describe_access(const AccessSurvey& survey, const std::set<std::st
     }
     for (const SurveyedScope& scope : survey.scopes) {
         if (!is_reached(scope.name(), scope.trouble)) continue;
-        add_lockouts(scope, access.lockouts);
+        add_lockouts(scope, access.losses.lockouts);
         if (!scope.unread_password) access.pending.erase(entries_subject(scope.name()));
         for (const std::string& line : scope.changes.lines)
             access.changes.push_back(scope.name() + ": " + line);
@@ -156,28 +156,63 @@ AccessStage stage_after_steps(const DeploymentPlan& planned) {
     return stage;
 }
 
-// Entries that were made by hand are not considered.
-std::optional<Lockout> lockout_by_acls(
-    const Topology& topology,
+// Helm changes the file of a pod, so a deployment leaves that as it is.
+void add_broker_rules(
+    const DeploymentPlan& planned,
+    const std::vector<HostFolder>& folders,
     const Cluster& cluster,
-    const std::string& pair,
-    const DeclaredAccess& declared
+    const SurveyedPolicy& policy,
+    ClientRules& before,
+    ClientRules& after
 ) {
-    const Domain& domain = *topology.find_domain(cluster.domain.value);
-    Lockout lockout{cluster.name.value, pair, "", "the lack of an ALLOW entry in the file"};
-    lockout.spared.insert(domain.admins.begin(), domain.admins.end());
-    lockout.spared.insert(operator_identity(domain).principal);
-    for (const identity::AclEntry& acl : declared.acls)
-        if (acl.permission == identity::AclPermission::kAllow) lockout.spared.insert(acl.principal);
-    if (lockout.spared.contains("User:*")) return std::nullopt;
-    return lockout;
+    const auto add = [&](const ProcessFile& now, const ProcessFile& next) {
+        before.brokers.push_back(broker_rules(now, policy.current));
+        after.brokers.push_back(broker_rules(next, policy.next));
+    };
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (one.process.cluster == cluster.name.value && !one.is_retired && one.there.active &&
+            !one.configuration_there().empty())
+            add(one.configured, one.rendered);
+    for (const HostFolder& folder : folders)
+        if (folder.in_pod && !cluster.brokers.empty() &&
+            folder.name == concat(cluster.name.value, "-", cluster.brokers.front().id)) {
+            const ProcessFile file(folder.configuration.content);
+            add(file, file);
+        }
+}
+
+std::map<std::string, ClientRulesChange> changes_of_client_rules(
+    const DeploymentPlan& planned, const AccessSurvey& survey
+) {
+    std::vector<HostFolder> folders;
+    const auto has_pods = [](const Datacenter& one) { return one.kubernetes.has_value(); };
+    if (std::ranges::any_of(planned.topology.datacenters, has_pods))
+        folders = host_folders(planned.topology).value_or(folders);
+    std::map<std::string, ClientRulesChange> changes;
+    for (const auto& [name, policy] : survey.policies) {
+        if (!planned.pairs.clusters.contains(name)) continue;
+        ClientRules before;
+        ClientRules after;
+        const Cluster& cluster = *planned.topology.find_cluster(name);
+        add_broker_rules(planned, folders, cluster, policy, before, after);
+        for (const SurveyedScope& scope : survey.scopes) {
+            if (std::ranges::count(scope.clusters, name) == 0) continue;
+            const std::string pair = scope.pair == nullptr ? "" : scope.pair->name.value;
+            before.acls[pair] = scope.acls;
+            std::set<identity::AclEntry>& acls = after.acls[pair] = scope.acls;
+            acls.insert(scope.changes.added_acls.begin(), scope.changes.added_acls.end());
+            for (const identity::AclEntry& acl : scope.changes.removed_acls) acls.erase(acl);
+        }
+        ClientRulesChange change(std::move(before), std::move(after));
+        if (change.may_take_access()) changes.emplace(name, std::move(change));
+    }
+    return changes;
 }
 
 // What the steps begin or cease to enforce on listeners that have clients.
 struct Tightening {
     std::set<std::string> prerequisites;  // the subjects that must be changed first
     std::set<std::string> effects;
-    std::vector<Lockout> lockouts;
 
     void add(const Topology& topology, const PlannedProcess& broker) {
         const std::string& name = broker.process.cluster;
@@ -191,8 +226,6 @@ struct Tightening {
             if (was_on || !after.enforces_acls[pair]) continue;
             prerequisites.insert({policy_subject(name), entries_subject(scope)});
             const auto& declared = pair.empty() ? cluster.access : topology.find_pair(pair)->access;
-            if (auto lockout = lockout_by_acls(topology, cluster, pair, declared))
-                lockouts.push_back(*std::move(lockout));
             effects.insert(
                 "The clients of " + scope + " need ACLs from now on" +
                 (declared.acls.empty()
@@ -385,7 +418,7 @@ Task<void> plan_access(runtime::World& world, DeploymentPlan& planned) {
         co_await survey_access(world, planned.topology, planned.hosts.processes, std::move(stage));
     planned.access = describe_access(survey, started_by_steps(planned));
     const Tightening tightening = tightening_of(planned);
-    std::ranges::copy(tightening.lockouts, std::back_inserter(planned.access.lockouts));
+    planned.access.losses.rules = changes_of_client_rules(planned, survey);
     std::ranges::copy(tightening.effects, std::back_inserter(planned.access.effects));
     if (const Status safe = tightening.check(planned.access.pending); !safe)
         planned.pairs.refusals.push_back(safe.error().detail());

@@ -3,6 +3,7 @@
 // steps, so that entries exist before a restart enforces them, and again after the steps for what
 // those have started or turned off.
 
+#include "topology/deploy/access/client_rules.hpp"
 #include "topology/deploy/hosts/host_plan.hpp"
 
 #include <map>
@@ -12,25 +13,29 @@ namespace sealane::topology {
 struct AccessSurvey;
 struct DeploymentPlan;
 
-// Clients that a change takes access from.
+// A principal whose login ends.
 struct Lockout {
     std::string cluster;
-    std::optional<std::string> pair;  // whose listener they use; "" for the others; none for any
-    std::string principal;            // empty for all but the spared
-    std::string reason;               // "a revocation"
-    std::set<std::string> spared = {};
+    std::optional<std::string> pair;  // whose listener it uses; "" for the others; none for any
+    std::string principal;
+    std::string reason;  // "a revocation"
 
     [[nodiscard]] static Lockout of_revocation(std::string cluster, std::string principal) {
         return {std::move(cluster), std::nullopt, std::move(principal), "a revocation"};
     }
     [[nodiscard]] bool covers(const std::string& at_pair, const std::string& client) const {
-        return pair.value_or(at_pair) == at_pair &&
-               (principal.empty() ? !spared.contains(client) : principal == client);
+        return pair.value_or(at_pair) == at_pair && principal == client;
     }
 };
 
-struct PlannedAccess {
+// The changes that may take access from connected clients.
+struct AccessLosses {
     std::vector<Lockout> lockouts;
+    std::map<std::string, ClientRulesChange> rules = {};  // by cluster
+};
+
+struct PlannedAccess {
+    AccessLosses losses;
     std::vector<std::string> changes;
     std::vector<std::string> effects;
     std::map<std::string, Error> pending;  // by what cannot be changed now

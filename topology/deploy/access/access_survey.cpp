@@ -153,6 +153,7 @@ class AccessSurveyor {
             if (!password) scope.unread_password = password.error();
         }
         scope.acls = facts.acls;
+        scope.users = facts.users;
         scope.changes = plan_scope(declared, facts);
         // A password that is set already keeps its mark, because its clients may send that too.
         const std::size_t readable = facts.passwords.size();

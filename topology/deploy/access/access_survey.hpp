@@ -28,6 +28,7 @@ struct SurveyedScope {
     const Pair* pair = nullptr;         // null for a cluster's own users and ACLs
     std::vector<std::string> clusters;  // the first one takes the changes
     std::set<identity::AclEntry> acls;  // every ACL that the cluster or pair has
+    std::set<std::string> users;        // likewise
     ScopeChanges changes;
     std::optional<Error> trouble;  // `changes` then assumes that it has no entries
     std::optional<Error> unread_password;

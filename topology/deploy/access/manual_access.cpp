@@ -1,7 +1,10 @@
 #include "topology/deploy/access/manual_access.hpp"
 
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/deploy/access/client_rules.hpp"
+#include "topology/deploy/short_list.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/pair_access.hpp"
 #include "topology/model/quorum.hpp"
@@ -23,6 +26,36 @@ bool is_sweeping_grant(const identity::AclEntry& acl) {
             acl.resource_name == identity::kWildcard);
 }
 
+bool covers_resource_of(const identity::AclEntry& wide, const identity::AclEntry& narrow) {
+    if (wide.pattern_type == identity::PatternType::kPrefixed)
+        return narrow.resource_name.starts_with(wide.resource_name);
+    return wide.resource_name == identity::kWildcard || wide.resource_name == narrow.resource_name;
+}
+
+bool overrides_grant(const identity::AclEntry& denial, const identity::AclEntry& grant) {
+    using enum identity::AclOperation;
+    const bool shares_principal = denial.principal == grant.principal ||
+                                  denial.principal == identity::kEveryPrincipal ||
+                                  grant.principal == identity::kEveryPrincipal;
+    // Clients describe a resource before they use it.
+    const bool shares_operation = denial.operation == grant.operation || denial.operation == kAll ||
+                                  denial.operation == kDescribe || grant.operation == kAll;
+    return grant.permission == identity::AclPermission::kAllow && shares_principal &&
+           shares_operation && denial.resource_type == grant.resource_type &&
+           (covers_resource_of(denial, grant) || covers_resource_of(grant, denial));
+}
+
+bool permits_more(const identity::AclEntry& grant, const identity::AclTable& declared) {
+    // Only entries that cover the whole pattern match a name that continues in this way.
+    std::string name = grant.resource_name;
+    if (grant.pattern_type == identity::PatternType::kPrefixed) name += '\0';
+    const identity::AclQuestion question{
+        grant.principal, grant.host, grant.operation, grant.resource_type, name
+    };
+    return declared.ask(question) != identity::AclAnswer::kAllowed &&
+           !declared.has_denial(question);
+}
+
 // Returns the links that replicate ACLs into the scope. A pair shares its own between its clusters.
 std::vector<const Link*> acl_links_into(const Topology& topology, const SurveyedScope& scope) {
     std::vector<const Link*> links;
@@ -37,11 +70,11 @@ SuggestedCommand command_in_scope(SuggestedCommand command, const SurveyedScope&
     return command.with({{"cluster", scope.clusters.front()}});
 }
 
-void find_sweeping_grants(
+void find_undeclared_acls(
     const Topology& topology,
     const SurveyedScope& scope,
     const DeclaredAccess& declared,
-    Differences& found
+    ManualAccess& manual
 ) {
     // An ACL that the file has dropped is among the deployment's changes.
     std::set<identity::AclEntry> known = declared.acls;
@@ -53,11 +86,30 @@ void find_sweeping_grants(
             known.insert(source->access.acls.begin(), source->access.acls.end());
         advice += concat(" If ", link->from.value, " has it too, remove it there.");
     }
-    for (const identity::AclEntry& acl : scope.acls)
-        if (is_sweeping_grant(acl) && !known.contains(acl))
-            found.push_back(
-                {concat(scope.name(), " has an ACL that the file lacks: ", declared_acl_text(acl)),
-                 advice}
+    std::set<identity::AclEntry> others;
+    std::ranges::set_difference(scope.acls, known, std::inserter(others, others.end()));
+    for (const identity::AclEntry& acl : acls_against_file(others, declared.acls)) {
+        manual.found.push_back(
+            {concat(scope.name(), " has an ACL that the file lacks: ", declared_acl_text(acl)),
+             advice}
+        );
+        others.erase(acl);
+    }
+    std::set<std::string> principals;
+    for (const identity::AclEntry& acl : others) principals.insert(printable(acl.principal));
+    if (!principals.empty())
+        manual.notes.push_back(
+            concat(scope.name(), " has ACLs outside the file for ", short_list(principals))
+        );
+}
+
+void note_undeclared_users(
+    const SurveyedScope& scope, const DeclaredAccess& declared, ManualAccess& manual
+) {
+    for (const std::string& user : scope.users)
+        if (!declared.password_files.contains(user) && !scope.changes.removed_users.contains(user))
+            manual.notes.push_back(
+                concat(scope.name(), " has the user ", printable(user), ", which the file lacks")
             );
 }
 
@@ -115,6 +167,7 @@ Task<Status> try_scram_login(runtime::World& world, client::ClientOptions option
 Task<void> find_changed_passwords(
     runtime::World& world,
     const Topology& topology,
+    const AccessPolicy& policy,
     const SurveyedScope& scope,
     const DeclaredAccess& declared,
     ManualAccess& manual
@@ -122,14 +175,22 @@ Task<void> find_changed_passwords(
     auto options = scram_client_options(topology, scope);
     if (!options || scope.unread_password) co_return;
     for (const auto& [user, file] : declared.password_files) {
-        if (scope.changes.new_passwords.contains(user)) continue;
+        // A broker closes the connection of a revoked user.
+        if (scope.changes.new_passwords.contains(user) ||
+            std::ranges::count(policy.revoked, "User:" + user) > 0)
+            continue;
         options->sasl->user = user;
         options->sasl->secret_file = file;
         const Status login = co_await try_scram_login(world, *options);
         if (login) continue;
         if (login.error().code() != ErrorCode::kSaslAuthenticationFailed) {
             manual.unchecked.push_back(concat(
-                "the passwords of ", scope.name(), " were not tried: ", login.error().detail()
+                "the passwords of ",
+                scope.name(),
+                " were not tried: logging in as ",
+                user,
+                ": ",
+                login.error().detail()
             ));
             co_return;
         }
@@ -146,6 +207,26 @@ Task<void> find_changed_passwords(
 
 }  // namespace
 
+std::set<identity::AclEntry> acls_against_file(
+    const std::set<identity::AclEntry>& undeclared, const std::set<identity::AclEntry>& declared
+) {
+    const identity::AclTable table = acl_table_of(declared);
+    std::set<std::string> principals;
+    for (const identity::AclEntry& acl : declared)
+        if (acl.permission == identity::AclPermission::kAllow) principals.insert(acl.principal);
+    std::set<identity::AclEntry> found;
+    for (const identity::AclEntry& acl : undeclared) {
+        const auto is_overridden = [&acl](const auto& one) { return overrides_grant(acl, one); };
+        const bool is_against =
+            acl.permission == identity::AclPermission::kDeny
+                ? std::ranges::any_of(declared, is_overridden)
+                : is_sweeping_grant(acl) ||
+                      (principals.contains(acl.principal) && permits_more(acl, table));
+        if (is_against) found.insert(acl);
+    }
+    return found;
+}
+
 Task<ManualAccess> find_manual_access(
     runtime::World& world, const Topology& topology, const AccessSurvey& survey
 ) {
@@ -155,8 +236,10 @@ Task<ManualAccess> find_manual_access(
         const DeclaredAccess& declared =
             scope.pair != nullptr ? scope.pair->access
                                   : topology.find_cluster(scope.clusters.front())->access;
-        if (!declared.acls.empty()) find_sweeping_grants(topology, scope, declared, manual.found);
-        co_await find_changed_passwords(world, topology, scope, declared, manual);
+        if (!declared.acls.empty()) find_undeclared_acls(topology, scope, declared, manual);
+        if (!declared.password_files.empty()) note_undeclared_users(scope, declared, manual);
+        const AccessPolicy& policy = survey.policies.at(scope.clusters.front()).current;
+        co_await find_changed_passwords(world, topology, policy, scope, declared, manual);
     }
     co_return manual;
 }

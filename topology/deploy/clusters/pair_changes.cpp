@@ -202,12 +202,13 @@ class PairComparison {
                 ", and cannot replicate a topic that exists there; " +
                 "exclude such topics, delete them there, or make " + standby + " the primary first"
             );
-        if (!dropped.empty())
-            out_.warnings.push_back(
-                "pair " + pair.name.value + " stops replicating " + some_names_text(dropped) +
-                "; delete the copies at " + standby +
-                " afterwards, or both clusters accept writes to them after the next switchover"
-            );
+        if (dropped.empty()) co_return;
+        out_.dropped_topics[pair.name.value] = dropped;
+        out_.warnings.push_back(
+            "pair " + pair.name.value + " stops replicating " + some_names_text(dropped) +
+            "; delete the copies at " + standby +
+            " afterwards, or both clusters accept writes to them after the next switchover"
+        );
     }
 
     ClusterPool& pool_;

@@ -26,6 +26,7 @@ struct PairChanges {
     std::map<std::string, RemovedPair> removed;  // by name
     // Removed links outside pairs whose source accepts writes only with their lease.
     std::set<std::string> leased_links;
+    std::map<std::string, std::set<std::string>> dropped_topics;  // by pair that stays
     // Each is a sentence with its remedy. A refusal stops the whole deployment.
     std::vector<std::string> warnings;
     std::vector<std::string> refusals;

@@ -36,6 +36,19 @@ bool fails_over_as_declared(const Pair& pair, const PairStatus& status) {
            (!pair.automatic_failover || status.if_lost.recovery == Recovery::kAutomatic);
 }
 
+// These problems follow from an edit of the pair, and end only when the operator acts.
+bool waits_only_for_operator(const PairStatus& status) {
+    const auto needs_operator = [](const StatusFinding& one) {
+        return one.kind == FindingKind::kStaleCopy || one.kind == FindingKind::kWrongOrder;
+    };
+    const auto may_end = [&](const StatusFinding& one) {
+        return one.row().level == FindingLevel::kProblem && !needs_operator(one);
+    };
+    return status.link && status.link->verdict == LinkHealth::kOk &&
+           std::ranges::any_of(status.findings, needs_operator) &&
+           std::ranges::none_of(status.findings, may_end);
+}
+
 bool is_broker_of_pair(const PlannedProcess& one, const Pair& pair) {
     return pair.clusters[0] == one.process.cluster || pair.clusters[1] == one.process.cluster;
 }
@@ -110,10 +123,11 @@ Task<ProtectionOutcome> wait_until_protected(
         // The delay after an automatic failover outlasts any wait.
         const bool has_recovered =
             status.last_failover && status.is_ready() && status.sync.state == SyncHealth::kInSync;
-        if (fails_over || has_recovered)
+        const bool is_stuck = waits_only_for_operator(status);
+        if (fails_over || has_recovered || is_stuck)
             deadline = std::min(deadline, world.now() + kRisksSettleWithin);
         if (is_fully_protected(status) || goal == ProtectionGoal::kReport || status.hold ||
-            world.now() >= deadline || context.interrupted())
+            (is_stuck && status.is_protected()) || world.now() >= deadline || context.interrupted())
             co_return ProtectionOutcome{
                 protection_text(status), goal == ProtectionGoal::kRequire && !fails_over
             };
