@@ -477,7 +477,11 @@ def test_a_table_is_right_after_skipped_change_events_were_sent_again(crossing):
     crossing.apply({"format": "json", "keep": ["before", "after"], "key": "keep", "where": {"field": "op", "exists": True},
                     "deletions": "withhold"}, on_gap="ledger")
     crossing.write(*change(1, "KR", "US"), *change(2, "KR", None), *change(3, None, "KR"), *change(4, None, "KR"), *change(5, "KR", None))
+    # This record crosses, so the link does not read the skipped ones again by itself.
+    crossing.write((9, {"before": None, "after": None, "op": "d"}))
     crossing.wait_status("could not decode 5 of them", "sealane link resend")
+    wait_for("the link has passed them", lambda: crossing.arrived()[-1].key() == b"9")
+    wait_for("the ledger is stored", lambda: "offsets 6 to 8" in crossing.sealane("link", "verify")[1])
     crossing.apply(rule, on_gap="ledger")
     crossing.write(*change(1, "US", "US"), *change(4, "KR", "US"), *change(5, None, "US"))
     crossing.wait_verified(1)
@@ -490,7 +494,8 @@ def test_a_table_is_right_after_skipped_change_events_were_sent_again(crossing):
 def test_a_record_that_crossed_under_earlier_rules_is_not_replaced_by_a_skipped_one(crossing):
     crossing.write(("a", {"id": 1, "amount": {"value": 5}, "country": "KR"}), ("a", {"id": 2, "country": "US"}))
     crossing.apply(SALES_RULE, on_gap="ledger")
-    crossing.wait_status("could not decode 1 of them")
+    crossing.wait_verified(1)
+    wait_for("the ledger is stored", lambda: "offsets 0 to 0" in crossing.sealane("link", "verify")[1])
     crossing.apply(SALES_RULE | {"keep": ["id", "amount.*"], "where": {"field": "country", "in": ["KR"]}, "deletions": "withhold"})
     crossing.write(("b", {"id": 3, "country": "KR"}))
     crossing.wait_verified(1)

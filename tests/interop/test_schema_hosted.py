@@ -269,7 +269,7 @@ def test_records_wait_for_their_schemas_or_the_failover_names_them(workspace):
     named = [line.strip() for line in out.splitlines() if " schema ID " in line]
     assert named == [f"schema ID {one} in the values of orders" for one in (east.guid(lost), lost)], out
     west.hook = lambda request: None
-    out = expect(estate, 3, "failover", "--cluster=east", "--yes", "--output=json")
+    out = expect(estate, 3, "failover", "east", "--yes", "--output=json")
     assert '"complete":false' in out.replace(" ", "") and f"schema ID {lost} in" in out and "IMPORT mode" not in out, out
     west.schemas[lost], west.versions["orders-value", 4] = east.schemas[lost], lost
     expect(estate, 0, "link", "failover", "east->west", "--yes")
