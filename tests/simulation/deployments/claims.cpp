@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "tests/simulation/deployments/operator.hpp"
+#include "tests/simulation/deployments/rule_model.hpp"
 
 #include <algorithm>
 
@@ -84,6 +85,25 @@ int count_copies(Deployment& deployment, const Place& site) {
     return copies;
 }
 
+// Whether a partition of the site has a last record that no other place has, although it may cross.
+bool has_uncopied_partition(Deployment& deployment, const Place& site) {
+    std::map<std::int32_t, SeenRecord> last;
+    for (const SentRecord& one : deployment.applications.ledger())
+        if (one.site == site.name && one.fate == SentRecord::Fate::kStored && !one.is_aborted)
+            last[one.partition] = one.content;
+    bool has_aggregate = false;
+    for (const Place& place : deployment.layout.places) {
+        if (place.name == site.name || !deployment.layout.reaches(site.name, place)) continue;
+        has_aggregate = true;
+        const auto ids = ids_in(deployment.applications.read(place).value_or(TopicContent{}));
+        std::erase_if(last, [&](const auto& entry) {
+            return ids.contains(entry.second.id) ||
+                   !expected_at(deployment.layout, place, entry.second);
+        });
+    }
+    return has_aggregate && !site.is_pair() && !last.empty();
+}
+
 // The sites write. An answer counts only if the status gives it both before and afterwards.
 std::set<std::string> write_and_check_answers(Deployment& deployment, const ShownStatus& status) {
     std::set<std::string> failed = deployment.applications.write();
@@ -107,6 +127,8 @@ std::set<std::string> write_and_check_answers(Deployment& deployment, const Show
             deployment.wait(kLagLimit);
             is_copied = count_copies(deployment, site) > 1;
         }
+        if (is_copied && answer.protection == "no")
+            is_copied = !has_uncopied_partition(deployment, site);
         check("false-protected", answer.protection, is_copied);
     }
     return failed;
