@@ -187,7 +187,7 @@ NameSet stored_synchronous_topics(const FileValues& values, const std::string& p
 std::string ending_synchrony(const FileValues& before, const Pair& pair) {
     const NameSet had = stored_synchronous_topics(before, pair.name.value);
     if (had.include.empty()) return {};
-    const std::string text = "Pair " + pair.name.value + " is no longer synchronous";
+    std::string text = "Pair " + pair.name.value + " is no longer synchronous";
     if (pair.synchronous.include.empty()) return text;
     const NameSet has = NameSet::of(pair.synchronous);
     if (had == has) return {};

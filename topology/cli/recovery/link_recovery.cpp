@@ -141,8 +141,9 @@ Task<bool> confirm_registry(const LinkSession& session, const Link& link) {
     const std::string problems = co_await check_promoted_registry(
         session.pool, link, session.timeout, session.context.interrupted
     );
-    if (!problems.empty()) note(std::string_view(problems).substr(0, problems.size() - 1));
-    co_return problems.empty();
+    if (problems.empty()) co_return true;
+    note(std::string_view(problems).substr(0, problems.size() - 1));
+    co_return false;
 }
 
 void print_failover(
