@@ -116,7 +116,7 @@ TEST_F(ProtobufRulesTest, RemovedAndUnknownFieldsAreAbsentFromTheValueAndTheSche
 }
 
 TEST_F(ProtobufRulesTest, MessageIndexesInAHeaderFollowTheReducedSchema) {
-    use_proto3("message Secret { string pin = 1; } message M { string a = 1; string pin = 2; }");
+    use_proto3("message Secret { string pin = 1; } message M { string a = 1; Secret pin = 2; }");
     parsed.emplace(schemas::WireId{1, {}, true}, parse_fetched_schema(fetched));
     mask({"a"});
     const std::string id("\0\0\0\0\1", 5);
@@ -126,7 +126,7 @@ TEST_F(ProtobufRulesTest, MessageIndexesInAHeaderFollowTheReducedSchema) {
         return apply(rule, record);
     };
     for (const std::string& kept : {wire_bytes(1, "x"), std::string()}) {
-        const std::string removed = kept.empty() ? "" : wire_bytes(2, "secret");
+        const std::string removed = kept.empty() ? "" : wire_bytes(2, wire_bytes(1, "secret"));
         const kafka::Record masked = transformed("\2\2", kept + removed).records.at(0);
         EXPECT_EQ(masked.value->text(), kept);
         EXPECT_EQ(masked.headers.at(0).value->text(), id + '\0');
