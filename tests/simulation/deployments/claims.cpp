@@ -2,7 +2,6 @@
 
 #include "common/base/text.hpp"
 #include "tests/simulation/deployments/operator.hpp"
-#include "tests/simulation/deployments/rule_model.hpp"
 
 #include <algorithm>
 
@@ -85,23 +84,18 @@ int count_copies(Deployment& deployment, const Place& site) {
     return copies;
 }
 
-// Whether a partition of the site has a last record that no other place has, although it may cross.
-bool has_uncopied_partition(Deployment& deployment, const Place& site) {
-    std::map<std::int32_t, SeenRecord> last;
-    for (const SentRecord& one : deployment.applications.ledger())
-        if (one.site == site.name && one.fate == SentRecord::Fate::kStored && !one.is_aborted)
-            last[one.partition] = one.content;
-    bool has_aggregate = false;
-    for (const Place& place : deployment.layout.places) {
-        if (place.name == site.name || !deployment.layout.reaches(site.name, place)) continue;
-        has_aggregate = true;
-        const auto ids = ids_in(deployment.applications.read(place).value_or(TopicContent{}));
-        std::erase_if(last, [&](const auto& entry) {
-            return ids.contains(entry.second.id) ||
-                   !expected_at(deployment.layout, place, entry.second);
-        });
-    }
-    return has_aggregate && !site.is_pair() && !last.empty();
+// Whether the site has a partition for which no aggregate has room. Its records have no copy, even
+// if the last record, which is in another partition, has one.
+bool exceeds_declared_partitions(const Layout& layout, const Place& site) {
+    const auto is_fed = [&](const Place& place) {
+        return place.is_aggregate() && layout.reaches(site.name, place);
+    };
+    const auto has_room = [&](const Place& place) {
+        return is_fed(place) && (place.partitions == 0 || place.partitions >= site.partitions);
+    };
+    return !site.is_pair() && !layout.choices.has("partitions") &&
+           std::ranges::any_of(layout.places, is_fed) &&
+           std::ranges::none_of(layout.places, has_room);
 }
 
 // The sites write. An answer counts only if the status gives it both before and afterwards.
@@ -127,8 +121,8 @@ std::set<std::string> write_and_check_answers(Deployment& deployment, const Show
             deployment.wait(kLagLimit);
             is_copied = count_copies(deployment, site) > 1;
         }
-        if (is_copied && answer.protection == "no")
-            is_copied = !has_uncopied_partition(deployment, site);
+        if (answer.protection == "no" && exceeds_declared_partitions(deployment.layout, site))
+            continue;
         check("false-protected", answer.protection, is_copied);
     }
     return failed;
