@@ -111,7 +111,7 @@ std::size_t count_ancestors(
 }
 
 // A checkout that is merely old has not been written since the last revision was applied. The rerun
-// of a pipeline's job writes the file anew, even in the same folder, but lacks the later commits.
+// of a pipeline's job recreates the file, even in the same folder, but lacks the later commits.
 bool is_deliberate_revert(
     const std::vector<UndoneRevision>& undone, const PastRevision& last, const LocalFile& local
 ) {
