@@ -3,6 +3,7 @@
 #include "common/client/log_extents.hpp"
 #include "common/kafka/messages/epochs_of_turn.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/leases.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/many_partitions.hpp"
@@ -40,9 +41,10 @@ Task<Result<Offset>> first_unconfirmed_epoch(
     Offset first(INT64_MAX);
     for (LeaderEpoch epoch = leader.epoch;
          epoch.value % kafka::kEpochsOfOneTurn > 0 && first > replicated;) {
-        std::map<TopicPartition, LeaderEpoch> asked{{partition, LeaderEpoch(epoch.value - 1)}};
-        const auto ends = co_await epoch_ends(cluster, leader.broker, std::move(asked), deadline());
-        SEALANE_CO_TRY(const auto before, ends.at(partition));
+        SEALANE_CO_TRY(
+            const auto before,
+            co_await read_epoch_end(cluster, partition, LeaderEpoch(epoch.value - 1), deadline())
+        );
         if (before.end == kNoOffset) {
             --epoch.value;  // the log has no record of that epoch or a later one
             continue;
@@ -84,8 +86,11 @@ Task<Result<std::map<TopicPartition, ReplicatedEnd>>> replicated_offsets(
         }
     }
     for (const auto& [leader, asked] : by_leader) {
-        const auto ends = co_await epoch_ends(old_primary, leader, asked, deadline);
-        for (const auto& [partition, epoch] : ends) {
+        auto ends = co_await epoch_ends(old_primary, leader, asked, deadline);
+        for (auto& [partition, epoch] : ends) {
+            if (!epoch)
+                epoch =
+                    co_await read_epoch_end(old_primary, partition, asked.at(partition), deadline);
             if (!epoch) co_return fail(epoch.error().in(partition.to_string()));
             if (epoch->end != kNoOffset && epoch->end < offsets[partition].offset)
                 offsets[partition] = {epoch->end, true};

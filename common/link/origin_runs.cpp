@@ -1,5 +1,7 @@
 #include "common/link/origin_runs.hpp"
 
+#include "common/link/leader_retry.hpp"
+
 #include <algorithm>
 #include <ranges>
 
@@ -11,13 +13,12 @@ Task<Result<kafka::MirrorRunsResponse>> request_runs(
     ClusterClient& cluster, kafka::MirrorRunsRequest request, Instant deadline
 ) {
     const TopicPartition partition{request.topic_name, request.partition_index};
-    SEALANE_CO_TRY(const Leader leader, co_await cluster.leader(partition, deadline));
-    SEALANE_CO_TRY(
-        auto response, co_await cluster.send_to(leader.broker, Lane::kControl, request, deadline)
-    );
-    if (response.error_code == ErrorCode::kNone) co_return response;
-    if (response.error_code == ErrorCode::kNotLeaderOrFollower) cluster.leader_changed(partition);
-    co_return fail(response.error_code, "reading the offset map of " + partition.to_string());
+    const auto attempt = [&](Leader leader) -> Task<Result<kafka::MirrorRunsResponse>> {
+        auto response = co_await cluster.send_to(leader.broker, Lane::kControl, request, deadline);
+        if (!response || response->error_code == ErrorCode::kNone) co_return response;
+        co_return fail(response->error_code, "reading the offset map of " + partition.to_string());
+    };
+    co_return co_await retry_at_leader(cluster, partition, deadline, attempt);
 }
 
 Task<Result<std::vector<kafka::CarriedRange>>> read_copied_ranges(

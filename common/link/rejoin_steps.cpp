@@ -1,6 +1,7 @@
 #include "common/link/rejoin_steps.hpp"
 
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/many_partitions.hpp"
 
 #include <algorithm>
@@ -52,26 +53,27 @@ Task<Result<kafka::PartitionDigestResponse>> read_digest(
     ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
 ) {
     const TopicPartition partition{end.topic, end.partition_index};
-    SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
-    kafka::PartitionDigestRequest request;
-    request.topic_name = end.topic;
-    request.partition_index = end.partition_index;
-    request.start_offset = from;
-    request.end_offset = end.end_offset;
-    SEALANE_CO_TRY(
-        const auto connection, co_await cluster.connection(leader.broker, Lane::kControl, deadline)
-    );
-    runtime::World& world = cluster.world();
-    SEALANE_CO_TRY(
-        const RawAnswer raw,
-        co_await send_pipelined(
-            world, connection, kafka::MessageView::of(request), deadline - world.now()
-        )
-    );
-    SEALANE_CO_TRY(auto answer, raw.decode<kafka::PartitionDigestResponse>());
-    if (answer.error_code != ErrorCode::kNone)
-        co_return fail(answer.error_code, answer.error_message.value_or(partition.to_string()));
-    co_return answer;
+    const kafka::PartitionDigestRequest request{
+        end.topic, end.partition_index, from, end.end_offset
+    };
+    const auto attempt = [&](Leader leader) -> Task<Result<kafka::PartitionDigestResponse>> {
+        SEALANE_CO_TRY(
+            const auto connection,
+            co_await cluster.connection(leader.broker, Lane::kControl, deadline)
+        );
+        runtime::World& world = cluster.world();
+        SEALANE_CO_TRY(
+            const RawAnswer raw,
+            co_await send_pipelined(
+                world, connection, kafka::MessageView::of(request), deadline - world.now()
+            )
+        );
+        SEALANE_CO_TRY(auto answer, raw.decode<kafka::PartitionDigestResponse>());
+        if (answer.error_code != ErrorCode::kNone)
+            co_return fail(answer.error_code, answer.error_message.value_or(partition.to_string()));
+        co_return answer;
+    };
+    co_return co_await retry_at_leader(cluster, partition, deadline, attempt);
 }
 
 Task<Status> create_or_grow(ClusterClient& cluster, NewTopic topic, Instant deadline) {

@@ -1,5 +1,7 @@
 #include "common/link/root_queries.hpp"
 
+#include "common/link/leader_retry.hpp"
+
 #include <algorithm>
 
 namespace sealane::client {
@@ -8,13 +10,14 @@ runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
     ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
 ) {
     const TopicPartition partition{request.topic_name, request.partition_index};
-    SEALANE_CO_TRY(const Leader leader, co_await cluster.leader(partition, deadline));
-    auto response = co_await cluster.send_to(leader.broker, Lane::kControl, request, deadline);
-    const ErrorCode code = response ? response->error_code : response.error().code();
-    if (code == ErrorCode::kNone || code == ErrorCode::kUnsupportedVersion) co_return response;
-    cluster.leader_changed(partition);
-    if (!response) co_return response;
-    co_return fail(code, "reading the origins of " + partition.to_string());
+    const auto attempt = [&](Leader leader) -> runtime::Task<Result<kafka::MirrorRootsResponse>> {
+        auto response = co_await cluster.send_to(leader.broker, Lane::kControl, request, deadline);
+        if (!response || response->error_code == ErrorCode::kNone ||
+            response->error_code == ErrorCode::kUnsupportedVersion)
+            co_return response;
+        co_return fail(response->error_code, "reading the origins of " + partition.to_string());
+    };
+    co_return co_await retry_at_leader(cluster, partition, deadline, attempt);
 }
 
 runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(

@@ -3,6 +3,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/new_primary.hpp"
 #include "common/link/record_stream.hpp"
@@ -57,6 +58,27 @@ Task<LossCount> count_one_tail(
     co_return count;
 }
 
+Task<Result<client::OpenTransactions>> transactions_open_at(
+    client::ClusterClient& target, BrokerId leader, TopicPartition partition, Instant deadline
+) {
+    kafka::DescribeProducersRequest request;
+    request.topics.push_back({partition.topic, {partition.partition}});
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await target.send_to(leader, client::Lane::kControl, request, deadline)
+    );
+    client::OpenTransactions open;
+    for (const auto& topic : response.topics) {
+        for (const auto& one : topic.partitions) {
+            if (one.error_code != ErrorCode::kNone) co_return fail(one.error_code);
+            for (const auto& producer : one.active_producers)
+                if (producer.current_txn_start_offset != kNoOffset)
+                    open.emplace(producer.producer_id, producer.current_txn_start_offset);
+        }
+    }
+    co_return open;
+}
+
 // The transactions that the promotion has aborted at `end`, or would abort.
 Task<Result<client::OpenTransactions>> transactions_cut_at(
     client::ClusterClient& target, kafka::MirrorLinkEnd end, bool is_promoted, Instant deadline
@@ -70,23 +92,14 @@ Task<Result<client::OpenTransactions>> transactions_cut_at(
         co_return std::move(aborted.front());
     }
     const TopicPartition partition{end.topic, end.partition_index};
-    SEALANE_CO_TRY(const auto leader, co_await target.leader(partition, deadline));
-    kafka::DescribeProducersRequest request;
-    request.topics.push_back({end.topic, {end.partition_index}});
-    SEALANE_CO_TRY(
-        const auto response,
-        co_await target.send_to(leader.broker, client::Lane::kControl, request, deadline)
-    );
-    client::OpenTransactions open;
-    for (const auto& topic : response.topics) {
-        for (const auto& one : topic.partitions) {
-            if (one.error_code != ErrorCode::kNone) co_return fail(one.error_code);
-            for (const auto& producer : one.active_producers)
-                if (producer.current_txn_start_offset != kNoOffset)
-                    open.emplace(producer.producer_id, producer.current_txn_start_offset);
+    co_return co_await client::retry_at_leader(
+        target,
+        partition,
+        deadline,
+        [&](client::Leader leader) {
+            return transactions_open_at(target, leader.broker, partition, deadline);
         }
-    }
-    co_return open;
+    );
 }
 
 // A topic or partition that the target never had has no end, and counts in full.

@@ -8,6 +8,7 @@
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/records/mirror_run.hpp"
 #include "common/link/copy_notes.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/link_advice.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
@@ -322,23 +323,28 @@ class ShrunkCopies {
     Task<Result<kafka::CarriedRange>> run_from(const Copy& copy, Offset source) {
         const Offset next = copy.status->next;
         if (has_same_offsets()) co_return kafka::CarriedRange{Offset(0), Offset(0), next.value};
-        SEALANE_CO_TRY(const auto leader, co_await target_.leader(copy.target, deadline_));
-        SEALANE_CO_TRY(
-            const auto connection,
-            co_await target_.connection(leader.broker, client::Lane::kControl, deadline_)
-        );
         const kafka::MirrorRunsRequest request{
             copy.target.topic, copy.target.partition, origin_of(*copy.status), source, 1
         };
+        const auto attempt = [&](client::Leader leader) -> Task<Result<kafka::MirrorRunsResponse>> {
+            SEALANE_CO_TRY(
+                const auto connection,
+                co_await target_.connection(leader.broker, client::Lane::kControl, deadline_)
+            );
+            SEALANE_CO_TRY(
+                const auto raw,
+                co_await client::send_pipelined(
+                    target_.world(), connection, kafka::MessageView::of(request), time_left()
+                )
+            );
+            auto decoded = raw.decode<kafka::MirrorRunsResponse>();
+            if (!decoded || decoded->error_code == ErrorCode::kNone) co_return decoded;
+            co_return fail(decoded->error_code, copy.target.to_string());
+        };
         SEALANE_CO_TRY(
-            const auto raw,
-            co_await client::send_pipelined(
-                target_.world(), connection, kafka::MessageView::of(request), time_left()
-            )
+            const auto response,
+            co_await client::retry_at_leader(target_, copy.target, deadline_, attempt)
         );
-        SEALANE_CO_TRY(const auto response, raw.decode<kafka::MirrorRunsResponse>());
-        if (response.error_code != ErrorCode::kNone)
-            co_return fail(response.error_code, copy.target.to_string());
         if (response.runs.empty()) co_return kafka::CarriedRange{next, copy.log.from, 0};
         const auto& run = response.runs.front();
         co_return kafka::CarriedRange{

@@ -5,6 +5,7 @@
 #include "common/client/log_extents.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/restore_signs.hpp"
 #include "common/link/root_queries.hpp"
 #include "common/link/source_mark.hpp"
@@ -273,12 +274,18 @@ class ResumeSearch {
         client::Isolation isolation = client::Isolation::kReadUncommitted
     ) const {
         const Instant deadline = cluster.world().now() + sides_.timeout;
-        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
         const std::map<TopicPartition, LeaderEpoch> asked{{partition, epoch}};
-        const auto logs = co_await client::log_extents(
-            cluster, leader.broker, asked, isolation == client::Isolation::kReadCommitted, deadline
-        );
-        co_return logs.at(partition);
+        const auto attempt = [&](client::Leader leader) -> Task<Result<client::LogExtent>> {
+            const auto logs = co_await client::log_extents(
+                cluster,
+                leader.broker,
+                asked,
+                isolation == client::Isolation::kReadCommitted,
+                deadline
+            );
+            co_return logs.at(partition);
+        };
+        co_return co_await client::retry_at_leader(cluster, partition, deadline, attempt);
     }
 
     Task<Status> read_extents() {
