@@ -1,5 +1,6 @@
 #include "topology/links/refetched_records.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
@@ -10,6 +11,9 @@
 #include "topology/model/name_sets.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <ranges>
+#include <span>
 
 namespace sealane::topology {
 namespace {
@@ -40,9 +44,31 @@ Task<Result<RunsByOrigin>> read_origin_runs(
     co_return found;
 }
 
-bool rewrites_records(const config::RecordRule& rule) {
-    return rule.masks() || !rule.added_headers.empty() || rule.passes_tombstones() ||
-           rule.envelope != config::Envelope::kNone;
+// The last record that `cluster` stores of these source offsets, with its source offset.
+Task<Result<kafka::RecordSample>> sample_last_copy(
+    client::ClusterClient& cluster,
+    TopicPartition target,
+    std::span<const OriginRun> runs,
+    client::LogRange sources,
+    Instant deadline
+) {
+    for (const OriginRun& run : std::views::reverse(runs)) {
+        const std::int64_t shift = run.target_base_offset - run.source_base_offset;
+        const client::LogRange stored{
+            std::max(sources.from, run.source_base_offset) + shift,
+            std::min(sources.to, run.source_end_offset) + shift
+        };
+        SEALANE_CO_TRY(
+            auto last,
+            co_await client::sample_last_record(
+                cluster, target, stored, deadline - cluster.world().now()
+            )
+        );
+        if (last.offset == kNoOffset) continue;
+        last.offset = last.offset - shift;
+        co_return last;
+    }
+    co_return kafka::RecordSample{};
 }
 
 class RefetchSearch {
@@ -61,12 +87,7 @@ class RefetchSearch {
         const auto source = pool_.get(active.from.value);
         const bool answers = source && pool_.silent(active.from.value) == nullptr &&
                              co_await (*source)->refresh_all(source_limit());
-        links_.push_back(
-            {std::move(known),
-             answers ? *source : nullptr,
-             link.or_from.has_value(),
-             std::ranges::any_of(link.records, rewrites_records)}
-        );
+        links_.push_back({std::move(known), answers ? *source : nullptr, &link});
     }
 
     // The source offsets of these runs that the new primary has or will get.
@@ -80,19 +101,11 @@ class RefetchSearch {
                    std::ranges::count(one.known.topics, topic) > 0;
         });
         if (link == links_.end()) co_return safe;
-        co_await add_held_by_source(*link, origin, safe);
-        const Offset first = runs.front().source_base_offset;
-        const Offset end = runs.back().source_end_offset;
-        if (const OffsetRanges held = safe.within(first, end);
-            held.size() > 0 && !co_await has_same_records(*link, target, origin, held))
-            co_return OffsetRanges{};
-        if (safe.within(first, end).size() == end - first) co_return safe;
-        const kafka::MirrorRunsRequest request{target.topic, target.partition, origin, first};
-        auto there = co_await read_origin_runs(new_primary_, request, end, deadline_);
-        if (!there && there.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return safe;
-        if (!there) co_return fail(there.error());
-        for (const OriginRun& run : (*there)[origin])
-            safe.add(run.source_base_offset, run.source_end_offset);
+        const Tail tail{std::move(target), std::move(origin), std::move(runs)};
+        safe = co_await held_by_source(*link, tail);
+        if (safe.size() == tail.end() - tail.first()) co_return safe;
+        SEALANE_CO_TRY(const OffsetRanges fetched, co_await held_by_new_primary(tail));
+        for (const auto& [from, to] : fetched.ranges()) safe.add(from, to);
         co_return safe;
     }
 
@@ -100,49 +113,95 @@ class RefetchSearch {
     struct Following {
         kafka::MirrorLinksResponse::Link known;
         client::ClusterClient* source = nullptr;  // null: it does not answer
-        bool source_is_pair = false;              // its topic IDs may differ from the origins'
-        bool rewrites_records = false;
+        const Link* declared = nullptr;
     };
+    // What the old primary has of one origin, beyond the new primary's log.
+    struct Tail {
+        TopicPartition target;
+        kafka::MirrorOrigin origin;
+        std::vector<OriginRun> runs;
+
+        // Both are source offsets.
+        [[nodiscard]] Offset first() const { return runs.front().source_base_offset; }
+        [[nodiscard]] Offset end() const { return runs.back().source_end_offset; }
+    };
+    using Sampler = std::function<Task<Result<kafka::RecordSample>>(client::LogRange)>;
+    // Record rules may change everything about a record but its timestamp.
+    enum class Comparison : std::uint8_t { kContent, kContentOrTimestamp };
 
     [[nodiscard]] Instant source_limit() const {
         return std::min(deadline_, pool_.world().now() + kRefetchSourceTimeout);
     }
 
-    Task<void> add_held_by_source(
-        const Following& link, const kafka::MirrorOrigin& origin, OffsetRanges& safe
-    ) {
-        if (link.source == nullptr) co_return;
-        const client::TopicInfo* topic = link.source->metadata().topic(origin.topic_name);
-        if (topic == nullptr || (topic->id != origin.topic_id && !link.source_is_pair)) co_return;
-        const TopicPartition partition{origin.topic_name, origin.partition_index};
+    Task<OffsetRanges> held_by_source(const Following& link, const Tail& tail) {
+        if (link.source == nullptr) co_return OffsetRanges{};
+        const client::TopicInfo* topic = link.source->metadata().topic(tail.origin.topic_name);
+        // The topic IDs of a pair may differ from those of its origins.
+        if (topic == nullptr || (topic->id != tail.origin.topic_id && !link.declared->or_from))
+            co_return OffsetRanges{};
+        const TopicPartition partition{tail.origin.topic_name, tail.origin.partition_index};
         const auto start = co_await client::list_offset(
             *link.source, partition, client::StartAt::earliest(), source_limit()
         );
         const auto end = co_await client::list_offset(
             *link.source, partition, client::StartAt::latest(), source_limit()
         );
-        if (start && end) safe.add(start->offset, end->offset);
+        OffsetRanges held;
+        if (start && end) held.add(start->offset, end->offset);
+        const Sampler sample = [&](client::LogRange range) {
+            return client::sample_last_record(
+                *link.source, partition, range, source_limit() - pool_.world().now()
+            );
+        };
+        const bool has_rules = std::ranges::any_of(link.declared->records, [&](const auto& rule) {
+            return rule.selects(partition.topic);
+        });
+        co_return co_await if_same_records(
+            tail, held, sample, has_rules ? Comparison::kContentOrTimestamp : Comparison::kContent
+        );
     }
 
-    // A source that was restored from a snapshot has other records at the same offsets, and so does
-    // a new primary that has fetched them. A failed comparison counts as a difference.
-    Task<bool> has_same_records(
-        const Following& link, TopicPartition target, kafka::MirrorOrigin origin, OffsetRanges held
+    Task<Result<OffsetRanges>> held_by_new_primary(const Tail& tail) {
+        const kafka::MirrorRunsRequest request{
+            tail.target.topic, tail.target.partition, tail.origin, tail.first()
+        };
+        OffsetRanges held;
+        auto there = co_await read_origin_runs(new_primary_, request, tail.end(), deadline_);
+        if (!there && there.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return held;
+        if (!there) co_return fail(there.error());
+        const std::vector<OriginRun>& runs = (*there)[tail.origin];
+        for (const OriginRun& run : runs) held.add(run.source_base_offset, run.source_end_offset);
+        const Sampler sample = [&](client::LogRange range) {
+            return sample_last_copy(new_primary_, tail.target, runs, range, deadline_);
+        };
+        co_return co_await if_same_records(tail, held, sample, Comparison::kContent);
+    }
+
+    // Returns the tail's part of `held`, or nothing unless `sample` shows the same records there. A
+    // source that was restored from a snapshot has other records at the same offsets, and so does a
+    // new primary that has fetched them. A restore changes all records from some offset on, so the
+    // old primary's last one decides. A comparison that is impossible counts as a difference.
+    Task<OffsetRanges> if_same_records(
+        const Tail& tail, OffsetRanges held, const Sampler& sample, Comparison comparison
     ) {
-        if (link.rewrites_records) co_return true;
-        const auto last = co_await client::sample_last_record(
-            *link.source,
-            {origin.topic_name, origin.partition_index},
-            {held.ranges().begin()->first, held.ranges().rbegin()->second},
-            source_limit() - pool_.world().now()
+        held = held.within(tail.first(), tail.end());
+        if (held.size() == 0 || SEALANE_MUTANT("uncompared-refetch")) co_return held;
+        const client::LogRange sources{
+            held.ranges().begin()->first, held.ranges().rbegin()->second
+        };
+        const auto own =
+            co_await sample_last_copy(old_primary_, tail.target, tail.runs, sources, deadline_);
+        if (!own || own->offset == kNoOffset) co_return OffsetRanges{};
+        const auto other = co_await sample({own->offset, own->offset + 1});
+        if (!other || other->offset != own->offset) co_return OffsetRanges{};
+        if (comparison == Comparison::kContentOrTimestamp && other->timestamp == own->timestamp)
+            co_return held;
+        client::CopiedLog copy{tail.origin, {}, false, tail.target.partition};
+        copy.position.target_topic = tail.target.topic;
+        const auto differs = co_await client::is_rewritten(
+            old_primary_, std::move(copy), *other, deadline_ - pool_.world().now()
         );
-        if (!last) co_return false;
-        client::CopiedLog copy{std::move(origin), {}, false, target.partition};
-        copy.position.target_topic = target.topic;
-        const auto is_rewritten = co_await client::is_rewritten(
-            old_primary_, std::move(copy), *last, deadline_ - pool_.world().now()
-        );
-        co_return is_rewritten && !*is_rewritten;
+        co_return differs && !*differs ? held : OffsetRanges{};
     }
 
     ClusterPool& pool_;
