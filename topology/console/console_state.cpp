@@ -75,7 +75,7 @@ ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
     for (const BackupLink& link : topology.backups) {
         put("backups", link_row(shown_as_link(link), nullptr, {}, "", std::nullopt, commands_));
         if (!mirrors_.contains(std::string(topology.domain_of(link.from.value))))
-            put_backup(link, backup_link_status(link, "", {}));
+            put_backup(link, backup_link_status(topology, link, "", {}));
     }
 }
 
@@ -317,7 +317,7 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
         }
         for (const BackupLink& link : topology_.backups)
             if (topology_.domain_of(link.from.value) == domain)
-                put_backup(link, backup_link_status(link, mirrors_[domain], page));
+                put_backup(link, backup_link_status(topology_, link, mirrors_[domain], page));
         pages_.insert_or_assign(domain, std::move(page));
         changed_.notify_all();
         co_await rest(begun);

@@ -225,12 +225,18 @@ bool lacks_age_of_lag(Inquiry& inquiry, const LinkStatus& status) {
 LinkStatus judge_backup(Inquiry& inquiry, const BackupLink& link) {
     const std::string domain(inquiry.topology().domain_of(link.from.value));
     const auto mirror = inquiry.survey().mirrors.find(domain);
-    if (mirror == inquiry.survey().mirrors.end()) return judge_backup_report(link, "", {});
-    return judge_backup_report(link, mirror->second.address, inquiry.mirror(domain));
+    if (mirror == inquiry.survey().mirrors.end())
+        return judge_backup_report(inquiry.topology(), link, "", {});
+    return judge_backup_report(
+        inquiry.topology(), link, mirror->second.address, inquiry.mirror(domain)
+    );
 }
 
 LinkStatus judge_backup_report(
-    const BackupLink& link, const std::string& address, const Result<std::vector<SideReport>>& sides
+    const Topology& topology,
+    const BackupLink& link,
+    const std::string& address,
+    const Result<std::vector<SideReport>>& sides
 ) {
     LinkStatus status;
     status.link = link.name.value;
@@ -243,6 +249,17 @@ LinkStatus judge_backup_report(
              "",
              "the topology has no `admin` address at which this machine reaches the mirror of " +
                  link.from.value}
+        );
+        return status;
+    }
+    if (!sides && is_behind_nat(topology, link.from.value)) {
+        status.add(
+            {FindingKind::kCheckFailed,
+             "",
+             "only the mirror at " + address + " knows the state of this backup, and " +
+                 status.from +
+                 " is behind NAT; give this machine a route to that address, or "
+                 "run the status at the site"}
         );
         return status;
     }

@@ -19,7 +19,10 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
 [[nodiscard]] LinkStatus judge_backup(Inquiry& inquiry, const BackupLink& link);
 // The same from the report of the mirror at `address`, which is empty if there is none.
 [[nodiscard]] LinkStatus judge_backup_report(
-    const BackupLink& link, const std::string& address, const Result<std::vector<SideReport>>& sides
+    const Topology& topology,
+    const BackupLink& link,
+    const std::string& address,
+    const Result<std::vector<SideReport>>& sides
 );
 
 // "10.0.0.1 is active, 10.0.0.2 is on standby"

@@ -7,11 +7,12 @@
 namespace sealane::topology {
 
 LinkStatus backup_link_status(
+    const Topology& topology,
     const BackupLink& link,
     const std::string& address,
     const std::optional<boost::json::value>& page
 ) {
-    return judge_backup_report(link, address, sides_on_page(page, link.name.value));
+    return judge_backup_report(topology, link, address, sides_on_page(page, link.name.value));
 }
 
 runtime::Task<void> add_backup_links(

@@ -11,6 +11,7 @@ namespace sealane::topology {
 // From the /status page of the link's mirror, which is at `address`. The lag is the age of the
 // newest restore point.
 [[nodiscard]] LinkStatus backup_link_status(
+    const Topology& topology,
     const BackupLink& link,
     const std::string& address,
     const std::optional<boost::json::value>& page
