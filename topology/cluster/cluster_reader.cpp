@@ -1,5 +1,6 @@
 #include "topology/cluster/cluster_reader.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
@@ -204,12 +205,25 @@ Task<std::set<std::string>> without_retention(
     co_return topics;
 }
 
+// The links of a former primary continue at the new one, and leave their holds behind.
+void drop_holds_of_former_primary(kafka::MirrorLinksResponse& report) {
+    std::set<std::string> copies;
+    for (const auto& link : report.links)
+        if (link.rejoined && kafka::follows_source(link.state))
+            for (const kafka::MirrorLinkTopic& topic : link.topics)
+                copies.insert(topic.target_topic);
+    std::erase_if(report.holds, [&copies](const auto& hold) {
+        return copies.contains(hold.topic);
+    });
+}
+
 // By link. A source that holds nothing for links (Apache Kafka, a reader without ACLs) has none.
 Task<std::vector<ExpiredForLink>> expired_for_links(
     client::ClusterClient& source, Instant deadline
 ) {
     std::vector<ExpiredForLink> all;
-    const auto answer = co_await source.send_any(kafka::MirrorLinksRequest{}, deadline);
+    auto answer = co_await source.send_any(kafka::MirrorLinksRequest{}, deadline);
+    if (answer && !SEALANE_MUTANT("stale-hold-reported")) drop_holds_of_former_primary(*answer);
     if (!answer || answer->holds.empty()) co_return all;
     std::map<TopicPartition, client::StartAt> places;
     for (const kafka::MirrorHold& hold : answer->holds)
