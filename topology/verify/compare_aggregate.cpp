@@ -22,6 +22,9 @@ struct OriginRuns {
     std::vector<Run> runs;
     Offset position{0};  // where the origin continues, which the target knows without any run
     std::vector<LogExtent> elsewhere;  // source offsets that have arrived over another path
+    // The earlier origins whose records a restored source has, each with the source offset at which
+    // they end. The oldest is first.
+    std::vector<std::pair<kafka::MirrorOrigin, Offset>> inherited;
     [[nodiscard]] bool is_elsewhere(Offset source) const {
         const auto found = std::ranges::upper_bound(elsewhere, source, {}, &LogExtent::end);
         return found != elsewhere.end() && found->start <= source;
@@ -124,8 +127,9 @@ Task<Result<OriginRuns>> read_runs(
 }
 
 // A topic that was restored from a backup begins with records that the target got from an earlier
-// origin. This puts their runs before `own`.
-Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vector<Run>& own) {
+// origin. This puts their runs before the others.
+Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, OriginRuns& all) {
+    std::vector<Run>& own = all.runs;
     if (!own.empty()) {
         earlier.position.next = own.front().source_base_offset;
         sides.target_extent.end = own.front().target_base_offset;
@@ -144,6 +148,7 @@ Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vec
         co_await read_runs(sides.target, partition, extent, is_earlier, sides.timeout)
     );
     own.insert(own.begin(), found.runs.begin(), found.runs.end());
+    all.inherited.emplace(all.inherited.begin(), earlier.origin, common.last->source + 1);
     co_return Status{};
 }
 
@@ -199,9 +204,33 @@ Task<Result<OriginRuns>> replicated_runs(
         CopiedLog earlier{origin, {}, false, verdict.target.partition};
         earlier.position.target_topic = verdict.target.topic;
         earlier.position.next = position;
-        SEALANE_CO_CHECK(co_await add_inherited_runs(sides, std::move(earlier), found.runs));
+        SEALANE_CO_CHECK(co_await add_inherited_runs(sides, std::move(earlier), found));
     }
     co_return found;
+}
+
+// Compares the records that the link has passed over because another path had delivered them, and
+// returns their source offsets. The target knows inherited records by their earlier origin.
+Task<Result<std::vector<LogExtent>>> compare_passed_records(
+    const ComparedSides& sides,
+    const OriginRuns& runs,
+    Offset position,
+    const std::vector<kafka::RootState>& roots,
+    PartitionVerdict& verdict
+) {
+    LogExtent rest = sides.source_window();
+    auto origins = runs.inherited;
+    origins.emplace_back(compared_origin(sides, verdict.source), rest.end);
+    std::vector<LogExtent> all;
+    for (const auto& [origin, end] : origins) {
+        const auto passed = passed_offsets(runs, {rest.start, std::min(end, rest.end)}, position);
+        SEALANE_CO_TRY(
+            const auto judged, co_await compare_other_paths(sides, origin, roots, passed, verdict)
+        );
+        all.insert(all.end(), judged.begin(), judged.end());
+        rest.start = std::max(rest.start, end);
+    }
+    co_return all;
 }
 
 // In an active/active pair the source also holds the target's records, which no link sends back.
@@ -346,14 +375,7 @@ Task<Status> compare_aggregate(
     }
     SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, roots, verdict));
     SEALANE_CO_TRY(
-        runs.elsewhere,
-        co_await compare_other_paths(
-            sides,
-            compared_origin(sides, verdict.source),
-            roots,
-            passed_offsets(runs, sides.source_window(), position),
-            verdict
-        )
+        runs.elsewhere, co_await compare_passed_records(sides, runs, position, roots, verdict)
     );
     if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
