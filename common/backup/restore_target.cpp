@@ -179,13 +179,18 @@ Task<std::vector<std::string>> groups_losing_offsets(
 }
 
 Task<Result<RestoreTarget>> check_topic_names(
-    ClusterClient& target, const RestorePlan& plan, Instant deadline
+    ClusterClient& target,
+    const RestorePlan& plan,
+    const std::set<std::string>& to_pause,
+    Instant deadline
 ) {
     const bool has_link = !plan.choice.has_new_offsets;
     std::vector<ReportedLink> links;
     std::set<std::string> resumed_topics;
     if (has_link) {
         SEALANE_CO_TRY(links, co_await links_of_target(target, deadline));
+        for (ReportedLink& link : links)
+            if (to_pause.contains(link.name)) link.state = kafka::kLinkPaused;
     } else {
         SEALANE_CO_TRY(const auto marked, co_await topics_marked_by(target, plan.link, deadline));
         for (const auto& [name, producer] : marked) resumed_topics.insert(name);
@@ -277,9 +282,11 @@ Task<Result<TargetSettings>> try_settings(
 }  // namespace
 
 Task<Result<RestoreTarget>> check_restore_target(
-    ClusterClient& target, const RestorePlan& plan, Instant deadline
+    ClusterClient& target, const RestorePlan& plan, Instant deadline, std::set<std::string> to_pause
 ) {
-    SEALANE_CO_TRY(RestoreTarget found, co_await check_topic_names(target, plan, deadline));
+    SEALANE_CO_TRY(
+        RestoreTarget found, co_await check_topic_names(target, plan, to_pause, deadline)
+    );
     SEALANE_CO_TRY(found.missing_acls, co_await acls_to_add(target, plan, deadline));
     const bool replaces = plan.choice.replaces_topics && !found.replaced.empty();
     if (plan.groups.empty() && !replaces) co_return found;

@@ -26,9 +26,12 @@ struct RestoreTarget {
 // kTopicAlreadyExists: a topic has records. kPolicyViolation: the target is a
 // standby for a topic, or a link owns its name and is no paused aggregate link.
 // kUnsupportedVersion: the target is not a Sealane cluster, or the principal may not use its mirror
-// API.
+// API. The caller promises to pause the links `to_pause` before the restore.
 [[nodiscard]] runtime::Task<Result<RestoreTarget>> check_restore_target(
-    client::ClusterClient& target, const RestorePlan& plan, Instant deadline
+    client::ClusterClient& target,
+    const RestorePlan& plan,
+    Instant deadline,
+    std::set<std::string> to_pause = {}
 );
 
 // kUnsupportedVersion: the cluster can restore only with new offsets.

@@ -11,6 +11,7 @@
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "topology/backup/record_checks.hpp"
 #include "topology/cli/backup/backup_store.hpp"
+#include "topology/cli/backup/removed_links.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/judge/reported_texts.hpp"
@@ -474,9 +475,11 @@ Task<Result<ExitCode>> restore_into(
 ) {
     const CommandContext& context = session.context;
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
+    SEALANE_CO_TRY(const auto removed, co_await find_removed_links(session, plan, deadline));
     SEALANE_CO_TRY(
-        const auto target, co_await backup::check_restore_target(session.cluster, plan, deadline)
+        auto target, co_await backup::check_restore_target(session.cluster, plan, deadline, removed)
     );
+    std::erase_if(target.aggregates, [&](const auto& link) { return removed.contains(link.name); });
     boost::json::object document = restore_plan_json(plan, target);
     SEALANE_CO_TRY(
         const auto differences,
@@ -486,6 +489,8 @@ Task<Result<ExitCode>> restore_into(
     for (const auto& [difference, topics] : differences)
         listed[difference] = boost::json::array(topics.begin(), topics.end());
     print(restore_plan_text(session, plan, target) + differences_text(differences));
+    for (const std::string& link : removed)
+        print("pause the link " + printable(link) + ", which is not in the topology\n");
     co_await advise_on_gap_copies(context.invocation, source, plan);
     // The command that is offered for a rerun must name this point, whatever is newest by then.
     Invocation pinned = context.invocation;
@@ -498,6 +503,7 @@ Task<Result<ExitCode>> restore_into(
         if (context.invocation.json()) print_json(document);
         co_return *ended;
     }
+    SEALANE_CO_CHECK(co_await pause_removed_links(session, removed));
     const Instant begun = context.world.now();
     Progress progress(context.invocation.enabled("quiet"));
     auto left = co_await backup::run_restore(
