@@ -2,8 +2,10 @@
 
 #include "common/base/text.hpp"
 #include "tests/simulation/deployments/operator.hpp"
+#include "tests/simulation/deployments/rule_model.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::simulation::deployments {
 namespace {
@@ -68,34 +70,49 @@ void check_complete_until(Deployment& deployment) {
     }
 }
 
-// The number of clusters that have the site's last record.
+// Whether the site's partition of this number is one for which no aggregate has room.
+bool is_surplus_partition(const Layout& layout, const Place& site, std::int32_t partition) {
+    const auto is_fed = [&](const Place& place) {
+        return place.is_aggregate() && layout.reaches(site.name, place);
+    };
+    const auto has_room = [&](const Place& place) {
+        return is_fed(place) && (place.partitions == 0 || place.partitions > partition);
+    };
+    return !site.is_pair() && !layout.choices.has("partitions") &&
+           std::ranges::any_of(layout.places, is_fed) &&
+           std::ranges::none_of(layout.places, has_room);
+}
+
+// The site's last record that belongs at the aggregates, but has no room there.
+const SentRecord* last_surplus_record(Deployment& deployment, const Place& site) {
+    const Layout& layout = deployment.layout;
+    for (const SentRecord& record : std::views::reverse(deployment.applications.ledger()))
+        if (record.site == site.name && record.fate == SentRecord::Fate::kStored &&
+            !record.is_aborted && is_surplus_partition(layout, site, record.partition) &&
+            expected_at(layout, layout.place_of("east"), record.content))
+            return &record;
+    return nullptr;
+}
+
+// The number of clusters that have the site's last record, or its last surplus one.
 int count_copies(Deployment& deployment, const Place& site) {
     const Ledger& ledger = deployment.applications.ledger();
-    const auto last =
-        std::ranges::find(ledger.rbegin(), ledger.rend(), site.name, &SentRecord::site);
+    const SentRecord* last = last_surplus_record(deployment, site);
+    if (last == nullptr)
+        last = &*std::ranges::find(ledger.rbegin(), ledger.rend(), site.name, &SentRecord::site);
+    // A filtered or masked copy does not replace the complete one at a pair's standby.
+    const Choices& choices = deployment.layout.choices;
+    const bool needs_original = site.is_pair() && (choices.has("filter") || choices.has("mask"));
     int copies = 0;
     for (const std::string& cluster : deployment.layout.clusters()) {
         Place alone = deployment.layout.place_of(cluster);
         if (!deployment.layout.reaches(site.name, alone)) continue;
+        if (needs_original && deployment.layout.original_of(alone).name != site.name) continue;
         alone.clusters = {cluster};
         const auto content = deployment.applications.read(alone);
         if (content && ids_in(*content).contains(last->content.id) && ++copies == 2) break;
     }
     return copies;
-}
-
-// Whether the site has a partition for which no aggregate has room. Its records have no copy, even
-// if the last record, which is in another partition, has one.
-bool exceeds_declared_partitions(const Layout& layout, const Place& site) {
-    const auto is_fed = [&](const Place& place) {
-        return place.is_aggregate() && layout.reaches(site.name, place);
-    };
-    const auto has_room = [&](const Place& place) {
-        return is_fed(place) && (place.partitions == 0 || place.partitions >= site.partitions);
-    };
-    return !site.is_pair() && !layout.choices.has("partitions") &&
-           std::ranges::any_of(layout.places, is_fed) &&
-           std::ranges::none_of(layout.places, has_room);
 }
 
 // The sites write. An answer counts only if the status gives it both before and afterwards.
@@ -121,7 +138,9 @@ std::set<std::string> write_and_check_answers(Deployment& deployment, const Show
             deployment.wait(kLagLimit);
             is_copied = count_copies(deployment, site) > 1;
         }
-        if (answer.protection == "no" && exceeds_declared_partitions(deployment.layout, site))
+        // A surplus partition is unprotected before its first record, and also if a lake has it.
+        if (answer.protection == "no" &&
+            is_surplus_partition(deployment.layout, site, site.partitions - 1))
             continue;
         check("false-protected", answer.protection, is_copied);
     }
@@ -274,6 +293,21 @@ void check_restored(Deployment& deployment, const Place& place) {
     if (!judge.could_read(place)) return deployment.report("unreadable", place.name);
     deployment.report(judge.check_log(place));
     check_held(deployment, judge, place);
+}
+
+void check_salvaged(Deployment& deployment, const Place& pair, const std::set<RecordId>& stranded) {
+    if (deployment.has_failed()) return;
+    const Judge judge = deployment.applications.read_everything();
+    if (!judge.could_read(pair)) return deployment.report("unreadable", pair.name);
+    for (const RecordId id : stranded) {
+        const SentRecord& record = deployment.applications.ledger().at(id);
+        const bool is_saved =
+            deployment.exported_salvage.contains(concat("\"timestamp\":", record.timestamp_ms, ",")
+            );
+        if (is_saved) deployment.notes = "salvaged";
+        if (!is_saved && !judge.covers(pair, record))
+            deployment.report("destroyed", record.text() + " is not at the pair or in its salvage");
+    }
 }
 
 void check_rehearsal(Deployment& deployment, const Reply& rehearsal) {

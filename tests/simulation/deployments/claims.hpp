@@ -16,6 +16,9 @@ void check_quiet_moment(Deployment& deployment);
 // A restored aggregate must have what it had at the last quiet moment, before any link adds to it.
 void check_restored(Deployment& deployment, const Place& place);
 
+// Each record that the pair's old primary had must be at the pair or in its salvage.
+void check_salvaged(Deployment& deployment, const Place& pair, const std::set<RecordId>& stranded);
+
 // Call it after the quiet moment that follows the rehearsed move.
 void check_rehearsal(Deployment& deployment, const Reply& rehearsal);
 

@@ -4,8 +4,10 @@
 #include "common/identity/certificate_facts.hpp"
 #include "tests/simulation/accidents/data_directory.hpp"
 #include "tests/simulation/deployments/claims.hpp"
+#include "tests/simulation/deployments/operator.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace sealane::simulation::deployments {
 namespace {
@@ -102,17 +104,26 @@ void rebuild_cluster(Deployment& deployment, const std::string& cluster) {
     deployment.bring_back(cluster);
 }
 
-void restore_cluster(Deployment& deployment, const std::string& cluster) {
-    Machines& machines = deployment.machines;
+// Returns the function that later takes the cluster back to this moment, and leaves it switched
+// off.
+std::function<void()> take_snapshots(Deployment& deployment, const std::string& cluster) {
     const RecordId first_lost = deployment.applications.ledger().size();
     std::map<std::string, DirectorySnapshot> snapshots;
     for (const std::string& host : deployment.layout.broker_hosts(cluster))
-        snapshots[host] = take_snapshot(machines.disk(host), kBrokerData);
+        snapshots[host] = take_snapshot(deployment.machines.disk(host), kBrokerData);
+    return [&deployment, cluster, first_lost, snapshots] {
+        deployment.machines.switch_off(cluster);
+        for (const auto& [host, snapshot] : snapshots)
+            restore_snapshot(deployment.machines.disk(host), snapshot);
+        deployment.note_loss(deployment.layout.place_of(cluster), first_lost);
+    };
+}
+
+void restore_cluster(Deployment& deployment, const std::string& cluster) {
+    const auto restore = take_snapshots(deployment, cluster);
     deployment.applications.write();
     deployment.wait(3s);
-    machines.switch_off(cluster);
-    for (const auto& [host, snapshot] : snapshots) restore_snapshot(machines.disk(host), snapshot);
-    deployment.note_loss(deployment.layout.place_of(cluster), first_lost);
+    restore();
     deployment.bring_back(cluster);
 }
 
@@ -266,6 +277,42 @@ void switch_over(Deployment& deployment, const std::string& place) {
     );
 }
 
+enum class SiteAtRejoin : std::uint8_t { kOnline, kOff };
+
+// The pair of east loses its primary while a site is restored. If the pair is asynchronous, that
+// primary has the last copies of the records that the site has lost.
+template <SiteAtRejoin kSite>
+void restore_during_failover(Deployment& deployment, const std::string& site) {
+    Machines& machines = deployment.machines;
+    const Place& pair = deployment.layout.place_of("east");
+    const std::string primary = read_status(deployment).primaries[pair.name_in_file()];
+    if (primary.empty()) return deployment.report("false-alarm", "the pair has no primary");
+    if (!deployment.layout.choices.has("pair-mode"))
+        machines.disconnect(pair.clusters[pair.clusters[0] == primary ? 1 : 0]);
+    const auto restore = take_snapshots(deployment, site);
+    deployment.applications.write();
+    deployment.wait(3s);
+    const auto stranded = deployment.applications.read(pair);
+    if (!stranded) return deployment.report("unreadable", pair.name);
+    machines.switch_off(primary);
+    restore();
+    deployment.bring_back(site);
+    // The site now has more records than before, so its offsets do not show the restore.
+    for (int round = 0; round < 3; ++round) deployment.applications.write();
+    machines.reconnect_all();
+    check_during_fault(deployment);
+    if (kSite == SiteAtRejoin::kOff) machines.switch_off(site);
+    deployment.bring_back(primary);
+    if (kSite == SiteAtRejoin::kOff) {
+        deployment.wait(5s);
+        // The site is the more urgent repair, so the status does not advise this yet.
+        deployment.shell.run("sealane rejoin " + pair.name_in_file());
+        deployment.bring_back(site);
+    }
+    check_quiet_moment(deployment);
+    check_salvaged(deployment, pair, ids_in(*stranded));
+}
+
 constexpr EventKind kEventKinds[] = {
     {"power-outage", 2, "", any_cluster, power_outage},
     {"network-outage", 1, "", any_cluster, network_outage},
@@ -285,6 +332,16 @@ constexpr EventKind kEventKinds[] = {
     {"move", 4, "groups-links", the_group, move_group},
     {"evacuate", 4, "groups-links", the_group, evacuate_group},
     {"switchover", 3, "pair", any_pair, switch_over},
+    {"restore-in-failover",
+     3,
+     "pair=first-region",
+     any_site,
+     restore_during_failover<SiteAtRejoin::kOnline>},
+    {"rejoin-without-site",
+     3,
+     "pair=first-region",
+     any_site,
+     restore_during_failover<SiteAtRejoin::kOff>},
 };
 
 }  // namespace

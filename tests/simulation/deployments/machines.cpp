@@ -122,7 +122,9 @@ void Machines::raise_firewalls() {
     if (!layout_.choices.has("nat")) return;
     for (const std::string& site : layout_.names_in(Tier::kSite))
         for (const std::string& inside : layout_.hosts(site)) {
-            network_.block_connections(kHeadOffice, inside);
+            if (!layout_.routes_to_site_mirrors ||
+                std::ranges::count(layout_.mirror_hosts(site), inside) == 0)
+                network_.block_connections(kHeadOffice, inside);
             for (const std::string& cluster : layout_.clusters())
                 for (const std::string& outside : layout_.hosts(cluster))
                     if (cluster != site) network_.block_connections(outside, inside);

@@ -1,5 +1,9 @@
 #include "tests/simulation/deployments/operator.hpp"
 
+#include "common/base/text.hpp"
+
+#include <boost/json/serialize.hpp>
+
 #include <algorithm>
 
 namespace sealane::simulation::deployments {
@@ -28,6 +32,34 @@ void declare_more_partitions(Deployment& deployment) {
 void give_backup_new_store(Deployment& deployment) {
     ++deployment.layout.store_number;
     deployment.apply();
+}
+
+void route_to_site_mirrors(Deployment& deployment) {
+    if (!std::exchange(deployment.layout.routes_to_site_mirrors, true))
+        deployment.machines.reconnect_all();
+}
+
+// Producing the salvage would put old records behind newer ones, so the operator exports it.
+void export_salvage(Deployment& deployment, const std::string& link) {
+    // The command prints a line of JSON for each record.
+    const Reply reply = deployment.shell.run("sealane salvage read " + link);
+    if (!reply.succeeded()) return;
+    deployment.exported_salvage +=
+        reply.json.is_string() ? text_of(reply.json) : boost::json::serialize(reply.json);
+    for (const Place& pair : deployment.layout.places) {
+        if (!pair.is_pair()) continue;
+        for (const std::string& cluster : pair.clusters) {
+            const Reply list =
+                deployment.shell.run("sealane topic list --cluster=" + cluster, kOnSite);
+            if (!list.succeeded()) continue;
+            for (const auto& topic : list.json.at("topics").as_array())
+                if (const std::string name = text_of(topic.at("topic"));
+                    name.starts_with("salvage."))
+                    deployment.shell.run(
+                        concat("sealane topic delete ", name, " --cluster=", cluster), kOnSite
+                    );
+        }
+    }
 }
 
 void undo_placement_edit(Deployment& deployment) {
@@ -70,6 +102,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"raise `partitions` in the topology", declare_more_partitions},
     {"the source has spread it differently", reunite_partitions},
     {"give the link a new store", give_backup_new_store},
+    {"give this machine a route", route_to_site_mirrors},
     {kMisplacementWarning, undo_placement_edit},
 };
 
@@ -100,6 +133,8 @@ void obey(Deployment& deployment, const ShownStatus& status) {
     perform_remedies_in(deployment, status.findings);
     if (status.command.empty()) return;
     if (status.command.contains(" apply")) return deployment.apply();
+    if (status.command.contains(" salvage list "))
+        return export_salvage(deployment, status.command.substr(status.command.rfind(' ') + 1));
     constexpr int kUsageError = 64;
     constexpr int kBadConfiguration = 78;
     const Reply reply = deployment.shell.run(status.command);
@@ -126,6 +161,8 @@ ShownStatus read_status(Deployment& deployment) {
         status.answers[text_of(place.at("name"))] = {
             text_of(place.at("writes")), text_of(place.at("protected"))
         };
+    for (const auto& pair : reply.json.at("pairs").as_array())
+        status.primaries[text_of(pair.at("pair"))] = text_of(pair.at("primary"));
     for (const auto& [list, name] : {std::pair("pairs", "pair"), std::pair("links", "link")})
         for (const auto& row : reply.json.at(list).as_array())
             for (const auto& finding : row.at("findings").as_array()) {

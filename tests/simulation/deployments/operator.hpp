@@ -12,9 +12,10 @@ struct ShownStatus {
         friend bool operator==(const Answer&, const Answer&) = default;
     };
     bool is_ok = false;
-    std::map<std::string, Answer> answers;  // by the name of a place in the file
-    std::string command;                    // the advised one; empty if there is none
-    std::string findings;                   // their texts, one a line
+    std::map<std::string, Answer> answers;         // by the name of a place in the file
+    std::map<std::string, std::string> primaries;  // by pair
+    std::string command;                           // the advised one; empty if there is none
+    std::string findings;                          // their texts, one a line
 };
 [[nodiscard]] ShownStatus read_status(Deployment& deployment);
 

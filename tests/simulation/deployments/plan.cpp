@@ -30,7 +30,18 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
     Choices edited = plan.choices;
     for (const Event& event : plan.events)
         if (event.kind == "edit") edited.set(event.subject);
-    return kind.subjects(Layout(edited));
+    const Layout layout(edited);
+    std::vector<std::string> subjects = kind.subjects(layout);
+    // The manual states this limit, and a saved plan shows its outcome.
+    const auto restores_site = [](const Event& event) {
+        return event.kind == "restore-backup" && event.subject == "store1";
+    };
+    if ((kind.name == "rebuild" || kind.name == "replace") &&
+        std::ranges::any_of(plan.events, restores_site))
+        std::erase_if(subjects, [&layout](const std::string& cluster) {
+            return layout.place_of(cluster).tier == Tier::kRegion;
+        });
+    return subjects;
 }
 
 bool read_option_line(std::string_view assignment, Plan& plan) {

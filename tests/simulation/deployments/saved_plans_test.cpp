@@ -1,4 +1,5 @@
 // Explicit plans, which stay the same when the generator's tables change.
+#include "common/base/text.hpp"
 #include "tests/simulation/deployments/run.hpp"
 
 #include <gtest/gtest.h>
@@ -14,10 +15,7 @@ ScenarioResult expect_promises_kept(const std::string& text) {
     return result;
 }
 
-// `conflict` is an option that validation only warns of in this plan.
-std::string broken_promises(const std::string& text, std::string_view conflict) {
-    Plan plan = parse_plan_text(text).value();
-    plan.choices.set(conflict);
+std::string broken_promises(const Plan& plan) {
     const ScenarioResult result = run_plan(plan, 1, {});
     std::string kinds;
     for (const auto& one : result.violations) kinds += (kinds.empty() ? "" : " ") + one.kind;
@@ -135,8 +133,20 @@ TEST(SavedDeployments, SitesAndPairsContinueFromTheirBackups) {
     expect_promises_kept("pair=first-site; backup=store1; rebuild store1; restore-backup store1");
 }
 
+TEST(SavedDeployments, VerifyFindsRefilledRecordsOfARestoredSite) {
+    expect_promises_kept("regions=2; backup=store1; replace west; restore-backup store1");
+}
+
+TEST(SavedDeployments, ARemovedLinkDoesNotPreventARestore) {
+    expect_promises_kept("regions=2; backup=east; replace east; restore-backup east");
+}
+
 TEST(SavedDeployments, RulesKeepATableRight) {
     expect_promises_kept("cleanup=compact; filter=field; mask=hash; rebuild east");
+}
+
+TEST(SavedDeployments, AMaskedCopyDoesNotProtectAPair) {
+    expect_promises_kept("pair=first-site; mask=keep; power-outage store1-b");
 }
 
 TEST(SavedDeployments, SitesWithCollidingSchemaIdsAreDecoded) {
@@ -149,8 +159,19 @@ TEST(SavedDeployments, KafkaIsASiteAndATarget) {
 
 // This one does not keep its promises, but the product must not claim that it does.
 TEST(SavedDeployments, TheRehearsalOfAMoveIntoAPairFails) {
-    const std::string plan = "regions=2; groups-links=yes; move billing; move billing";
-    EXPECT_EQ(broken_promises(plan, "pair=first-region"), "read-again");
+    Plan plan = parse_plan_text("regions=2; groups-links=yes; move billing; move billing").value();
+    plan.choices.set("pair=first-region");  // validation only warns of it
+    EXPECT_EQ(broken_promises(plan), "read-again");
+}
+
+// The limit that the manual states: a restored topic is a new origin for a rebuilt region.
+TEST(SavedDeployments, ARebuiltRegionRepeatsWhatASiteHasRestoredUnlessItIsTrimmed) {
+    const std::string restore = "global=yes; backup=store1; restore-backup store1";
+    Plan plan = parse_plan_text(restore).value();
+    plan.events.push_back({"rebuild", "east"});
+    EXPECT_EQ(broken_promises(plan), "overstated-loss doubled false-verify");
+    plan.events.insert(plan.events.end() - 1, {"expire", "store1"});
+    EXPECT_EQ(broken_promises(plan), "");
 }
 
 TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {
@@ -164,12 +185,28 @@ TEST(SavedDeployments, StoresBehindNatAreRenewedFromTheHeadOffice) {
     expect_promises_kept("dial=source; nat=yes; restore store1; rebuild store1");
 }
 
+TEST(SavedDeployments, TheStatusSaysWhyItCannotSeeABackupBehindNat) {
+    expect_promises_kept("backup=store1; dial=source; nat=yes");
+}
+
 TEST(SavedDeployments, AGroupLeavesALostRegion) {
     expect_promises_kept("regions=2; global=yes; groups-links=yes; evacuate billing");
 }
 
 TEST(SavedDeployments, ARegionThatIsAPairChangesItsPrimary) {
     expect_promises_kept("pair=first-region; switchover east; power-outage east-b");
+}
+
+TEST(SavedDeployments, AFormerPrimaryReportsNoExpiryForLinksThatHaveLeftIt) {
+    expect_promises_kept("pair=first-site; switchover store1; expire store1; switchover store1");
+}
+
+TEST(SavedDeployments, ARejoinSavesWhatARestoredSiteHasLost) {
+    for (const std::string options : {"", "mask=hash; ", "filter=key; "})
+        for (const std::string event : {"restore-in-failover", "rejoin-without-site"}) {
+            const std::string plan = concat("pair=first-region; ", options, event, " store1");
+            EXPECT_EQ(expect_promises_kept(plan).notes, "salvaged") << plan;
+        }
 }
 
 TEST(SavedDeployments, ReplayExactly) {

@@ -599,6 +599,16 @@ constexpr Mutant kMutants[] = {
      "a region that spreads a site differently duplicates its records in the next tier",
      "mirror/target/placement_guard.cpp: admit",
      "simulation_deployments_test --gtest_filter=SavedDeployments.ASiteInOther*"},
+    {"uncompared-refetch",
+     "Sealane 0.4.0",
+     "a rejoin truncates the last copies of records that their restored source has lost",
+     "topology/links/refetched_records.cpp: if_same_records",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.ARejoinSaves*"},
+    {"stale-hold-reported",
+     "Sealane 0.4.0",
+     "a former primary is degraded for records that its links have replicated from the new one",
+     "topology/cluster/cluster_reader.cpp: expired_for_links",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.AFormerPrimary*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
