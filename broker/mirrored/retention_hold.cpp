@@ -135,7 +135,7 @@ void RetentionHold::collect(runtime::MetricSink& sink) const {
         for (const kafka::MirrorHold& hold : holds) {
             // The links of a former primary continue at the new one, and leave their holds behind.
             const LinkState* const owner = links_.get().owner_of(hold.topic);
-            if (owner != nullptr && owner->rejoined) continue;
+            if (owner != nullptr && (owner->rejoined || !owner->cuts.empty())) continue;
             for (const kafka::MirrorHold::Partition& one : hold.partitions) {
                 const PartitionPtr here = broker_.partitions.find(hold.topic, one.partition_index);
                 if (here == nullptr || !here->leads()) continue;

@@ -87,6 +87,8 @@ Task<Result<std::map<TopicPartition, ReplicatedEnd>>> replicated_offsets(
     }
     for (const auto& [leader, asked] : by_leader) {
         auto ends = co_await epoch_ends(old_primary, leader, asked, deadline);
+        for (const auto& [partition, epoch] : ends)
+            if (!epoch) old_primary.leader_changed(partition);
         for (auto& [partition, epoch] : ends) {
             if (!epoch)
                 epoch =

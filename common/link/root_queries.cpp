@@ -6,18 +6,24 @@
 
 namespace sealane::client {
 
+runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots_at(
+    ClusterClient& cluster, BrokerId broker, kafka::MirrorRootsRequest request, Instant deadline
+) {
+    const TopicPartition partition{request.topic_name, request.partition_index};
+    auto response = co_await cluster.send_to(broker, Lane::kControl, request, deadline);
+    if (!response || response->error_code == ErrorCode::kNone ||
+        response->error_code == ErrorCode::kUnsupportedVersion)
+        co_return response;
+    co_return fail(response->error_code, "reading the origins of " + partition.to_string());
+}
+
 runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
     ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
 ) {
     const TopicPartition partition{request.topic_name, request.partition_index};
-    const auto attempt = [&](Leader leader) -> runtime::Task<Result<kafka::MirrorRootsResponse>> {
-        auto response = co_await cluster.send_to(leader.broker, Lane::kControl, request, deadline);
-        if (!response || response->error_code == ErrorCode::kNone ||
-            response->error_code == ErrorCode::kUnsupportedVersion)
-            co_return response;
-        co_return fail(response->error_code, "reading the origins of " + partition.to_string());
-    };
-    co_return co_await retry_at_leader(cluster, partition, deadline, attempt);
+    co_return co_await retry_at_leader(cluster, partition, deadline, [&](Leader leader) {
+        return request_roots_at(cluster, leader.broker, request, deadline);
+    });
 }
 
 runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(

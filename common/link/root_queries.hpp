@@ -11,6 +11,10 @@ namespace sealane::client {
 [[nodiscard]] runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots(
     ClusterClient& cluster, kafka::MirrorRootsRequest request, Instant deadline
 );
+// The same for a caller that cannot wait for a new leader.
+[[nodiscard]] runtime::Task<Result<kafka::MirrorRootsResponse>> request_roots_at(
+    ClusterClient& cluster, BrokerId broker, kafka::MirrorRootsRequest request, Instant deadline
+);
 
 // What the partition has of each root. The list is empty if the cluster keeps no roots.
 [[nodiscard]] runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(

@@ -106,16 +106,20 @@ Task<Status> PlacementGuard::read_partition(KnownRoots& known, TopicPartition id
         ErrorCode::kLeaderNotAvailable, id.to_string() + " does not report which sites it has"
     );
     // Waiting for a leader would hold up the other partitions.
-    if (!cluster.metadata().leader(id)) {
+    const auto leader = cluster.metadata().leader(id);
+    if (!leader) {
         cluster.leader_changed(id);
         co_return fail(silent);
     }
     const kafka::MirrorRootsRequest request{id.topic, id.partition, true};
-    const auto response =
-        co_await client::request_roots(cluster, request, board_.world().now() + kPatience);
+    const auto response = co_await client::request_roots_at(
+        cluster, leader->broker, request, board_.world().now() + kPatience
+    );
     if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
-    if (!response)
+    if (!response) {
+        cluster.leader_changed(id);
         co_return fail(silent.code(), silent.detail() + ": " + response.error().to_string());
+    }
     for (const kafka::RootState& root : response->roots)
         if (root.arrived > 0)
             known.holders[root.origin][id.partition] = {

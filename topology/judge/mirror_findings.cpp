@@ -256,10 +256,10 @@ LinkStatus judge_backup_report(
         status.add(
             {FindingKind::kCheckFailed,
              "",
-             "only the mirror at " + address + " knows the state of this backup, and " +
-                 status.from +
-                 " is behind NAT; give this machine a route to that address, or "
-                 "run the status at the site"}
+             "the mirror at " + address +
+                 " does not answer, and only it knows the state of this backup. " + status.from +
+                 " is behind NAT, so give this machine a route to that address, or check that "
+                 "mirror at the site"}
         );
         return status;
     }

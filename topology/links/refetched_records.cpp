@@ -44,6 +44,11 @@ Task<Result<RunsByOrigin>> read_origin_runs(
     co_return found;
 }
 
+bool rewrites_records(const config::RecordRule& rule) {
+    return rule.masks() || !rule.added_headers.empty() || rule.passes_tombstones() ||
+           rule.envelope != config::Envelope::kNone;
+}
+
 // The last record that `cluster` stores of these source offsets, with its source offset.
 Task<Result<kafka::RecordSample>> sample_last_copy(
     client::ClusterClient& cluster,
@@ -153,11 +158,11 @@ class RefetchSearch {
                 *link.source, partition, range, source_limit() - pool_.world().now()
             );
         };
-        const bool has_rules = std::ranges::any_of(link.declared->records, [&](const auto& rule) {
-            return rule.selects(partition.topic);
+        const bool is_masked = std::ranges::any_of(link.declared->records, [&](const auto& rule) {
+            return rule.selects(partition.topic) && rewrites_records(rule);
         });
         co_return co_await if_same_records(
-            tail, held, sample, has_rules ? Comparison::kContentOrTimestamp : Comparison::kContent
+            tail, held, sample, is_masked ? Comparison::kContentOrTimestamp : Comparison::kContent
         );
     }
 
@@ -177,31 +182,46 @@ class RefetchSearch {
         co_return co_await if_same_records(tail, held, sample, Comparison::kContent);
     }
 
-    // Returns the tail's part of `held`, or nothing unless `sample` shows the same records there. A
-    // source that was restored from a snapshot has other records at the same offsets, and so does a
-    // new primary that has fetched them. A restore changes all records from some offset on, so the
-    // old primary's last one decides. A comparison that is impossible counts as a difference.
+    // Returns the part of `held` in which `sample` shows the tail's records. A source that was
+    // restored from a snapshot has other records at the same offsets, and so does a new primary
+    // that has fetched them. A restore changes all records from some offset on, so the last offset
+    // at which both sides have a record decides. A comparison that is impossible counts as a
+    // difference.
     Task<OffsetRanges> if_same_records(
         const Tail& tail, OffsetRanges held, const Sampler& sample, Comparison comparison
     ) {
+        constexpr int kStepsBackMax = 8;
         held = held.within(tail.first(), tail.end());
-        if (held.size() == 0 || SEALANE_MUTANT("uncompared-refetch")) co_return held;
-        const client::LogRange sources{
-            held.ranges().begin()->first, held.ranges().rbegin()->second
-        };
-        const auto own =
-            co_await sample_last_copy(old_primary_, tail.target, tail.runs, sources, deadline_);
-        if (!own || own->offset == kNoOffset) co_return OffsetRanges{};
-        const auto other = co_await sample({own->offset, own->offset + 1});
-        if (!other || other->offset != own->offset) co_return OffsetRanges{};
-        if (comparison == Comparison::kContentOrTimestamp && other->timestamp == own->timestamp)
-            co_return held;
+        if (SEALANE_MUTANT("uncompared-refetch")) co_return held;
+        for (int step = 0; step < kStepsBackMax && held.size() > 0; ++step) {
+            const Offset from = held.ranges().begin()->first;
+            const client::LogRange sources{from, held.ranges().rbegin()->second};
+            const auto own =
+                co_await sample_last_copy(old_primary_, tail.target, tail.runs, sources, deadline_);
+            if (!own || own->offset == kNoOffset) break;
+            const auto other = co_await sample({from, own->offset + 1});
+            if (!other || other->offset == kNoOffset) break;
+            if (other->offset == own->offset)
+                co_return co_await is_same_record(tail, *own, *other, comparison) ? held
+                                                                                  : OffsetRanges{};
+            // Compaction has removed the later ones, or they never were there.
+            held = held.within(from, other->offset + 1);
+        }
+        co_return OffsetRanges{};
+    }
+
+    Task<bool> is_same_record(
+        const Tail& tail, kafka::RecordSample own, kafka::RecordSample other, Comparison comparison
+    ) {
+        if (comparison == Comparison::kContentOrTimestamp && own.timestamp >= 0 &&
+            own.timestamp == other.timestamp)
+            co_return true;
         client::CopiedLog copy{tail.origin, {}, false, tail.target.partition};
         copy.position.target_topic = tail.target.topic;
         const auto differs = co_await client::is_rewritten(
-            old_primary_, std::move(copy), *other, deadline_ - pool_.world().now()
+            old_primary_, std::move(copy), other, deadline_ - pool_.world().now()
         );
-        co_return differs && !*differs ? held : OffsetRanges{};
+        co_return differs && !*differs;
     }
 
     ClusterPool& pool_;

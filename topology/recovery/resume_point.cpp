@@ -305,9 +305,14 @@ class ResumeSearch {
     Task<Result<std::optional<kafka::RecordBatch>>> source_batch(Offset offset) {
         if (offset < sides_.source_extent.start || offset >= sides_.source_extent.end)
             co_return std::nullopt;
-        const auto fetched = co_await client::fetch_batch(
-            sides_.source, source_, offset, client::Isolation::kReadUncommitted, sides_.timeout
-        );
+        const auto fetch = [&](client::Leader) {
+            return client::fetch_batch(
+                sides_.source, source_, offset, client::Isolation::kReadUncommitted, sides_.timeout
+            );
+        };
+        const Instant deadline = sides_.source.world().now() + sides_.timeout;
+        const auto fetched =
+            co_await client::retry_at_leader(sides_.source, source_, deadline, fetch);
         if (fetched) co_return std::optional(fetched->batches.front());
         if (fetched.error().code() == ErrorCode::kBusy) co_return std::nullopt;
         co_return fail(fetched.error());

@@ -72,7 +72,7 @@ struct Layout {
 
     Choices choices;
     std::deque<Place> places;
-    int spread_over = 0;   // what the operator has added to `partitions=spread`
+    int spread_over = 0;                  // what the operator has added to `partitions=spread`
     bool routes_to_site_mirrors = false;  // from the head office, in spite of NAT
     int store_number = 1;  // the backup's folder, which the operator may have to change
 };
