@@ -46,9 +46,9 @@ void export_salvage(Deployment& deployment, const std::string& link) {
     if (!reply.succeeded()) return;
     deployment.exported_salvage +=
         reply.json.is_string() ? text_of(reply.json) : boost::json::serialize(reply.json);
-    for (const Place& pair : deployment.layout.places) {
-        if (!pair.is_pair()) continue;
-        for (const std::string& cluster : pair.clusters) {
+    for (const Place& place : deployment.layout.places) {
+        if (!deployment.layout.original_of(place).is_pair()) continue;
+        for (const std::string& cluster : place.clusters) {
             const Reply list =
                 deployment.shell.run("sealane topic list --cluster=" + cluster, kOnSite);
             if (!list.succeeded()) continue;

@@ -20,6 +20,8 @@ void set_up(Deployment& deployment) {
     deployment.applications.start_group("east");
     deployment.applications.await_group_positions();
     check_quiet_moment(deployment);
+    // If the operator has added partitions, the group may have begun behind the first records.
+    if (deployment.applications.group().is_empty()) check_quiet_moment(deployment);
     if (!deployment.has_failed() && deployment.applications.group().is_empty())
         deployment.report("no-progress", "the group has read nothing");
 }
