@@ -164,29 +164,10 @@ HarmLines refused_clients_text(
     return lines;
 }
 
-// The key may be a boolean, one pattern, a list, or a mapping with `include` and `exclude`.
-NameSet stored_synchronous_topics(const FileValues& values, const std::string& pair) {
-    const std::string key = "pairs[" + pair + "].synchronous";
-    NameSet names;
-    for (const auto& [path, value] : values) {
-        if (!path.starts_with(key)) continue;
-        const std::string_view rest = std::string_view(path).substr(key.size());
-        const std::size_t open = rest.find('[');
-        std::string pattern = value;
-        if (open != std::string_view::npos)
-            pattern = rest.substr(open + 1, rest.rfind(']') - open - 1);
-        if (const auto is_on = config::parse_bool(value); is_on && rest.empty()) {
-            if (!*is_on) continue;
-            pattern = "*";
-        }
-        (rest.starts_with(".exclude") ? names.exclude : names.include).push_back(pattern);
-    }
-    return names;
-}
-
-std::string ending_synchrony(const FileValues& before, const Pair& pair) {
-    const NameSet had = stored_synchronous_topics(before, pair.name.value);
-    if (had.include.empty()) return {};
+std::string ending_synchrony(const AppliedTopology& before, const Pair& pair) {
+    const auto link = std::ranges::find(before.links, pair.name.value, &AppliedLink::pair);
+    if (link == before.links.end() || link->synchronous.include.empty()) return {};
+    const NameSet& had = link->synchronous;
     std::string text = "Pair " + pair.name.value + " is no longer synchronous";
     if (pair.synchronous.include.empty()) return text;
     const NameSet has = NameSet::of(pair.synchronous);
@@ -275,7 +256,7 @@ HarmLines ending_protection(
                 short_list(dropped_topics.at(name)),
                 ", which its clients can then neither read nor write"
             ));
-        if (std::string text = ending_synchrony(before.topology, pair); !text.empty())
+        if (std::string text = ending_synchrony(before, pair); !text.empty())
             lines.push_back(text + ", so a failover can lose acknowledged records");
         const auto failover = before.topology.find("pairs[" + name + "].failover");
         if (!pair.automatic_failover && failover != before.topology.end() &&

@@ -37,6 +37,10 @@ void stored_fields(AppliedSite& one, auto field) {
     field("bootstrap", one.bootstrap);
     field("address_map", one.address_map);
 }
+void stored_fields(NameSet& one, auto field) {
+    field("include", one.include);
+    field("exclude", one.exclude);
+}
 void stored_fields(AppliedLink& one, auto field) {
     field("name", one.name);
     field("from", one.from);
@@ -46,6 +50,7 @@ void stored_fields(AppliedLink& one, auto field) {
     field("witness", one.witness);
     field("include", one.include);
     field("exclude", one.exclude);
+    field("synchronous", one.synchronous);
 }
 void stored_fields(AppliedContent& one, auto field) {
     field("cluster", one.cluster);
@@ -188,6 +193,7 @@ AppliedLink applied_link(const Link& link) {
     };
     for (const Text& pattern : link.topics.include) one.include.push_back(pattern.value);
     for (const Text& pattern : link.topics.exclude) one.exclude.push_back(pattern.value);
+    one.synchronous = NameSet::of(link.synchronous);
     return one;
 }
 

@@ -4,6 +4,7 @@
 
 #include "topology/deploy/hosts/host_plan.hpp"
 #include "topology/deploy/revisions/revision_history.hpp"
+#include "topology/model/name_sets.hpp"
 
 namespace sealane::topology {
 
@@ -38,6 +39,7 @@ struct AppliedLink {
     std::string witness;
     std::vector<std::string> include;
     std::vector<std::string> exclude;
+    NameSet synchronous = {};  // empty if version 0.4.0 has stored the link
     [[nodiscard]] auto key() const { return std::tie(name, pair, witness); }
 };
 

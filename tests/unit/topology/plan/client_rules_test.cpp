@@ -145,8 +145,9 @@ TEST(EndingProtection, NamesTheTopicsThatAPairProtectsLess) {
     );
     const Topology partly = shop_pair_with("synchronous: true", "synchronous: [orders.*]");
     for (const char* const stored : {"true", "'*'", "['*']", "{include: ['*'], exclude: [x]}"}) {
-        before.topology =
-            file_values("pairs: [{name: shop, synchronous: " + std::string(stored) + "}]");
+        const Topology applied =
+            shop_pair_with("synchronous: true", "synchronous: " + std::string(stored));
+        before = parse_applied(applied_json(places_of_file(applied, {}))).value();
         EXPECT_EQ(ending_protection(before, shop_pair_with(), {}), ProtectionLines{}) << stored;
         EXPECT_TRUE(ending_protection(before, partly, {}).at(0).contains("such as 'orders'"))
             << stored;
