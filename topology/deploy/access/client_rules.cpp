@@ -18,13 +18,6 @@ using identity::ResourceType;
 using AclTablesByPair = std::map<std::string, identity::AclTable>;
 using ClientLosses = std::set<std::string>;
 
-// Returns an empty node if the mapping lacks the key.
-const config::Node& node_under(const config::Node& mapping, std::string_view key) {
-    static const config::Node kAbsent;
-    const config::Node* const value = mapping.find(key);
-    return value == nullptr ? kAbsent : *value;
-}
-
 std::vector<std::string> scalars_under(const config::Node& mapping, std::string_view key) {
     std::vector<std::string> all;
     for (const config::Node& item : node_under(mapping, key).items) all.push_back(item.scalar);

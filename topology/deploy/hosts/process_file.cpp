@@ -32,13 +32,11 @@ bool has_same_values(const Node* one, const Node* other) {
 }
 
 std::string text_under(const Node& mapping, std::string_view key) {
-    const Node* const value = mapping.find(key);
-    return value == nullptr ? "" : value->scalar;
+    return node_under(mapping, key).scalar;
 }
 
 std::span<const Node> items_under(const Node& mapping, std::string_view key) {
-    const Node* const list = mapping.find(key);
-    return list == nullptr ? std::span<const Node>() : list->items;
+    return node_under(mapping, key).items;
 }
 
 bool has_table_rules(const Node& root) {
@@ -72,6 +70,12 @@ std::optional<FileHeading> parse_heading(std::string_view text) {
 }
 
 }  // namespace
+
+const Node& node_under(const Node& mapping, std::string_view key) {
+    static const Node kAbsent;
+    const Node* const value = mapping.find(key);
+    return value == nullptr ? kAbsent : *value;
+}
 
 ProcessFile::ProcessFile(std::string_view text) : heading_(parse_heading(text)) {
     config::Problems problems("");

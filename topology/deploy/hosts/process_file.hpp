@@ -14,6 +14,9 @@ namespace sealane::topology {
 
 using config::FileChange;
 
+// Returns an empty node if the mapping lacks the key.
+[[nodiscard]] const config::Node& node_under(const config::Node& mapping, std::string_view key);
+
 // What the clients of a pair know of one broker.
 struct PairListenerValues {
     std::string cluster_id;
