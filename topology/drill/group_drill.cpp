@@ -9,9 +9,9 @@
 #include "common/link/sibling_places.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/missed_records.hpp"
-#include "topology/links/stranded_groups.hpp"
 #include "topology/model/groups_of_pair.hpp"
 #include "topology/model/name_sets.hpp"
 

@@ -10,6 +10,7 @@
 #include "topology/links/kafka_logs.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/link_logs.hpp"

@@ -8,8 +8,8 @@
 #include "common/link/sibling_places.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/links/site_progress.hpp"
-#include "topology/links/stranded_groups.hpp"
 #include "topology/links/topic_roots.hpp"
 #include "topology/model/remote_sites.hpp"
 

@@ -19,11 +19,6 @@ using client::GroupsOfTopics;
     const Topology& topology, const Link& link, const std::string& group
 );
 
-// The link must outlive the result.
-[[nodiscard]] inline client::GroupTest is_group_of(const Link& link) {
-    return [&link](const std::string& group) { return link.groups.selects(group); };
-}
-
 // The stranded groups of `topics`, sorted by name.
 [[nodiscard]] runtime::Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,

@@ -7,7 +7,7 @@
 #include "common/link/many_partitions.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/link_fence.hpp"
-#include "topology/links/stranded_groups.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <algorithm>

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/links/stranded_groups.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/link/groups_of_topics.hpp"
-#include "topology/links/stranded_groups.hpp"
+#include "topology/links/link_groups.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/topic_move.hpp"
 
