@@ -153,13 +153,17 @@ def test_waves_and_their_rollback(workspace, seed, east):
     trial.end()
 
 
-def test_a_group_outside_the_link_that_acls_hide_does_not_disturb_a_switchover(workspace, seed):
+def test_a_group_outside_the_link_that_acls_hide_is_unknown_and_does_not_disturb_a_switchover(workspace, seed):
     trial = Trial(workspace, seed, ("stand-in", "stand-in"), outbound={"groups": ["shop.*"]})
-    with contextlib.closing(Consumer({"bootstrap.servers": trial.sites["east"].plain, "group.id": "other"})) as other:
-        other.commit(offsets=[TopicPartition(PRICES, 0, 1)], asynchronous=False)
+    for group in "other", "visible":
+        with contextlib.closing(Consumer({"bootstrap.servers": trial.sites["east"].plain, "group.id": group})) as consumer:
+            consumer.commit(offsets=[TopicPartition(PRICES, 0, 1)], asynchronous=False)
     trial.estate.at("east", "acl", "add", "--deny-principal=User:mirror", "--operation=all", "--group=other")
     assert "GROUP_AUTHORIZATION_FAILED" not in trial.estate.finish("link", "switchover", "east->west")
-    assert "whether groups still use" not in trial.estate.run("link", "status")[1]
+    status = trial.estate.must("link", "status", "--exit-code")
+    assert "whether groups still use" not in status
+    assert re.search("unknown whether groups outside the link still use east: .*ACLs hide other;", status)
+    assert trial.estate.status("east")["groups_at_old_primary"] == []
 
 
 @pytest.mark.long

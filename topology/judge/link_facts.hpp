@@ -28,6 +28,8 @@ struct StrandedGroup {
     // False: it has no members, but has committed further than at the new primary. Consumers that
     // assign their partitions themselves look like this.
     bool has_members = false;
+    // ACLs hide whether it uses the topics at all. The status has a warning instead of the group.
+    bool is_hidden = false;
     friend bool operator==(const StrandedGroup&, const StrandedGroup&) = default;
 };
 

@@ -1,6 +1,7 @@
 #include "topology/judge/role_findings.hpp"
 
 #include "topology/judge/failed_requests.hpp"
+#include "topology/judge/places.hpp"
 #include "topology/judge/primary.hpp"
 #include "topology/judge/standing.hpp"
 #include "topology/judge/stored_state.hpp"
@@ -98,6 +99,27 @@ std::string failback_text(Inquiry& inquiry, const Link& link, const std::string&
     if (state->switching_over) return "idle: link " + back + " is switching over";
     return text + "; " + link.to.value +
            " does not follow yet: " + suggested_rejoin(*reverse).text();
+}
+
+void judge_stranded_groups(
+    const Link& link, const std::vector<StrandedGroup>& groups, LinkStatus& status
+) {
+    std::vector<StrandedGroup>& stranded = status.stranded.emplace();
+    std::set<std::string> hidden;
+    for (const StrandedGroup& group : groups) {
+        if (group.is_hidden) {
+            hidden.insert(group.name);
+        } else if (group.has_members || !link.has_kafka()) {
+            // Kafka's offsets differ from those of the other cluster, so only members count there.
+            stranded.push_back(group);
+        }
+    }
+    if (hidden.empty()) return;
+    status.add(unchecked_warning(
+        "groups outside the link still use " + link.from.value,
+        {ErrorCode::kGroupAuthorizationFailed,
+         "ACLs hide " + few_names(hidden) + "; allow Describe on all groups"}
+    ));
 }
 
 }  // namespace
@@ -211,10 +233,7 @@ void judge_takeover(Inquiry& inquiry, const Link& link, const Status& logs, Link
     const auto& groups = inquiry.part(&LinkSurvey::stranded_groups, link, status);
     if (!groups)
         return add_failure(unchecked_warning("groups still use " + from, groups.error()), status);
-    status.stranded = *groups;
-    // Kafka's offsets differ from those of the other cluster.
-    if (link.has_kafka())
-        std::erase_if(*status.stranded, [](const StrandedGroup& one) { return !one.has_members; });
+    judge_stranded_groups(link, *groups, status);
 }
 
 }  // namespace sealane::topology

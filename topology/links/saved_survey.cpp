@@ -83,7 +83,7 @@ BOOST_DESCRIBE_STRUCT(BackupLink, (), (name, from, to, topics, groups, rpo, pair
 BOOST_DESCRIBE_STRUCT(Topology, (), (name, datacenters, clusters, links, pairs, mirrors, backups))
 
 BOOST_DESCRIBE_STRUCT(LinkMirror, (), (host, carries, is_worker))
-BOOST_DESCRIBE_STRUCT(StrandedGroup, (), (name, has_members))
+BOOST_DESCRIBE_STRUCT(StrandedGroup, (), (name, has_members, is_hidden))
 BOOST_DESCRIBE_STRUCT(LinkPartitionStatus, (), (source, source_end, next, source_start, topic_id))
 BOOST_DESCRIBE_STRUCT(LinkTopicFacts, (), (source_cluster_id, at_source, at_target))
 BOOST_DESCRIBE_STRUCT(LossCount, (), (records, unread, is_bounded))

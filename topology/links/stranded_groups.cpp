@@ -38,21 +38,27 @@ Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     std::function<std::string(const std::string&)> name_at_new,
     Instant deadline
 ) {
+    std::vector<StrandedGroup> stranded;
+    // groups_of_topics() calls this only for the groups that it may not read.
+    const auto note_hidden = [&](const std::string& group) {
+        stranded.push_back({.name = group, .is_hidden = true});
+        return is_needed(group);
+    };
     SEALANE_CO_TRY(
         const auto groups,
-        co_await groups_of_topics(old_primary, std::move(topics), std::move(is_needed), deadline)
+        co_await groups_of_topics(old_primary, std::move(topics), note_hidden, deadline)
     );
     std::set<std::string> names;
     for (const auto& [name, group] : groups)
         if (!group.has_members) names.insert(name_at_new(name));
     const std::vector<std::string> empty(names.begin(), names.end());
     const auto at_new = co_await client::fetch_all_committed(new_primary, empty, deadline);
-    std::vector<StrandedGroup> stranded;
     for (const auto& [name, group] : groups) {
         const std::string there = name_at_new(name);
         if (group.has_members || (at_new.at(there) && is_further(group.offsets, *at_new.at(there))))
             stranded.push_back({name, group.has_members});
     }
+    std::ranges::sort(stranded, {}, &StrandedGroup::name);
     co_return stranded;
 }
 

@@ -19,7 +19,8 @@ using client::GroupsOfTopics;
     const Topology& topology, const Link& link, const std::string& group
 );
 
-// The stranded groups of `topics`, sorted by name.
+// The stranded groups of `topics`, sorted by name, and the groups that ACLs hide. A hidden group
+// is an error if `is_needed`.
 [[nodiscard]] runtime::Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,
