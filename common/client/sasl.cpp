@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/connection.hpp"
+#include "common/identity/sasl_cleartext.hpp"
 #include "common/identity/sasl_exchange.hpp"
 #include "common/identity/secret_text.hpp"
 #include "common/kafka/messages/sasl.hpp"
@@ -106,9 +107,7 @@ Task<Result<Duration>> authenticate(
     std::string nonce,
     Instant deadline
 ) {
-    const bool shows_secret = options.mechanism == SaslMechanism::kPlain ||
-                              options.mechanism == SaslMechanism::kOauthBearer;
-    if (shows_secret && !tls && !options.allows_cleartext) {
+    if (identity::sends_cleartext_secret(options.mechanism) && !tls && !options.allows_cleartext) {
         co_return fail(
             ErrorCode::kBadConfig,
             concat("SASL ", name_of(options.mechanism), " sends the secret itself: it needs TLS")

@@ -12,6 +12,7 @@
 #include "common/config/service_access.hpp"
 #include "common/config/topic_naming.hpp"
 #include "common/config/topic_policy.hpp"
+#include "common/identity/sasl_cleartext.hpp"
 #include "common/identity/sasl_mechanism.hpp"
 #include "topology/model/contents.hpp"
 #include "topology/model/declared_access.hpp"
@@ -136,6 +137,7 @@ struct SaslAccess {
     Text secret_file;  // empty if the platform provides the credentials
     config::TokenAccess tokens = {};
     std::string kerberos_service = std::string(identity::kKerberosService);
+    [[nodiscard]] bool needs_tls() const { return identity::sends_cleartext_secret(mechanism); }
 };
 
 // The TLS files of a Kafka cluster that does not use the CA of its domain.

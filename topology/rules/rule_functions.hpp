@@ -66,6 +66,7 @@ void judge_witnesses(Judgement& judgement);
 void judge_shared_authorities(Judgement& judgement);
 void judge_shared_keys(Judgement& judgement);
 void judge_reused_roles(Judgement& judgement);
+void judge_cleartext_logins(Judgement& judgement);
 
 // access_rules.cpp
 void judge_unenforced_access(Judgement& judgement);

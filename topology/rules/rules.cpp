@@ -730,6 +730,15 @@ constexpr std::array kRules{
         "Write `*` for any text.",
         judge_regular_expressions
     },
+    Rule{
+        "T078",
+        kWarning,
+        "a password or token without TLS",
+        "PLAIN and OAUTHBEARER send the secret itself, which anyone on the network can read "
+        "without TLS. `sealane` and the mirror therefore refuse to log in.",
+        "Use a listener with TLS, or SCRAM.",
+        judge_cleartext_logins
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.
@@ -770,25 +779,6 @@ Findings judge(const Topology& topology) {
         return std::tie(finding.mark, finding.rule, finding.where, finding.what);
     });
     return without_repetitions(findings);
-}
-
-std::string to_string(const Finding& finding, const std::string& file) {
-    std::string text = file;
-    if (finding.mark.line > 0) {
-        text += ":" + std::to_string(finding.mark.line) + ":" + std::to_string(finding.mark.column);
-    }
-    text += finding.severity == Severity::kError ? ": error[" : ": warning[";
-    text += finding.rule + "]: ";
-    if (!finding.where.empty()) text += finding.where + ": ";
-    text += finding.what;
-    if (!finding.mend.empty()) text += "; " + finding.mend;
-    return text;
-}
-
-bool has_errors(const Findings& findings) {
-    return std::ranges::any_of(findings, [](const Finding& finding) {
-        return finding.severity == Severity::kError;
-    });
 }
 
 }  // namespace sealane::topology

@@ -63,4 +63,22 @@ void judge_reused_roles(Judgement& judgement) {
     }
 }
 
+// The parser refuses SASL without TLS on the listeners of Sealane clusters and pairs.
+void judge_cleartext_logins(Judgement& judgement) {
+    for (const Cluster& cluster : judgement.topology().clusters) {
+        if (cluster.security != ListenerSecurity::kPlain || !cluster.sasl ||
+            !cluster.sasl->needs_tls() ||
+            std::ranges::all_of(cluster.bootstrap, is_loopback, &HostPort::host))
+            continue;
+        judgement.find(
+            cluster.name.mark,
+            "cluster " + cluster.name.value,
+            "SASL " + std::string(name_of(cluster.sasl->mechanism)) +
+                " without TLS would send the secret in cleartext, so sealane and the mirror refuse "
+                "to log in",
+            "use a listener with TLS, or SCRAM"
+        );
+    }
+}
+
 }  // namespace sealane::topology

@@ -19,7 +19,25 @@ links:
         return with(plain, "{name: a,", "{name: a, " + keys + ",");
     };
     const std::string acls = "acls: [{deny: x, operations: [all], topics: [t]}]";
+    const std::string cleartext = with(
+        plain,
+        "{name: a, domain: d, brokers: [{id: 1}]}",
+        "{name: a, domain: d, kind: kafka, bootstrap: ['127.0.0.1:1', 'k:1'], tls: none, "
+        "sasl: {mechanism: PLAIN, user: u, secret_file: f}}"
+    );
+    const std::string exposed =
+        " without TLS would send the secret in cleartext, so sealane and the mirror refuse to log "
+        "in; use a listener with TLS, or SCRAM\n";
     return {
+        {"PasswordWithoutTls",
+         cleartext,
+         "t.yaml:5:12: warning[T078]: cluster a: SASL PLAIN" + exposed},
+        {"TokenWithoutTls",
+         with(cleartext, "PLAIN, user: u", "OAUTHBEARER"),
+         "t.yaml:5:12: warning[T078]: cluster a: SASL OAUTHBEARER" + exposed},
+        {"PasswordWithTls", with(cleartext, "tls: none", "tls: domain"), ""},
+        {"PasswordOnLoopback", with(cleartext, "k:1", "localhost:2"), ""},
+        {"ScramWithoutTls", with(cleartext, "PLAIN", "SCRAM-SHA-512"), ""},
         {"AclsWithoutAnAuthorizer",
          at_a("access: {" + acls + "}"),
          "t.yaml:5:12: warning[T075]: cluster a: its ACLs are not enforced, so they restrict no "
