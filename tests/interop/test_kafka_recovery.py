@@ -167,6 +167,29 @@ def test_a_group_outside_the_link_that_acls_hide_is_unknown_and_does_not_disturb
 
 
 @pytest.mark.long
+def test_a_drill_names_the_acl_that_its_probe_group_lacks_before_it_begins(workspace):
+    estate = KafkaSites(workspace, ("stand-in", "stand-in"), outbound={"groups": ["shop.*"]})
+    estate.at("east", "topic", "create", ORDERS)
+    estate.mirror.start()
+    estate.wait_in_sync("east")
+    denial = "--deny-principal=User:mirror", "--operation=all", "--group=drill.", "--prefixed"
+    drill = "drill", "run", "--link=east->west", "--yes", f"--report={workspace.path('report')}"
+    remedy = r"deny the probes their consumer group; allow Read .* 'drill\.' .* add drill\.\* to the groups of link east->west"
+    estate.at("west", "acl", "add", *denial)
+    code, output = estate.run(*drill, "--switchover")
+    assert code == 78
+    assert re.search(f"ACLs of west {remedy}", output)
+    estate.at("east", "acl", "add", *denial)
+    code, output = estate.run(*drill, "--rehearse")
+    assert code == 3
+    assert re.search(f"probes +FAILED +the ACLs of east and west {remedy}", output)
+    assert "drill." not in estate.at("east", "topic", "list")
+    for name in OTHER:
+        estate.at(name, "acl", "remove", *denial)
+    assert " 0 lost" in estate.run(*drill, "--rehearse")[1]
+
+
+@pytest.mark.long
 def test_an_unfenced_user_writes_to_the_standby(workspace, seed):
     trial = Trial(workspace, seed, ("stand-in", "stand-in"))
     estate, east, west = trial.estate, *trial.sites.values()

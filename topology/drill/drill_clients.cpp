@@ -9,7 +9,7 @@ DrillClients::DrillClients(
 )
     : world_(world),
       writer_(world, plan, log),
-      reader_(world, plan, log, ProbeReader::Duty::kApplication, plan.topic + ".reader"),
+      reader_(world, plan, log, ProbeReader::Duty::kApplication, plan.group()),
       watcher_(world, plan, log, ProbeReader::Duty::kWatchStandby, "") {
     reader_.before_commit(std::move(note));
 }

@@ -17,6 +17,7 @@ struct ProbePlan {
     std::int32_t partitions = 2;
     std::int64_t records_per_second = 100;
     std::size_t record_bytes = 200;
+    [[nodiscard]] std::string group() const { return topic + ".reader"; }
 };
 
 class ProbeWriter {

@@ -337,6 +337,8 @@ Task<Status> check_link_works(const Order& order) {
 
 Task<Status> check_can_move(const Order& order) {
     SEALANE_CO_CHECK(co_await check_link_works(order));
+    const Instant limit = order.context.world.now() + kLookLimit;
+    SEALANE_CO_CHECK(co_await check_probe_group(order.pool, order.link, order.plan, limit));
     co_return co_await check_pair_works(order);
 }
 
@@ -362,6 +364,11 @@ Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
         const bool needed = check.name == "reach" || check.name == "rights" || check.name == "link";
         return needed && check.verdict == ReadinessCheck::Verdict::kFailed;
     });
+    if (plan && can_try) {
+        const Instant soon = order.context.world.now() + kLookLimit;
+        const Status allowed = co_await check_probe_group(order.pool, order.link, order.plan, soon);
+        if (!allowed) plan = fail(allowed.error());
+    }
     if (plan && can_try) co_return co_await run_order(std::move(order));
     order.checks.push_back(
         {"probes",

@@ -1,6 +1,7 @@
 #include "topology/cli/recovery/drill_plan.hpp"
 
 #include "common/base/version.hpp"
+#include "common/client/committed_offsets.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -150,12 +151,36 @@ Result<DrillPlan> plan_drill(
                 "*; add that pattern to its topics"
         );
     }
-    if (pair != nullptr && !pair->groups.selects(plan.probes.topic + ".reader"))
+    if (pair != nullptr && !pair->groups.selects(plan.probes.group()))
         return fail(
             ErrorCode::kBadConfig,
             subject + " does not admit groups named " + prefix + "*; add that pattern to its groups"
         );
     return plan;
+}
+
+runtime::Task<Status> check_probe_group(
+    ClusterPool& pool, const Link& link, const DrillPlan& plan, Instant deadline
+) {
+    if (!plan.pair.empty()) co_return Status{};
+    const std::string group = plan.probes.group();
+    std::string refusing;
+    for (const std::string* const name : {&plan.primary, &plan.standby}) {
+        SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(*name));
+        const auto offsets =
+            co_await client::fetch_committed(*cluster, group, std::nullopt, deadline);
+        if (!offsets && offsets.error().code() == ErrorCode::kGroupAuthorizationFailed)
+            refusing += (refusing.empty() ? "" : " and ") + *name;
+    }
+    if (refusing.empty()) co_return Status{};
+    const std::string prefix = probe_prefix(link);
+    std::string text =
+        "the ACLs of " + refusing +
+        " deny the probes their consumer group; allow Read on groups with the prefix '" + prefix +
+        "' for the user that sealane logs in as";
+    if (!link.groups.selects(group))
+        text += ", and add " + prefix + "* to the groups of link " + plan.link;
+    co_return fail(ErrorCode::kBadConfig, std::move(text));
 }
 
 }  // namespace sealane::topology

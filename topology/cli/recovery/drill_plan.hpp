@@ -22,6 +22,12 @@ namespace sealane::topology {
     const CommandContext& context, const Topology& topology, const Link& link
 );
 
+// Fails if ACLs deny the probes of a link their consumer group at either cluster. The drill itself
+// reports other errors, and a pair has checks of its own.
+[[nodiscard]] runtime::Task<Status> check_probe_group(
+    ClusterPool& pool, const Link& link, const DrillPlan& plan, Instant deadline
+);
+
 // The part of a plan that identifies an attempt, also one that cannot be planned.
 [[nodiscard]] DrillPlan name_drill(
     const CommandContext& context, const Topology& topology, const Link& link
