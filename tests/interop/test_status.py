@@ -50,6 +50,5 @@ def test_the_loss_of_a_recreated_topic_is_a_lower_bound(reader):
     reader.until("sealane topic origins trips --cluster=korea", r"^seoul +10 +0 +0 ")
     reader.do("sealane topic delete trips --cluster=seoul --yes && sealane topic create trips --cluster=seoul")
     reader.do("seq 5 | sealane topic produce trips --cluster=seoul")
-    reader.until("cat demo/mirrors/korea/log", "TOPIC_RECREATED")
     reader.do("sealane link renew 'seoul->korea' --yes")
     reader.until("sealane topic origins trips --cluster=korea", r"^seoul +15 +0 or more ")

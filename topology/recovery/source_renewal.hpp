@@ -47,9 +47,13 @@ struct SourceRenewal {
     ClusterPool& pool, const SourceRenewal& plan, Instant deadline
 );
 // Fails with the link's cause unless the link replicates by the deadline, or is paused. It serves
-// replica links too.
+// replica links too, for which `renewal` is null.
 [[nodiscard]] runtime::Task<Result<LinkStatus>> await_renewed_link(
-    OperationContext context, ClusterPool& pool, const Link& link, Instant deadline
+    OperationContext context,
+    ClusterPool& pool,
+    const Link& link,
+    const SourceRenewal* renewal,
+    Instant deadline
 );
 
 }  // namespace sealane::topology

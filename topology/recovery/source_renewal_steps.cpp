@@ -97,6 +97,36 @@ kafka::AlterMirrorLinkRequest source_replacement(const SourceRenewal& plan) {
     return request;
 }
 
+std::vector<kafka::MirrorLinkTopic> ended_topics(const SourceRenewal& plan) {
+    std::vector<kafka::MirrorLinkTopic> topics = plan.recreated;
+    topics.insert(topics.end(), plan.deleted.begin(), plan.deleted.end());
+    return topics;
+}
+
+// A mirror that has not noticed the end of a topic yet pins its old ID again, which undoes the
+// renewal. Returns whether the link has none of these IDs, and has pinned the recreated topics.
+Task<Result<bool>> keep_old_ids_unpinned(
+    ClusterPool& pool, const SourceRenewal& plan, const LinkStatus& now, Instant deadline
+) {
+    if (plan.state.kept || plan.replaces_source() || now.to != plan.link.to.value) co_return true;
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = now.link;
+    request.operation = kafka::kLinkUnpinTopics;
+    request.expected_epoch = now.epoch;
+    for (const kafka::MirrorLinkTopic& topic : ended_topics(plan))
+        if (std::ranges::count(now.bound, topic) > 0) request.topics.push_back(topic);
+    if (request.topics.empty())
+        co_return std::ranges::all_of(plan.recreated, [&now](const kafka::MirrorLinkTopic& topic) {
+            return now.binds(topic.source_topic);
+        });
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(now.to));
+    const auto unpinned = co_await send_link_order(*target, std::move(request), deadline);
+    // The status may have come from a broker that has not applied the last change yet.
+    if (!unpinned && unpinned.error().code() != ErrorCode::kFencedStateEpoch)
+        co_return fail(unpinned.error().in("repeating the renewal at " + now.to));
+    co_return false;
+}
+
 Task<Status> renew_at_sealane(
     client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
 ) {
@@ -110,8 +140,7 @@ Task<Status> renew_at_sealane(
     request.expected_epoch = plan.state.epoch;
     if (!plan.replaces_source()) {
         request.operation = kafka::kLinkUnpinTopics;
-        request.topics = plan.recreated;
-        request.topics.insert(request.topics.end(), plan.deleted.begin(), plan.deleted.end());
+        request.topics = ended_topics(plan);
     }
     const Instant deadline = target.world().now() + timeout;
     SEALANE_CO_TRY(const auto response, co_await send_link_order(target, request, deadline));
@@ -363,7 +392,11 @@ Task<Status> renew_standby(ClusterPool& pool, const SourceRenewal& plan, Instant
 // A mirror that retries a partition reports no cause until it fails again, so one good status
 // proves nothing.
 Task<Result<LinkStatus>> await_renewed_link(
-    OperationContext context, ClusterPool& pool, const Link& link, Instant deadline
+    OperationContext context,
+    ClusterPool& pool,
+    const Link& link,
+    const SourceRenewal* renewal,
+    Instant deadline
 ) {
     constexpr Duration kBetweenStatuses = 1s;
     constexpr ResponseTimeout kStatusTimeout{10s};
@@ -375,8 +408,14 @@ Task<Result<LinkStatus>> await_renewed_link(
         co_await add_lag_of_remote_site(pool, link, all.front());
         const LinkStatus& now = all.front();
         if (!first && now.lag_is_known) first = now;
-        const bool runs =
-            first && (now.verdict == LinkHealth::kOk || now.verdict == LinkHealth::kLagging);
+        bool runs = first && now.runs();
+        if (renewal != nullptr) {
+            const Instant limit = pool.world().now() + kStatusTimeout;
+            SEALANE_CO_TRY(
+                const bool has_new_ids, co_await keep_old_ids_unpinned(pool, *renewal, now, limit)
+            );
+            runs = runs && has_new_ids;
+        }
         if (now.verdict == LinkHealth::kPaused ||
             (runs && was_running && has_progressed_since(*first, now)))
             co_return now;
@@ -386,9 +425,10 @@ Task<Result<LinkStatus>> await_renewed_link(
                 concat(
                     "the renewal is stored, but link ",
                     now.link,
-                    runs ? " has replicated nothing yet; check its mirrors, and the source for "
-                           "open transactions"
-                         : " is still " + now.verdict_and_cause()
+                    now.runs()
+                        ? " has replicated nothing yet; check its mirrors, and the source for "
+                          "open transactions"
+                        : " is still " + now.verdict_and_cause()
                 )
             );
         was_running = runs;

@@ -587,11 +587,13 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> report_renewal(const LinkSession& session, std::string success) {
+Task<Result<ExitCode>> report_renewal(
+    const LinkSession& session, std::string success, const SourceRenewal* renewal = nullptr
+) {
     SEALANE_CO_TRY(
         const LinkStatus status,
         co_await await_renewed_link(
-            session.context.operation(), session.pool, session.link, session.deadline()
+            session.context.operation(), session.pool, session.link, renewal, session.deadline()
         )
     );
     if (status.verdict == LinkHealth::kPaused)
@@ -638,7 +640,7 @@ Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
     SEALANE_CO_CHECK(co_await run_source_renewal(session.pool, plan, session.timeout));
     if (plan.standby_is_outdated)
         SEALANE_CO_CHECK(co_await renew_standby(session.pool, plan, session.deadline()));
-    co_return co_await report_renewal(session, "is replicating");
+    co_return co_await report_renewal(session, "is replicating", &plan);
 }
 
 Task<Result<ExitCode>> renew(const LinkSession& session) {
