@@ -414,7 +414,9 @@ def test_one_bad_record_costs_one_record(crossing):
     assert "on_gap" not in line
     look, skip = (shlex.split(words) for words in re.findall(r"sealane (link .*?--offset=\d+)", line))
     assert f"at the source: key=1 value={SECRET}" in crossing.sealane(*look)[1]
-    code, out = crossing.sealane(*skip[:-1], "--offset=0", "--yes", "--timeout=3s")
+    code, out = crossing.sealane(*skip[:-1], "--offset=0", "--yes")
+    assert code != 0 and "has stopped at offset 1, not 0" in out and "--partition=0 --offset=1" in out, out
+    code, out = crossing.sealane(*skip[:-2], "--partition=1", "--offset=1", "--yes", "--timeout=3s")
     assert code != 0 and "the order is withdrawn" in out, out
     code, out = crossing.sealane(*skip, "--yes")
     assert code == 0 and "skipped by" in out and SECRET not in out, out

@@ -32,6 +32,7 @@ enum class FindingKind : std::uint8_t {
     kPromoted,
     kNotRegistered,
     kTopicHidden,
+    kSourceCloned,
     kSourceReplaced,
     kSourceEmptied,
     kTopicRecreated,
@@ -120,6 +121,8 @@ enum class FindingKind : std::uint8_t {
     kOpenTransaction,
     kSlowClock,
     kCompletenessStalled,
+    // It is a standing warning, because only the operator knows whether sites share keys.
+    kSplitKeys,
     // Findings of a cluster. Their codes are the kinds of its HealthFinding.
     kBrokerDown,
     kQuorum,

@@ -5,6 +5,7 @@
 #include "topology/model/tiers.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace sealane::topology {
 namespace {
@@ -45,6 +46,7 @@ NextStep step_of_three_sites(const Link& link, const Flow& pair, const Flow& far
     }
     if (is_fenced && far.answer.protection == Protected::kNo)
         return {1, point + ", and make the pair its standby", own.next.command};
+    if (far.from != third && has_lost(far.answer, third) && pair.can_be_repaired()) return own.next;
     return step.urgency < own.next.urgency ? step : own.next;
 }
 
@@ -223,6 +225,26 @@ class FlowFinder {
 };
 
 }  // namespace
+
+bool Flow::can_be_repaired() const {
+    using enum FindingKind;
+    if (answer.protection != Protected::kNo || answer.causes.empty() || has_lost(answer, from) ||
+        has_lost(answer, to))
+        return false;
+    const StatusFinding& cause = answer.causes.front().finding;
+    // A refill may wait for a lost cluster, and the other kinds advise only to wait.
+    constexpr std::array kWaits{
+        kAwaitsRefill,
+        kMirrorStarting,
+        kLagging,
+        kRejoining,
+        kStandbyIncomplete,
+        kOutOfSync,
+        kSyncUnknown
+    };
+    return cause.is_fault() && cause.kind != kClusterUnreachable &&
+           std::ranges::count(kWaits, cause.kind) == 0;
+}
 
 std::vector<Flow> judge_flows(const Topology& topology, const StatusFacts& facts) {
     return FlowFinder(topology, facts).run();

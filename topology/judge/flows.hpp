@@ -28,6 +28,8 @@ struct Flow {
     config::RecordRules records = {};
 
     [[nodiscard]] bool copies() const { return answer.protection <= Protected::kAtRisk; }
+    // Whether it has stopped for a cause that the operator can fix without any lost cluster.
+    [[nodiscard]] bool can_be_repaired() const;
     // Whether it can fence its source.
     [[nodiscard]] bool has_roles() const { return kind <= Kind::kShared; }
 };

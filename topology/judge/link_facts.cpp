@@ -62,7 +62,8 @@ bool LinkStatus::has_dropped(const std::string& source_topic) const {
 bool LinkStatus::is_comparable(const std::string& source_topic) const {
     using enum FindingKind;
     return std::ranges::none_of(findings, [&source_topic](const StatusFinding& one) {
-        if (one.kind == kSourceReplaced || one.kind == kSourceEmptied) return true;
+        if (one.kind == kSourceCloned || one.kind == kSourceReplaced || one.kind == kSourceEmptied)
+            return true;
         return (one.kind == kTopicRecreated || one.kind == kTopicExists ||
                 one.kind == kSourceTruncated) &&
                (one.subject.empty() || one.subject == source_topic);

@@ -1,5 +1,6 @@
 #include "topology/judge/link_judge.hpp"
 
+#include "topology/judge/cloned_source.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/far_findings.hpp"
 #include "topology/judge/kafka_findings.hpp"
@@ -159,6 +160,12 @@ class LinkJudge {
         // After a promotion, the two clusters change their topics and logs independently.
         if (status_.has_left_source()) return {};
         judge_link_topics(link_, logs->topics, status_);
+        Status compared = compare_logs();
+        judge_cloned_source(inquiry_, link_, logs->topics, status_);
+        return compared;
+    }
+
+    Status compare_logs() {
         if (status_.has(FindingKind::kSourceReplaced) || status_.has(FindingKind::kSourceEmptied))
             return {};
         Status compared;

@@ -130,6 +130,10 @@ bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) 
     return false;
 }
 
+bool is_outdated(const SideReport& stored) {
+    return stored.age_ms > 3 * kafka::LinkReport::kRepeatMs;
+}
+
 // `error` is null if the target has no report.
 void judge_missing_report(Inquiry& inquiry, const Error* error, LinkStatus& status) {
     std::string text =
@@ -165,7 +169,7 @@ void judge_stored_report(Inquiry& inquiry, const Link& link, LinkStatus& status)
     if (!stored || !*stored)
         return judge_missing_report(inquiry, stored ? nullptr : &stored.error(), status);
     SideReport report = **stored;
-    if (report.age_ms > 3 * kafka::LinkReport::kRepeatMs)
+    if (is_outdated(report))
         return status.add(
             {FindingKind::kMirrorDown,
              status.to,
@@ -214,6 +218,24 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
     judge_rpo(link, status);
     if (link.or_to && status.runs()) judge_second_target(inquiry, link, status);
     if (target.report) judge_mirror_start(link, *target.report, status);
+}
+
+std::optional<Offset> find_undecodable_offset(
+    Inquiry& inquiry, const Link& link, const TopicPartition& source
+) {
+    LinkStatus status;
+    status.link = link.name.value;
+    status.from = link.from.value;
+    status.to = link.to.value;
+    ServedSide side = served_side(inquiry, status, status.to, "producer");
+    if (side.address.empty()) {
+        const auto& stored = inquiry.part(&LinkSurvey::stored_report, link, status);
+        if (stored && *stored && !is_outdated(**stored)) side.report = *stored;
+    }
+    if (!side.report) return std::nullopt;
+    for (const kafka::LinkFinding& one : side.report->findings)
+        if (const auto offset = undecodable_offset_in(one, source)) return offset;
+    return std::nullopt;
 }
 
 bool lacks_age_of_lag(Inquiry& inquiry, const LinkStatus& status) {

@@ -25,4 +25,10 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
 // "10.0.0.1 is active, 10.0.0.2 is on standby"
 [[nodiscard]] std::string mirrors_text(const std::vector<LinkMirror>& mirrors);
 
+// The undecodable record at which the partition has stopped. It is empty unless the target's mirror
+// reports one, which it does for only one partition of each topic.
+[[nodiscard]] std::optional<Offset> find_undecodable_offset(
+    Inquiry& inquiry, const Link& link, const TopicPartition& source
+);
+
 }  // namespace sealane::topology

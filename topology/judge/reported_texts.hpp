@@ -13,6 +13,8 @@
 #include "common/kafka/records/link_report_codes.hpp"
 #include "topology/judge/catalogue.hpp"
 
+#include <charconv>
+
 namespace sealane::topology {
 
 // The finding for a mirror's verdict and cause.
@@ -55,6 +57,32 @@ namespace sealane::topology {
     if (const auto head = text.substr(0, text.find(':')); !head.contains(' ')) found.topic = head;
     if (text.contains("the source has no topic")) found.code = kafka::report_code::kTopicDeleted;
     return found;
+}
+
+// The target topic of a mirror's warning that equal keys do not meet, which has no code of its own.
+// It is empty for any other warning.
+[[nodiscard]] inline std::string topic_with_split_keys(std::string_view warning) {
+    if (!warning.contains("equal keys from writers with different counts do not meet")) return "";
+    const std::string_view head = warning.substr(0, warning.find(" has "));
+    return std::string(head.substr(head.rfind(' ') + 1));
+}
+
+// The offset at which the finding says that this partition has stopped. Only the suggested command
+// at the end of the text has the partition and the offset.
+[[nodiscard]] inline std::optional<Offset> undecodable_offset_in(
+    const kafka::LinkFinding& finding, const TopicPartition& source
+) {
+    const std::string flags =
+        " --partition=" + std::to_string(source.partition.value) + " --offset=";
+    const std::string& text = finding.text;
+    const std::size_t at = text.rfind(flags);
+    if (finding.code != "RECORD_UNDECODABLE" || finding.topic != source.topic ||
+        at == std::string::npos)
+        return std::nullopt;
+    std::int64_t offset = 0;
+    const auto read =
+        std::from_chars(text.data() + at + flags.size(), text.data() + text.size(), offset);
+    return read.ec == std::errc() ? std::optional(Offset(offset)) : std::nullopt;
 }
 
 using Impairment = kafka::PairHealth::Cause;

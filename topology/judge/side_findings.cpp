@@ -88,8 +88,9 @@ bool is_shown_by(const StatusFinding& known, const kafka::LinkFinding& stop) {
     using enum FindingKind;
     if (known.row().verdict != LinkHealth::kBroken) return false;
     if (stop.topic.empty() || known.subject == stop.topic) return true;
-    const bool is_about_one_topic = !known.subject.empty() && known.kind != kSourceReplaced &&
-                                    known.kind != kSourceEmptied && known.kind != kStandbyWritten &&
+    const bool is_about_one_topic = !known.subject.empty() && known.kind != kSourceCloned &&
+                                    known.kind != kSourceReplaced && known.kind != kSourceEmptied &&
+                                    known.kind != kStandbyWritten &&
                                     known.kind != kTargetLostRecords;
     return !is_about_one_topic && may_show_at_clusters(stop.code);
 }
@@ -186,6 +187,10 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
         if (code == kafka::report_code::kSourceCertificate) {
             if (!status.has(FindingKind::kCertificateExpiring))
                 status.add({FindingKind::kCertificateExpiring, status.from, text});
+            continue;
+        }
+        if (std::string split = topic_with_split_keys(text); !split.empty()) {
+            status.add({FindingKind::kSplitKeys, std::move(split), text});
             continue;
         }
         status.warnings.push_back(text);

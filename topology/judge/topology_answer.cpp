@@ -8,7 +8,12 @@ namespace {
 
 class CauseList {
  public:
-    void add(const std::string& name, const std::vector<StatusCause>& causes) {
+    // `target` is empty unless the causes are those of a flow.
+    void add(
+        const std::string& name,
+        const std::vector<StatusCause>& causes,
+        const std::string& target = ""
+    ) {
         for (const StatusCause& cause : causes) {
             const StatusFinding& one = cause.finding;
             // Every link of a lost cluster or mirror reports it.
@@ -17,10 +22,12 @@ class CauseList {
                                    one.kind == FindingKind::kMirrorDown;
             if (one.kind == FindingKind::kWitnessUnreachable)
                 seen_.emplace(FindingKind::kClusterUnreachable, one.subject, "");
-            const bool is_new = is_shared
-                                    ? seen_.emplace(one.kind, one.subject, "").second
-                                    : seen_.emplace(one.kind, name, one.subject + one.text).second;
-            if (is_new) by_urgency_[one.row().urgency].push_back({name, cause});
+            Identity identity{one.kind, name, one.subject + one.text};
+            if (is_shared) identity = {one.kind, one.subject, ""};
+            // Several links into one topic may report this.
+            if (one.kind == FindingKind::kSplitKeys) identity = {one.kind, one.subject, target};
+            if (seen_.insert(std::move(identity)).second)
+                by_urgency_[one.row().urgency].push_back({name, cause});
         }
     }
 
@@ -32,7 +39,9 @@ class CauseList {
     }
 
  private:
-    std::set<std::tuple<FindingKind, std::string, std::string>> seen_;
+    using Identity = std::tuple<FindingKind, std::string, std::string>;
+
+    std::set<Identity> seen_;
     std::map<int, std::vector<NamedCause>> by_urgency_;
 };
 
@@ -85,7 +94,7 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
         answer.protection = std::max(answer.protection, place.protection.grade);
 
     CauseList causes;
-    for (const Flow& flow : flows) causes.add(flow.answer.name, flow.answer.causes);
+    for (const Flow& flow : flows) causes.add(flow.answer.name, flow.answer.causes, flow.to);
     answer.next = most_urgent_step(flows);
     const auto consider = [&answer](NextStep step) {
         if (step.urgency < answer.next.urgency) answer.next = std::move(step);
@@ -103,6 +112,9 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
         causes.add(name, causes_among(cluster.findings));
         consider(step_for_cluster(cluster));
     }
+    // The most urgent steps end a split brain or an outage, or save the only copy.
+    if (answer.next.urgency > 1 && facts.removed_pairs.empty())
+        answer.next = find_protecting_step(facts, flows, answer.places).value_or(answer.next);
     answer.causes = causes.sorted();
     // Without a fault, the first warning gives the step.
     for (const NamedCause& one : answer.causes)
@@ -110,12 +122,6 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
     const std::size_t asked = facts.is_whole ? topology.clusters.size() : facts.clusters.size();
     if (asked > 1 && facts.are_all_clusters_down()) suspect_own_network(answer);
     return answer;
-}
-
-NextStep step_for_cluster(const ClusterStatus& cluster) {
-    NextStep step = answer_for_findings("", cluster.findings).next;
-    if (cluster.is_down()) step.urgency = kNeedsNoAction - 1;
-    return step;
 }
 
 }  // namespace sealane::topology

@@ -1,7 +1,7 @@
 #pragma once
 // The one answer for a topology. The status commands and the console share it.
 
-#include "topology/judge/places.hpp"
+#include "topology/judge/step_order.hpp"
 
 namespace sealane::topology {
 
@@ -16,9 +16,5 @@ struct TopologyAnswer {
 };
 
 [[nodiscard]] TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts);
-
-// The step for a cluster by itself. It yields to its pairs and links while the cluster is down,
-// because they know whether to fail over, and in which order clusters must start.
-[[nodiscard]] NextStep step_for_cluster(const ClusterStatus& cluster);
 
 }  // namespace sealane::topology

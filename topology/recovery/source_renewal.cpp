@@ -4,10 +4,10 @@
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/kafka/messages/mirror.hpp"
-#include "common/link/cloned_site.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/cloned_source.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/mirror_page.hpp"
@@ -70,31 +70,16 @@ class RenewalPlanner {
                 "source and target are the same cluster; check their addresses in the topology"
             );
         if (link_.or_from) co_return co_await use_ids_of_pair();
-        if (!plan_.state.kept) co_return co_await refuse_cloned_site();
-        co_return Status{};
+        co_return co_await refuse_cloned_site();
     }
 
-    [[nodiscard]] bool shares_an_origin(const kafka::MirrorLinksResponse::Link& other) const {
-        const config::TopicNaming naming = link_.naming();
-        return std::ranges::any_of(topics_, [&](const auto& topic) {
-            kafka::MirrorLinkTopic pin;
-            pin.source_topic = topic.first;
-            pin.source_topic_id = topic.second.id;
-            pin.target_topic = naming.target_of(topic.first);
-            return client::has_same_origin(other, plan_.source_id, pin);
-        });
-    }
-
-    // Positions belong to cluster IDs, so the renewal would move those of the other site.
     Task<Status> refuse_cloned_site() {
+        if (!may_have_cloned_source(pool_.topology(), link_, plan_.state)) co_return Status{};
         const kafka::MirrorLinksRequest request{std::nullopt, plan_.source_id};
         SEALANE_CO_TRY(const auto report, co_await target_.send_any(request, deadline()));
-        for (const auto& known : report.links)
-            if (const Link* const other = pool_.topology().find_link(known.name);
-                other != nullptr && !other->or_from && other->from != link_.from.value &&
-                (link_.dial == config::Dial::kSource || shares_an_origin(known)))
-                co_return fail(client::cloned_site_error(link_.name.value, known.name));
-        co_return Status{};
+        LinkTopicFacts source{plan_.source_id};
+        for (const auto& [name, topic] : topics_) source.at_source[name] = topic.id;
+        co_return check_source_is_no_clone(pool_.topology(), link_, source, report);
     }
 
     // The target knows a pair by the IDs of the cluster that the link read first.

@@ -196,6 +196,9 @@ std::string links_text(
         if (one.cause.finding.kind == FindingKind::kOtherWarning)
             said.insert(one.cause.finding.text);
     for (LinkStatus& link : links) {
+        // The answer has this warning once for all links into a topic.
+        for (const StatusFinding& one : link.findings)
+            if (one.kind == FindingKind::kSplitKeys) said.insert(one.text);
         std::erase_if(link.warnings, [&said](const std::string& text) {
             return said.contains(text);
         });

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/link/link_notebook.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/links/undecodable_stop.hpp"
 #include "topology/links/who_asks.hpp"
 
 namespace sealane::topology {
@@ -12,6 +13,7 @@ using runtime::Task;
 
 constexpr Duration kLookForSkipEvery = 300ms;
 constexpr Duration kMirrorSkipsWithin = 5s;
+constexpr Duration kMirrorReportsWithin = 3s;
 
 struct SkipOrder {
     client::ClusterClient& target;
@@ -67,6 +69,32 @@ struct SkipOrder {
 };
 
 }  // namespace
+
+Task<Status> check_skipped_offset(
+    ClusterPool& pool, const Link& link, TopicPartition source, Offset offset, Duration timeout
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    const auto stop = co_await read_undecodable_offset(
+        pool, link, source, pool.world().now() + kMirrorReportsWithin
+    );
+    if (!stop || *stop == offset) co_return Status{};
+    // The command may be a rerun, or the report may be older than the previous skip.
+    for (const Offset skipped : {offset, *stop}) {
+        SkipOrder order{*target, link.name.value, source, skipped, timeout};
+        SEALANE_CO_TRY(const auto entries, co_await order.read_entries());
+        if (!entries.empty()) co_return Status{};
+    }
+    const SuggestedCommand right{
+        "link skip",
+        {link.name.value, source.topic},
+        {{"partition", concat(source.partition.value)}, {"offset", concat(stop->value)}}
+    };
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        concat(source.to_string(), " has stopped at offset ", stop->value, ", not ", offset.value) +
+            ". Nothing was changed. To skip that record, run: " + right.text()
+    );
+}
 
 Task<Result<LedgeredGap>> skip_record(
     ClusterPool& pool, const Link& link, TopicPartition source, Offset offset, Duration timeout

@@ -7,6 +7,11 @@
 
 namespace sealane::topology {
 
+// Fails if the mirror reports that the partition has stopped at another record. Changes nothing.
+[[nodiscard]] runtime::Task<Status> check_skipped_offset(
+    ClusterPool& pool, const Link& link, TopicPartition source, Offset offset, Duration timeout
+);
+
 // Returns the entry of the gap ledger that covers the record. The order ends with this call.
 [[nodiscard]] runtime::Task<Result<LedgeredGap>> skip_record(
     ClusterPool& pool, const Link& link, TopicPartition source, Offset offset, Duration timeout

@@ -202,6 +202,9 @@ Task<Result<ExitCode>> skip_command(RuleCommand command) {
             "give --partition and --offset, as printed by " + SuggestedCommand{"status"}.text()
         );
     const TopicPartition source{choice.topic, *choice.partition};
+    SEALANE_CO_CHECK(co_await check_skipped_offset(
+        command.pool, command.link, source, *choice.from, command.timeout
+    ));
     const std::string record = concat("offset ", choice.from->value, " of ", source.to_string());
     const std::string question = command.link.to.value + " will lack the record at " + record + ".";
     if (const auto declined = co_await confirm(command.context, question)) co_return *declined;

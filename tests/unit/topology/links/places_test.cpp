@@ -205,6 +205,99 @@ TEST(Places, ASiteWhoseLinksHaveAllFailedNamesNoSingleTarget) {
     EXPECT_EQ(protection_line(estate.judge()), expected);
 }
 
+// The links of s1 have stopped, so it has no second copy.
+JudgedEstate with_stopped_site(const StatusFinding& cause) {
+    JudgedEstate estate = two_regions(3);
+    estate.faults["s1->tokyo"] = estate.faults["s1->korea"] = {cause};
+    return estate;
+}
+
+TEST(Places, ProtectingAPlaceComesBeforeFaultsThatStopNoWrites) {
+    const SuggestedCommand renew{"link renew", {"s1->tokyo"}};
+    const JudgedEstate stopped =
+        with_stopped_site({FindingKind::kTopicRecreated, "trips", "text", renew});
+    std::array estates{stopped, stopped, stopped, stopped, stopped};
+    estates[0].down = {"korea"};
+    estates[1].down = {"global"};
+    estates[2].faults["korea->global"] = {{FindingKind::kMirrorDown, "global"}};
+    estates[3].faults["s0->korea"] = {{FindingKind::kPaused}};
+    estates[4].given.clusters["global"].findings = {{FindingKind::kUnderReplicated, "global"}};
+    for (const JudgedEstate& estate : estates)
+        EXPECT_EQ(estate.judge().next.command, renew) << estate.lines();
+}
+
+// Adds a pair whose primary accepts writes. `status` must outlive the estate.
+void add_pair(JudgedEstate& estate, PairStatus& status, const StatusFinding& fault) {
+    Pair& pair = estate.topology.pairs.emplace_back();
+    status.pair = pair.name.value = "shop";
+    status.primary = pair.clusters[0].value = "east";
+    status.standby = pair.clusters[1].value = "west";
+    pair.topics.include.emplace_back().value = "orders";
+    Link& link = estate.add_link("east", "west", "orders");
+    link.kind = LinkKind::kReplica;
+    link.pair = "shop";
+    status.at_primary = {1, 0, true};
+    status.sync.state = SyncHealth::kAsynchronous;
+    status.link.emplace().link = link.name.value;
+    status.link->add(fault);
+    estate.given.pairs["shop"] = &status;
+}
+
+TEST(Places, ProtectingASiteComesBeforeStartingTheStandbyOfAPair) {
+    const SuggestedCommand renew{"link renew", {"s1->korea"}};
+    PairStatus pair;
+    JudgedEstate estate = with_stopped_site({FindingKind::kSourceReplaced, "s1", "text", renew});
+    add_pair(estate, pair, {FindingKind::kClusterUnreachable, "west"});
+    pair.at_primary.hears_other = false;
+    estate.down = {"west"};
+    EXPECT_EQ(estate.judge().next.command, renew) << estate.lines();
+    estate.faults.clear();
+    EXPECT_THAT(estate.lines(), HasSubstr("Start west"));
+}
+
+TEST(Places, RepairingAPairComesBeforeStartingItsFarStandby) {
+    const SuggestedCommand resume{"link resume", {"east->west"}};
+    PairStatus pair;
+    JudgedEstate estate;
+    add_pair(estate, pair, {FindingKind::kPaused, "", "", resume});
+    Link& far = estate.add_link("east", "far", "orders");
+    far.kind = LinkKind::kReplica;
+    far.or_from.emplace().value = "west";
+    estate.down = {"far"};
+    EXPECT_EQ(estate.judge().next.command, resume) << estate.lines();
+}
+
+TEST(Places, RestoringWritesAndRepairingTheTargetComeBeforeProtectingAPlace) {
+    JudgedEstate estate = with_stopped_site({FindingKind::kLinkStalled});
+    estate.down = {"s2"};
+    EXPECT_THAT(estate.lines(), HasSubstr("Start s2"));
+    estate.down = {"global"};
+    estate.given.clusters["tokyo"].findings = {{FindingKind::kDiskFull, "tokyo"}};
+    EXPECT_THAT(estate.lines(), HasSubstr("Free disk space at tokyo"));
+}
+
+TEST(Places, WaitingDoesNotComeBeforeStartingALostCluster) {
+    JudgedEstate estate = with_stopped_site({FindingKind::kAwaitsRefill, "tokyo"});
+    estate.down = {"korea"};
+    EXPECT_THAT(estate.lines(), HasSubstr("Start korea"));
+}
+
+TEST(Places, SplitKeysAreNamedOnceForEachTopicAndTargetAndAreNoStep) {
+    JudgedEstate estate = two_regions(2);
+    for (const char* link : {"s0->korea", "s1->korea", "s0->tokyo", "s1->tokyo"})
+        for (const char* topic : {"stock", "prices"})
+            estate.faults[link].push_back({FindingKind::kSplitKeys, topic, concat(link, " ", topic)}
+            );
+    EXPECT_THAT(estate.lines(), HasSubstr("Next:      nothing to do"));
+    std::vector<std::string> texts;
+    const TopologyAnswer answer = estate.judge();
+    for (const NamedCause& one : answer.causes) texts.push_back(one.cause.finding.text);
+    EXPECT_THAT(
+        texts,
+        ElementsAre("s0->korea stock", "s0->korea prices", "s0->tokyo stock", "s0->tokyo prices")
+    );
+}
+
 // Counts the copies of one site by the shape of two_regions().
 void expect_counted_copies(const JudgedEstate& estate, const Place& site) {
     const auto works = [&estate](const std::string& from, const std::string& to) {
