@@ -19,6 +19,7 @@
 #include "common/base/mutants.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/config/relay_topics.hpp"
+#include "common/config/salvage_producer.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "common/kafka/records/produce_validation.hpp"
@@ -279,6 +280,8 @@ class ProduceCall {
         if (topic == nullptr) return {};
         const auto setting = topic->configs.find(config::kRelayOnly);
         if (setting == topic->configs.end() || setting->second != "true") return {};
+        const auto& producer = request_.transactional_id;
+        if (producer && producer->starts_with(config::kSalvageProducerPrefix)) return {};
         return fail(
             ErrorCode::kPolicyViolation,
             "only links write to this topic; produce at one of their sources, or set "

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/salvage_producer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/link_topic_names.hpp"
 
@@ -46,7 +47,11 @@ ReplayWriter::ReplayWriter(client::ClusterClient& primary, std::string failover,
     : primary_(primary),
       failover_(std::move(failover)),
       patience_(patience),
-      producer_(primary, "sealane-salvage." + failover_, kReplayTransactionTimeout),
+      producer_(
+          primary,
+          std::string(config::kSalvageProducerPrefix) + failover_,
+          kReplayTransactionTimeout
+      ),
       lock_(primary.world().waits()) {}
 
 Task<Status> ReplayWriter::join(SalvageJournal& journal) {
@@ -89,9 +94,9 @@ Task<Result<Offset>> ReplayWriter::write(
 }
 
 Task<Status> ReplayWriter::write_and_commit(
-    SalvagedLog log, const std::vector<kafka::Record>& records
+    SalvagedLog log, const std::vector<kafka::Record>& records, OffsetSet left_out
 ) {
-    Part own{std::move(log), records};
+    Part own{std::move(log), records, std::move(left_out)};
     waiting_.push_back(&own);
     const auto turn = co_await lock_.take();
     while (!own.outcome) {
@@ -136,7 +141,9 @@ Task<Status> ReplayWriter::write_parts(std::vector<Part*> parts) {
         OffsetSet offsets;
         for (const kafka::Record& record : part->records)
             offsets.add(record.offset, record.offset + 1);
-        entries.push_back(salvage_journal_entry(part->log, offsets, primary_.world().wall()));
+        entries.push_back(
+            salvage_journal_entry(part->log, offsets, primary_.world().wall(), part->left_out)
+        );
     }
     std::erase_if(parts, [](const Part* part) { return part->records.empty(); });
     SEALANE_CO_TRY(const auto journal, replay_batch(entries));

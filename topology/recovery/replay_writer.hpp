@@ -25,7 +25,7 @@ class ReplayWriter {
     // Concurrent calls share transactions, and must name different partitions. After an error other
     // than a refusal, all calls fail: another run may have written the records since.
     [[nodiscard]] runtime::Task<Status> write_and_commit(
-        SalvagedLog log, const std::vector<kafka::Record>& records
+        SalvagedLog log, const std::vector<kafka::Record>& records, OffsetSet left_out = {}
     );
 
     // For a sole caller. Opens a transaction, and returns the offset that the first record got.
@@ -39,6 +39,7 @@ class ReplayWriter {
     struct Part {
         SalvagedLog log;
         const std::vector<kafka::Record>& records;
+        OffsetSet left_out = {};
         Offset first_offset = {};
         std::optional<Status> outcome = {};
     };

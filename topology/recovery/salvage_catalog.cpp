@@ -277,6 +277,13 @@ Task<Result<SalvageCatalog>> read_own_salvage(
     co_return co_await reader.read();
 }
 
+bool lists_offset(
+    const std::map<SalvagedLog, OffsetSet>& listed, const SalvageTail& tail, Offset offset
+) {
+    const auto found = listed.find(tail.log());
+    return found != listed.end() && found->second.contains(offset);
+}
+
 }  // namespace
 
 std::string SalvageCatalog::failover_name(std::int32_t authority_epoch) const {
@@ -284,9 +291,11 @@ std::string SalvageCatalog::failover_name(std::int32_t authority_epoch) const {
 }
 
 bool SalvageCatalog::was_produced(const SalvageTail& tail, Offset offset) const {
-    const auto& produced = journals.at(tail.authority_epoch).produced;
-    const auto found = produced.find(tail.log());
-    return found != produced.end() && found->second.contains(offset);
+    return lists_offset(journals.at(tail.authority_epoch).produced, tail, offset);
+}
+
+bool SalvageCatalog::was_left_out(const SalvageTail& tail, Offset offset) const {
+    return lists_offset(journals.at(tail.authority_epoch).left_out, tail, offset);
 }
 
 Task<Result<SalvageCatalog>> read_salvage_catalog(
@@ -372,7 +381,10 @@ Task<Result<TailSummary>> summarize_tail(
         summary.oldest = summary.records == 0 ? at : std::min(summary.oldest, at);
         summary.newest = std::max(summary.newest, at);
         ++summary.records;
-        if (catalog.was_produced(tail, one.record.offset)) ++summary.produced;
+        if (catalog.was_produced(tail, one.record.offset))
+            ++summary.produced;
+        else if (!catalog.was_left_out(tail, one.record.offset))
+            ++summary.waiting;
         return {};
     };
     SEALANE_CO_CHECK(co_await read_tail(pool, catalog, tail, count, patience));

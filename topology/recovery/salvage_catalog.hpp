@@ -48,6 +48,7 @@ struct SalvageCatalog {
     // Names a failover in journals and headers: "korea->tokyo@1".
     [[nodiscard]] std::string failover_name(std::int32_t authority_epoch) const;
     [[nodiscard]] bool was_produced(const SalvageTail& tail, Offset offset) const;
+    [[nodiscard]] bool was_left_out(const SalvageTail& tail, Offset offset) const;
 };
 
 // Lists the tails of the partitions that `filter` selects. Fails if a cluster that may store a tail
@@ -85,6 +86,7 @@ class TailStream {
 struct TailSummary {
     std::int64_t records = 0;
     std::int64_t produced = 0;
+    std::int64_t waiting = 0;  // no run has produced them, or left them out for a reason
     WallTime oldest;
     WallTime newest;
 };

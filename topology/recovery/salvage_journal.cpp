@@ -30,6 +30,26 @@ Task<Status> read_produced_positions(
     co_return Status{};
 }
 
+// Returns false unless the value is a list of ranges.
+bool add_journal_ranges(const boost::json::value& ranges, OffsetSet& set) {
+    if (!ranges.is_array()) return false;
+    for (const boost::json::value& range : ranges.get_array()) {
+        const auto* ends = range.if_array();
+        if (ends == nullptr || ends->size() != 2 || !ends->front().is_int64() ||
+            !ends->back().is_int64())
+            return false;
+        set.add(Offset(ends->front().get_int64()), Offset(ends->back().get_int64()));
+    }
+    return true;
+}
+
+boost::json::array journal_ranges(const OffsetSet& offsets) {
+    boost::json::array ranges;
+    for (const auto& [from, to] : offsets.ranges())
+        ranges.push_back(boost::json::array{from.value, to.value});
+    return ranges;
+}
+
 }  // namespace
 
 Status SalvageJournal::apply(const kafka::Record& entry) {
@@ -47,34 +67,27 @@ Status SalvageJournal::apply(const kafka::Record& entry) {
     const auto* partition = parsed.get_object().if_contains("partition");
     const auto* offsets = parsed.get_object().if_contains("offsets");
     if (topic == nullptr || !topic->is_string() || id == nullptr || !id->is_string() ||
-        partition == nullptr || offsets == nullptr || !offsets->is_array())
+        partition == nullptr || offsets == nullptr)
         return malformed();
     const PartitionId index(partition->to_number<std::int32_t>(error));
     if (error) return malformed();
-    OffsetSet& set =
-        produced[{{std::string(topic->get_string()), index}, std::string(id->get_string())}];
-    for (const boost::json::value& range : offsets->get_array()) {
-        const auto* ends = range.if_array();
-        if (ends == nullptr || ends->size() != 2 || !ends->front().is_int64() ||
-            !ends->back().is_int64())
-            return malformed();
-        set.add(Offset(ends->front().get_int64()), Offset(ends->back().get_int64()));
-    }
+    const SalvagedLog log{{std::string(topic->get_string()), index}, std::string(id->get_string())};
+    if (!add_journal_ranges(*offsets, produced[log])) return malformed();
+    const auto* unwritten = parsed.get_object().if_contains("left_out");
+    if (unwritten != nullptr && !add_journal_ranges(*unwritten, left_out[log])) return malformed();
     return {};
 }
 
 kafka::Record salvage_journal_entry(
-    const SalvagedLog& log, const OffsetSet& offsets, WallTime now
+    const SalvagedLog& log, const OffsetSet& offsets, WallTime now, const OffsetSet& left_out
 ) {
-    boost::json::array ranges;
-    for (const auto& [from, to] : offsets.ranges())
-        ranges.push_back(boost::json::array{from.value, to.value});
-    const boost::json::object entry{
+    boost::json::object entry{
         {"topic", log.partition.topic},
         {"topic_id", log.topic_id},
         {"partition", log.partition.partition.value},
-        {"offsets", std::move(ranges)}
+        {"offsets", journal_ranges(offsets)}
     };
+    if (left_out.count() > 0) entry["left_out"] = journal_ranges(left_out);
     return kafka::text_record(std::nullopt, boost::json::serialize(entry), now);
 }
 

@@ -21,6 +21,8 @@ struct SalvagedLog {
 
 struct SalvageJournal {
     std::map<SalvagedLog, OffsetSet> produced;
+    // A run has told the operator why it did not write these. A later run may still write them.
+    std::map<SalvagedLog, OffsetSet> left_out;
     std::set<ProducerId> producers;  // that wrote entries, and so the records
 
     // Fails with kMalformed if the record is no entry.
@@ -28,7 +30,7 @@ struct SalvageJournal {
 };
 
 [[nodiscard]] kafka::Record salvage_journal_entry(
-    const SalvagedLog& log, const OffsetSet& offsets, WallTime now
+    const SalvagedLog& log, const OffsetSet& offsets, WallTime now, const OffsetSet& left_out = {}
 );
 
 // Adds the entries of one cluster to `journal`, and the positions that earlier versions stored in

@@ -60,10 +60,15 @@ class TailReplayer {
         result_.destination = destination();
         if (result_.destination != ReplayDestination::kExists) {
             result_.without_destination = summary.records - summary.produced;
+            if (result_.destination == ReplayDestination::kDeleted && summary.waiting > 0)
+                SEALANE_CO_CHECK(co_await leave_out_tail());
             co_return result_;
         }
         SEALANE_CO_TRY(const bool untruncated, co_await is_still_in_the_log());
         result_.produced_before = untruncated ? summary.records : 0;
+        // A tail that is not kept yet may still be truncated.
+        if (untruncated && tail_.kept && summary.waiting > 0)
+            SEALANE_CO_CHECK(co_await leave_out_tail());
         if (untruncated) co_return result_;
         if (run_.writes) SEALANE_CO_CHECK(co_await join());
         SEALANE_CO_CHECK(setting("cleanup.policy"));
@@ -142,6 +147,21 @@ class TailReplayer {
             epoch, run_.primary, run_.catalog.failover_name(epoch), patience_
         );
         co_return co_await writer->second.join(run_.catalog.journals.at(epoch));
+    }
+
+    // Stores which records were left out, so that the status no longer advises producing them.
+    Task<Status> store_left_out() {
+        OffsetSet offsets = std::exchange(left_out_, {});
+        if (!run_.writes || offsets.count() == 0) co_return Status{};
+        SEALANE_CO_CHECK(co_await join());
+        const std::vector<kafka::Record> none;
+        co_return co_await run_.writers.at(tail_.authority_epoch)
+            .write_and_commit(tail_.log(), none, std::move(offsets));
+    }
+
+    Task<Status> leave_out_tail() {
+        left_out_.add(Offset(0), tail_.part.to);
+        return store_left_out();
     }
 
     // The handover offset is known only until the next change of the primary. After that, every
@@ -259,6 +279,8 @@ class TailReplayer {
             if (verdict == NewerValues::Verdict::kSafe) return false;
             ++(verdict == NewerValues::Verdict::kNewerValue ? result_.newer_value
                                                             : result_.maybe_deleted);
+            if (!run_.catalog.was_left_out(tail_, record.offset))
+                left_out_.add(record.offset, record.offset + 1);
             std::vector<std::string>& keys = result_.left_out_keys;
             if (keys.size() < kKeysNamed && std::ranges::count(keys, record.key->text()) == 0)
                 keys.emplace_back(record.key->text());
@@ -297,7 +319,7 @@ class TailReplayer {
             SEALANE_CO_CHECK(aborted);
         }
         result_.written += std::ssize(batch);
-        co_return Status{};
+        co_return co_await store_left_out();
     }
 
     Task<Status> copy(TailStream& records) {
@@ -331,6 +353,7 @@ class TailReplayer {
     TailReplay result_;
     std::optional<NewerValues> newer_;  // in a compacted topic
     Offset scanned_{};
+    OffsetSet left_out_;  // not in the journal yet
     std::set<ProducerId> repairers_;
 };
 

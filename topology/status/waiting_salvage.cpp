@@ -25,7 +25,7 @@ Task<Result<WaitingSalvage>> count_waiting_salvage(ClusterPool& pool, const Link
         const auto tails, co_await summarize_tails(pool, catalog, {}, kSalvageCountTimeout)
     );
     WaitingSalvage waiting;
-    for (const TailSummary& tail : tails) waiting.records += tail.records - tail.produced;
+    for (const TailSummary& tail : tails) waiting.records += tail.waiting;
     co_return waiting;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
-// The records that a rejoin has moved to salvage topics, and that were not produced again.
+// The records that a rejoin has moved to salvage topics, and that `sealane salvage produce` has
+// neither written nor left out for a reason.
 
 #include "topology/cluster/cluster_state.hpp"
 #include "topology/judge/status_finding.hpp"

@@ -10,6 +10,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
+#include "topology/links/site_progress.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/salvage_replay.hpp"
 
@@ -187,12 +188,33 @@ boost::json::object tail_json(const SalvageTail& tail, const TailSummary& summar
     };
 }
 
-void warn_of_resent_records(const Link& link) {
+// A produced record has a new origin, so no link recognizes a copy that took another path.
+void warn_of_other_paths(const SalvageCall& call) {
+    const std::string cluster = call.catalog.primary.value_or(call.catalog.link.to.value);
+    const auto is_aggregated = [](const SiteRoute& route) {
+        return route.links.back()->kind == LinkKind::kAggregate;
+    };
+    std::set<std::string> topics;
+    for (const SalvageTail& tail : call.catalog.tails) topics.insert(tail.part.partition.topic);
+    for (const std::string& topic : topics) {
+        const auto routes = routes_into(call.pool.topology(), cluster, topic);
+        if (!routes || std::ranges::none_of(*routes, is_aggregated)) continue;
+        note(
+            "Aggregate links fill " + topic + ". If a later tier has received these records, " +
+            "producing them duplicates them there. To see which clusters have them, run: " +
+            SuggestedCommand{"topic origins", {topic}, {{"cluster", cluster}}}.text()
+        );
+    }
+}
+
+void warn_of_resent_records(const SalvageCall& call) {
+    const Link& link = call.catalog.link;
     std::string text =
         "Producers send unacknowledged records again, so the primary may already have some of "
         "these.";
     if (!link.synchronous.include.empty()) text += " That is likely if the pair was in sync.";
     note(text + " Producing such records duplicates them.");
+    warn_of_other_paths(call);
 }
 
 Task<Result<ExitCode>> list_salvage(SalvageCall& call) {
@@ -243,7 +265,7 @@ Task<Result<ExitCode>> list_salvage(SalvageCall& call) {
     };
     if (at_source > 0 || at_target == 0) total(at_source, link.from, link.to);
     if (at_target > 0) total(at_target, link.to, link.from);
-    if (at_source + at_target > 0) warn_of_resent_records(link);
+    if (at_source + at_target > 0) warn_of_resent_records(call);
     co_return ExitCode::kOk;
 }
 
@@ -338,7 +360,7 @@ Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
                 ", after the records written since the failover." +
                 (options.overwrite ? " In compacted topics they replace newer values." : "")
             );
-            warn_of_resent_records(call.catalog.link);
+            warn_of_resent_records(call);
             const auto end = co_await confirm(context, "Write them to " + plan.primary + "?");
             if (end) co_return *end;
         }

@@ -32,6 +32,15 @@ Task<Texts> salvaged(PairBench& b, std::string link = "link") {
     co_return texts;
 }
 
+// As the status counts them.
+Task<std::int64_t> waiting_records(PairBench& b) {
+    const SalvageCatalog catalog = co_await catalog_of(b);
+    const auto tails = must(co_await summarize_tails(*b.pool, catalog, {}, 30s));
+    std::int64_t records = 0;
+    for (const TailSummary& tail : tails) records += tail.waiting;
+    co_return records;
+}
+
 // Also checks that the plan says what the run then does.
 Task<Replay> replay(PairBench& b, ReplayOptions options = {}, std::string link = "link") {
     const SalvageCatalog catalog = co_await catalog_of(b, options.filter, link);
@@ -180,6 +189,7 @@ TEST(Salvage, OutlivesATopicThatTheNewPrimaryDeleted) {
         EXPECT_EQ(done.tails.back().destination, ReplayDestination::kDeleted);
         co_await b.rejoin();
         EXPECT_EQ(co_await salvaged(b), all);
+        EXPECT_EQ(co_await waiting_records(b), 0);
         co_await b.bench.create("target", kOther.topic, 1);
         EXPECT_EQ(co_await written(b), 1);
         EXPECT_EQ(co_await b.read("target", kOther), Texts{"stranded"});
@@ -237,6 +247,7 @@ TEST(Salvage, WaitsForAPartitionThatThePrimaryNeverGot) {
         const Replay done = co_await replay(b);
         EXPECT_EQ(done.total(&TailReplay::written), 3);
         EXPECT_EQ(done.tails.back().destination, ReplayDestination::kNeverCreated);
+        EXPECT_EQ(co_await waiting_records(b), 1);
         client::Admin target(b.bench.cluster("target"));
         must(co_await target.create_partitions("orders", 3, b.soon()));
         EXPECT_EQ(co_await written(b), 1);
@@ -287,6 +298,49 @@ TEST(Salvage, LeavesNewerValuesAndTombstonesAlone) {
             expected.insert(expected.end(), {"count=30", "gone=2", "kept="});
             EXPECT_EQ(co_await b.read("target", kState), expected);
         });
+}
+
+TEST(Salvage, NoLongerWaitsOnceARunHasLeftItOut) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await create_state(b, {"a=0"});
+        co_await b.write("source", kState, {"a=1", "b=1"});
+        co_await b.fail_over();
+        co_await b.write("target", kState, {"a=2", "b=2"});
+        co_await b.rejoin();
+        must(co_await plan_replay(b.context(), *b.pool, co_await catalog_of(b), {}));
+        EXPECT_EQ(co_await waiting_records(b), 2);
+        EXPECT_EQ(co_await written(b, offsets(1, 2)), 0);
+        EXPECT_EQ(co_await waiting_records(b), 1);
+        EXPECT_EQ((co_await replay(b)).total(&TailReplay::newer_value), 2);
+        EXPECT_EQ(co_await waiting_records(b), 0);
+        co_await replay(b, {.filter = {}, .overwrite = true});
+        EXPECT_EQ(co_await b.read("target", kState), (Texts{"a=0", "a=2", "b=2", "a=1", "b=1"}));
+    });
+}
+
+TEST(Salvage, IsTheOnlyProducerThatARelayTopicAdmits) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await strand_orders(b);
+        co_await b.fail_over();
+        client::ClusterClient& target = b.bench.cluster("target");
+        client::Admin admin(target);
+        const std::vector<client::ConfigChange> changes{
+            {.key = "sealane.relay.only", .value = "true"}
+        };
+        must(co_await admin.alter_configs({.name = "orders"}, changes, b.soon()));
+        kafka::RecordBatchBuilder records({});
+        EXPECT_TRUE(records.add(kafka::text_record(std::nullopt, "other", b.world().wall())));
+        std::vector<client::TransactionalProducer::Batches> parts;
+        parts.push_back({kOrders, {std::move(records).build()->bytes()}});
+        client::TransactionalProducer other(target, "application", 60s);
+        must(co_await other.begin_anew(b.soon()));
+        const auto outcomes = must(co_await other.write(std::move(parts), b.soon()));
+        EXPECT_TRUE(
+            outcomes.at(0).error && outcomes.at(0).error->code() == ErrorCode::kPolicyViolation
+        );
+        EXPECT_EQ(co_await written(b), 3);
+        EXPECT_EQ(co_await b.read("target", kOrders), (Texts{"a", "b", "c", "d", "e"}));
+    });
 }
 
 TEST(Salvage, KeepsTheOrderOfAKeyAcrossRuns) {
