@@ -7,5 +7,5 @@ sealane_client_library(sealane_topology_links
             missed_records.cpp record_origins.cpp remote_status.cpp site_progress.cpp topic_origins.cpp topic_roots.cpp sibling_losses.cpp
             dropped_copies.cpp link_release.cpp shrunk_copies.cpp lost_records.cpp
             link_logs.cpp link_readers.cpp link_watch.cpp pair_readers.cpp saved_survey.cpp saved_value.cpp side_reports.cpp
-            link_source.cpp surveyor.cpp take_survey.cpp
+            link_source.cpp surveyor.cpp take_survey.cpp recreated_topics.cpp
     DEPS sealane_topology_judge sealane_topology_base sealane_topology_model sealane_link_client sealane_config_values sealane_identity sealane_login sealane_masking sealane_telemetry Boost::json)

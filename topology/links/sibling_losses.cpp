@@ -4,6 +4,7 @@
 #include "common/base/text.hpp"
 #include "common/link/cloned_site.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/base/text_format.hpp"
 #include "topology/links/record_origins.hpp"
 
 #include <algorithm>
@@ -181,6 +182,33 @@ Task<Result<OnlyElsewhere>> compare_with_cluster(
     co_return found;
 }
 
+// The other clusters that have the most of the records which a region lacks of one site.
+struct RecordHolders {
+    std::int64_t records = 0;
+    std::vector<std::string> clusters;
+
+    void add(const std::string& cluster, std::int64_t count) {
+        if (count > records) clusters.clear();
+        records = std::max(records, count);
+        if (count == records) clusters.push_back(cluster);
+    }
+};
+
+std::string held_elsewhere_text(
+    const TopicOrigins& origins, const std::string& id, const RecordHolders& holders
+) {
+    const auto site = std::ranges::find(origins.sites, id, &SiteProgress::cluster_id);
+    std::string text = concat(origins.cluster, " lacks up to ", count_text(holders.records)) +
+                       " records that " +
+                       (site == origins.sites.end() ? "cluster " + id : site->site) +
+                       " no longer has; they have reached ";
+    for (std::size_t i = 0; i < holders.clusters.size(); ++i) {
+        if (i > 0) text += i + 1 == holders.clusters.size() ? " and " : ", ";
+        text += holders.clusters[i];
+    }
+    return text;
+}
+
 }  // namespace
 
 Task<void> add_sibling_losses(
@@ -195,6 +223,8 @@ Task<void> add_sibling_losses(
     if (origins.complete_until_ms() >= 0 && !SEALANE_MUTANT("uncompared-later-tier"))
         for (const auto& [name, has_same_sites] : compared.later_tiers) names.push_back(name);
     std::map<std::string, RootCounts> most;
+    std::map<std::string, RecordHolders> holders;
+    std::vector<std::string> advice;
     for (const std::string& name : names) {
         const auto found = co_await compare_with_cluster(pool, name, compared, own, origins);
         if (!found) {
@@ -205,14 +235,9 @@ Task<void> add_sibling_losses(
         }
         const bool is_sibling = compared.siblings.contains(name);
         for (const auto& [id, count] : found->counts) {
-            const bool is_more = count.lost > most[id].lost || count.unknown > most[id].unknown;
             most[id].lost = std::max(most[id].lost, count.lost);
             most[id].unknown = std::max(most[id].unknown, count.unknown);
-            if (!is_sibling && !is_more) continue;
-            origins.warnings.push_back(
-                concat("up to ", count.lost + count.unknown, " records of cluster ", id) +
-                concat(" have reached only ", name, ", and their site no longer has them")
-            );
+            holders[id].add(name, count.lost + count.unknown);
         }
         for (const auto& [id, records] : found->unattributed)
             if (!most.contains(id))
@@ -221,7 +246,7 @@ Task<void> add_sibling_losses(
                     "; if that was an earlier cluster of one of these sites, they are lost here"
                 );
         if (is_sibling && (found->has_expired_records || !found->counts.empty()))
-            origins.warnings.push_back(
+            advice.push_back(
                 concat("to copy what ", name, " still has, add a link from there to ") +
                 origins.cluster +
                 " with `refill: true`, and apply the topology. Its consumers then get " +
@@ -231,7 +256,9 @@ Task<void> add_sibling_losses(
     for (const auto& [id, count] : most) {
         (*origins.counts)[id].lost += count.lost;
         (*origins.counts)[id].unknown += count.unknown;
+        origins.warnings.push_back(held_elsewhere_text(origins, id, holders.at(id)));
     }
+    std::ranges::move(advice, std::back_inserter(origins.warnings));
 }
 
 }  // namespace sealane::topology

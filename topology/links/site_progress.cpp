@@ -145,10 +145,12 @@ std::size_t best_route(const std::vector<std::size_t>& alike, SiteProgress& site
         if (site.routes[bound].until_ms > site.routes[best].until_ms) best = bound;
     }
     for (const std::size_t one : alike)
-        if (site.routes[one].until_ms > site.routes[best].until_ms)
-            site.note = "the path over " + site.routes[one].hops.back().link +
-                        " lacks records that " + site.routes[best].hops.back().link +
-                        " may still deliver; restore that path, or remove it from the topology";
+        if (const RouteStanding& ahead = site.routes[one];
+            std::min(ahead.until_ms, ahead.lost_ms) > site.routes[best].until_ms)
+            site.note = "the path over " + ahead.hops.back().link + " may lack records that " +
+                        site.routes[best].hops.back().link +
+                        " may still deliver; if that second path stays behind, restore it or " +
+                        "remove it from the topology";
     return best;
 }
 

@@ -8,11 +8,13 @@
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/links/record_origins.hpp"
+#include "topology/links/recreated_topics.hpp"
 #include "topology/links/sibling_losses.hpp"
 
 #include <boost/json/array.hpp>
 
 #include <algorithm>
+#include <span>
 
 namespace sealane::topology {
 namespace {
@@ -80,56 +82,93 @@ bool wants_whole_log(const SiteRoute& route) {
     });
 }
 
+// The offsets in the log of such a cluster hold the records of other sites, for which they count.
+bool is_relay_cluster(const std::vector<SiteProgress>& sites, const std::string& cluster_id) {
+    return std::ranges::any_of(sites, [&cluster_id](const SiteProgress& site) {
+        return site.cluster_id == cluster_id && site.is_relay();
+    });
+}
+
+// What the last of these links has stored about the records that took them all. Null: nothing.
+const kafka::RouteProgress* report_over(
+    std::span<const Link* const> links, const client::StoredProgress& stored
+) {
+    const auto name_of_link = [](const Link* link) { return link->name.value; };
+    const auto last = stored.find(links.back()->name.value);
+    if (last == stored.end()) return nullptr;
+    for (const kafka::RouteProgress& report : last->second.routes)
+        if (std::ranges::equal(
+                report.hops, links, {}, &kafka::RouteProgress::Hop::link, name_of_link
+            ))
+            return &report;
+    return nullptr;
+}
+
+// Whether a link has passed over offsets that the origin maps may know nothing of. The site's own
+// link counts its gaps exactly. A later link cannot tell whose records they were.
+bool has_unattributed_gap(
+    const SiteRoute& route, const client::StoredProgress& stored, const std::string& topic
+) {
+    for (std::size_t i = 0; i < route.links.size(); ++i) {
+        const kafka::RouteProgress* const report =
+            report_over(std::span(route.links).subspan(i), stored);
+        if (report == nullptr) continue;
+        for (const kafka::TopicProgress& one : report->topics) {
+            if (one.target_topic != topic || one.hops.empty()) continue;
+            const auto& hop = one.hops.front();
+            const bool began_late = hop.lost_ms > 0 && hop.lost == 0;
+            if (began_late ? wants_whole_log(route) : i > 0 && hop.lost > 0) return true;
+        }
+    }
+    return false;
+}
+
 // The origin maps lack two results of record rules, for which the links' reports give bounds: the
 // undecodable records, and the filtered ones after the last record that has arrived. They also lack
 // a partition whose records had all expired before its link began.
 void add_reported_bounds(
     const SiteRoute& route, const client::StoredProgress& stored, TopicOrigins& origins
 ) {
-    const auto name_of_link = [](const Link* link) { return link->name.value; };
-    const auto last = stored.find(route.links.back()->name.value);
-    if (!origins.counts || last == stored.end()) return;
-    for (const kafka::RouteProgress& report : last->second.routes) {
-        if (!std::ranges::equal(
-                report.hops, route.links, {}, &kafka::RouteProgress::Hop::link, name_of_link
-            ))
-            continue;
-        std::int64_t passed = 0;
-        std::int64_t lost = 0;
-        bool began_late = false;
-        for (const kafka::TopicProgress& one : report.topics) {
-            if (one.target_topic != origins.topic || one.hops.empty()) continue;
-            passed += one.hops.back().passed;
-            for (const auto& hop : one.hops) lost += hop.lost;
-            began_late = began_late || (one.hops.front().lost_ms > 0 && one.hops.front().lost == 0);
-        }
-        RootCounts& counts = (*origins.counts)[report.hops.front().cluster_id];
-        if (has_filter(route))
-            counts.filtered = std::max(counts.filtered, passed - counts.arrived - counts.lost);
-        if (began_late && wants_whole_log(route))
-            counts.unknown = std::max(counts.unknown, passed - counts.arrived - counts.lost);
-        if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
+    const kafka::RouteProgress* const report = report_over(route.links, stored);
+    if (!origins.counts || report == nullptr) return;
+    const std::string& id = report->hops.front().cluster_id;
+    if (is_relay_cluster(origins.sites, id)) return;
+    std::int64_t passed = 0;
+    std::int64_t lost = 0;
+    for (const kafka::TopicProgress& one : report->topics) {
+        if (one.target_topic != origins.topic || one.hops.empty()) continue;
+        passed += one.hops.back().passed;
+        for (const auto& hop : one.hops) lost += hop.lost;
     }
+    RootCounts& counts = (*origins.counts)[id];
+    const std::int64_t absent = passed - counts.arrived - counts.lost;
+    if (has_filter(route)) counts.filtered = std::max(counts.filtered, absent);
+    if (has_unattributed_gap(route, stored, origins.topic))
+        counts.unknown = std::max(counts.unknown, absent);
+    if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
 }
 
 std::map<std::string, RootCounts> count_roots(
-    const TopicRoots& roots, const std::vector<SiteRoute>& routes
+    const TopicRoots& roots,
+    const std::vector<SiteRoute>& routes,
+    const std::vector<SiteProgress>& sites
 ) {
     const bool is_filtered = std::ranges::any_of(routes, has_filter);
     const bool wants_all = std::ranges::all_of(routes, wants_whole_log);
     std::map<std::string, RootCounts> counts;
-    std::map<std::pair<std::string, std::string>, Uuid> topic_ids;
-    for (const auto& [origin, holders] : roots) {
-        const std::string cluster = cluster_id_of_root(origin);
-        if (topic_ids.try_emplace({cluster, origin.topic_name}, origin.topic_id).first->second !=
-            origin.topic_id)
-            counts[cluster].has_recreated_topic = true;
-    }
     for (const auto& [origin, holders] : roots)
         for (const auto& [partition, held] : holders) {
             const kafka::RootState& root = held.state;
-            RootCounts& sum = counts[cluster_id_of_root(root.origin)];
+            const std::string id = cluster_id_of_root(root.origin);
+            RootCounts& sum = counts[id];
             sum.arrived += root.arrived;
+            if (is_relay_cluster(sites, id)) {
+                // It has records of its own only from a salvage, or from before it became a relay.
+                if (root.arrived > 0)
+                    sum.unknown +=
+                        root.missing(kafka::kHoleInLedger) + root.missing(kafka::kHoleUnknown);
+                continue;
+            }
             if (is_filtered || root.filtered > 0) sum.filtered += most_filtered(root);
             sum.lost += root.missing(kafka::kHoleInLedger);
             sum.unknown += root.missing(kafka::kHoleUnknown);
@@ -146,6 +185,10 @@ std::optional<RootCounts> counts_of_site(const TopicOrigins& origins, const Site
     if (!origins.counts || site.cluster_id.empty()) return std::nullopt;
     RootCounts counts;
     if (origins.counts->contains(site.cluster_id)) counts = origins.counts->at(site.cluster_id);
+    if (site.is_relay()) {
+        counts.has_recreated_topic = counts.has_recreated_topic && counts.arrived > 0;
+        return counts;
+    }
     // The origin map learns of a loss only with the next record.
     const std::int64_t least =
         std::ranges::min_element(site.routes, {}, &RouteStanding::lost_first)->lost_first;
@@ -153,6 +196,27 @@ std::optional<RootCounts> counts_of_site(const TopicOrigins& origins, const Site
     // Several routes may have lost different records.
     counts.unknown = std::max(counts.unknown, least - counts.lost);
     return counts;
+}
+
+// The sites' own links, without those whose target has not responded.
+std::set<const Link*> responding_first_links(
+    const std::vector<SiteRoute>& routes, const client::StoredProgress& stored
+) {
+    std::set<const Link*> links;
+    for (const SiteRoute& route : routes)
+        if (stored.contains(route.links.front()->name.value)) links.insert(route.links.front());
+    return links;
+}
+
+void add_site_warnings(TopicOrigins& origins) {
+    for (const SiteProgress& site : origins.sites) {
+        if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
+        if (counts_of_site(origins, site).value_or(RootCounts{}).has_recreated_topic)
+            origins.warnings.push_back(
+                site.site + ": its topic was recreated; records that had not left the site by " +
+                "then are lost, and are not counted"
+            );
+    }
 }
 
 // Clusters that were replaced or removed, or whose mirrors do not report.
@@ -265,7 +329,6 @@ Task<Result<TopicOrigins>> read_topic_origins(
     if (detail == OriginDetail::kAll) {
         roots = co_await read_topic_roots(*target, topic, deadline);
         if (roots) {
-            origins.counts = count_roots(*roots, routes);
             for (const SplitRoot& one : find_split_roots(*roots))
                 origins.warnings.push_back(one.text);
         } else {
@@ -276,20 +339,18 @@ Task<Result<TopicOrigins>> read_topic_origins(
         co_await add_upstream_progress(pool, routes, stored, origins.warnings);
     }
     origins.sites = judge_sites(routes, topic, stored);
+    if (detail == OriginDetail::kAll && roots) {
+        origins.counts = count_roots(*roots, routes, origins.sites);
+        const std::set<const Link*> links = responding_first_links(routes, stored);
+        co_await mark_recreated_topics(pool, links, *roots, origins);
+    }
     for (const SiteProgress& site : origins.sites)
         if (const auto counts = counts_of_site(origins, site))
             (*origins.counts)[site.cluster_id] = *counts;
     for (const SiteRoute& route : routes) add_reported_bounds(route, stored, origins);
     if (origins.counts && std::ranges::all_of(routes, wants_whole_log))
         co_await add_sibling_losses(pool, routes, *roots, origins);
-    for (const SiteProgress& site : origins.sites) {
-        if (!site.note.empty()) origins.warnings.push_back(site.site + ": " + site.note);
-        if (counts_of_site(origins, site).value_or(RootCounts{}).has_recreated_topic)
-            origins.warnings.push_back(
-                site.site + ": its topic was recreated; records that had not left the site by " +
-                "then are lost, and are not counted"
-            );
-    }
+    add_site_warnings(origins);
     co_return origins;
 }
 

@@ -173,6 +173,30 @@ TEST_F(TwoRegions, ARebuiltRegionWaitsOnceForTheOther) {
     EXPECT_EQ(site("s0").until_ms, 200);
 }
 
+TEST_F(TwoRegions, APathThatHasPassedTheLossIsNotBlamed) {
+    for (const std::string name : {"s0->west", "west->all"}) {
+        Link link = *topology_.find_link(name);
+        (link.to == "west" ? link.to : link.from).value = "north";
+        link.name.value = link.from.value + "->" + link.to.value;
+        topology_.links.push_back(std::move(link));
+    }
+    report("s0->east", {100, 10, 10, 5, 70});
+    report("east->all", {120, 6, 6});
+    report("s0->north", {90, 10, 10});
+    report("north->all", {120, 11, 11});
+    EXPECT_EQ(site("s0").until_ms, 90);
+    EXPECT_EQ(site("s0").note, "");
+}
+
+TEST_F(TwoRegions, TheLossOfARelayCountsOnlyForItsSites) {
+    for (Link& link : topology_.links)
+        if (link.to == "east") link.topic_policy.overrides["sealane.relay.only"] = "true";
+    report("east->all", {120, 9, 9, 7, 70, true});
+    TopicOrigins origins{"all", "sales", {site("east")}};
+    origins.counts.emplace();
+    EXPECT_THAT(topic_origins_text(origins, {1000}), ContainsRegex("east +0 +0 +0 +relay only"));
+}
+
 TEST_F(TwoRegions, ALossOnEveryPathIsShown) {
     const auto table = [this](std::int64_t lost_in_map) {
         TopicOrigins origins{"all", "sales", {site("s0")}};
