@@ -67,8 +67,7 @@ void judge_reused_roles(Judgement& judgement) {
 void judge_cleartext_logins(Judgement& judgement) {
     for (const Cluster& cluster : judgement.topology().clusters) {
         if (cluster.security != ListenerSecurity::kPlain || !cluster.sasl ||
-            !cluster.sasl->needs_tls() ||
-            std::ranges::all_of(cluster.bootstrap, is_loopback, &HostPort::host))
+            !cluster.sasl->needs_tls())
             continue;
         judgement.find(
             cluster.name.mark,

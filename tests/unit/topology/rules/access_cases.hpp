@@ -36,7 +36,6 @@ links:
          with(cleartext, "PLAIN, user: u", "OAUTHBEARER"),
          "t.yaml:5:12: warning[T078]: cluster a: SASL OAUTHBEARER" + exposed},
         {"PasswordWithTls", with(cleartext, "tls: none", "tls: domain"), ""},
-        {"PasswordOnLoopback", with(cleartext, "k:1", "localhost:2"), ""},
         {"ScramWithoutTls", with(cleartext, "PLAIN", "SCRAM-SHA-512"), ""},
         {"AclsWithoutAnAuthorizer",
          at_a("access: {" + acls + "}"),
