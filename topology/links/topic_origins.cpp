@@ -104,11 +104,13 @@ const kafka::RouteProgress* report_over(
     return nullptr;
 }
 
-// Whether a link has passed over offsets that the origin maps may know nothing of. The site's own
-// link counts its gaps exactly. A later link cannot tell whose records they were.
-bool has_unattributed_gap(
+// The most offsets that links have passed over, of which the origin maps may know nothing. The
+// site's own link counts its gaps exactly. A later link cannot tell whose records they were, and a
+// link that began late cannot count them.
+std::int64_t most_unattributed(
     const SiteRoute& route, const client::StoredProgress& stored, const std::string& topic
 ) {
+    std::int64_t most = 0;
     for (std::size_t i = 0; i < route.links.size(); ++i) {
         const kafka::RouteProgress* const report =
             report_over(std::span(route.links).subspan(i), stored);
@@ -117,10 +119,11 @@ bool has_unattributed_gap(
             if (one.target_topic != topic || one.hops.empty()) continue;
             const auto& hop = one.hops.front();
             const bool began_late = hop.lost_ms > 0 && hop.lost == 0;
-            if (began_late ? wants_whole_log(route) : i > 0 && hop.lost > 0) return true;
+            if (began_late && wants_whole_log(route)) return INT64_MAX;
+            if (i > 0) most += hop.lost;
         }
     }
-    return false;
+    return most;
 }
 
 // The origin maps lack two results of record rules, for which the links' reports give bounds: the
@@ -143,8 +146,8 @@ void add_reported_bounds(
     RootCounts& counts = (*origins.counts)[id];
     const std::int64_t absent = passed - counts.arrived - counts.lost;
     if (has_filter(route)) counts.filtered = std::max(counts.filtered, absent);
-    if (has_unattributed_gap(route, stored, origins.topic))
-        counts.unknown = std::max(counts.unknown, absent);
+    const std::int64_t unattributed = most_unattributed(route, stored, origins.topic);
+    counts.unknown = std::max(counts.unknown, std::min(absent, unattributed));
     if (decodes_values(route)) counts.unknown = std::max(counts.unknown, lost - counts.lost);
 }
 

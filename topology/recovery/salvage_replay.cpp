@@ -60,8 +60,6 @@ class TailReplayer {
         result_.destination = destination();
         if (result_.destination != ReplayDestination::kExists) {
             result_.without_destination = summary.records - summary.produced;
-            if (result_.destination == ReplayDestination::kDeleted && summary.waiting > 0)
-                SEALANE_CO_CHECK(co_await leave_out_tail());
             co_return result_;
         }
         SEALANE_CO_TRY(const bool untruncated, co_await is_still_in_the_log());

@@ -9,7 +9,9 @@
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/contested_transaction.hpp"
+#include "common/link/leader_retry.hpp"
 #include "common/link/link_notebook.hpp"
+#include "common/link/link_order.hpp"
 #include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/open_intents.hpp"
@@ -72,6 +74,9 @@ Task<Status> store_resume_point(
         if (response.topics.empty() || response.topics.front().partitions.empty())
             co_return fail(ErrorCode::kMalformed, "the response lacks " + partition.to_string());
         const auto& result = response.topics.front().partitions.front();
+        if (result.error_code != ErrorCode::kNone &&
+            co_await client::await_other_leader(target, partition, result.error_code, deadline))
+            continue;
         // The mirror has replicated more since the plan.
         if (result.error_code == ErrorCode::kOutOfOrderSequenceNumber &&
             run->hole_reason == kafka::kForked &&
@@ -122,7 +127,8 @@ Task<Result<bool>> keep_old_ids_unpinned(
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(now.to));
     const auto unpinned = co_await send_link_order(*target, std::move(request), deadline);
     // The status may have come from a broker that has not applied the last change yet.
-    if (!unpinned && unpinned.error().code() != ErrorCode::kFencedStateEpoch)
+    if (!unpinned && unpinned.error().code() != ErrorCode::kFencedStateEpoch &&
+        !client::is_transient_for_order(unpinned.error().code()))
         co_return fail(unpinned.error().in("repeating the renewal at " + now.to));
     co_return false;
 }
