@@ -2,6 +2,7 @@
 
 #include "topology/plan/render.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/config/added_keys.hpp"
 #include "common/config/link_option_table.hpp"
 #include "common/config/yaml.hpp"
@@ -243,8 +244,10 @@ class OriginLines {
                   std::pair("    origins.refill.links: ", shared().refill_links[link.name.value])})
                 if (!names.empty())
                     out += key + list_of(std::vector(names.begin(), names.end())) + "\n";
-        } else if (flow.from.value != link.from.value &&
-                   shared().first_links.contains(link.name.value)) {
+        } else if (flow.from.value != link.from.value && !link.into_kafka &&
+                   !SEALANE_MUTANT("origin-follows-primary")) {
+            // Other paths, and a rebuilt target, must name the same origin whichever is the
+            // primary.
             out += "    origins.second.of.pair: true\n";
         }
         return out;

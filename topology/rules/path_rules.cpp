@@ -255,7 +255,6 @@ class DoublePathSearch {
             shared_.other_paths[last.name.value].insert(second.name.value);
             if (second.refill) shared_.refill_links[last.name.value].insert(second.name.value);
         }
-        shared_.first_links.emplace(route.aggregate_links().front());
     }
 
     // Whether the links read the topic from one cluster, or from a cluster and its replica.

@@ -13,8 +13,6 @@ struct SharedPaths {
     std::map<std::string, std::set<std::string>> other_paths;
     // Those of them that are refill links. A refill link has no entry in either map.
     std::map<std::string, std::set<std::string>> refill_links;
-    // The links with which such paths begin. They must agree on the name of their source.
-    std::set<std::string> first_links;
 };
 [[nodiscard]] SharedPaths find_shared_paths(const Topology& topology);
 

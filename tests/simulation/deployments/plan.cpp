@@ -32,12 +32,14 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
         if (event.kind == "edit") edited.set(event.subject);
     const Layout layout(edited);
     std::vector<std::string> subjects = kind.subjects(layout);
-    // The manual states this limit, and a saved plan shows its outcome.
-    const auto restores_site = [](const Event& event) {
-        return event.kind == "restore-backup" && event.subject == "store1";
+    // The manual states these limits, and saved plans show their outcome.
+    const auto changes_origin = [&layout](const Event& event) {
+        return event.subject == "store1" &&
+               (event.kind == "restore-backup" ||
+                (event.kind == "rebuild" && layout.place_of("store1").is_pair()));
     };
     if ((kind.name == "rebuild" || kind.name == "replace") &&
-        std::ranges::any_of(plan.events, restores_site))
+        std::ranges::any_of(plan.events, changes_origin))
         std::erase_if(subjects, [&layout](const std::string& cluster) {
             return layout.place_of(cluster).tier == Tier::kRegion;
         });

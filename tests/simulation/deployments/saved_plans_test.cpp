@@ -176,6 +176,20 @@ TEST(SavedDeployments, ARebuiltRegionRepeatsWhatASiteHasRestoredUnlessItIsTrimme
     EXPECT_EQ(broken_promises(plan), "");
 }
 
+TEST(SavedDeployments, ARegionThatIsRebuiltAfterASitesSwitchoverRepeatsNothing) {
+    const std::string events = "pair=first-site; switchover store1; rebuild ";
+    expect_promises_kept("global=yes; " + events + "east");
+    expect_promises_kept("regions=2; groups-links=yes; " + events + "west; move billing");
+}
+
+// The limit that the manual states: a pair's origin is the ID of its first cluster.
+TEST(SavedDeployments, ARebuiltRegionRepeatsTheRecordsOfAPairWhoseFirstClusterIsNew) {
+    Plan plan =
+        parse_plan_text("global=yes; pair=first-site; rebuild store1; switchover store1").value();
+    plan.events.push_back({"rebuild", "east"});
+    EXPECT_EQ(broken_promises(plan), "doubled false-verify");
+}
+
 TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {
     expect_promises_kept(
         "fleet=yes; dial=source; nat=yes; naming=rename; add-site topology; recreate store1; "

@@ -609,6 +609,11 @@ constexpr Mutant kMutants[] = {
      "a former primary is degraded for records that its links have replicated from the new one",
      "topology/cluster/cluster_reader.cpp: expired_for_links",
      "simulation_deployments_test --gtest_filter=SavedDeployments.AFormerPrimary*"},
+    {"origin-follows-primary",
+     "Sealane 0.4.0",
+     "a region that is rebuilt after its site's switchover repeats all records in the next tier",
+     "topology/plan/render.cpp: OriginLines",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.ARegionThatIsRebuilt*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
