@@ -300,6 +300,9 @@ void restore_during_failover(Deployment& deployment, const std::string& site) {
     // The site now has more records than before, so its offsets do not show the restore.
     for (int round = 0; round < 3; ++round) deployment.applications.write();
     machines.reconnect_all();
+    // A sibling region reports what the site has lost only after its link's renewal, which is one
+    // of the operator's last steps here.
+    follow_advice(deployment, 45s);
     check_during_fault(deployment);
     if (kSite == SiteAtRejoin::kOff) machines.switch_off(site);
     deployment.bring_back(primary);
