@@ -116,9 +116,15 @@ TopologyAnswer judge_topology(const Topology& topology, const StatusFacts& facts
     if (answer.next.urgency > 1 && facts.removed_pairs.empty())
         answer.next = find_protecting_step(facts, flows, answer.places).value_or(answer.next);
     answer.causes = causes.sorted();
-    // Without a fault, the first warning gives the step.
-    for (const NamedCause& one : answer.causes)
-        if (answer.next.advice.empty()) answer.next = step_for(one.cause.finding);
+    // Without a fault, the first warning gives the step. One without a code of its own may last for
+    // good, so it must not hide the others.
+    const std::string look_into_it = step_for({FindingKind::kOtherWarning}).advice;
+    for (const NamedCause& one : answer.causes) {
+        NextStep step = step_for(one.cause.finding);
+        const bool yields =
+            answer.next.advice == look_into_it && !answer.next.command && !step.advice.empty();
+        if (answer.next.advice.empty() || yields) answer.next = std::move(step);
+    }
     const std::size_t asked = facts.is_whole ? topology.clusters.size() : facts.clusters.size();
     if (asked > 1 && facts.are_all_clusters_down()) suspect_own_network(answer);
     return answer;

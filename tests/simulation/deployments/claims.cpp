@@ -214,12 +214,8 @@ void check_place(
     deployment.held[place.name] = judge.ids_at(place);
 }
 
-void check_verify(Deployment& deployment) {
-    const bool differs = std::ranges::any_of(deployment.violations, [](const auto& one) {
-        return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered" ||
-               one.kind == "leaked";
-    });
-    if (deployment.has_failed() && !differs) return;
+// Empty if `link verify` finds all links equal.
+std::string complaint_of_verify(Deployment& deployment) {
     const Reply reply = deployment.shell.run("sealane link verify");
     const bool is_complete = reply.succeeded() && !reply.json.as_object().contains("skipped_links");
     std::string complaint = is_complete ? "" : reply.summary();
@@ -229,6 +225,21 @@ void check_verify(Deployment& deployment) {
                 if (partition.at("different") != 0 || partition.at("behind") != 0)
                     complaint = text_of(link.at("link")) + ": " +
                                 Reply{reply.exit_code, partition}.summary();
+    return complaint;
+}
+
+void check_verify(Deployment& deployment) {
+    const bool differs = std::ranges::any_of(deployment.violations, [](const auto& one) {
+        return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered" ||
+               one.kind == "leaked";
+    });
+    if (deployment.has_failed() && !differs) return;
+    std::string complaint = complaint_of_verify(deployment);
+    // Links also write control batches, and one of them may be on its way to a standby.
+    if (complaint.contains("exit code 0")) {
+        deployment.wait(kDeliveryTime);
+        complaint = complaint_of_verify(deployment);
+    }
     if (differs == complaint.empty())
         deployment.report("false-verify", differs ? "it finds no difference" : complaint);
 }

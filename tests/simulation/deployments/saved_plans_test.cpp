@@ -218,7 +218,8 @@ TEST(SavedDeployments, AFormerPrimaryReportsNoExpiryForLinksThatHaveLeftIt) {
 }
 
 TEST(SavedDeployments, ARejoinSavesWhatARestoredSiteHasLost) {
-    for (const std::string options : {"", "mask=hash; ", "filter=key; "})
+    // The declared count causes a lasting warning, which must not hide the salvage.
+    for (const std::string options : {"declared-partitions=4; ", "mask=hash; ", "filter=key; "})
         for (const std::string event : {"restore-in-failover", "rejoin-without-site"}) {
             const std::string plan = concat("pair=first-region; ", options, event, " store1");
             EXPECT_EQ(expect_promises_kept(plan).notes, "salvaged") << plan;
