@@ -3,6 +3,7 @@ import collections
 import contextlib
 import hmac
 import json
+import pathlib
 import re
 import shlex
 import shutil
@@ -82,6 +83,9 @@ class Deployment:
                 unit = f"sealane-mirror@{cluster}" if "-m" in host else "sealane-broker"
                 self.reader.do(f"ssh root@{host} systemctl stop {unit}")
                 shutil.rmtree(self.reader.work / "data" / host, ignore_errors=True)
+        for state in pathlib.Path(self.reader.hosts.local("/var/lib/sealane")).iterdir():
+            if state.name.partition("+")[0] == f"mirror-{cluster}":
+                shutil.rmtree(state)
         if self.options.get("backup") == cluster:  # a cluster with a new ID needs an empty store
             shutil.rmtree(self.reader.work / "data/backups")
 
