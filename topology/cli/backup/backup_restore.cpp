@@ -286,15 +286,12 @@ Task<Result<ExitCode>> restore_into(
         auto target, co_await backup::check_restore_target(session.cluster, plan, deadline, removed)
     );
     std::erase_if(target.aggregates, [&](const auto& link) { return removed.contains(link.name); });
-    boost::json::object document = restore_plan_json(plan, target);
     SEALANE_CO_TRY(
         const auto differences,
         co_await backup::restore_differences(session.cluster, plan, deadline)
     );
+    boost::json::object document = restore_plan_json(plan, target, differences);
     document["paused_links"] = boost::json::array(removed.begin(), removed.end());
-    boost::json::object& listed = document["differences"].emplace_object();
-    for (const auto& [difference, topics] : differences)
-        listed[difference] = boost::json::array(topics.begin(), topics.end());
     print(restore_plan_text(session, plan, target) + differences_text(differences));
     for (const std::string& link : removed)
         print("pause the link " + printable(link) + ", which is not in the topology\n");
@@ -311,11 +308,6 @@ Task<Result<ExitCode>> restore_into(
         co_return *ended;
     }
     SEALANE_CO_CHECK(co_await pause_removed_links(session, removed));
-    for (const std::string& link : removed)
-        note(
-            "The link " + printable(link) +
-            " stays paused. If it is still in use, resume it after the restore."
-        );
     const Instant begun = context.world.now();
     Progress progress(context.invocation.enabled("quiet"));
     auto left = co_await backup::run_restore(

@@ -1,7 +1,9 @@
 #include "topology/cli/backup/removed_links.hpp"
 
 #include "common/backup/restore_target.hpp"
+#include "common/base/printable.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/load.hpp"
@@ -43,6 +45,10 @@ Task<Status> pause_removed_links(const ClusterSession& session, std::set<std::st
         const auto paused =
             co_await client::send_link_order(session.cluster, std::move(request), deadline);
         if (!paused) co_return fail(paused.error().in("link " + name));
+        note(
+            "The link " + printable(name) +
+            " stays paused. If it is still in use, resume it after the restore."
+        );
     }
     co_return Status{};
 }

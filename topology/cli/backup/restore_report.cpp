@@ -153,7 +153,9 @@ std::string restore_plan_text(
 }
 
 boost::json::object restore_plan_json(
-    const backup::RestorePlan& plan, const backup::RestoreTarget& target
+    const backup::RestorePlan& plan,
+    const backup::RestoreTarget& target,
+    const backup::RestoreDifferences& differences
 ) {
     boost::json::array topics;
     for (const backup::PlannedTopic& topic : plan.topics) {
@@ -190,6 +192,9 @@ boost::json::object restore_plan_json(
     }
     boost::json::array replaced;
     for (const auto& [name, offsets] : target.replaced) replaced.emplace_back(name);
+    boost::json::object listed;
+    for (const auto& [difference, names] : differences)
+        listed[difference] = boost::json::array(names.begin(), names.end());
     return {
         {"point", point_time_text(plan.time)},
         {"point_ms", plan.time.ms},
@@ -207,7 +212,8 @@ boost::json::object restore_plan_json(
              target.groups_losing_offsets.begin(), target.groups_losing_offsets.end()
          )},
         {"replaced", std::move(replaced)},
-        {"restored", false}
+        {"restored", false},
+        {"differences", std::move(listed)}
     };
 }
 

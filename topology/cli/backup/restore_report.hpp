@@ -19,7 +19,9 @@ namespace sealane::topology {
     const backup::RestoreTarget& target
 );
 [[nodiscard]] boost::json::object restore_plan_json(
-    const backup::RestorePlan& plan, const backup::RestoreTarget& target
+    const backup::RestorePlan& plan,
+    const backup::RestoreTarget& target,
+    const backup::RestoreDifferences& differences
 );
 
 }  // namespace sealane::topology
