@@ -245,6 +245,7 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("peer.intermittent", half.has_intermittent_peer);
     reader.optional("origins.relay", half.relays);
     reader.optional("origins.other.paths", half.other_paths, config::not_empty());
+    reader.optional("origins.refill", half.is_refill);
     reader.optional("origins.refill.links", half.refill_links, config::not_empty());
     reader.optional("origins.second.of.pair", half.names_first_of_pair);
     reader.optional("target.pair", half.target_pair, config::not_empty());

@@ -127,6 +127,7 @@ struct HalfConfig : config::LinkOptions {
     std::vector<std::string> other_paths = {};
     // Producer half: the links that must catch up with a topic before this one begins it.
     std::vector<std::string> refill_links = {};
+    bool is_refill = false;  // producer half of such a link
     // Consumer half at the second cluster of a pair: a new link names the first as its source, so
     // that all paths agree on the origin.
     bool names_first_of_pair = false;

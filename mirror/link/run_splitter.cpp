@@ -1,5 +1,6 @@
 #include "mirror/link/run_splitter.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/kafka/messages/mirror_root_types.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/batch_patch.hpp"
@@ -170,7 +171,9 @@ void RunSplitter::begin_within(const RunInProgress& run) {
 }
 
 void RunSplitter::follow_root(const kafka::RootRun& root, Offset base) {
-    const bool returns = std::ranges::count(announced_.chain, rules_.target_cluster_id) > 0;
+    const bool returns = rules_.refills && !SEALANE_MUTANT("refill-skips-returning")
+                             ? root.origin.cluster_id.starts_with(rules_.target_cluster_id)
+                             : std::ranges::count(announced_.chain, rules_.target_cluster_id) > 0;
     if (rules_.relays && !returns && root.is_set() && root.is_valid())
         announced_.root.emplace(root, base);
 }
@@ -248,7 +251,8 @@ Result<bool> RunSplitter::is_carried(
         SEALANE_CHECK(take_control_batch(batch));
         return false;
     }
-    if (std::ranges::find(chain, rules_.target_cluster_id) != chain.end()) return false;
+    // follow_root() has decided whether a run with a root returns.
+    if (!announced_.root && std::ranges::count(chain, rules_.target_cluster_id) > 0) return false;
     if (transactions.has_record_rules && batch.record_count() == 0) {
         const bool is_aborted =
             std::ranges::binary_search(transactions.aborted, batch.base_offset());

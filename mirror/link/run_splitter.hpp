@@ -43,6 +43,9 @@ class RunSplitter {
         // The target's log start hides trimmed records. A batch without them would look compacted.
         bool follows_log_start = false;
         bool relays = false;  // runs keep the roots that the source has announced
+        // A rebuilt target may have its old ID, so only records that were produced there are passed
+        // over. It drops the others by their roots if it still has them.
+        bool refills = false;
     };
     // `position`: the target's next expected source offset; `read_from`: where reading began. They
     // differ when a gap was entered into the ledger. Nothing: the target knows no position, the

@@ -176,6 +176,7 @@ struct LinkBoard {
         rules.kind = context.half.copy_kind();
         if (!context.half.into_kafka) rules.target_cluster_id = target_cluster_id;
         rules.relays = context.half.relays && foreign == nullptr;
+        rules.refills = context.half.is_refill;
         rules.source_compacts = source_compacts;
         rules.follows_log_start = follows_log_start();
         return rules;

@@ -239,6 +239,7 @@ class OriginLines {
         const Link& link = *topology_.find_link(flow.name.value);
         std::string out = relays_origins(topology_, link) ? "    origins.relay: true\n" : "";
         if (role == LinkSide::kTarget) {
+            if (link.refill) out += "    origins.refill: true\n";
             for (const auto& [key, names] :
                  {std::pair("    origins.other.paths: ", shared().other_paths[link.name.value]),
                   std::pair("    origins.refill.links: ", shared().refill_links[link.name.value])})

@@ -76,6 +76,13 @@ TEST(SavedDeployments, RegionsRefillEachOtherInTurn) {
     expect_promises_kept("regions=2; cleanup=compact; restore store1; replace west; replace east");
 }
 
+// A cluster of several brokers keeps its ID when it is rebuilt.
+TEST(SavedDeployments, RecordsReturnToARebuiltRegionThatTheyHavePassed) {
+    expect_promises_kept(
+        "regions=2; global=yes; east-brokers=3; replace west; expire store1; replace east"
+    );
+}
+
 TEST(SavedDeployments, ARebuiltSiteKeepsItsPartition) {
     expect_promises_kept(
         "declared-partitions=4; partitions=spread; grow-declared topology; rebuild store1"

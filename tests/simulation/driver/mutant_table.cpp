@@ -614,6 +614,11 @@ constexpr Mutant kMutants[] = {
      "a region that is rebuilt after its site's switchover repeats all records in the next tier",
      "topology/plan/render.cpp: OriginLines",
      "simulation_deployments_test --gtest_filter=SavedDeployments.ARegionThatIsRebuilt*"},
+    {"refill-skips-returning",
+     "Sealane",
+     "a refill leaves out the records that its source had once got from the rebuilt region",
+     "mirror/link/run_splitter.cpp: follow_root",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.RecordsReturn*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
