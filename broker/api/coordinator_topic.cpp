@@ -136,7 +136,9 @@ std::optional<Leadership> InternalTopic::leadership(PartitionId partition) const
     const bool drains =
         mode == PairLogMode::kDraining && name_.ends_with(config::kPairTransactionsSuffix);
     if (mode != PairLogMode::kOpen && !drains) return std::nullopt;
-    return Leadership{topic->id, state.leader_epoch, drains};
+    return Leadership{
+        topic->id, state.leader_epoch, drains, pair_ == nullptr ? -1 : services_.far_turn(*pair_)
+    };
 }
 
 Result<std::unique_ptr<CoordinatorLog>> InternalTopic::open(

@@ -111,6 +111,10 @@ struct Services {
     };
     std::function<PairTakeover(const PairConfig& pair, std::string_view log)> pair_takeover =
         [](const PairConfig&, std::string_view) { return PairTakeover{}; };
+    // As Pair::far_turn().
+    std::function<std::int32_t(const PairConfig& pair)> far_turn = [](const PairConfig&) {
+        return -1;
+    };
     // What an operator should know about this node: a full disk, offline logs.
     std::function<std::vector<kafka::DescribeLogDirsResponse::Condition>()> conditions = {};
     std::function<NodeFaults()> node_faults = [] { return NodeFaults{}; };

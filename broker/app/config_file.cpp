@@ -96,6 +96,8 @@ void read_pair(ObjectReader& reader, PairConfig& pair) {
     reader.required("cluster.id", pair.cluster_id, config::not_empty());
     reader.required("node.id.offset", pair.node_id_offset, config::at_least(0));
     reader.required("links", pair.links, config::not_empty());
+    reader.optional("far.link", pair.far_link, config::not_empty());
+    reader.optional("far.standby", pair.is_far);
     read_pair_names(reader, "topics", pair.topics);
     read_pair_names(reader, "groups", pair.groups);
     reader.optional("acls", pair.acls);

@@ -49,6 +49,8 @@ Status check_pairs(const BrokerConfig& config) {
             return wrong("pair " + pair.name + " has another listener already");
         if (pair.links.size() != 2)
             return wrong("links must name the two replica links, one for each direction");
+        if (pair.is_far && (pair.far_link.empty() || pair.node_id_offset == 0))
+            return wrong("far.standby needs far.link, and a node.id.offset above 0");
         for (const runtime::Endpoint& second : pair.second_addresses)
             if (second.port == 0 || second == listener.address)
                 return wrong("each of second.addresses needs a port of its own");

@@ -21,9 +21,12 @@ struct PairConfig {
     std::string name;
     std::string cluster_id;  // that clients see; the same in both clusters
     // Added to node ids. It is 0 in the cluster that is the primary until the first failover, and
-    // above all of that cluster's node ids in the other one.
+    // above all of that cluster's node ids in the other one. A far standby's is above both.
     std::int32_t node_id_offset = 0;
-    std::vector<std::string> links;  // the replica links in both directions
+    // The replica links in both directions. At a far standby, those to the two near clusters.
+    std::vector<std::string> links;
+    std::string far_link;  // from the near clusters to the far standby; empty without one
+    bool is_far = false;   // this cluster is the far standby
     Names topics;
     Names groups;
     // The pair's own ACLs decide on this listener. Otherwise the cluster's authorizer does, if any.

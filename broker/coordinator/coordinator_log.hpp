@@ -23,6 +23,7 @@ struct Leadership {
     Uuid topic_id;
     LeaderEpoch epoch;
     bool drains = false;  // PairLogMode::kDraining
+    std::int32_t far_turn = -1;  // of a pair with a far standby, as in failover::FarRole
     friend bool operator==(const Leadership&, const Leadership&) = default;
 };
 

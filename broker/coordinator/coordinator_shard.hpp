@@ -134,6 +134,9 @@ class CoordinatorShard {
     [[nodiscard]] runtime::Task<Status> take_over(
         PairTakeover takeover, std::optional<WallTime> marked
     );
+    // `marked`: the last turn that the log has a mark of.
+    [[nodiscard]] runtime::Task<Status> follow_far_turn(std::optional<std::int32_t> marked);
+    [[nodiscard]] runtime::Task<Status> adapt_to(PairTakeover takeover);
     [[nodiscard]] runtime::Task<void> serve();
     [[nodiscard]] runtime::Task<void> perform(Effects effects);
     // `effects` must outlive the task.

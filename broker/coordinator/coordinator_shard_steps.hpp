@@ -192,6 +192,8 @@ runtime::Task<Status> CoordinatorShard<Machine>::load() {
     std::uint64_t read_bytes = 0;
     std::optional<PairTakeover> takeover = topic_.takeover();
     std::optional<WallTime> marked;
+    const bool has_far_turn = place_.leadership.far_turn >= 0 && !place_.leadership.drains;
+    std::optional<std::int32_t> marked_turn;
     while (at < end && !tasks_.stopping()) {
         SEALANE_CO_TRY(BufferSlice bytes, co_await log_->read(at, shard::kLoadChunkBytes));
         if (bytes.empty()) break;
@@ -204,11 +206,14 @@ runtime::Task<Status> CoordinatorShard<Machine>::load() {
             at = std::max(at, batch->next_offset());
             if (takeover && !marked && is_takeover_mark(batch, place_.leadership.epoch))
                 marked = batch->max_timestamp();
+            if (const auto turn = has_far_turn ? far_turn_marked_by(batch) : std::nullopt)
+                marked_turn = turn;
         }
     }
     end_ = end;
     if (takeover && !tasks_.stopping())
         SEALANE_CO_CHECK(co_await take_over(*std::move(takeover), marked));
+    if (has_far_turn && !tasks_.stopping()) SEALANE_CO_CHECK(co_await follow_far_turn(marked_turn));
     Machine::begin(*core_, ShardClock{world_.now(), world_.wall()});
     next_expiry_ = world_.now() + std::chrono::milliseconds(limits_.expiry_check_ms);
     if (SEALANE_MUTANT("offsets-expire-on-load")) next_expiry_ = world_.now();
@@ -233,14 +238,7 @@ runtime::Task<Status> CoordinatorShard<Machine>::take_over(
     const WallTime since = marked.value_or(is_new ? world_.wall() : WallTime{});
     Machine::inherit(*core_, takeover, since);
     if (!is_new && !drains) co_return Status{};
-    for (std::size_t limit = shard::kExpiryRecords;;) {
-        Effects effects;
-        const ShardClock clock{world_.now(), world_.wall()};
-        Machine::adapt(*core_, takeover, clock, limit, effects);
-        if (!Machine::writes(effects)) break;
-        const Status appended = co_await append(effects);
-        if (!appended && !shard::halve_if_too_large(limit, appended.error())) co_return appended;
-    }
+    SEALANE_CO_CHECK(co_await adapt_to(takeover));
     if (drains) co_return Status{};
     SEALANE_CO_TRY(ShardAppend mark, encode_takeover_mark(since));
     SEALANE_CO_TRY(end_, co_await log_->append(std::move(mark.batch), mark.origin));
@@ -250,6 +248,35 @@ runtime::Task<Status> CoordinatorShard<Machine>::take_over(
          {"clients", takeover.kind == PairTakeover::Kind::kLossless ? "continue" : "start anew"}}
     );
     co_return Status{};
+}
+
+// In the turns of the other side, the clients have used its coordinators. A log without a mark is
+// new, or is that of a pair that has just got its far standby.
+template <class Machine>
+runtime::Task<Status> CoordinatorShard<Machine>::follow_far_turn(std::optional<std::int32_t> marked
+) {
+    const std::int32_t turn = place_.leadership.far_turn;
+    if (marked == turn) co_return Status{};
+    if (marked) {
+        PairTakeover takeover;
+        takeover.kind = PairTakeover::Kind::kResumed;
+        SEALANE_CO_CHECK(co_await adapt_to(std::move(takeover)));
+    }
+    SEALANE_CO_TRY(ShardAppend mark, encode_far_turn_mark(world_.wall(), turn));
+    SEALANE_CO_TRY(end_, co_await log_->append(std::move(mark.batch), mark.origin));
+    co_return Status{};
+}
+
+template <class Machine>
+runtime::Task<Status> CoordinatorShard<Machine>::adapt_to(PairTakeover takeover) {
+    for (std::size_t limit = shard::kExpiryRecords;;) {
+        Effects effects;
+        const ShardClock clock{world_.now(), world_.wall()};
+        Machine::adapt(*core_, takeover, clock, limit, effects);
+        if (!Machine::writes(effects)) co_return Status{};
+        const Status appended = co_await append(effects);
+        if (!appended && !shard::halve_if_too_large(limit, appended.error())) co_return appended;
+    }
 }
 
 // Ends when the coordinator stops, or with the log in a state that needs loading again.

@@ -6,6 +6,8 @@
 #include "broker/coordinator/shard_types.hpp"
 #include "common/kafka/records/record_batch.hpp"
 
+#include <optional>
+
 namespace sealane::broker {
 
 // Whether the log has changed clusters before `epoch`.
@@ -13,5 +15,10 @@ namespace sealane::broker {
 [[nodiscard]] Result<ShardAppend> encode_takeover_mark(WallTime wall);
 // Whether the batch is the mark of the last takeover before `epoch`.
 [[nodiscard]] bool is_takeover_mark(const kafka::RecordBatch& batch, LeaderEpoch epoch);
+
+// The logs do not move over a far link, so a mark of another kind holds the turn on that link to
+// which the state was last adapted.
+[[nodiscard]] Result<ShardAppend> encode_far_turn_mark(WallTime wall, std::int32_t turn);
+[[nodiscard]] std::optional<std::int32_t> far_turn_marked_by(const kafka::RecordBatch& batch);
 
 }  // namespace sealane::broker

@@ -1,11 +1,32 @@
 #include "broker/failover/far_fence.hpp"
 
 #include "broker/failover/roles.hpp"
+#include "broker/log/epoch_turns.hpp"
 #include "common/config/name_scope.hpp"
 
 #include <algorithm>
 
 namespace sealane::broker {
+
+namespace {
+
+constexpr std::int32_t kUnheardNearRanges = 8;  // enough for two changes of the near primary
+constexpr std::int32_t kUnheardFarRanges = kUnheardNearRanges + 4;
+
+LeaderEpoch skip_ranges(LeaderEpoch known, std::int32_t ranges) {
+    const bool has_room = known.value < INT32_MAX - (ranges + 3) * kEpochsOfOneTurn;
+    return has_room ? LeaderEpoch(known.value + ranges * kEpochsOfOneTurn) : known;
+}
+
+}  // namespace
+
+LeaderEpoch above_unheard_near_epochs(LeaderEpoch known) {
+    return skip_ranges(known, kUnheardNearRanges);
+}
+
+LeaderEpoch above_unheard_far_epochs(LeaderEpoch known) {
+    return skip_ranges(known, kUnheardFarRanges);
+}
 
 void cover_far_scope(const Image& image, const LinkTable& links, Fence& fence) {
     std::map<std::string, kafka::MirrorLinkTopic> topics;

@@ -9,6 +9,12 @@
 
 namespace sealane::broker {
 
+// Each side of a far link may have begun ranges of leader epochs that the other never heard of. A
+// cluster that takes over skips so many ranges, so that clients accept its epochs. The near
+// clusters skip more when they give up a far standby that they have not followed.
+[[nodiscard]] LeaderEpoch above_unheard_near_epochs(LeaderEpoch known);
+[[nodiscard]] LeaderEpoch above_unheard_far_epochs(LeaderEpoch known);
+
 // Applies rule A to `fence.topics`.
 void cover_far_scope(const Image& image, const LinkTable& links, Fence& fence);
 

@@ -51,6 +51,7 @@ Result<Records> begin_new_reign(
     }
     Records records;
     if (partitions.empty()) return records;
+    if (left.is_far) last = above_unheard_far_epochs(last);
     const std::int32_t moved = now.authority_epoch - left.authority_epoch;
     now.since =
         first_epoch_of(reign_over(image, topics) + moved, last, own_id, left.writer_cluster_id);
@@ -283,7 +284,8 @@ kafka::MirrorLinksResponse::Fence report_of(const Fence& fence) {
         fence.cuts,
         fence.synchronous,
         fence.was_alone,
-        fence.planned
+        fence.planned,
+        !fence.scope.empty()
     };
 }
 

@@ -57,7 +57,8 @@ struct LinkState {
     bool reopened = false;
     // What was given up here when the link took its topics back: who has read it goes back behind.
     std::vector<kafka::MirrorCut> cuts;
-    LeaderEpoch source_epoch = kNoLeaderEpoch;  // its newest one then
+    // The source's newest leader epoch then, or a later one from its view (pair/member_links.hpp).
+    LeaderEpoch source_epoch = kNoLeaderEpoch;
     std::int32_t lease_ms = 0;  // that this cluster promises the source; 0: it writes without one
     bool witnessed = false;     // a third cluster promises too
     // Promoting by force: the source may not know of it, so what it was promised has to run out.

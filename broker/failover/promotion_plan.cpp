@@ -1,5 +1,6 @@
 #include "broker/failover/promotion_plan.hpp"
 
+#include "broker/failover/far_fence.hpp"
 #include "broker/failover/rejoin.hpp"
 #include "broker/failover/standby_retention.hpp"
 #include "broker/failover/sync_coverage.hpp"
@@ -103,6 +104,11 @@ Result<Records> end_promotion(
     std::vector<kafka::MirrorLinkEnd> ends;
     std::int64_t used_below = 0;
     const std::int32_t reign = reign_over(image, link->topics);
+    const bool gives_up_far = link->reopened && is_failback_link(FenceTable::of(image), *link);
+    const auto above_unheard = [&](LeaderEpoch known) {
+        if (link->source_reign > 0) return above_unheard_near_epochs(known);
+        return gives_up_far ? above_unheard_far_epochs(known) : known;
+    };
     std::map<TopicPartition, const OpenedPartition*> by_id;
     for (const OpenedPartition& one : opened) by_id.emplace(one.id, &one);
     const auto visit = [&](const TopicPartition& id, const PartitionState& state) -> Status {
@@ -115,8 +121,9 @@ Result<Records> end_promotion(
         const LeaderEpoch above =
             std::max({answer->last_record_epoch, state.leader_epoch, link->source_epoch});
         const LeaderEpoch first =
-            link->rejoining ? above + 1
-                            : first_epoch_of(reign, above, own_id, link->source_cluster_id);
+            link->rejoining
+                ? above + 1
+                : first_epoch_of(reign, above_unheard(above), own_id, link->source_cluster_id);
         SEALANE_TRY(auto raised, raise_leader_epoch(image, id, first));
         for (MetadataRecord& record : raised) records.push_back(std::move(record));
         if (link->rejoining)

@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 namespace sealane::broker {
@@ -51,6 +52,7 @@ Result<IdentitySet> read_identity_set(const BufferSlice& bytes) {
     if (stored.revision < 0 || stored.revision > INT64_MAX / 2)
         return fail(ErrorCode::kMalformed, "the revision is out of range");
     set.authority = stored.authority;
+    set.far_turn = stored.far_turn;
     set.revision = stored.revision;
     for (const auto& one : stored.records) {
         SEALANE_TRY(const auto record, decode_metadata_record(one.bytes));
@@ -62,14 +64,16 @@ Result<IdentitySet> read_identity_set(const BufferSlice& bytes) {
 }
 
 Result<BufferSlice> write_identity_set(
-    IdentitySet set, const Records& changes, std::int32_t authority
+    IdentitySet set, const Records& changes, IdentityAuthor primary
 ) {
     for (const MetadataRecord& change : changes) SEALANE_CHECK(set.image.apply(change));
     Records records;
     set.image.security().add_records(records);
     for (const auto& [name, value] : set.image.extensions(kFakeSaltFamily))
         records.emplace_back(ExtensionRecord{std::string(kFakeSaltFamily), name, value});
-    kafka::PairIdentityRecords stored{authority, set.revision + 1, {}};
+    kafka::PairIdentityRecords stored{
+        primary.authority, set.revision + 1, {}, std::max(primary.far_turn, 0)
+    };
     for (const MetadataRecord& record : records) {
         if (!belongs_in_identity_set(record))
             return fail(ErrorCode::kInvalidRequest, "the standby would refuse this entry");
@@ -80,8 +84,10 @@ Result<BufferSlice> write_identity_set(
     return bytes;
 }
 
-bool supersedes(const IdentitySet& offered, std::int32_t authority, const IdentitySet& stored) {
-    if (authority != stored.authority) return authority > stored.authority;
+bool supersedes(const IdentitySet& offered, IdentityAuthor primary, const IdentitySet& stored) {
+    // A pair whose near clusters were both rebuilt learns its turn, but has never had a set.
+    if (primary.far_turn >= 0 && primary.far_turn != stored.far_turn) return offered.revision > 0;
+    if (primary.authority != stored.authority) return primary.authority > stored.authority;
     return offered.revision > stored.revision;
 }
 

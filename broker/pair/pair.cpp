@@ -27,6 +27,9 @@ namespace {
 constexpr Duration kLongestHold = 3s;
 // How long a cluster that starts as the primary waits for the other one before it serves clients.
 constexpr Duration kConfirmationTimeout = 30s;
+// After that, how long it waits to hear whether a far standby has taken over. Views come each
+// second.
+constexpr Duration kAwaitFarViewFor = 2s;
 constexpr Duration kAskPeersEvery = 500ms;
 constexpr Duration kFollowRoleAgain = 500ms;
 
@@ -88,6 +91,12 @@ void Pair::read_role() {
     fence_records_ = image_->extensions(kFenceFamily);
     const LinkTable links = LinkTable::of(*image_);
     const FenceTable fences = FenceTable::of(*image_);
+    if (has_far_standby()) read_far_role(links, fences);
+    if (config().is_far) {
+        role_ = {far_role_.is_open, 0};
+        has_changed_roles_ = true;  // it never begins as the primary
+        return;
+    }
     kafka::MirrorLinksResponse report;
     report.cluster_id = services_.cluster_id;
     for (const std::string& name : config().links) {
@@ -118,9 +127,10 @@ PairFacts Pair::facts() {
     facts.is_confirmed = is_confirmed_ && !may_be_rebuilt();
     facts.has_lease =
         leased_topic_.empty() || services_.may_acknowledge(*image_, leased_topic_).has_value();
+    if (has_far_standby()) facts.far = far_facts();
     if (!other_) return facts;
     facts.other = PairRole{other_->is_primary, other_->authority};
-    facts.other_age = services_.world.now() - other_arrived_;
+    facts.other_age = other_.age(services_.world.now());
     facts.other_certificate_is_invalid = other_->certificate_is_invalid;
     return facts;
 }
@@ -155,6 +165,19 @@ std::vector<kafka::PairView::Broker> Pair::own_brokers() const {
     return pair_brokers(*services_.metadata.image(), config(), listener_.name);
 }
 
+const kafka::PairView& Pair::primary_view() {
+    return across_ && (!other_ || writer_is_across(facts())) ? *across_ : *other_;
+}
+
+std::vector<kafka::PairView::Broker> Pair::standby_brokers() {
+    const PairFacts now = facts();
+    std::vector<kafka::PairView::Broker> brokers;
+    if (lists_standby(now)) brokers = other_->brokers;
+    if (lists_standby_across(now))
+        brokers.insert(brokers.end(), across_->brokers.begin(), across_->brokers.end());
+    return brokers;
+}
+
 Task<bool> Pair::follow_role() {
     read_image();
     changes_.wake();
@@ -170,9 +193,10 @@ Task<bool> Pair::follow_role() {
         log_.info("this cluster is the pair's primary", {{"pair", config().name}});
     if (was_primary && !role_.is_primary)
         log_.info("this cluster is no longer the pair's primary", {{"pair", config().name}});
-    if (!role_.is_primary) co_return true;
+    // A far standby has logs of its own, to which its link replicates the groups' offsets.
+    if (!role_.is_primary && !config().is_far) co_return true;
     if (!is_confirmed_) co_return false;  // most brokers of a new cluster may still be starting
-    if (!is_current_primary(facts())) co_return false;
+    if (!config().is_far && !is_current_primary(facts())) co_return false;
     // The standby names the primary's coordinators, and cannot have their logs created.
     const std::string& name = config().name;
     const Status groups =
@@ -205,6 +229,10 @@ Task<void> Pair::confirm() {
         if (!co_await services_.tasks.sleep(kAskPeersEvery)) co_return;
     }
     is_confirmed_ = true;
+    changed_.notify_all();
+    if (has_far_standby() && !config().is_far && began_as_primary && !across_)
+        (void)co_await services_.tasks.sleep(kAwaitFarViewFor);
+    awaits_far_view_ = false;
     changed_.notify_all();
 }
 
@@ -251,11 +279,13 @@ std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
     return ids;
 }
 
-void Pair::encode_view(PairRole role) {
+void Pair::encode_view(ViewRole shown) {
+    const PairRole role{shown.is_primary, role_.authority};
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
-    identities_.add_to(view);
     if (role.is_primary) add_settings(view, *image_, services_.file_config.topic_defaults);
     view.deleted_topics = deleted_topics(role);
+    if (has_far_standby()) add_far_link_to(view, shown.is_writer);
+    identities_.add_to(view);
     for (const std::string& link : config().links)
         view.seen_mark =
             std::max(view.seen_mark, stored_sync_state(*image_, kPrimarySyncFamily, link).mark);
@@ -281,23 +311,26 @@ void Pair::encode_view(PairRole role) {
     SEALANE_ASSERT(bytes.has_value());
     own_stamp_ = static_cast<std::int64_t>(bytes->size() << 32U | crc32c(bytes->view()));
     own_view_ = *std::move(bytes);
-    own_view_is_primary_ = role.is_primary;
+    own_view_role_ = shown;
 }
 
 kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& request) {
     const PairFacts now = facts();
     kafka::DescribePairResponse response;
-    response.route = static_cast<std::int8_t>(route_of(now));
+    const PairRoute route = route_without_far_standby(now);
+    response.route = static_cast<std::int8_t>(route);
     if (now.other) response.other_view_age_ms = to_ms(now.other_age);
     response.is_rebuilt = is_rebuilt();
-    if (route_of(now) == PairRoute::kRedirect) response.deleted_at_primary = other_->deleted_topics;
+    if (route == PairRoute::kRedirect && other_)
+        response.deleted_at_primary = other_->deleted_topics;
     // A new pair has no primary either if only its second cluster has topics.
     const bool is_new_pair = is_blank_ && !other_has_history();
-    response.awaits_takeover = (is_restored_ && is_rebuilt()) ||
-                               (!has_changed_roles_ && !is_new_pair && !now.own.is_primary &&
-                                route_of(now) == PairRoute::kWait);
+    response.awaits_takeover =
+        (is_restored_ && is_rebuilt()) ||
+        (!has_changed_roles_ && !is_new_pair && !now.own.is_primary && route == PairRoute::kWait);
     response.identities_digest = identities_.digest();
-    response.other_has_identities = identities_.other_has_them();
+    response.other_has_identities = identities_.are_at(other_);
+    if (has_far_standby()) describe_far_link(now, response);
     response.certificate_is_invalid = certificate_.is_invalid();
     if (response.certificate_is_invalid != own_view_has_invalid_certificate_) own_view_.reset();
     response.health = health();
@@ -319,8 +352,8 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
         response.error_code = ErrorCode::kBrokerNotAvailable;
         return response;
     }
-    const PairRole role{is_primary && is_current_primary(now), role_.authority};
-    if (!own_view_ || own_view_is_primary_ != role.is_primary) encode_view(role);
+    const ViewRole shown{is_primary && is_current_primary(now), is_primary && is_writer(now)};
+    if (!own_view_ || own_view_role_ != shown) encode_view(shown);
     response.stamp = own_stamp_;
     if (request.known_stamp != own_stamp_) response.view = own_view_;
     return response;
@@ -337,21 +370,14 @@ Task<Result<kafka::DescribePairResponse>> Pair::poll_changes(kafka::ChangePoll p
 }
 
 kafka::UpdatePairResponse Pair::update(const kafka::UpdatePairRequest& request) {
-    kafka::UpdatePairResponse response;
-    if (request.view) {
-        auto view = read_pair_view(*request.view, config(), services_.config.node_id);
-        if (!view) {
-            response.error_code = view.error().code();
-            response.error_message = view.error().detail();
-            return response;
-        }
-        other_ = *std::move(view);
-        other_stamp_ = request.stamp;
-        own_view_.reset();  // it holds the identities only while the other cluster lacks them
-    }
-    response.needs_view = !other_ || other_stamp_ != request.stamp;
-    if (response.needs_view) return response;
-    other_arrived_ = services_.world.now();
+    if (request.pair.starts_with(kafka::kFarViewPrefix)) return update_across(request);
+    if (config().is_far)
+        return {0, ErrorCode::kInvalidRequest, "this is a far standby; the link needs far.pair"};
+    const kafka::UpdatePairResponse response =
+        other_.update(request, config(), services_.config.node_id, services_.world.now());
+    if (response.error_code != ErrorCode::kNone || response.needs_view) return response;
+    // The own view holds the identities only while another cluster lacks them.
+    if (request.view) own_view_.reset();
     read_image();
     if (!role_.is_primary && services_.is_in_touch() && other_->authority < INT32_MAX)
         authority_after_takeover_ = other_->authority + (other_->is_primary ? 1 : 0);
@@ -359,6 +385,7 @@ kafka::UpdatePairResponse Pair::update(const kafka::UpdatePairRequest& request) 
     if (!role_.is_primary || !sync_.state().is_behind(other_->seen_mark)) is_confirmed_ = true;
     changed_.notify_all();
     identities_.on_other_view();
+    if (has_far_standby() && other_->is_primary) follow_epochs_of(*other_);
     return response;
 }
 
@@ -378,6 +405,7 @@ Status Pair::may_create(std::string_view topic) {
     if (services_.metadata.image() == nullptr)
         return fail(ErrorCode::kNotController, "this broker is starting");
     read_image();
+    if (config().is_far) return may_create_at_far_standby(topic);
     if (!is_blank_ || (other_ && !other_has_history())) return {};
     // A cluster with topics of its own has kept its disks, and is being made part of a pair.
     const auto is_own = [this](const auto& entry) {

@@ -1,10 +1,12 @@
 #pragma once
 // Pair: what one broker knows about one pair. It takes its own cluster's role from the image, and
-// holds the other cluster's last view in memory. At the primary it creates the coordinator logs.
+// holds the other clusters' last views in memory. At the primary it creates the coordinator logs.
+// pair_members.cpp has what only a pair with a far standby needs.
 // It is process-wide: health(), describe() and update() need kEveryShard.
 
 #include "broker/api/services.hpp"
 #include "broker/pair/health_watch.hpp"
+#include "broker/pair/heard_view.hpp"
 #include "broker/pair/listener_certificate.hpp"
 #include "broker/pair/pair_changes.hpp"
 #include "broker/pair/pair_identities.hpp"
@@ -13,6 +15,9 @@
 #include "common/runtime/event.hpp"
 
 namespace sealane::broker {
+
+class FenceTable;
+class LinkTable;
 
 class Pair {
  public:
@@ -38,9 +43,15 @@ class Pair {
     [[nodiscard]] Error turn_away();
     [[nodiscard]] std::uint64_t turned_away() const { return turned_away_; }
 
-    // Call it only if facts().other is set.
-    [[nodiscard]] const kafka::PairView& other_view() const { return *other_; }
+    [[nodiscard]] const HeardView& partner() const { return other_; }
+    [[nodiscard]] const HeardView& across() const { return across_; }  // as in FarViewFacts
+    // The view of the cluster that clients are sent to. The route must have been kRedirect.
+    [[nodiscard]] const kafka::PairView& primary_view();
     [[nodiscard]] std::vector<kafka::PairView::Broker> own_brokers() const;
+    // Those of the other clusters that clients are told of, except for the primary's.
+    [[nodiscard]] std::vector<kafka::PairView::Broker> standby_brokers();
+    // This cluster's turn on the far link; -1 without a far standby.
+    [[nodiscard]] std::int32_t far_turn();
 
     [[nodiscard]] kafka::DescribePairResponse describe(const kafka::DescribePairRequest& request);
     [[nodiscard]] kafka::UpdatePairResponse update(const kafka::UpdatePairRequest& request);
@@ -69,13 +80,28 @@ class Pair {
     }
     // Whether this cluster should be the primary, but has empty disks or those of a snapshot.
     [[nodiscard]] bool is_rebuilt() const;
-    void encode_view(PairRole role);
+    // What the view says beside the image.
+    struct ViewRole {
+        bool is_primary = false;
+        bool is_writer = false;
+        friend bool operator==(const ViewRole&, const ViewRole&) = default;
+    };
+    void encode_view(ViewRole shown);
     [[nodiscard]] std::vector<Uuid> deleted_topics(PairRole role) const;  // as in PairView
     [[nodiscard]] runtime::Task<bool> follow_role();
     [[nodiscard]] runtime::Task<void> confirm();
     // A lease from the standby or the witness proves that no failover has happened.
     [[nodiscard]] bool holds_lease();
     [[nodiscard]] runtime::Task<bool> is_served_by_a_peer();
+
+    [[nodiscard]] bool has_far_standby() const { return !config().far_link.empty(); }
+    void read_far_role(const LinkTable& links, const FenceTable& fences);
+    [[nodiscard]] FarFacts far_facts() const;
+    void describe_far_link(const PairFacts& facts, kafka::DescribePairResponse& response);
+    void add_far_link_to(kafka::PairView& view, bool is_writer);
+    [[nodiscard]] kafka::UpdatePairResponse update_across(const kafka::UpdatePairRequest& request);
+    void follow_epochs_of(const kafka::PairView& writer);
+    [[nodiscard]] Status may_create_at_far_standby(std::string_view topic);
 
     Services& services_;
     const ListenerConfig& listener_;
@@ -101,14 +127,16 @@ class Pair {
     bool is_restored_ = false;        // as in kafka::SyncState
     std::string leased_topic_;        // any writable one: a lease covers all of the pair's topics
     std::optional<BufferSlice> own_view_;  // encoded when it is first wanted
-    bool own_view_is_primary_ = false;
+    ViewRole own_view_role_;
     bool own_view_has_invalid_certificate_ = false;
     bool own_view_is_impaired_ = false;
     std::int64_t own_stamp_ = 0;
 
-    std::optional<kafka::PairView> other_;
-    std::int64_t other_stamp_ = 0;
-    Instant other_arrived_;
+    HeardView other_{ViewFrom::kPartner};
+    HeardView across_{ViewFrom::kAcross};
+    failover::FarRole far_role_;
+    bool awaits_far_view_ = true;
+    bool is_storing_epoch_ = false;
     // The least authority of this cluster once it takes over. Its own records may give less,
     // because a cluster that was rebuilt does not know the epochs of its outgoing link.
     std::int32_t authority_after_takeover_ = 0;

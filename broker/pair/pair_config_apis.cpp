@@ -85,7 +85,7 @@ Task<PairReply> pair_describe_configs(
         auto& response = any.as<kafka::DescribeConfigsResponse>();
         unqualify_groups(response.results);
         if (route == PairRoute::kRedirect)
-            show_primary_settings(pair.other_view(), request, response);
+            show_primary_settings(pair.primary_view(), request, response);
         show_broker_settings(pair.config().shown(self), request, response);
     };
     co_return co_await amended(ordinary.decoded(std::move(context), std::move(own)), show);
@@ -105,16 +105,17 @@ kafka::ListConfigResourcesResponse pair_config_resources(Pair& pair, PairRoute r
             all.push_back({std::to_string(one.node_id.value), kBrokerResource});
     };
     if (route == PairRoute::kRedirect) {
-        for (const auto& topic : pair.other_view().topics)
+        for (const auto& topic : pair.primary_view().topics)
             all.push_back({topic.name, kTopicResource});
-        add_brokers(pair.other_view().brokers);
+        add_brokers(pair.primary_view().brokers);
         add_brokers(pair.own_brokers());
+        add_brokers(pair.standby_brokers());
         return response;
     }
     for (const auto& [name, topic] : pair.services().metadata.image()->topics())
         if (pair.config().has_topic(name)) all.push_back({name, kTopicResource});
     add_brokers(pair.own_brokers());
-    if (lists_standby(pair.facts())) add_brokers(pair.other_view().brokers);
+    add_brokers(pair.standby_brokers());
     return response;
 }
 

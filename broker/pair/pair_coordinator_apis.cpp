@@ -85,7 +85,7 @@ Task<PairReply> list_at_primary(
         co_return co_await ordinary.decoded(std::move(context), std::move(request));
     typename Request::Response response;
     const PairFacts facts = pair.facts();
-    if (is_current_primary(facts) || route_of(facts) == PairRoute::kWait)
+    if (is_writer(facts) || route_of(facts) == PairRoute::kWait)
         response.error_code = ErrorCode::kCoordinatorLoadInProgress;
     co_return response;
 }

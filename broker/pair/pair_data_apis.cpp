@@ -58,7 +58,7 @@ Task<Result<AnyMessage>> redirect_produce(
     Pair& pair, Instant received, kafka::ProduceResponse response
 ) {
     if (co_await pair.await_route(received) == PairRoute::kRedirect)
-        hint_at_leaders(pair.other_view(), response);
+        hint_at_leaders(pair.primary_view(), response);
     co_return AnyMessage(std::move(response));
 }
 

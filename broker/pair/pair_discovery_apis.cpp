@@ -65,18 +65,19 @@ template <class Response>
 void show_pair_at_primary(Pair& pair, Response& response) {
     response.cluster_id = pair.config().cluster_id;
     response.controller_id = pair.config().shown(response.controller_id);
-    if (lists_standby(pair.facts())) list_brokers(pair.other_view().brokers, response.brokers);
+    list_brokers(pair.standby_brokers(), response.brokers);
 }
 
 template <class Response>
 Response pair_from_standby(Pair& pair) {
-    const PairView& primary = pair.other_view();
+    const PairView& primary = pair.primary_view();
     Response response;
     response.cluster_id = pair.config().cluster_id;
     // Every broker of the primary forwards to the active controller.
     if (!primary.brokers.empty()) response.controller_id = primary.brokers.front().node_id;
     list_brokers(primary.brokers, response.brokers);
     list_brokers(pair.own_brokers(), response.brokers);
+    list_brokers(pair.standby_brokers(), response.brokers);
     return response;
 }
 
@@ -97,7 +98,7 @@ PairReply redirect_metadata(
     Pair& pair, const RequestContext& context, const kafka::MetadataRequest& request
 ) {
     auto response = pair_from_standby<kafka::MetadataResponse>(pair);
-    response.topics = describe_topics_of(pair.other_view(), request, context.api_version);
+    response.topics = describe_topics_of(pair.primary_view(), request, context.api_version);
     const bool would_create = request.allow_auto_topic_creation &&
                               pair.services().config.auto_create_topics &&
                               std::ranges::any_of(response.topics, [](const auto& topic) {
@@ -129,7 +130,7 @@ PairReply redirect_topic_page(
     const RequestContext& /*context*/,
     const kafka::DescribeTopicPartitionsRequest& request
 ) {
-    const PairView& primary = pair.other_view();
+    const PairView& primary = pair.primary_view();
     const auto describe = [&primary](const PairView::Partition& partition) {
         PagedPartition row;
         row.leader_id = partition.leader;
@@ -162,7 +163,7 @@ void name_visible_topics(
             request.topics.emplace_back().name = name;
     };
     if (route == PairRoute::kRedirect) {
-        for (const PairView::Topic& topic : pair.other_view().topics) add(topic.name);
+        for (const PairView::Topic& topic : pair.primary_view().topics) add(topic.name);
     } else {
         for (const auto& [name, topic] : pair.services().metadata.image()->topics()) add(name);
     }
@@ -221,7 +222,7 @@ PairReply redirect_coordinators(
     Pair& pair, const RequestContext& context, const kafka::FindCoordinatorRequest& request
 ) {
     constexpr std::int16_t kSeveralKeysSince = 4;
-    const PairView& primary = pair.other_view();
+    const PairView& primary = pair.primary_view();
     // The access rule has refused every other type of key.
     const auto& coordinators =
         request.key_type == 0 ? primary.group_coordinators : primary.transaction_coordinators;

@@ -3,10 +3,6 @@
 namespace sealane::broker {
 namespace {
 
-bool hears_other_cluster(const PairFacts& facts) {
-    return facts.other && facts.other_age <= kPairViewTimeout;
-}
-
 bool asks_for_addresses(kafka::ApiKey key) {
     return key == kafka::ApiKey::kMetadata || key == kafka::ApiKey::kFindCoordinator ||
            key == kafka::ApiKey::kDescribeCluster;
@@ -36,8 +32,8 @@ bool is_turned_away(Pair& pair, const RequestContext& context) {
     if (!context.pair->acls) return false;
     // A standby with outdated ACLs might deny what the primary allows.
     const PairFacts facts = pair.facts();
-    return !is_current_primary(facts) &&
-           !(hears_other_cluster(facts) && pair.identities().other_has_them());
+    return !is_writer(facts) &&
+           (route_of(facts) == PairRoute::kClose || !pair.identities().match_primary());
 }
 
 }  // namespace sealane::broker

@@ -61,8 +61,13 @@ void PairIdentities::read_from(const Image& image) {
     stored_.set = std::move(set).value_or(IdentitySet{});
 }
 
-bool PairIdentities::other_has_them() {
-    return pair_.facts().other && pair_.other_view().identities_digest == digest();
+bool PairIdentities::are_at(const HeardView& cluster) {
+    return cluster && cluster->identities_digest == digest();
+}
+
+bool PairIdentities::match_primary() {
+    const bool is_across = pair_.config().is_far || writer_is_across(pair_.facts());
+    return are_at(is_across ? pair_.across() : pair_.partner());
 }
 
 Task<Status> PairIdentities::change(MetadataStore::Decider decide) {
@@ -80,8 +85,8 @@ Task<Status> PairIdentities::change(MetadataStore::Decider decide) {
         SEALANE_TRY(IdentitySet set, read_identity_set(bytes));
         SEALANE_TRY(const Records changes, decide(set.image));
         if (!changes.empty()) {
-            const std::int32_t authority = pair_.facts().own.authority;
-            SEALANE_TRY(bytes, write_identity_set(std::move(set), changes, authority));
+            const IdentityAuthor self{pair_.facts().own.authority, pair_.far_turn()};
+            SEALANE_TRY(bytes, write_identity_set(std::move(set), changes, self));
         }
         written = digest_of_identities(bytes);
         return changes.empty() ? Records{} : record_of(std::move(bytes));
@@ -94,15 +99,15 @@ Task<Status> PairIdentities::change(MetadataStore::Decider decide) {
 Task<Status> PairIdentities::await_standby(std::string digest) {
     runtime::World& world = pair_.services().world;
     const Instant deadline = world.now() + kAwaitStandbyIdentities;
+    const HeardView& standby = pair_.config().is_far ? pair_.across() : pair_.partner();
     for (;;) {
-        const PairFacts facts = pair_.facts();
-        const bool is_connected = facts.other && facts.other_age <= kPairViewTimeout;
-        if (is_connected && (pair_.other_view().identities_digest == digest || other_has_them()))
+        const bool is_connected = hears_other_cluster(pair_.facts());
+        if (is_connected && (standby->identities_digest == digest || are_at(standby)))
             co_return Status{};
         if (!is_connected || world.now() >= deadline) break;
         (void)co_await other_view_arrived_.wait_until(deadline);
     }
-    if (is_current_primary(pair_.facts())) co_return Status{};
+    if (is_writer(pair_.facts())) co_return Status{};
     co_return fail(
         ErrorCode::kPolicyViolation,
         "the primary of pair " + pair_.config().name +
@@ -112,18 +117,31 @@ Task<Status> PairIdentities::await_standby(std::string digest) {
 
 void PairIdentities::add_to(kafka::PairView& own_view) {
     own_view.identities_digest = digest();
-    if (own_view.is_primary && !other_has_them()) own_view.identities = current().bytes;
+    const bool partner_lacks_them = !pair_.config().is_far && !are_at(pair_.partner());
+    const bool far_side_lacks_them = pair_.across() && !are_at(pair_.across());
+    if ((own_view.is_primary && partner_lacks_them) || (own_view.is_writer && far_side_lacks_them))
+        own_view.identities = current().bytes;
+}
+
+// Only this cluster's own fences make it a standby. What another one claims does not.
+const HeardView* PairIdentities::followed_cluster() {
+    const PairFacts facts = pair_.facts();
+    if (!facts.own.is_primary && !pair_.config().is_far)
+        return pair_.partner() && pair_.partner()->is_primary ? &pair_.partner() : nullptr;
+    const bool follows_across = writer_is_across(facts) && !facts.far->own.is_open &&
+                                pair_.across() && pair_.across()->is_writer;
+    return follows_across ? &pair_.across() : nullptr;
 }
 
 void PairIdentities::on_other_view() {
     other_view_arrived_.notify_all();
     Services& services = pair_.services();
-    const kafka::PairView& other = pair_.other_view();
-    // Only this cluster's own fences make it a standby. What the other one claims does not.
-    const bool is_offered = other.identities && other.is_primary && !pair_.facts().own.is_primary;
-    if (!is_offered || !services.metadata.is_active() || is_storing_ || other_has_them()) return;
+    const HeardView* const primary = followed_cluster();
+    if (primary == nullptr || !(*primary)->identities || !services.metadata.is_active() ||
+        is_storing_ || are_at(*primary))
+        return;
     is_storing_ = true;
-    services.tasks.spawn([this, other] { return store(other); });
+    services.tasks.spawn([this, view = **primary] { return store(view); });
 }
 
 Task<void> PairIdentities::store(kafka::PairView primary) {
@@ -131,8 +149,10 @@ Task<void> PairIdentities::store(kafka::PairView primary) {
         co_await pair_.services().metadata.change([&](const Image& newest) -> Result<Records> {
             SEALANE_TRY(const IdentitySet offered, read_identity_set(*primary.identities));
             const auto stored = read_identity_set(bytes_in(newest));
-            if (pair_.facts().own.is_primary) return Records{};
-            if (stored && !supersedes(offered, primary.authority, *stored))
+            const HeardView* const followed = followed_cluster();
+            if (followed == nullptr || (*followed)->node_id_offset != primary.node_id_offset)
+                return Records{};
+            if (stored && !supersedes(offered, {primary.authority, primary.far_turn}, *stored))
                 return fail(ErrorCode::kInvalidRequest, "this cluster has a later revision");
             return record_of(*primary.identities);
         });

@@ -1,7 +1,8 @@
 #pragma once
 // PairIdentities: stores a pair's users, ACLs and quotas, and replicates them. Each view shows the
 // digest of what its cluster stores. The primary adds its set to its view until the standby's view
-// shows the same digest, and the standby's active controller stores it.
+// shows the same digest, and the standby's active controller stores it. The near primary and a far
+// standby do the same between them, in the direction of the records.
 
 #include "broker/api/security/pair_security.hpp"
 #include "broker/failover/published_view.hpp"
@@ -11,6 +12,7 @@
 
 namespace sealane::broker {
 
+class HeardView;
 class Pair;
 
 class PairIdentities final : public PairSecurity {
@@ -24,9 +26,11 @@ class PairIdentities final : public PairSecurity {
     [[nodiscard]] runtime::Task<Status> change(MetadataStore::Decider decide) override;
 
     [[nodiscard]] const std::string& digest() { return current().digest; }
-    [[nodiscard]] bool other_has_them();
+    [[nodiscard]] bool are_at(const HeardView& cluster);
+    // Whether the cluster that clients are sent to has the same set.
+    [[nodiscard]] bool match_primary();
     void add_to(kafka::PairView& own_view);
-    // Call it whenever the other cluster's view has arrived or was confirmed.
+    // Call it whenever another cluster's view has arrived or was confirmed.
     void on_other_view();
 
  private:
@@ -40,6 +44,8 @@ class PairIdentities final : public PairSecurity {
     [[nodiscard]] const Stored& current();
     void read_from(const Image& image);
     [[nodiscard]] runtime::Task<Status> await_standby(std::string digest);
+    // The view of the cluster whose set this one is to store, or null.
+    [[nodiscard]] const HeardView* followed_cluster();
     [[nodiscard]] runtime::Task<void> store(kafka::PairView primary);
 
     Pair& pair_;

@@ -129,7 +129,9 @@ void PairListeners::add_private_api(ApiRegistry& ordinary, Method method) {
             if (auto reply = serve_changes(request)) return reply_now(*std::move(reply));
         }
         typename Request::Response refusal;
-        const auto found = listeners_.find(request.pair);
+        const bool is_across = request.pair.starts_with(kafka::kFarViewPrefix);
+        const auto found =
+            listeners_.find(request.pair.substr(is_across ? kafka::kFarViewPrefix.size() : 0));
         // Nodes and super users are let in before the broker has its metadata.
         if (found != listeners_.end() && services_.metadata.image() != nullptr)
             return call_pair(*found->second.pair, method, std::move(context), std::move(request));
@@ -167,6 +169,9 @@ void PairListeners::register_apis(ApiRegistry& ordinary) {
         services_.on_ready.emplace_back([&listener] { listener.pair->start(); });
     }
     if (listeners_.empty()) return;
+    services_.far_turn = [this](const PairConfig& pair) {
+        return listeners_.at(pair.name).pair->far_turn();
+    };
     add_private_api<kafka::DescribePairRequest>(ordinary, &Pair::describe);
     add_private_api<kafka::UpdatePairRequest>(ordinary, &Pair::update);
     ordinary.let_nodes_use(kafka::ApiTraits<kafka::DescribePairRequest>::kKey);
@@ -221,7 +226,7 @@ void PairListeners::collect(runtime::MetricSink& sink) const {
         sink.gauge(
             "sealane_pair_connected",
             "1 if the view of the pair's other cluster arrived within the last 3 s.",
-            facts.other && facts.other_age <= kPairViewTimeout ? 1 : 0,
+            hears_other_cluster(facts) ? 1 : 0,
             {{"pair", name}}
         );
         sink.gauge(

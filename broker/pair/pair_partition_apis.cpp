@@ -37,7 +37,7 @@ Task<PairReply> pair_log_dirs(
         auto& response = any.as<kafka::DescribeLogDirsResponse>();
         response.conditions.clear();
         response.warnings.clear();
-        const bool is_primary = is_current_primary(pair.facts());
+        const bool is_primary = is_writer(pair.facts());
         for (auto& directory : response.results)
             std::erase_if(directory.topics, [&](const auto& topic) {
                 return !is_primary || !pair.config().has_topic(topic.name);

@@ -29,7 +29,7 @@ Task<PairReply> describe_identities(
 ) {
     const PairRoute route = co_await pair.await_route(context.received);
     const bool is_current = route == PairRoute::kServe ||
-                            (route == PairRoute::kRedirect && pair.identities().other_has_them());
+                            (route == PairRoute::kRedirect && pair.identities().match_primary());
     if (!is_current) co_return pair.turn_away();
     co_return co_await ordinary.decoded(addressed_to(pair, std::move(context)), std::move(request));
 }

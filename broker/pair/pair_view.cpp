@@ -35,17 +35,25 @@ std::vector<BrokerId> leaders_of(
     return leaders;
 }
 
-// Returns what is wrong with the view, or an empty text.
-std::string fault_of(const PairView& view, const PairConfig& pair, BrokerId self) {
-    if (view.cluster_id != pair.cluster_id) return "it has another pair's cluster.id";
-    const bool is_first = pair.node_id_offset == 0;
-    if (is_first == (view.node_id_offset == 0))
-        return "exactly one of the two clusters must have node.id.offset 0";
-    const std::int32_t offset = is_first ? view.node_id_offset : pair.node_id_offset;
+// Each cluster's node ids lie between its own offset and the next higher one.
+bool has_overlapping_ids(const PairView& view, const PairConfig& pair, BrokerId self) {
+    const bool is_below = view.node_id_offset < pair.node_id_offset;
     const auto is_misplaced = [&](const PairView::Broker& broker) {
-        return broker.node_id.value < 0 || is_first == (broker.node_id.value < offset);
+        return broker.node_id.value < std::max(view.node_id_offset, 0) ||
+               (is_below && broker.node_id.value >= pair.node_id_offset);
     };
-    if ((is_first && self.value >= offset) || std::ranges::any_of(view.brokers, is_misplaced))
+    return (!is_below && pair.shown(self).value >= view.node_id_offset) ||
+           std::ranges::any_of(view.brokers, is_misplaced);
+}
+
+// Returns what is wrong with the view, or an empty text.
+std::string fault_of(const PairView& view, const PairConfig& pair, BrokerId self, ViewFrom from) {
+    if (view.cluster_id != pair.cluster_id) return "it has another pair's cluster.id";
+    if (from == ViewFrom::kAcross && view.far_turn < 0)
+        return "its broker has no far.link in the pair's listener";
+    if (from == ViewFrom::kPartner && (pair.node_id_offset == 0) == (view.node_id_offset == 0))
+        return "exactly one of the two clusters must have node.id.offset 0";
+    if (has_overlapping_ids(view, pair, self))
         return "the node ids of the two clusters overlap; raise node.id.offset";
     const auto is_unordered = [](const auto& all, auto key) {
         return std::ranges::adjacent_find(all, std::greater_equal{}, key) != all.end();
@@ -147,9 +155,11 @@ PairView make_pair_view(
     return view;
 }
 
-Result<PairView> read_pair_view(const BufferSlice& bytes, const PairConfig& pair, BrokerId self) {
+Result<PairView> read_pair_view(
+    const BufferSlice& bytes, const PairConfig& pair, BrokerId self, ViewFrom from
+) {
     auto view = kafka::decode<PairView>(bytes, 0);
-    const std::string fault = view ? fault_of(*view, pair, self) : view.error().to_string();
+    const std::string fault = view ? fault_of(*view, pair, self, from) : view.error().to_string();
     if (!fault.empty())
         return fail(ErrorCode::kInvalidRequest, "the other cluster's view is refused: " + fault);
     // The two clusters have different patterns while a change of them is being applied.
@@ -157,6 +167,14 @@ Result<PairView> read_pair_view(const BufferSlice& bytes, const PairConfig& pair
         return !pair.has_topic(topic.name);
     });
     return view;
+}
+
+LeaderEpoch newest_epoch_in(const PairView& view) {
+    LeaderEpoch newest = kNoLeaderEpoch;
+    for (const PairView::Topic& topic : view.topics)
+        for (const PairView::Partition& partition : topic.partitions)
+            newest = std::max(newest, partition.leader_epoch);
+    return newest;
 }
 
 const PairView::Broker* broker_in(const PairView& view, BrokerId id) {

@@ -19,11 +19,16 @@ namespace sealane::broker {
     const Image& image, const PairConfig& pair, std::string_view listener, PairRole role
 );
 
+enum class ViewFrom : std::uint8_t { kPartner, kAcross };  // the latter: over the far link
 // The view comes from another security domain. Fails with kInvalidRequest unless it is well-formed
 // and belongs to the other cluster of this pair. Topics outside the pair are left out.
 [[nodiscard]] Result<kafka::PairView> read_pair_view(
-    const BufferSlice& bytes, const PairConfig& pair, BrokerId self
+    const BufferSlice& bytes,
+    const PairConfig& pair,
+    BrokerId self,
+    ViewFrom from = ViewFrom::kPartner
 );
+[[nodiscard]] LeaderEpoch newest_epoch_in(const kafka::PairView& view);
 
 // These return null if the view has no such thing.
 [[nodiscard]] const kafka::PairView::Broker* broker_in(const kafka::PairView& view, BrokerId id);

@@ -20,6 +20,7 @@ constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::shares_schemas, "", "share.schemas", kDerived, kSource},
     {&Options::records, "records", "records", kLinks, kBoth},
     {&Options::pair, "", "pair", kDerived, kBoth, kUnlessDefault, not_empty()},
+    {&Options::far_pair, "", "far.pair", kDerived, kBoth, kUnlessDefault, not_empty()},
     {&Options::lease, "lease", "lease.ms", kLinksAndPairs, kBoth, kUnlessDefault,
      kLeaseLimits},
     {&Options::automatic_failover, "", "automatic.failover", kDerived, kBoth},

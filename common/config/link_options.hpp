@@ -34,6 +34,10 @@ struct LinkOptions {
     bool shares_schemas = false;
     RecordRules records = {};  // in a topology, those of the crossings come first
     std::string pair = {};     // the pair that the link belongs to, and whose view it relays
+    // The pair whose far standby the link leads to or from. It relays that pair's views too.
+    std::string far_pair = {};
+    // The pair that both of the link's clusters are members of.
+    [[nodiscard]] const std::string& common_pair() const { return pair.empty() ? far_pair : pair; }
     bool automatic_failover = false;
     // How long synchronous writes wait before the primary continues alone; none: it never does.
     std::optional<Duration> degrade_after = std::nullopt;

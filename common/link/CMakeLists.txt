@@ -6,6 +6,6 @@ sealane_client_library(sealane_link_client
             kafka_fence.cpp kafka_orders.cpp kafka_roles.cpp kafka_tail.cpp role_topic.cpp common_ends.cpp
             incomplete_copies.cpp site_call.cpp link_writers.cpp former_links.cpp source_mark.cpp
             lost_progress.cpp origin_runs.cpp root_queries.cpp restore_signs.cpp retention_note.cpp link_report_json.cpp
-            contested_transaction.cpp open_intents.cpp leader_retry.cpp
+            contested_transaction.cpp open_intents.cpp leader_retry.cpp far_role.cpp
     DEPS sealane_client sealane_config_values sealane_failover sealane_site_frames Boost::json)
 sealane_seldom(sealane_link_client)

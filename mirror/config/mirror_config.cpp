@@ -189,6 +189,8 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     SEALANE_CHECK(validate_synchronous(half));
     if (!half.pair.empty() && half.kind != LinkKind::kReplica)
         return bad(half, "only replica links join the clusters of a pair; remove pair");
+    if (!half.far_pair.empty() && (half.kind != LinkKind::kReplica || !half.pair.empty()))
+        return bad(half, "far.pair is for a replica link without pair; remove it");
     SEALANE_CHECK(validate_target_pair(half));
     SEALANE_CHECK(validate_topic_keys(half));
     SEALANE_CHECK(validate_record_rules(half, config));

@@ -23,7 +23,7 @@ constexpr Duration kLongestChangeRetry = 1s;
 constexpr int kLoggedChangeFailure = 10;
 
 kafka::DescribePairRequest change_poll(const HalfConfig& half, std::int8_t queue) {
-    return {.pair = half.pair, .poll = {queue}};
+    return {.pair = half.common_pair(), .poll = {queue}};
 }
 
 // The leader epochs of the cluster's group coordinators. Fails if a coordinator is offline.
@@ -249,7 +249,7 @@ Task<Status> SourceChanges::report_groups(const Changes& frame) {
 }
 
 Task<Status> SourceChanges::check_not_restored() {
-    if (context_.half.pair.empty()) co_return Status{};
+    if (context_.half.common_pair().empty()) co_return Status{};
     const auto response = co_await context_.cluster.send_any(
         change_poll(context_.half, kafka::kPollBroker), deadline()
     );

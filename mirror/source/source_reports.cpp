@@ -144,7 +144,8 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
         context_.cluster,
         std::move(names),
         with_pair_settings(
-            carried_setting_names(context_.half.copies_all_topic_settings), context_.half.pair
+            carried_setting_names(context_.half.copies_all_topic_settings),
+            context_.half.common_pair()
         ),
         context_.world.now() + kPatience,
         &forbidden_settings_
@@ -159,9 +160,10 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
         forbidden_settings_.erase(name);
         for (const auto& [key, setting] : settings) {
             const bool stays_here = !setting.own && context_.half.copies_all_topic_settings;
-            const bool is_compared = config::is_retention_setting(key) ||
-                                     (!context_.half.pair.empty() && config::is_pair_minimum(key));
-            const bool is_inherited = !context_.half.pair.empty() && !setting.own &&
+            const bool is_compared =
+                config::is_retention_setting(key) ||
+                (!context_.half.common_pair().empty() && config::is_pair_minimum(key));
+            const bool is_inherited = !context_.half.common_pair().empty() && !setting.own &&
                                       (!setting.is_default || key == kAlwaysReportedByPairs);
             if (is_inherited || (is_compared && (setting.is_default || stays_here)))
                 retention_defaults_[name].push_back({key, setting.value});
@@ -281,7 +283,8 @@ void SourceSession::tell_ends() {
     std::vector<Ends> known;
     std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
     for (const TopicPartition& partition : reported_partitions()) {
-        if (const auto end = context_.half.pair.empty() ? fetched_end(partition) : std::nullopt) {
+        if (const auto end =
+                context_.half.common_pair().empty() ? fetched_end(partition) : std::nullopt) {
             known.push_back(ends_of(partition, Offset(0), *end));
         } else if (const auto leader = context_.cluster.metadata().leader(partition)) {
             by_leader[leader->broker].emplace(partition, kNoLeaderEpoch);

@@ -134,7 +134,8 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
     if (hello.knows_channels) welcome.session = id_ = context_.world.random_uuid();
     if (hello.knows_channels && half.is_synchronous() && has_asynchronous_topics(half)) {
         welcome.synchronous = {half.synchronous_include, half.synchronous_exclude};
-    } else if (hello.knows_channels && !half.is_synchronous() && sends_views_) {
+    } else if (hello.knows_channels && !half.is_synchronous() && sends_views_ &&
+               !half.pair.empty()) {
         // A group that the standby does not know would skip even records that were replicated.
         welcome.synchronous.include = {config::pair_groups_log(half.pair)};
     }
@@ -198,7 +199,7 @@ Task<Status> SourceSession::greet(const Hello& hello) {
     welcome.pings_quickly = pings_quickly_ = hello.wants_quick_pings;
     welcome.tells_rights = context_.half.acls;
     tells_rights_ = context_.half.acls && hello.wants_rights;
-    sends_views_ = !hello.views_of.empty() && hello.views_of == context_.half.pair;
+    sends_views_ = !hello.views_of.empty() && hello.views_of == context_.half.common_pair();
     welcome.wants_confirmations = sends_views_ && context_.half.is_synchronous();
     confirms_changes_ = sends_views_ && hello.confirms_changes;
     if (!welcome.refusal) co_await welcome_link(hello, welcome);

@@ -19,7 +19,7 @@ runtime::Task<void> send_pair_views(
 ) {
     client::ClusterClient& cluster = context.cluster;
     const client::Lane lane = cluster.own_lane(client::Lane::kControl);
-    kafka::DescribePairRequest request{context.half.pair, true};
+    kafka::DescribePairRequest request{context.half.common_pair(), true};
     std::size_t failures =
         0;  // selects the broker, so that one is asked for as long as it responds
     Instant next_repeat;

@@ -55,6 +55,7 @@ Task<Result<PairWord>> fence_pair_cluster(
     const auto stream = frames_over(world, call, std::move(met));
     Hello hello = hello_of(board, socket);
     hello.only_looks = true;
+    hello.views_of.clear();
     hello.knows_channels = false;
     stream->send(std::move(hello));
     Ping ping;

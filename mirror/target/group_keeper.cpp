@@ -196,7 +196,8 @@ Task<void> GroupKeeper::follow() {
     {
         const auto turn = co_await round_lock_.take();
         if (is_aggregate()) co_await journal_.open();
-        if (is_failback_link(board_.context.half) && !board_.copies.empty())
+        const HalfConfig& half = board_.context.half;
+        if ((is_failback_link(half) || !half.far_pair.empty()) && !board_.copies.empty())
             co_await add_groups_of_pair();
         if (is_sibling()) {
             const auto changed = co_await sibling_commits_.refresh(board_.context.cluster, all);

@@ -19,7 +19,7 @@ void GroupSettingsKeeper::on_report(const Groups::Settings& report) {
         const auto key = config::PairKey::parse(group);
         if (!key || is_of_own_pair(group)) {
             source[group].emplace(name, value);
-        } else if (board_.context.half.pair.empty()) {
+        } else if (board_.context.half.common_pair().empty()) {
             source[std::string(key->key)][name] = value;
         }
     }
@@ -35,7 +35,7 @@ void GroupSettingsKeeper::forget_source() {
 
 bool GroupSettingsKeeper::is_of_own_pair(const std::string& group) const {
     const auto key = config::PairKey::parse(group);
-    return key && key->pair == board_.context.half.pair && filter_.takes(key->key);
+    return key && key->pair == board_.context.half.common_pair() && filter_.takes(key->key);
 }
 
 // A replica link without copies is idle, because its target is the primary.
@@ -73,7 +73,7 @@ Task<void> GroupSettingsKeeper::follow(Readers readers) {
         return at_target.contains(name) || is_of_own_pair(name);
     };
     Result<client::SettingsByGroup> there;
-    if (!at_target.empty() || !half.pair.empty())
+    if (!at_target.empty() || !half.common_pair().empty())
         there = co_await target_.read(at_target, is_wanted, board_.world().now() + kPatience);
     std::vector<std::string> warnings;
     if (there) {

@@ -169,7 +169,7 @@ struct LinkBoard {
         return foreign == nullptr || context.half.into_kafka;
     }
     [[nodiscard]] bool follows_log_start() const {
-        return config::follows_log_start(context.half.pair, context.half.topic_policy);
+        return config::follows_log_start(context.half.common_pair(), context.half.topic_policy);
     }
     [[nodiscard]] RunSplitter::Rules splitter_rules(bool source_compacts) const {
         RunSplitter::Rules rules;

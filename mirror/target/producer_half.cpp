@@ -212,7 +212,7 @@ Task<Status> ProducerHalf::run_session() {
     const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
     if (status) status = co_await (is_aggregate ? register_aggregate() : register_link());
     // The first refusal ends the session at once, so that it is logged and shown.
-    if (is_of_other_source(status) && was_refused_ && !board_.context.half.pair.empty())
+    if (is_of_other_source(status) && was_refused_ && !board_.context.half.common_pair().empty())
         co_await relay_only_views(stream);
     if (status && targets_) status = co_await take_role(stream, session);
     if (status) status = co_await intake_->watch_tombstones();

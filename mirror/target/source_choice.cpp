@@ -44,7 +44,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.knows_channels = true;
     hello.knows_record_rules = true;
     hello.opens_data_connections = !board.context.near.contains(socket);
-    hello.views_of = half.pair;
+    hello.views_of = half.common_pair();
     hello.confirms_changes = !half.pair.empty();
     hello.wants_quick_pings = half.second_mirrors.contains(socket);
     hello.target_cluster_id = board.target_cluster_id;
@@ -91,6 +91,7 @@ Task<bool> later_writer(
     const auto stream = frames_over(world, look, *std::move(met));
     Hello hello = hello_of(board, socket);
     hello.only_looks = true;
+    hello.views_of.clear();
     stream->send(std::move(hello));
     look.spawn([&look, &stream]() -> Task<void> {
         while (co_await look.sleep(kPingEvery)) stream->send(Ping{});

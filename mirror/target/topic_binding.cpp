@@ -158,7 +158,7 @@ Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
         topic.id = asked->source_topic_id;
         topic.target = asked->target_topic;
         // The target may have been the primary meanwhile.
-        if (!board_.context.half.pair.empty()) topic.compared = false;
+        if (!board_.context.half.common_pair().empty()) topic.compared = false;
         if (result.error_code == ErrorCode::kNone) {
             if (topic.cause && topic.cause->cause != Cause::kTopicDeleted) topic.cause.reset();
             continue;

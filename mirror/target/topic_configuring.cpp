@@ -202,7 +202,7 @@ Task<Result<std::string>> TopicKeeper::replicate_standby_settings(
     const Topics::Topic& topic, TargetSettings there
 ) {
     const std::vector<SettingChange> changes =
-        board_.context.half.pair.empty()
+        board_.context.half.common_pair().empty()
             ? to_match_producer_settings(topic, policy_of(topic), there)
             : to_match_explicit(topic, policy_of(topic), there);
     SEALANE_CO_TRY(
@@ -309,7 +309,7 @@ Task<void> TopicKeeper::note_unasked_compaction(
 ) {
     const HalfConfig& half = board_.context.half;
     const std::string key = "cleanup.policy";
-    if (!half.pair.empty() || !asked.contains(key) || asked.at(key).contains("compact") ||
+    if (!half.common_pair().empty() || !asked.contains(key) || asked.at(key).contains("compact") ||
         !there.contains(key) || !there.at(key).value.contains("compact"))
         co_return;
     // The source may just have ended its own compaction.
@@ -413,7 +413,7 @@ Task<void> TopicKeeper::read_settings(const std::vector<Topics::Topic>& topics, 
     if (names.empty()) co_return;
     std::vector<std::string> keys = with_pair_settings(
         carried_setting_names(board_.context.half.copies_all_topic_settings),
-        board_.context.half.pair
+        board_.context.half.common_pair()
     );
     for (const auto& [key, value] : board_.context.half.topic_policy.overrides)
         if (std::ranges::find(keys, key) == keys.end()) keys.push_back(key);

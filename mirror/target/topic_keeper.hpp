@@ -115,6 +115,7 @@ class TopicKeeper {
     // These three are in topic_removal.cpp.
     [[nodiscard]] runtime::Task<void> follow_recreations(const Topics& told);
     [[nodiscard]] runtime::Task<void> follow_deletions(const Topics& told);
+    [[nodiscard]] runtime::Task<std::vector<Uuid>> deleted_at_primary();
     [[nodiscard]] runtime::Task<void> set_aside(
         kafka::MirrorLinkTopic topic, std::int8_t operation
     );

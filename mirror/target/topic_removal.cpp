@@ -18,23 +18,42 @@ constexpr Duration kFollowDeletionAfter = 10s;
 // The brokers confirm a deletion within this time. Otherwise the topic is only hidden.
 constexpr Duration kDeletionConfirmedWithin = 3s;
 
+bool has_original_logs(const LinkBoard& board, const Topics& told) {
+    const std::string log = config::pair_groups_log(board.context.half.pair);
+    const auto original = std::ranges::find(told.topics, log, &Topics::Topic::name);
+    return original != told.topics.end() &&
+           std::ranges::count(
+               board.registered.topics, kafka::MirrorLinkTopic{log, original->id, log}
+           ) > 0;
+}
+
 }  // namespace
+
+Task<std::vector<Uuid>> TopicKeeper::deleted_at_primary() {
+    const auto pair = co_await board_.context.cluster.send_any(
+        kafka::DescribePairRequest{board_.context.half.common_pair()},
+        board_.world().now() + kPatience
+    );
+    co_return pair ? pair->deleted_at_primary : std::vector<Uuid>{};
+}
 
 Task<void> TopicKeeper::follow_recreations(const Topics& told) {
     if (!board_.follows_log_start() || !has_recreated()) co_return;
-    // A primary that has lost its disks has other coordinator logs, and its standby has the only
-    // copies.
-    const std::string log = config::pair_groups_log(board_.context.half.pair);
-    const auto original = std::ranges::find(told.topics, log, &Topics::Topic::name);
-    if (original == told.topics.end() ||
-        std::ranges::count(
-            board_.registered.topics, kafka::MirrorLinkTopic{log, original->id, log}
-        ) == 0)
-        co_return;
+    // A primary that has lost its disks must not replace the only copies. It has other coordinator
+    // logs. Those do not cross a far link, so there the brokers have to confirm each deletion.
+    const bool is_far = !board_.context.half.far_pair.empty();
+    const std::vector<Uuid> deleted = is_far ? co_await deleted_at_primary() : std::vector<Uuid>{};
+    if (!is_far && !has_original_logs(board_, told)) co_return;
     for (const Topics::Topic& topic : told.topics) {
         const auto carried = board_.topics.find(topic.name);
         if (topic.is_copy || carried == board_.topics.end() || !carried->second.cause ||
             carried->second.cause->cause != Cause::kTopicRecreated)
+            continue;
+        const auto& bound = board_.registered.topics;
+        const auto old =
+            std::ranges::find(bound, topic.name, &kafka::MirrorLinkTopic::source_topic);
+        if (is_far &&
+            (old == bound.end() || std::ranges::count(deleted, old->source_topic_id) == 0))
             continue;
         co_await set_aside({topic.name, topic.id, topic.name}, kafka::kLinkSetAside);
     }
@@ -58,11 +77,9 @@ Task<void> TopicKeeper::follow_deletions(const Topics& told) {
             due.push_back(bound);
     }
     if (due.empty()) co_return;
-    const auto pair = co_await board_.context.cluster.send_any(
-        kafka::DescribePairRequest{board_.context.half.pair}, now + kPatience
-    );
+    const std::vector<Uuid> deleted = co_await deleted_at_primary();
     for (const kafka::MirrorLinkTopic& bound : due)
-        if (pair && std::ranges::count(pair->deleted_at_primary, bound.source_topic_id) > 0)
+        if (std::ranges::count(deleted, bound.source_topic_id) > 0)
             co_await set_aside(bound, kafka::kLinkSetAsideDeleted);
 }
 

@@ -16,7 +16,7 @@ ViewRelay::ViewRelay(HalfContext& context, runtime::TaskGroup& tasks)
     : context_(context), tasks_(tasks), lane_(context.cluster.own_lane(client::Lane::kControl)) {}
 
 Status ViewRelay::take(const View& view) {
-    if (context_.half.pair.empty() || (!view.bytes && view.stamp != view_.stamp))
+    if (context_.half.common_pair().empty() || (!view.bytes && view.stamp != view_.stamp))
         return fail(ErrorCode::kMalformed, "a View frame that was not expected");
     if (view.bytes) view_ = view;
     ++frames_;
@@ -48,13 +48,18 @@ Task<void> ViewRelay::deliver_to(BrokerId broker) {
     context_.world.log("mirror.pair")
         .warning(
             "a broker of the target does not take the pair's view",
-            {{"pair", context_.half.pair}, {"broker", broker.value}, {"error", sent.error()}}
+            {{"pair", context_.half.common_pair()},
+             {"broker", broker.value},
+             {"error", sent.error()}}
         );
 }
 
 Task<Status> ViewRelay::send_to(BrokerId broker) {
+    const HalfConfig& half = context_.half;
+    const std::string pair =
+        half.far_pair.empty() ? half.pair : std::string(kafka::kFarViewPrefix) + half.far_pair;
     for (const bool with_bytes : {false, true}) {
-        kafka::UpdatePairRequest request{context_.half.pair, view_.stamp, std::nullopt};
+        kafka::UpdatePairRequest request{pair, view_.stamp, std::nullopt};
         if (with_bytes) request.view = view_.bytes;
         SEALANE_CO_TRY(
             const auto response,

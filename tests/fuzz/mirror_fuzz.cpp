@@ -93,7 +93,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
         SEALANE_ASSERT(again.has_value() && *again == *map);
     }
     if (const auto set = broker::read_identity_set(all)) {
-        const auto written = broker::write_identity_set(*set, {}, 0);
+        const auto written = broker::write_identity_set(*set, {}, {});
         const auto again = written ? broker::read_identity_set(*written) : fail(written.error());
         SEALANE_ASSERT(!again || again->image == set->image);
     }

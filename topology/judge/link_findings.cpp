@@ -78,7 +78,7 @@ StatusFinding deleted_topic_finding(
     if (!link.pair.empty())
         finding.text += ", or lost there in a restore from a snapshot, so " + link.to.value +
                         " may have the only copy. " +
-                        (config::follows_log_start(link.pair, link.topic_policy)
+                        (config::follows_log_start(link.common_pair(), link.topic_policy)
                              ? "To salvage a lost topic: " + suggested_rejoin(link).text()
                              : "Save its records first");
     if (link.kind == LinkKind::kAggregate) {
@@ -183,8 +183,8 @@ void judge_link_topics(const Link& link, const LinkTopicFacts& facts, LinkStatus
 }
 
 void judge_link_offsets(const Link& link, LinkStatus& status) {
-    const bool stops_at_gaps =
-        link.on_gap == OnGap::kStop && !config::follows_log_start(link.pair, link.topic_policy);
+    const bool stops_at_gaps = link.on_gap == OnGap::kStop &&
+                               !config::follows_log_start(link.common_pair(), link.topic_policy);
     std::set<std::pair<std::string, bool>> named;
     for (const LinkPartitionStatus& one : status.partitions) {
         const bool is_ahead = one.next > one.source_end;

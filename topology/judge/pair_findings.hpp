@@ -49,6 +49,10 @@ struct PairDirection {
     bool is_known_to_witness_only = false;
     bool is_assumed = false;         // neither cluster has responded
     bool has_renamed_links = false;  // so the primary is unknown, and lacks_primary is set
+    // The far standby has taken over from the pair. The rest is about the near clusters alone.
+    bool far_writes = false;
+    // The member that applications write to, as an index for Pair::member().
+    [[nodiscard]] std::size_t writer() const { return far_writes ? kFarMember : primary; }
 };
 
 [[nodiscard]] StatusFinding why_no_primary(const Pair& pair, const PairDirection& direction);

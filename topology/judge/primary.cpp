@@ -2,6 +2,7 @@
 
 #include "common/config/pair_logs.hpp"
 #include "common/failover/primary.hpp"
+#include "common/link/far_role.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/stored_state.hpp"
@@ -161,6 +162,20 @@ Primary find_primary(Inquiry& inquiry, const Link& link) {
     if (primary.direction.primary == 1) primary.cluster = forward.to.value;
     if (primary.direction.lacks_primary) primary.cluster.clear();
     return primary;
+}
+
+AuthorityEpoch latest_far_turn(
+    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members
+) {
+    AuthorityEpoch latest;
+    for (const Text& member : members) {
+        const Result<ClusterRoles>& roles = inquiry.roles(member.value);
+        if (!roles) continue;
+        const auto side =
+            pair.far->cluster == member.value ? failover::FarSide::kFar : failover::FarSide::kNear;
+        latest = std::max(latest, client::far_role_of(*roles, pair.far->link.value, side).turn);
+    }
+    return latest;
 }
 
 ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link) {

@@ -259,7 +259,7 @@ Task<Result<StandbyLogs>> read_standby_logs(
     co_await requests.join();
     for (const auto& [id, end] : ends)
         if (end) logs[id].last_epoch = *end;
-    if (!config::follows_log_start(link.pair, link.topic_policy)) co_return logs;
+    if (!config::follows_log_start(link.common_pair(), link.topic_policy)) co_return logs;
     failover::LinkEnds starts;
     std::map<TopicPartition, Offset> at_source;
     for (const LinkPartitionStatus& one : state.partitions)

@@ -18,6 +18,18 @@ runtime::Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair,
     PairDirection direction;
     const auto judge = [&](Inquiry& inquiry) { direction = find_primary(inquiry, link).direction; };
     co_await inquire(pool, link, judge, deadline);
+    if (!pair.far) co_return direction;
+    std::vector<Text> asked(pair.clusters.begin(), pair.clusters.end());
+    const auto judge_far = [&](Inquiry& inquiry) {
+        direction.far_writes = latest_far_turn(inquiry, pair, asked).target_writes();
+    };
+    co_await inquire(pool, link, judge_far, deadline);
+    // A far standby that is down must not delay the commands for a primary that works.
+    if (!direction.far_writes && pool.silent(pair.member(direction.primary).value) == nullptr)
+        co_return direction;
+    co_await pool.call({pair.far->cluster.value}, deadline);
+    asked.push_back(pair.far->cluster);
+    co_await inquire(pool, link, judge_far, deadline);
     co_return direction;
 }
 

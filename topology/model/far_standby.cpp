@@ -3,7 +3,35 @@
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
+
+namespace {
+
+// The copy of a drill's probe topic would outlast the drill.
+void exclude_probes(Link& link, const Pair& pair) {
+    link.topics.exclude.push_back({"drill." + pair.name.value + ".*", link.topics.mark});
+}
+
+// A link to or from the pair's far standby, with those of the pair's options that are about the
+// topics and not about the line.
+Link member_link(const Pair& pair, const Topology& topology) {
+    const Link& inner = *topology.find_link(pair.links[0].value);
+    Link link;
+    link.mark = pair.far->cluster.mark;
+    link.topics = pair.topics;
+    link.groups = pair.groups;
+    link.topic_policy = inner.topic_policy;
+    link.topic_config_mark = inner.topic_config_mark;
+    link.replication_factor_mark = inner.replication_factor_mark;
+    link.schemas = inner.schemas;
+    link.schemas_mark = inner.schemas_mark;
+    link.detection = inner.detection;
+    return link;
+}
+
+}  // namespace
 
 const Link* reversed_far_link(const Topology& topology, const Link& link) {
     if (topology.pairs.empty() || !link.pair.empty()) return nullptr;
@@ -29,14 +57,12 @@ const Pair* source_pair_of(const Topology& topology, const Link& link) {
 }
 
 void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link>& links) {
-    // The three clusters each have a salvage of their own, and the copy of a drill's probe topic
-    // would outlast the drill.
     if (link.kind == LinkKind::kReplica && (link.or_from || link.or_to)) {
+        // The three clusters each have a salvage of their own.
         link.topics.exclude.push_back({"salvage.*", link.topics.mark});
         for (const Pair& pair : pairs)
             if (pair.clusters[0] == (link.or_from ? link.from : link.to).value)
-                link.topics.exclude.push_back({"drill." + pair.name.value + ".*", link.topics.mark}
-                );
+                exclude_probes(link, pair);
     }
     if (link.kind != LinkKind::kReplica || !link.or_to) return links.push_back(std::move(link));
     const std::string arrow = link.from.value + "->";
@@ -47,6 +73,34 @@ void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link
         one.or_to.reset();
         links.push_back(std::move(one));
     }
+}
+
+void add_far_links(Pair& pair, const Topology& topology, std::vector<Link>& listed) {
+    if (!pair.far) return;
+    const auto adopt = [&](const Text& from, std::optional<Text> or_from, const Text& to) {
+        const auto is_it = [&](const Link& one) {
+            return one.kind == LinkKind::kReplica && one.from == from.value && one.to == to.value &&
+                   one.or_from.has_value() == or_from.has_value() &&
+                   find_name({source_topics(one), NameSet::of(pair.topics)});
+        };
+        auto found = std::ranges::find_if(listed, is_it);
+        if (found == listed.end()) {
+            Link link = member_link(pair, topology);
+            link.name = {from.value + "->" + to.value, link.mark};
+            link.from = {from.value, link.mark};
+            link.or_from = or_from;
+            link.to = {to.value, link.mark};
+            link.topics.exclude.push_back({"salvage.*", link.topics.mark});
+            exclude_probes(link, pair);
+            found = listed.insert(listed.end(), std::move(link));
+        }
+        found->far_pair = pair.name.value;
+        return found->name;
+    };
+    FarStandby& far = *pair.far;
+    far.link = adopt(pair.clusters[0], pair.clusters[1], far.cluster);
+    for (const std::size_t side : {0U, 1U})
+        far.failback_links.at(side) = adopt(far.cluster, std::nullopt, pair.clusters.at(side));
 }
 
 }  // namespace sealane::topology

@@ -22,4 +22,8 @@ namespace sealane::topology {
 // Adds the link. A replica link to a pair becomes one link to each of its clusters.
 void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link>& links);
 
+// Gives the pair's far standby its links. It adopts those among `listed`, which thus keep their
+// names and options, and adds the others. `topology` has only the pairs' own links so far.
+void add_far_links(Pair& pair, const Topology& topology, std::vector<Link>& listed);
+
 }  // namespace sealane::topology

@@ -50,8 +50,8 @@ IdentityFiles PairSide::identity(const Domain& clients) const {
 
 std::vector<PairSide> sides_of(const Topology& topology, const Pair& pair) {
     std::vector<PairSide> sides;
-    for (std::size_t i = 0; i < pair.clusters.size(); ++i)
-        if (const Cluster* cluster = topology.find_cluster(pair.clusters.at(i).value))
+    for (std::size_t i = 0; i < pair.members().size(); ++i)
+        if (const Cluster* cluster = topology.find_cluster(pair.member(i).value))
             sides.push_back({pair, *cluster, i});
     return sides;
 }
@@ -66,8 +66,7 @@ std::vector<PairSide> all_pair_sides(const Topology& topology) {
 std::vector<PairSide> pair_sides_of(const Topology& topology, const Cluster& cluster) {
     std::vector<PairSide> sides;
     for (const Pair& pair : topology.pairs) {
-        if (pair.clusters[0] != cluster.name.value && pair.clusters[1] != cluster.name.value)
-            continue;
+        if (!pair.index_of(cluster.name.value)) continue;
         for (const PairSide& side : sides_of(topology, pair))
             if (side.cluster.name.value == cluster.name.value) sides.push_back(side);
     }
@@ -76,7 +75,8 @@ std::vector<PairSide> pair_sides_of(const Topology& topology, const Cluster& clu
 
 std::vector<SecondAddress> second_addresses_of(const Topology& topology, const Pair& pair) {
     std::vector<SecondAddress> all;
-    const std::vector<PairSide> sides = sides_of(topology, pair);
+    std::vector<PairSide> sides = sides_of(topology, pair);
+    if (!sides.empty() && sides.back().is_far()) sides.pop_back();
     if (!pair.names || sides.size() != 2) return all;
     for (const PairSide& side : sides) {
         const PairSide& other = sides[1 - side.index];

@@ -1,5 +1,5 @@
 #pragma once
-// What follows from a pair for the brokers of its two clusters.
+// What follows from a pair for the brokers of its members.
 
 #include "topology/model/identity_files.hpp"
 
@@ -7,14 +7,21 @@
 
 namespace sealane::topology {
 
-// Clients see the node ids of a pair's second cluster with this added.
+// Clients see the node ids of a pair's second cluster with this added, and those of its far standby
+// with twice as much.
 inline constexpr std::int32_t kSecondClusterIdOffset = 10'000;
 
 // One cluster's part in a pair.
 struct PairSide {
     const Pair& pair;
     const Cluster& cluster;
-    std::size_t index = 0;  // in Pair::clusters
+    std::size_t index = 0;  // as in Pair::member()
+
+    [[nodiscard]] bool is_far() const { return index == kFarMember; }
+    [[nodiscard]] const Mark& mark() const { return pair.member(index).mark; }
+    [[nodiscard]] std::int32_t node_id_offset() const {
+        return static_cast<std::int32_t>(index) * kSecondClusterIdOffset;
+    }
 
     // A broker's listener for the pair: on the host of the listener that the brokers use among
     // themselves, at the pair's port for this cluster. The broker's own entry goes before that.
@@ -27,7 +34,7 @@ struct PairSide {
     [[nodiscard]] IdentityFiles identity(const Domain& clients) const;
 };
 
-// Each leaves out clusters that the topology does not have.
+// Each includes far standbys, and leaves out clusters that the topology does not have.
 [[nodiscard]] std::vector<PairSide> sides_of(const Topology& topology, const Pair& pair);
 [[nodiscard]] std::vector<PairSide> pair_sides_of(const Topology& topology, const Cluster& cluster);
 [[nodiscard]] std::vector<PairSide> all_pair_sides(const Topology& topology);

@@ -1,5 +1,5 @@
 #pragma once
-// A pair's `options` are options of both of its clusters.
+// A pair's `options` are options of all of its members.
 
 #include "topology/model/topology.hpp"
 
@@ -12,7 +12,7 @@ void add_pair_options(
     auto& reader, const Pair& pair, const std::vector<BrokerOption>& options, Topology& topology
 ) {
     for (Cluster& cluster : topology.clusters) {
-        if (std::ranges::count(pair.clusters, cluster.name.value, &Text::value) == 0) continue;
+        if (!pair.index_of(cluster.name.value)) continue;
         for (const BrokerOption& option : options) {
             const auto own =
                 std::ranges::find_if(cluster.options, [&option](const BrokerOption& one) {

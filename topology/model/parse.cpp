@@ -582,9 +582,20 @@ void read_pair_clients(ObjectReader& r, Pair& pair) {
     }
     pair.ports_mark = r.mark_of("ports");
     std::vector<std::int32_t> read;
-    std::array<std::int32_t, 2> ports{9095, 9096};
-    if (r.optional("ports", read, config::range(1, UINT16_MAX))) take_both(r, "ports", read, ports);
-    pair.ports = {static_cast<std::uint16_t>(ports[0]), static_cast<std::uint16_t>(ports[1])};
+    std::array<std::int32_t, 2> near{9095, 9096};
+    std::optional<std::int32_t> far;
+    if (r.optional("ports", read, config::range(1, UINT16_MAX))) {
+        if (pair.far && read.size() == kFarMember + 1) {
+            far = read.back();
+            read.pop_back();
+        }
+        take_both(r, "ports", read, near);
+    }
+    pair.ports = {
+        static_cast<std::uint16_t>(near[0]),
+        static_cast<std::uint16_t>(near[1]),
+        static_cast<std::uint16_t>(far.value_or(std::min(std::ranges::max(near) + 1, UINT16_MAX)))
+    };
 }
 
 void read_failover(ObjectReader& r, Pair& pair, Link& link) {
@@ -634,6 +645,12 @@ void read_pair(ObjectReader& r, Topology& topology) {
     if (std::vector<Text> links; r.optional("links", links))
         if (take_both(r, "links", links, pair.links))
             for (const Text& name : pair.links) check_name(r, "links", name, ">");
+    if (Text far; r.optional("far_standby", far)) {
+        if (pair.index_of(far.value))
+            r.wrong("far_standby", "it is one of the pair's clusters", "name a third cluster");
+        else
+            pair.far = FarStandby{std::move(far), {}, {}};
+    }
     read_required_selection(r, "topics", pair.topics);
     if (r.peek("groups") == nullptr) {
         pair.groups.include = {{"*", r.mark()}};
@@ -732,6 +749,7 @@ void read_parts(ObjectReader& r, Topology& topology) {
         else
             add_listed_link(read_link(item, topology), topology.pairs, listed);
     });
+    for (Pair& pair : topology.pairs) add_far_links(pair, topology, listed);
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });
     r.each("drills", [&](ObjectReader& item) { topology.drills.push_back(read_drill(item)); });

@@ -163,6 +163,18 @@ std::vector<Link> Topology::flows_at(std::string_view domain) const {
     return flows_of_links(links_touching(*this, domain));
 }
 
+std::vector<Text> Pair::members() const {
+    std::vector<Text> all(clusters.begin(), clusters.end());
+    if (far) all.push_back(far->cluster);
+    return all;
+}
+
+std::optional<std::size_t> Pair::index_of(std::string_view cluster) const {
+    for (const std::size_t index : {0U, 1U})
+        if (clusters.at(index).value == cluster) return index;
+    return far && far->cluster.value == cluster ? std::optional(kFarMember) : std::nullopt;
+}
+
 std::vector<Text> Link::sources() const {
     if (or_from) return {from, *or_from};
     return {from};

@@ -265,17 +265,27 @@ struct BackupLink {
     std::string pair_store;
 };
 
-// Two clusters that show themselves to clients as one. Its two replica links are among the
-// topology's links.
+// The third member of a pair. Its links are among the topology's links, and have `far_pair` set.
+struct FarStandby {
+    Text cluster;
+    Text link;                           // from the pair's primary
+    std::array<Text, 2> failback_links;  // to each of Pair::clusters
+};
+// The far standby's index among the members of a pair. The others have theirs in Pair::clusters.
+inline constexpr std::size_t kFarMember = 2;
+
+// Two near clusters, and perhaps a far standby, that show themselves to clients as one. The pair's
+// replica links are among the topology's links.
 struct Pair {
     Text name;
     std::array<Text, 2> clusters;  // the first is the primary until a failover
     std::array<Text, 2> links;     // links[i] leads away from clusters[i]
+    std::optional<FarStandby> far = std::nullopt;
     Selection topics;
     Selection groups;
     std::optional<Text> client_domain;  // whose CA clients trust; none: the listeners are plain
     ClientAuth client_auth = ClientAuth::kRequired;
-    std::array<std::uint16_t, 2> ports{};  // of the pair listeners in each cluster
+    std::array<std::uint16_t, 3> ports{};  // of the pair listeners of each member
     Mark ports_mark;
     std::optional<ListenerSasl> sasl;
     std::vector<std::string> certificate_names;  // in addition to the listeners' hosts
@@ -290,6 +300,12 @@ struct Pair {
     Mark degrade_after_mark;
     DeclaredAccess access = {};
     Mark mark;
+
+    [[nodiscard]] std::vector<Text> members() const;
+    [[nodiscard]] const Text& member(std::size_t index) const {
+        return index == kFarMember ? far->cluster : clusters.at(index);
+    }
+    [[nodiscard]] std::optional<std::size_t> index_of(std::string_view cluster) const;
 };
 
 struct Drill {

@@ -225,7 +225,7 @@ Result<std::string> cluster_client_config(
             " brokers have this listener, and clients need all of them.\n"
         );
     for (const Pair& pair : topology.pairs)
-        if (pair.clusters[0] == name || pair.clusters[1] == name)
+        if (pair.index_of(name))
             out +=
                 "# These settings follow no failover. For the pair's topics: sealane pair "
                 "client-config " +

@@ -84,8 +84,11 @@ Result<std::string> pair_listener_block(
                           : listener_block(*clients, side.identity(*clients), listener, options);
     out += "    pair:\n      name: " + yaml_quote(pair.name.value) + "\n";
     out += "      cluster.id: " + yaml_quote(cluster_id_of(topology, pair)) + "\n";
-    out += "      node.id.offset: " + std::to_string(side.index == 0 ? 0 : kSecondClusterIdOffset);
-    out += "\n      links: " + list_of(std::vector{pair.links[0], pair.links[1]}) + "\n";
+    out += "      node.id.offset: " + std::to_string(side.node_id_offset());
+    const auto& links = side.is_far() ? pair.far->failback_links : pair.links;
+    out += "\n      links: " + list_of(std::vector{links[0], links[1]}) + "\n";
+    if (pair.far) out += "      far.link: " + yaml_quote(pair.far->link.value) + "\n";
+    if (side.is_far()) out += "      far.standby: true\n";
     if (pair.acls) out += "      acls: true\n";
     std::vector<std::string> second;
     for (const HostPort& address : second_addresses_at(topology, pair, broker))

@@ -113,7 +113,8 @@ client::Rejoin rejoin_of(RejoinClusters& at, const RejoinPlan& plan, Duration ti
         .shared = plan.shared,
         .replicates = [&plan](const std::string& name
                       ) { return plan.moved.covers(plan.back, name); },
-        .follows_log_start = config::follows_log_start(plan.back.pair, plan.back.topic_policy),
+        .follows_log_start =
+            config::follows_log_start(plan.back.common_pair(), plan.back.topic_policy),
         .has_kafka = plan.back.has_kafka()
     };
     if (is_standby_rejoin(plan)) order.standby_epoch = plan.moved.epoch;
@@ -199,7 +200,8 @@ std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
 // A trim looks like an expiry under a retention that the failover has reverted, so only the
 // operator knows whether these records are still wanted.
 Task<Status> name_followed_deletions(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
-    if (!config::follows_log_start(plan.back.pair, plan.back.topic_policy)) co_return Status{};
+    if (!config::follows_log_start(plan.back.common_pair(), plan.back.topic_policy))
+        co_return Status{};
     SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool.get(plan.link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const new_primary, pool.get(plan.link.to.value));
     std::map<TopicPartition, client::StartAt> asked;

@@ -172,7 +172,7 @@ Task<Status> run_renewal(
     request.topics.push_back(*bound);
     // A pair's standby does both steps at once, unless it runs an earlier version.
     request.operation = kafka::kLinkSetAsideDeleted;
-    if (copy.exists && config::follows_log_start(link.pair, link.topic_policy) &&
+    if (copy.exists && config::follows_log_start(link.common_pair(), link.topic_policy) &&
         co_await alter_link(pool, link, request, deadline))
         co_return Status{};
     // Unbound first: a mirror that finds the copy gone binds the new topic by itself.

@@ -143,7 +143,8 @@ class StandbyComparison {
 
     // The mirror follows a deletion by itself, unless the standby is meant to keep its copies.
     Task<Status> leave_out_deleted(std::vector<kafka::MirrorLinkTopic>& lost) {
-        if (!config::follows_log_start(plan_.back.pair, plan_.back.topic_policy)) lost.clear();
+        if (!config::follows_log_start(plan_.back.common_pair(), plan_.back.topic_policy))
+            lost.clear();
         if (lost.empty()) co_return Status{};
         co_await standby_.world().sleep(kStandbyLearnsOfDeletion);
         SEALANE_CO_TRY(

@@ -214,7 +214,7 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
                        link.from.value + ". Nothing was changed.\n";
     for (const OldCopy& copy : plan.stale_copies)
         text += "  " + copy.topic + ": up to " + count_text(copy.records) + " records\n";
-    if (config::follows_log_start(link.pair, link.topic_policy))
+    if (config::follows_log_start(link.common_pair(), link.topic_policy))
         text += "If " + link.from.value + " has lost them to a snapshot instead, salvage them: " +
                 SuggestedCommand{"pair rejoin", {link.pair}}.text() + "\n";
     return {

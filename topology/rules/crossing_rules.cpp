@@ -134,7 +134,7 @@ void judge_rights_between_domains(Judgement& judgement) {
     auto permitted = allowed(topology, Carried::kRightsToo);
     for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
-        const Pair* const pair = topology.find_pair(link.pair);
+        const Pair* const pair = topology.find_pair(link.common_pair());
         const bool has_acls =
             link.acls || (pair != nullptr && (pair->acls || pair->access.has_acls()));
         if (!has_acls || !passage || link.topics.include.empty()) continue;
@@ -189,8 +189,8 @@ void judge_schemas_between_domains(Judgement& judgement) {
 void judge_users_between_domains(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     auto permitted = allowed(topology, Carried::kUsersToo);
-    for (const Link& link : topology.links) {
-        const Pair* const pair = topology.find_pair(link.pair);
+    for (const Link& link : topology.flows()) {
+        const Pair* const pair = topology.find_pair(link.common_pair());
         const auto passage = passage_of(topology, link);
         if (pair == nullptr || !passage) continue;
         const bool offers_scram = pair->sasl && pair->sasl->offers_scram();

@@ -134,7 +134,7 @@ void judge_synchronous_topics(Judgement& judgement) {
                     "correct the pattern, or add it to the pair's topics"
                 );
         for (const PairSide& side : sides_of(judgement.topology(), pair))
-            judge_durability(judgement, side);
+            if (!side.is_far()) judge_durability(judgement, side);
     }
 }
 
@@ -142,10 +142,11 @@ void judge_single_mirrors(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     for (const PairSide& side : all_pair_sides(topology)) {
         const std::string& domain = side.cluster.domain.value;
-        if (side.pair.synchronous.include.empty() || topology.mirrors_of(domain).size() > 1)
+        if (side.is_far() || side.pair.synchronous.include.empty() ||
+            topology.mirrors_of(domain).size() > 1)
             continue;
         judgement.find(
-            side.pair.clusters.at(side.index).mark,
+            side.mark(),
             name_of_pair(side.pair),
             "domain " + domain + " has one mirror, whose loss " +
                 (side.pair.automatic_failover ? "stops writes or causes a failover"

@@ -14,15 +14,16 @@ void judge_pair_side(Judgement& judgement, const PairSide& side) {
     const std::string& cluster = side.cluster.name.value;
     if (side.cluster.kind == ClusterKind::kKafka)
         judgement.find(
-            side.pair.clusters.at(side.index).mark,
+            side.mark(),
             where,
             "cluster " + cluster + " is Apache Kafka, which has no pair listener",
             "use a replica link instead"
         );
     for (const Broker& broker : side.cluster.brokers) {
         const std::string name = "broker " + cluster + "-" + std::to_string(broker.id);
+        const bool is_last = side.index + 1 == side.pair.members().size();
         const std::int32_t limit =
-            side.index == 0 ? kSecondClusterIdOffset : INT32_MAX / 2 - kSecondClusterIdOffset;
+            is_last ? INT32_MAX / 2 - side.node_id_offset() : kSecondClusterIdOffset;
         if (broker.id >= limit)
             judgement.find(
                 broker.mark,
@@ -80,7 +81,7 @@ void judge_pairs_without_acls(Judgement& judgement) {
     for (const PairSide& side : all_pair_sides(judgement.topology())) {
         if (side.pair.acls || !side.cluster.has_authorizer()) continue;
         judgement.find(
-            side.pair.clusters.at(side.index).mark,
+            side.mark(),
             "pair " + side.pair.name.value,
             "the ACLs of cluster " + side.cluster.name.value +
                 " apply to its clients only while that cluster is the primary",
@@ -95,10 +96,11 @@ void judge_topics_in_two_pairs(Judgement& judgement) {
         for (std::size_t earlier = 0; earlier < later; ++earlier) {
             const Pair& one = pairs[earlier];
             const Pair& other = pairs[later];
-            const auto shared = std::ranges::find_first_of(
-                one.clusters, other.clusters, {}, &Text::value, &Text::value
-            );
-            if (shared == one.clusters.end()) continue;
+            const std::vector<Text> members = one.members();
+            const auto shared = std::ranges::find_if(members, [&other](const Text& name) {
+                return other.index_of(name.value).has_value();
+            });
+            if (shared == members.end()) continue;
             const auto topic = find_name({NameSet::of(one.topics), NameSet::of(other.topics)});
             if (!topic) continue;
             judgement.find(

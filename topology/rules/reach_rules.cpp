@@ -95,7 +95,7 @@ void judge_pod_names_of_pairs(Judgement& judgement) {
                 std::ranges::none_of(side.cluster.brokers, is_hidden))
                 continue;
             judgement.find(
-                pair.clusters.at(side.index).mark,
+                side.mark(),
                 "pair " + pair.name.value,
                 "clients outside the Kubernetes cluster of " + side.cluster.name.value +
                     " cannot resolve its pods' names",

@@ -153,6 +153,7 @@ struct MirrorLinksResponse {
         TopicPatterns synchronous = {};
         bool was_alone = false;
         bool is_switchover = false;  // it was set by a switchover, which may have ended since
+        bool has_scope = false;      // it stands for all of the link's patterns, and was not lifted
         static void fields(auto& io, auto& m) {
             io.field("Link", m.link, Since{0});
             io.field("AuthorityEpoch", m.authority_epoch, Since{0});
@@ -165,6 +166,7 @@ struct MirrorLinksResponse {
             io.field("Synchronous", m.synchronous, Since{0}, Tagged{3});
             io.field("WasAlone", m.was_alone, Since{0}, Tagged{4});
             io.field("IsSwitchover", m.is_switchover, Since{0}, Tagged{5});
+            io.field("HasScope", m.has_scope, Since{0}, Tagged{990});
         }
         friend bool operator==(const Fence&, const Fence&) = default;
     };

@@ -25,10 +25,14 @@ namespace sealane::kafka {
 inline constexpr ApiKey kDescribePairApi{1010};
 inline constexpr ApiKey kUpdatePairApi{1011};
 
+// UpdatePair names the pair with this prefix if the view has come over a link to or from the far
+// standby. A broker that knows no far standby would take such a view for its partner's.
+inline constexpr std::string_view kFarViewPrefix = "far:";
+
 struct DescribePairResponse;
 struct UpdatePairResponse;
 
-// What one cluster of a pair tells the other. Node ids are those that the pair's clients see.
+// What one cluster of a pair tells the others. Node ids are those that the pair's clients see.
 struct PairView {
     static constexpr MessageSchema kSchema{"SealanePairView", MessageKind::kData, -1, {0, 0}, 0};
 
@@ -112,6 +116,13 @@ struct PairView {
     bool has_settings = false;   // older brokers report neither defaults nor settings of topics
     std::vector<Setting> file_defaults = {};     // under the names that topics use
     std::vector<Setting> dynamic_defaults = {};  // under the names that brokers use
+    // The rest is set only in a pair with a far standby. There, IsPrimary of a near cluster
+    // compares it with its partner alone.
+    std::int32_t far_turn = -1;  // as in failover::FarRole
+    bool is_writer = false;      // the primary among all three
+    // The originals of this cluster's copies that the writer's view lacks, if the writer is on the
+    // other side of the far link. The writer lists those that it has deleted in DeletedTopics.
+    std::vector<Uuid> missing_topics = {};
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
         io.field("NodeIdOffset", m.node_id_offset, Since{0});
@@ -132,6 +143,9 @@ struct PairView {
         io.field("HasSettings", m.has_settings, Since{0}, Tagged{1018});
         io.field("FileDefaults", m.file_defaults, Since{0}, Tagged{1019});
         io.field("DynamicDefaults", m.dynamic_defaults, Since{0}, Tagged{1020});
+        io.field("FarTurn", m.far_turn, Since{0}, Tagged{1990});
+        io.field("IsWriter", m.is_writer, Since{0}, Tagged{1991});
+        io.field("MissingTopics", m.missing_topics, Since{0}, Tagged{1992});
     }
     friend bool operator==(const PairView&, const PairView&) = default;
 };
@@ -156,10 +170,12 @@ struct PairIdentityRecords {
     std::int32_t authority = 0;  // of the primary that made the last change, as in PairView
     std::int64_t revision = 0;   // counts the changes
     std::vector<Record> records;
+    std::int32_t far_turn = 0;  // of that primary, as in PairView
     static void fields(auto& io, auto& m) {
         io.field("Authority", m.authority, Since{0});
         io.field("Revision", m.revision, Since{0});
         io.field("Records", m.records, Since{0});
+        io.field("FarTurn", m.far_turn, Since{0}, Tagged{0});
     }
     friend bool operator==(const PairIdentityRecords&, const PairIdentityRecords&) = default;
 };
@@ -218,6 +234,21 @@ struct PairHealth {
     friend bool operator==(const PairHealth&, const PairHealth&) = default;
 };
 
+// What a broker of a pair with a far standby knows of the other side of the far link.
+struct FarReport {
+    std::int32_t turn = -1;  // the latest that it has heard of; -1: it knows no far standby
+    std::int8_t route = kPairCloses;  // what it does with clients
+    std::int64_t view_age_ms = -1;    // -1: no view has come from there
+    bool has_identities = false;      // that view shows this cluster's digest
+    static void fields(auto& io, auto& m) {
+        io.field("Turn", m.turn, Since{0});
+        io.field("Route", m.route, Since{0});
+        io.field("ViewAgeMs", m.view_age_ms, Since{0});
+        io.field("HasIdentities", m.has_identities, Since{0});
+    }
+    friend bool operator==(const FarReport&, const FarReport&) = default;
+};
+
 struct DescribePairResponse {
     static constexpr MessageSchema kSchema =
         response_schema("DescribePairResponse", kDescribePairApi);
@@ -226,7 +257,7 @@ struct DescribePairResponse {
     // ResourceNotFound: the broker has no listener for the pair. BrokerNotAvailable, if a view is
     // wanted: the broker has lost contact with its controller.
     ErrorCode error_code = ErrorCode::kNone;
-    std::int8_t route = kPairCloses;
+    std::int8_t route = kPairCloses;      // at a near cluster, as if there were no far standby
     std::int64_t other_view_age_ms = -1;  // -1: the other cluster's view has never arrived
     std::int64_t stamp = 0;               // equal for equal views
     std::optional<BufferSlice> view;      // an encoded PairView; null if it is known or not wanted
@@ -245,6 +276,7 @@ struct DescribePairResponse {
     PendingChanges pending = {};
     // The synchronous topics in which the producer's open transaction commits offsets.
     std::vector<std::string> offset_topics = {};
+    FarReport far = {};
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -264,6 +296,7 @@ struct DescribePairResponse {
         io.field("DeletedAtPrimary", m.deleted_at_primary, Since{0}, Tagged{75});
         io.field("Pending", m.pending, Since{0}, Tagged{530});
         io.field("OffsetTopics", m.offset_topics, Since{0}, Tagged{531});
+        io.field("Far", m.far, Since{0}, Tagged{990});
     }
     friend bool operator==(const DescribePairResponse&, const DescribePairResponse&) = default;
 };

@@ -23,9 +23,10 @@ Result<IdentitySet> read_set_of(const MetadataRecord& record) {
 }
 
 TEST(IdentitySet, AChangeMakesTheNextRevision) {
-    const auto first = read_identity_set(write_identity_set({}, {credential_for("a")}, 0).value());
+    const auto first =
+        read_identity_set(write_identity_set({}, {credential_for("a")}, {0}).value());
     const auto second =
-        read_identity_set(write_identity_set(*first, {credential_for("b")}, 3).value());
+        read_identity_set(write_identity_set(*first, {credential_for("b")}, {3}).value());
     EXPECT_EQ(second->revision, 2);
     EXPECT_EQ(second->authority, 3);
     EXPECT_EQ(second->image.security().scram.size(), 2U);
@@ -38,7 +39,7 @@ TEST(IdentitySet, HoldsNothingButUsersAclsAndQuotas) {
     EXPECT_FALSE(read_set_of(costly));
     EXPECT_FALSE(read_set_of(ExtensionRecord{"link", "x", BufferSlice::copy_of("x")}));
     EXPECT_FALSE(read_set_of(kafka::ConfigRecord{}));
-    const BufferSlice whole = write_identity_set({}, {credential_for("a")}, 0).value();
+    const BufferSlice whole = write_identity_set({}, {credential_for("a")}, {0}).value();
     for (std::size_t size = 1; size < whole.size(); ++size)
         EXPECT_FALSE(read_identity_set(whole.slice(0, size))) << size;
 }
@@ -47,17 +48,17 @@ TEST(IdentitySet, AChangePastTheLimitIsRefused) {
     Records many;
     for (int i = 0; i < 1000; ++i)
         many.emplace_back(credential_for(std::to_string(i) + std::string(1000, 'x')));
-    EXPECT_EQ(write_identity_set({}, many, 0).error().code(), ErrorCode::kPolicyViolation);
+    EXPECT_EQ(write_identity_set({}, many, {0}).error().code(), ErrorCode::kPolicyViolation);
 }
 
 TEST(IdentitySet, OnlyALaterPrimaryCanLowerTheRevision) {
     const IdentitySet stored{.authority = 2, .revision = 7, .image = {}};
     const IdentitySet older{.authority = 2, .revision = 5, .image = {}};
     const IdentitySet newer{.authority = 2, .revision = 8, .image = {}};
-    EXPECT_TRUE(supersedes(newer, 2, stored));
-    EXPECT_FALSE(supersedes(older, 2, stored));
-    EXPECT_TRUE(supersedes(older, 3, stored));
-    EXPECT_FALSE(supersedes(newer, 0, stored));
+    EXPECT_TRUE(supersedes(newer, {2}, stored));
+    EXPECT_FALSE(supersedes(older, {2}, stored));
+    EXPECT_TRUE(supersedes(older, {3}, stored));
+    EXPECT_FALSE(supersedes(newer, {0}, stored));
 }
 
 }  // namespace

@@ -1,11 +1,10 @@
-// The pair shop with a far standby. The cluster region is both the witness and the far standby.
+// The roles and records of a pair and its far standby. The pair does not name it, as in 0.4.0.
 
 #include "topology/recovery/far_standby.hpp"
 
 #include "common/client/admin_cluster.hpp"
 #include "common/kafka/messages/clients.hpp"
-#include "tests/unit/topology/pair/site_steps.hpp"
-#include "tests/unit/topology/pair/surveyed_status.hpp"
+#include "tests/unit/topology/pair/far_operator.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_release.hpp"
@@ -19,79 +18,13 @@
 namespace sealane::topology::testing {
 namespace {
 
-constexpr const char* kFarLinks = R"(links:
-  - {name: dr, from: shop, to: region, kind: replica, topics: ["orders*", clicks], groups: ["*"], detection: 1s}
-  - {from: region, to: shop, kind: replica, topics: ["orders*", clicks], groups: ["*"], detection: 1s}
-)";
-
-// Runs each command with a new pool, as the command line does.
-struct FarOperator {
-    ThreeSites& sites;
-
-    Task<const Link*> open(std::string name) {
-        co_await reconnect(sites);
-        const Link* const link = sites.topology.find_link(name);
-        co_await orient_far_link(*sites.pool, sites.topology, *link, sites.soon());
-        co_return link;
-    }
-    Task<Status> switch_over(std::string name) {
-        const Link* const link = co_await open(std::move(name));
-        SEALANE_CO_TRY(const auto plan, co_await plan_switchover(*sites.pool, *link, sites.soon()));
-        SEALANE_CO_TRY(const auto done, co_await run_switchover(*sites.pool, plan, 30s));
-        co_await sites.sleep(5s);
-        co_return done.rejoin_error ? Status(fail(*done.rejoin_error)) : Status{};
-    }
-    Task<Status> fail_over(std::string name, FailoverOptions options = {}) {
-        const Link* const link = co_await open(std::move(name));
-        SEALANE_CO_TRY(
-            const auto plan, co_await plan_failover(*sites.pool, *link, options, sites.soon())
-        );
-        SEALANE_CO_CHECK(co_await run_failover(*sites.pool, plan, sites.soon()));
-        co_return Status{};
-    }
-    Task<std::int64_t> rejoin(std::string name) {
-        const Link* const link = co_await open(std::move(name));
-        const auto plan = must(co_await plan_rejoin(*sites.pool, *link, sites.soon()));
-        const auto done = must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
-        co_await sites.sleep(8s);
-        co_return done.salvaged;
-    }
-    Task<void> write(std::string cluster, std::string text, TopicPartition to = kOrders) {
-        EXPECT_TRUE(co_await is_acknowledged(sites, cluster, text, std::move(to)))
-            << text << " at " << cluster;
-        co_await sites.sleep(4s);
-    }
-    Task<void> expect_refusal(std::string cluster) {
-        EXPECT_FALSE(co_await is_acknowledged(sites, cluster, "refused", kOrders, 2s)) << cluster;
-    }
-    Task<void> expect_everywhere(Texts values, TopicPartition partition = kOrders) {
-        co_await reconnect(sites);
-        for (const std::string cluster : {"korea", "tokyo", "region"})
-            EXPECT_EQ(co_await values_at(sites, cluster, partition), values) << cluster;
-    }
-    Task<void> expect_status(Texts parts) {
-        co_await reconnect(sites);
-        // Only operations orient the far link. A status reads it as the file has it.
-        Link& far = sites.topology.links.front();
-        if (far.from != "korea") std::swap(far.from, *far.or_from);
-        const auto status =
-            co_await surveyed_status(sites.world(), sites.topology, whole_scope(sites.topology));
-        const std::string text = answer_text(status.answer);
-        for (const std::string& part : parts)
-            EXPECT_TRUE(text.contains(part)) << part << " is not in:\n" << text;
-        co_await reconnect(sites);
-    }
-    Task<void> apply_to_pair(void (SiteProcess::*action)()) {
-        for (const std::string site : {"korea", "tokyo"}) co_await sites.apply(site, action);
-    }
-};
-
 void play_far(const std::function<Task<void>(ThreeSites&, FarOperator&)>& script) {
-    ThreeSites(1, 1, kFarLinks).play([&script](ThreeSites& sites) -> Task<void> {
-        FarOperator op{sites};
-        co_await op.write("korea", "a");
-        co_await script(sites, op);
-    });
+    ThreeSites(1, 1, kFarLinks, std::getenv("MEMBER") ? "far_standby: region" : "")
+        .play([&script](ThreeSites& sites) -> Task<void> {
+            FarOperator op{sites};
+            co_await op.write("korea", "a");
+            co_await script(sites, op);
+        });
 }
 
 TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {

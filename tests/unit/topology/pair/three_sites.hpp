@@ -16,9 +16,14 @@ class ThreeSites {
     using Process = simulation::SimProcess;
 
     // The hosts of a site are korea-1, korea-2, ... and korea-m1, korea-m2.
-    // `more` is appended to the topology file.
-    explicit ThreeSites(int brokers = 1, std::uint64_t seed = 1, const std::string& more = "")
-        : topology(must(parse_topology(file(brokers) + more, "sites.yaml"))),
+    // `more` is appended to the topology file, and `of_pair` is one more key of the pair.
+    explicit ThreeSites(
+        int brokers = 1,
+        std::uint64_t seed = 1,
+        const std::string& more = "",
+        const std::string& of_pair = ""
+    )
+        : topology(must(parse_topology(file(brokers, of_pair) + more, "sites.yaml"))),
           simulator_(seed, std::getenv("SEALANE_TRACE") != nullptr),
           network_(simulator_) {
         for (const Cluster& cluster : topology.clusters) {
@@ -171,7 +176,7 @@ class ThreeSites {
         std::vector<double> values;
     };
 
-    static std::string file(int brokers) {
+    static std::string file(int brokers, const std::string& of_pair) {
         std::string clusters;
         std::string mirrors;
         for (const std::string site : {"korea", "tokyo", "region"}) {
@@ -200,9 +205,8 @@ pairs:
     synchronous: ["orders*"]
     witness: region
     failover: automatic
-clusters:
-)" + clusters + "mirrors:\n" +
-               mirrors;
+    )" + of_pair +
+               "\nclusters:\n" + clusters + "mirrors:\n" + mirrors;
     }
 
     template <class Server, class Config>
