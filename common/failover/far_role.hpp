@@ -3,8 +3,11 @@
 // their primary. Above that, the far link decides between them and the far standby.
 //
 // A  A turn is an authority epoch of the far link in which a side has begun to write: the near
-//    clusters in even ones, and the far standby in odd ones. No cluster's turn ever falls.
+//    clusters in even ones, and the far standby in odd ones.
 // B  Only its own records let a cluster write. What it hears of a later turn can only stop it.
+// C  Two sides write at once only after a failover, until the old one gets its fence or hears of
+//    the later turn. No lease crosses the far link. tests/unit/broker/pair/far_roles_test.cpp
+//    visits all states.
 
 #include "common/failover/authority_epoch.hpp"
 

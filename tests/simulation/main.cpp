@@ -3,6 +3,7 @@
 
 #include "common/base/mutants.hpp"
 #include "tests/simulation/accidents/accident_plan.hpp"
+#include "tests/simulation/deployments/events.hpp"
 #include "tests/simulation/deployments/pair_table.hpp"
 #include "tests/simulation/deployments/topology_file.hpp"
 #include "tests/simulation/driver/isolated_run.hpp"
@@ -46,6 +47,9 @@ DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
 DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");
 DEFINE_string(plan, "", "with --scenario deployments: run this plan instead of a drawn one");
+DEFINE_string(
+    with_event, "", "with --scenario deployments: only plans with an event that begins so"
+);
 DEFINE_bool(
     pair_table,
     false,
@@ -109,6 +113,8 @@ RunRequest request_for(std::uint64_t seed) {
     request.twice = FLAGS_twice;
     if (!gflags::GetCommandLineFlagInfoOrDie("plan").is_default)
         request.plan = deployments::parse_plan_text(FLAGS_plan).value();
+    else if (!FLAGS_with_event.empty())
+        request.plan = deployments::draw_plan_with_event(seed, FLAGS_with_event);
     return request;
 }
 
@@ -284,6 +290,13 @@ int main(int argc, char** argv) {
     }
     if (const auto plan = deployments::parse_plan_text(FLAGS_plan); !plan) {
         std::fprintf(stderr, "--plan: %s\n", plan.error().detail().c_str());
+        return 64;
+    }
+    const auto is_asked_for = [](const auto& kind) {
+        return kind.name.starts_with(FLAGS_with_event);
+    };
+    if (std::ranges::none_of(deployments::event_table(), is_asked_for)) {
+        std::fprintf(stderr, "--with_event: no event begins with %s\n", FLAGS_with_event.c_str());
         return 64;
     }
     if (FLAGS_hunt) return hunt();

@@ -64,10 +64,10 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
         context.invocation.text("pair"),
         [&](ClusterPool& pool, const Pair& pair, PairDirection direction
         ) -> Task<Result<ExitCode>> {
-            const std::string& primary = pair.clusters.at(direction.primary).value;
+            const std::string& primary = pair.member(direction.writer()).value;
             if (const Error* silent = pool.silent(primary))
                 co_return fail(silent->in("the primary " + primary));
-            if (direction.lacks_primary)
+            if (direction.lacks_primary && !direction.far_writes)
                 co_return fail(
                     ErrorCode::kLeaderNotAvailable,
                     "pair " + pair.name.value +
@@ -77,7 +77,9 @@ Task<ExitCode> run_at_primary_of_pair(CommandContext context, CommandSpec comman
                 const Invocation invocation, at_cluster(context.invocation, command, pair, primary)
             );
             SEALANE_CO_TRY(const Instant limit, command_deadline(context));
-            if (const auto far = co_await find_far_primary(pool, pair, primary, limit))
+            std::optional<StatusFinding> far;
+            if (!pair.far) far = co_await find_far_primary(pool, pair, primary, limit);
+            if (far)
                 note(
                     "warning: " + far->text +
                     "\nTo use the far standby, pass --cluster=" + far->subject

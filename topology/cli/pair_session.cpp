@@ -25,8 +25,9 @@ Task<Result<ExitCode>> run_at_primary(
     const CommandContext& context, ClusterPool& pool, const Pair& pair, const PairBody& body
 ) {
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
-    const std::size_t side = (co_await pair_direction(pool, pair, deadline)).primary;
-    const std::string& name = pair.clusters.at(side).value;
+    const PairDirection now = co_await pair_direction(pool, pair, deadline);
+    const std::string& name = pair.member(now.writer()).value;
+    const std::string& standby = pair.member(now.far_writes ? now.primary : 1 - now.primary).value;
     if (const Error* silent = pool.silent(name)) co_return fail(silent->in("its primary " + name));
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(name));
     SEALANE_CO_CHECK(co_await standby_has_identities(*primary, pair, deadline));
@@ -40,7 +41,7 @@ Task<Result<ExitCode>> run_at_primary(
     co_await of_pair.stop();
     if (code && !(co_await standby_has_identities(*primary, pair, deadline)).value_or(false))
         note(
-            "warning: " + pair.clusters.at(1 - side).value +
+            "warning: " + standby +
             " has not confirmed the pair's latest users, ACLs and quotas. It gets them when it is "
             "connected, and a failover before that loses the changes; see: " +
             SuggestedCommand{"status", {pair.name.value}}.text()

@@ -108,8 +108,9 @@ std::optional<StatusFinding> find_far_takeover(
     return StatusFinding{
         FindingKind::kFarPrimary,
         far.to.value,
-        "the pair refuses writes to the topics of link " + far.name.value + ", because " +
-            far.to.value +
+        (far.far_pair.empty() ? "the pair refuses writes to the topics of link " + far.name.value
+                              : primary + " sends the applications to the far standby") +
+            ", because " + far.to.value +
             (fence.planned ? " is taking over. To finish that, run: "
                            : " has taken over. To fail back, run: ") +
             step.text(),

@@ -29,9 +29,16 @@ NextStep step_of_three_sites(const Link& link, const Flow& pair, const Flow& far
             1, "If both sites of " + own.name + " stay down, fail over to " + third, step.command
         };
     }
+    const bool is_member = !link.far_pair.empty();
     const std::string point = "Point the applications to " + third;
     if (far.from == third && is_pair_lost && far.answer.writes == Writes::kYes)
-        return {1, point + ". Start " + own.name + ", or keep producers away if it is cut off"};
+        return {
+            1,
+            (is_member
+                 ? "Start " + pair.from + " and " + pair.to + ", or keep producers away if they are"
+                 : point + ". Start " + own.name + ", or keep producers away if it is") +
+                " cut off"
+        };
     const bool is_fenced = far.from == third && !own.causes.empty() &&
                            own.causes.front().finding.kind == FindingKind::kFarPrimary;
     if (is_fenced && has_lost(far.answer, third)) {
@@ -41,11 +48,24 @@ NextStep step_of_three_sites(const Link& link, const Flow& pair, const Flow& far
         return {
             1,
             "If " + third + " stays down, fail over to the pair",
-            SuggestedCommand{"link failover", {back}}
+            is_member ? SuggestedCommand{"pair failover", {own.name, pair.from}}
+                      : SuggestedCommand{"link failover", {back}}
         };
     }
     if (is_fenced && far.answer.protection == Protected::kNo)
-        return {1, point + ", and make the pair its standby", own.next.command};
+        return {
+            1,
+            is_member ? "Make " + pair.from + " the standby of " + third
+                      : point + ", and make the pair its standby",
+            own.next.command
+        };
+    if (is_fenced && is_member && step.urgency > own.next.urgency) {
+        // A far standby that cannot serve its clients comes before the failback.
+        if (far.answer.protection != Protected::kYes) return step;
+        return {
+            own.next.urgency, "When " + pair.from + " is fit for it, fail back", own.next.command
+        };
+    }
     if (far.from != third && has_lost(far.answer, third) && pair.can_be_repaired()) return own.next;
     return step.urgency < own.next.urgency ? step : own.next;
 }

@@ -302,8 +302,9 @@ std::string link_command(std::string_view verb, const std::string& link, std::st
 }
 
 SuggestedCommand takeover_command(const std::string& verb, const Link& link) {
-    return link.pair.empty() ? command_for_link("link " + verb, link.name.value)
-                             : SuggestedCommand{"pair " + verb, {link.pair, link.to.value}};
+    const std::string& pair = link.common_pair();
+    return pair.empty() ? command_for_link("link " + verb, link.name.value)
+                        : SuggestedCommand{"pair " + verb, {pair, link.to.value}};
 }
 
 std::string override_advice(const Link& link) {
@@ -315,8 +316,9 @@ std::string override_advice(const Link& link) {
 }
 
 SuggestedCommand suggested_rejoin(const Link& link) {
-    return link.pair.empty() ? SuggestedCommand{"link rejoin", {link.name.value}}
-                             : SuggestedCommand{"pair rejoin", {link.pair}};
+    const std::string& pair = link.common_pair();
+    return pair.empty() ? SuggestedCommand{"link rejoin", {link.name.value}}
+                        : SuggestedCommand{"pair rejoin", {pair}};
 }
 
 SuggestedCommand drill_abort_command(const std::string& link, const std::string& pair) {

@@ -4,6 +4,7 @@
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/far_findings.hpp"
 #include "topology/judge/kafka_findings.hpp"
+#include "topology/judge/member_findings.hpp"
 #include "topology/judge/mirror_findings.hpp"
 #include "topology/judge/primary.hpp"
 #include "topology/judge/remote_findings.hpp"
@@ -64,6 +65,8 @@ class LinkJudge {
         if (is_far_link(link_)) judge_far_link(inquiry_, link_, status_);
         judge_lease();
         if (survey_.depth >= SurveyDepth::kMirrors) judge_mirrors();
+        if (survey_.depth >= SurveyDepth::kMirrors && is_far_link(link_) && !link_.far_pair.empty())
+            judge_far_member(inquiry_, link_, status_);
         if (survey_.depth >= SurveyDepth::kAdvice) {
             warn_of_unseen_denials();
             warn_of_missed_records();

@@ -115,6 +115,28 @@ StatusFinding why_no_primary(const Pair& pair, const PairDirection& direction) {
     };
 }
 
+std::optional<StatusFinding> find_unusable_broker(
+    const Result<kafka::DescribePairResponse>& response, const std::string& cluster
+) {
+    const ErrorCode error = response ? response->error_code : response.error().code();
+    if (error == ErrorCode::kNone) return std::nullopt;
+    const SuggestedCommand apply{"topology apply"};
+    if (error == ErrorCode::kUnsupportedVersion || error == ErrorCode::kResourceNotFound)
+        return StatusFinding{
+            FindingKind::kNoListener,
+            cluster,
+            "no listener for the pair; run: " + apply.text(),
+            apply
+        };
+    return StatusFinding{
+        FindingKind::kBrokerNotReady,
+        cluster,
+        response ? "not ready: " + std::string(name_of(error))
+                 : "no response: " + response.error().to_string(),
+        SuggestedCommand{"cluster brokers", {}, {{"cluster", cluster}}}
+    };
+}
+
 StatusFindings judge_pair_broker(
     const Result<kafka::DescribePairResponse>& response,
     const Pair& pair,
@@ -123,20 +145,7 @@ StatusFindings judge_pair_broker(
 ) {
     const std::string& own = pair.clusters.at(side).value;
     const std::string& other = pair.clusters.at(1 - side).value;
-    const ErrorCode error = response ? response->error_code : response.error().code();
-    const SuggestedCommand apply{"topology apply"};
-    if (error == ErrorCode::kUnsupportedVersion || error == ErrorCode::kResourceNotFound)
-        return {
-            {FindingKind::kNoListener, own, "no listener for the pair; run: " + apply.text(), apply}
-        };
-    if (error != ErrorCode::kNone)
-        return {
-            {FindingKind::kBrokerNotReady,
-             own,
-             response ? "not ready: " + std::string(name_of(error))
-                      : "no response: " + response.error().to_string(),
-             SuggestedCommand{"cluster brokers", {}, {{"cluster", own}}}}
-        };
+    if (auto fault = find_unusable_broker(response, own)) return {*std::move(fault)};
     if (at_primary && response->is_rebuilt) return {lost_data_finding(pair, "this cluster", other)};
     StatusFindings found;
     // An impaired primary gives up its lease on purpose.

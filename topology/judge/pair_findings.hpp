@@ -51,12 +51,18 @@ struct PairDirection {
     bool has_renamed_links = false;  // so the primary is unknown, and lacks_primary is set
     // The far standby has taken over from the pair. The rest is about the near clusters alone.
     bool far_writes = false;
+    bool is_leaving_for_far =
+        false;  // a switchover to it has fenced the primary, and has not ended
     // The member that applications write to, as an index for Pair::member().
     [[nodiscard]] std::size_t writer() const { return far_writes ? kFarMember : primary; }
 };
 
 [[nodiscard]] StatusFinding why_no_primary(const Pair& pair, const PairDirection& direction);
 
+// Returns nothing if the broker has described its part in the pair.
+[[nodiscard]] std::optional<StatusFinding> find_unusable_broker(
+    const Result<kafka::DescribePairResponse>& response, const std::string& cluster
+);
 // Returns nothing for a broker that does its part. `side` is its cluster's index in the pair.
 [[nodiscard]] StatusFindings judge_pair_broker(
     const Result<kafka::DescribePairResponse>& response,

@@ -164,18 +164,22 @@ Primary find_primary(Inquiry& inquiry, const Link& link) {
     return primary;
 }
 
-AuthorityEpoch latest_far_turn(
-    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members
+void add_far_turn(
+    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members, PairDirection& direction
 ) {
     AuthorityEpoch latest;
+    bool primary_is_open = true;
     for (const Text& member : members) {
         const Result<ClusterRoles>& roles = inquiry.roles(member.value);
         if (!roles) continue;
         const auto side =
             pair.far->cluster == member.value ? failover::FarSide::kFar : failover::FarSide::kNear;
-        latest = std::max(latest, client::far_role_of(*roles, pair.far->link.value, side).turn);
+        const failover::FarRole role = client::far_role_of(*roles, pair.far->link.value, side);
+        latest = std::max(latest, role.turn);
+        if (pair.member(direction.primary) == member.value) primary_is_open = role.is_open;
     }
-    return latest;
+    direction.far_writes = latest.target_writes();
+    direction.is_leaving_for_far = !direction.far_writes && !primary_is_open;
 }
 
 ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link) {

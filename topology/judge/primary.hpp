@@ -1,7 +1,6 @@
 #pragma once
 // Finds the cluster that applications write to.
 
-#include "common/failover/authority_epoch.hpp"
 #include "topology/judge/inquiry.hpp"
 
 namespace sealane::topology {
@@ -21,9 +20,9 @@ struct Primary {
 // replica link, a pair, or a pair and its far standby. A link and its reverse link agree.
 [[nodiscard]] Primary find_primary(Inquiry& inquiry, const Link& link);
 
-// The latest turn that these members of a pair with a far standby report (failover::FarRole).
-[[nodiscard]] AuthorityEpoch latest_far_turn(
-    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members
+// Adds what these members of a pair with a far standby report about the far link.
+void add_far_turn(
+    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members, PairDirection& direction
 );
 
 // The steps of find_primary(), for callers that must not wait for the other clusters.

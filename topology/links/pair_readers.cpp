@@ -169,7 +169,7 @@ Task<Result<std::string>> find_expiring_local_certificate(PartRequest request) {
 
 Task<Result<std::string>> try_pair_listener(PartRequest request) {
     const Pair& pair = pair_of_request(request);
-    const std::size_t side = pair.clusters[0] == request.name ? 0 : 1;
+    const std::size_t side = pair.index_of(request.name).value_or(0);
     co_return co_await pair_listener_problem(request.pool, pair, side, request.deadline);
 }
 

@@ -21,7 +21,7 @@ Task<std::string> pair_listener_problem(
             pool.world(), options, std::min(deadline, pool.world().now() + ResponseTimeout(2s))
         );
         if (!refusing.empty())
-            co_return "the pair listener of " + pair.clusters.at(side).value + " at " +
+            co_return "the pair listener of " + pair.member(side).value + " at " +
                 refusing.front() +
                 " refuses Kerberos tickets; if that remains after kinit, put the host's current "
                 "key into its keytab, and run: " +
@@ -42,8 +42,8 @@ Task<std::string> pair_listener_problem(
         pool.world(), options.bootstrap, try_broker
     );
     if (refusal.empty()) co_return "";
-    co_return "a client cannot connect to the pair listener of " + pair.clusters.at(side).value +
-        ": " + refusal + "; renew the certificates with sealane domain issue " + tls.domain +
+    co_return "a client cannot connect to the pair listener of " + pair.member(side).value + ": " +
+        refusal + "; renew the certificates with sealane domain issue " + tls.domain +
         ", and run: " + SuggestedCommand{"topology apply"}.text();
 }
 

@@ -20,12 +20,11 @@ runtime::Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair,
     co_await inquire(pool, link, judge, deadline);
     if (!pair.far) co_return direction;
     std::vector<Text> asked(pair.clusters.begin(), pair.clusters.end());
-    const auto judge_far = [&](Inquiry& inquiry) {
-        direction.far_writes = latest_far_turn(inquiry, pair, asked).target_writes();
-    };
+    const auto judge_far = [&](Inquiry& inquiry) { add_far_turn(inquiry, pair, asked, direction); };
     co_await inquire(pool, link, judge_far, deadline);
     // A far standby that is down must not delay the commands for a primary that works.
-    if (!direction.far_writes && pool.silent(pair.member(direction.primary).value) == nullptr)
+    if (!direction.far_writes && !direction.is_leaving_for_far &&
+        pool.silent(pair.member(direction.primary).value) == nullptr)
         co_return direction;
     co_await pool.call({pair.far->cluster.value}, deadline);
     asked.push_back(pair.far->cluster);

@@ -299,11 +299,11 @@ Task<Result<TopicOrigins>> read_topic_origins(
     if (const Pair* const pair =
             topology.find_cluster(cluster) == nullptr ? topology.find_pair(cluster) : nullptr) {
         const PairDirection direction = co_await pair_direction(pool, *pair, deadline);
-        if (direction.lacks_primary)
+        if (direction.lacks_primary && !direction.far_writes)
             co_return fail(
                 ErrorCode::kLeaderNotAvailable, "pair " + cluster + " has no primary now"
             );
-        cluster = pair->clusters.at(direction.primary).value;
+        cluster = pair->member(direction.writer()).value;
     }
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(cluster));
     if (topology.find_cluster(cluster)->kind == ClusterKind::kKafka)

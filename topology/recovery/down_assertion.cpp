@@ -11,7 +11,10 @@ runtime::Task<Result<FailoverOptions>> check_down_assertion(
 ) {
     const std::set<std::string> named(down.begin(), down.end());
     const bool names_witness = link.witness && named.contains(link.witness->value);
-    if (!named.contains(lost) || named.size() != (names_witness ? 2U : 1U))
+    // A far standby usually takes over because both clusters of its pair are lost.
+    const bool names_partner =
+        lost == link.from.value && link.or_from && named.contains(link.or_from->value);
+    if (!named.contains(lost) || named.size() != (names_witness || names_partner ? 2U : 1U))
         co_return fail(
             ErrorCode::kBadConfig,
             "this command continues without " + lost + ", so write --down=" + lost +

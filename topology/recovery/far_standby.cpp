@@ -107,6 +107,19 @@ Task<std::string> doubt_about_pair_fence(ClusterPool& pool, const Link& link) {
         " could accept writes beside " + link.to.value;
 }
 
+// Refuses a switchover after which the applications would find no primary, or outdated ACLs.
+Task<Status> check_member_serves(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Link* const far = far_link_of(pool.topology(), link);
+    const auto asked = co_await ask_links(pool, std::vector(1, far), deadline);
+    for (const FindingKind kind :
+         {FindingKind::kNoListener, FindingKind::kNoContact, FindingKind::kStandbyIncomplete})
+        if (const StatusFinding* const found = first_finding(asked.front().findings, kind))
+            co_return fail(
+                ErrorCode::kInvalidRequest, "nothing was changed, because " + found->text
+            );
+    co_return Status{};
+}
+
 }  // namespace
 
 bool knows_far_fence(const kafka::ApiVersionsResponse& versions) {
@@ -122,6 +135,19 @@ Task<std::vector<std::string>> far_takeover_notes(ClusterPool& pool, const Link&
     const Pair* const pair =
         source_pair_of(pool.topology(), reversed != nullptr ? *reversed : link);
     if (pair == nullptr) co_return notes;
+    if (pool.silent(link.from.value) != nullptr)
+        notes.push_back(
+            "No lease stops " + link.from.value +
+            ". If it still runs, it accepts writes until it hears of this takeover, and those "
+            "records end in the salvage."
+        );
+    if (!link.far_pair.empty()) {
+        notes.emplace_back(
+            "Applications follow by themselves. Consumers rejoin their groups at the last "
+            "replicated commit, and open transactions are aborted."
+        );
+        co_return notes;
+    }
     const std::string repoint = "Applications do not follow by themselves: point them to ";
     if (reversed != nullptr) {
         notes.push_back(repoint + "pair " + pair->name.value + " again.");
@@ -180,6 +206,7 @@ Task<Status> check_far_switchover(ClusterPool& pool, const Link& link, Instant d
     const auto asked = co_await ask_links(pool, std::vector(1, inner), deadline);
     const LinkStatus& status = asked.front();
     if (status.verdict == LinkHealth::kOk && !status.rests && !status.is_taken()) {
+        if (!link.far_pair.empty()) co_return co_await check_member_serves(pool, link, deadline);
         const std::string doubt = co_await doubt_about_pair_fence(pool, link);
         if (doubt.empty()) co_return Status{};
         co_return fail(
@@ -194,7 +221,7 @@ Task<Status> check_far_switchover(ClusterPool& pool, const Link& link, Instant d
         "a switchover needs both clusters of pair " + inner->pair + ", but link " + status.link +
             " is " + status.verdict_and_cause() +
             ". Nothing was changed.\nRepair the pair, or stop the producers and run: " +
-            link_command("failover", link.name.value, " --force")
+            takeover_command("failover", link).with({{"force"}}).text()
     );
 }
 
@@ -211,8 +238,8 @@ Task<Status> check_far_failover(
     co_return fail(
         ErrorCode::kInvalidRequest,
         inner->to.value + " answers, so the pair can continue there: " +
-            takeover_command("failover", *inner).text() +
-            "\nTo give up the whole pair: " + link_command("failover", link.name.value, " --force")
+            takeover_command("failover", *inner).text() + "\nTo give up the whole pair: " +
+            takeover_command("failover", link).with({{"force"}}).text()
     );
 }
 

@@ -1,6 +1,7 @@
 #include "topology/recovery/site.hpp"
 
 #include "common/runtime/task_group.hpp"
+#include "topology/judge/link_findings.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
@@ -179,11 +180,11 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
         }
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "a pair and its far standby change roles only by the name of their link: " +
-                link_command(
-                    order.kind == SiteOrder::Kind::kFailover ? "failover" : "switchover",
-                    link.name.value
+            "a pair and its far standby change roles only when you name them: " +
+                takeover_command(
+                    order.kind == SiteOrder::Kind::kFailover ? "failover" : "switchover", link
                 )
+                    .text()
         );
     }
     if (const auto upstream = co_await upstream_primary(pool, link, deadline)) {

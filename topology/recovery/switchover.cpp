@@ -152,7 +152,7 @@ Task<std::string> why_clients_cannot_connect(
     ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
 ) {
     std::string problem = co_await pair_listener_problem(pool, pair, side, deadline);
-    const std::string& name = pair.clusters.at(side).value;
+    const std::string& name = pair.member(side).value;
     const auto cluster = pool.get(name);
     if (!problem.empty() || !cluster) co_return problem;
     deadline = std::min(deadline, pool.world().now() + ResponseTimeout(2s));
@@ -171,13 +171,14 @@ Task<std::string> why_clients_cannot_connect(
 
 // If both sides fail, the fault may lie in this machine's files, and a switchover does no harm.
 Task<Status> check_clients_can_follow(ClusterPool& pool, const Link& link, Instant deadline) {
-    const Pair* pair = pool.topology().find_pair(link.pair);
+    const Pair* pair = pool.topology().find_pair(link.common_pair());
     if (pair == nullptr) co_return Status{};
-    const std::size_t standby = pair->clusters.at(0).value == link.to.value ? 0 : 1;
+    const std::size_t standby = pair->index_of(link.to.value).value_or(0);
     const std::string problem = co_await why_clients_cannot_connect(pool, *pair, standby, deadline);
     if (problem.empty()) co_return Status{};
-    const std::string at_primary =
-        co_await why_clients_cannot_connect(pool, *pair, 1 - standby, deadline);
+    const std::string at_primary = co_await why_clients_cannot_connect(
+        pool, *pair, pair->index_of(link.from.value).value_or(0), deadline
+    );
     if (!at_primary.empty()) co_return Status{};
     co_return fail(ErrorCode::kInvalidRequest, "nothing was changed, because " + problem);
 }

@@ -22,19 +22,20 @@ constexpr Duration kLookAtPrimaryEvery = 250ms;
 Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant deadline) {
     std::string why;
     const Link* const outward = reverse_link(pool.topology(), link);
-    if (!link.pair.empty()) {
+    if (!link.common_pair().empty()) {
         const auto cluster = pool.get(link.to.value);
         if (!cluster) co_return cluster.error().to_string();
         const auto pair =
-            co_await (*cluster)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+            co_await (*cluster)->send_any(kafka::DescribePairRequest{link.common_pair()}, deadline);
         const ErrorCode error = pair ? pair->error_code : pair.error().code();
         if (error != ErrorCode::kNone)
             co_return "its pair listener does not respond: " + std::string(name_of(error));
         if (pair->is_rebuilt || pair->awaits_takeover) co_return "it has lost the pair's data";
         // A broker that has just started waits for the other cluster for a limited time.
         const bool is_starting = pair->route == kafka::kPairWaits && pair->other_view_age_ms < 0;
-        if (pair->route == kafka::kPairServes) co_return "";
-        if (is_starting && outward != nullptr)
+        // A new near primary keeps sending clients to a far standby that has taken over.
+        if ((link.pair.empty() ? pair->far.route : pair->route) == kafka::kPairServes) co_return "";
+        if (is_starting && outward != nullptr && !link.pair.empty())
             if (const Status has = co_await check_has_pairs_data(pool, *outward, deadline); !has)
                 co_return has.error().detail();
         if (is_starting) co_return std::string(kAwaitsOtherCluster);

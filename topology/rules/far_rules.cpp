@@ -40,7 +40,9 @@ void judge_far_links(Judgement& judgement) {
                 link.acls_mark,
                 where,
                 "a link between a pair and its far standby replicates no ACLs",
-                "remove acls, and create the ACLs at " + far->to.value
+                link.far_pair.empty()
+                    ? "remove acls, and add far_standby: " + far->to.value + " to the pair"
+                    : "remove acls; the far standby has the pair's own ACLs"
             );
     }
 }
@@ -63,6 +65,51 @@ void judge_far_topics(Judgement& judgement) {
                     (far == &link ? "the pair" : "link " + far->name.value),
                 far == &link ? "replicate them with a link of their own"
                              : "name the pair under to, and give both links the same topics"
+            );
+    }
+}
+
+void judge_unnamed_far_standbys(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        const Pair* const pair = is_far_link(link) ? source_pair_of(topology, link) : nullptr;
+        // A pair has one far member. Further copies serve other purposes.
+        if (pair == nullptr || pair->far) continue;
+        const std::string& far = link.to.value;
+        judgement.find(
+            link.to.mark,
+            "link " + link.name.value,
+            "the applications of pair " + pair->name.value + " cannot follow to " + far +
+                ", which has no pair listener" +
+                (pair->client_domain ? ", and knows neither their certificates nor their ACLs" : ""
+                ),
+            "add far_standby: " + far + " to the pair; nothing is copied again"
+        );
+    }
+}
+
+void judge_links_of_far_members(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        const Pair* const pair = topology.find_pair(link.far_pair);
+        if (pair == nullptr) continue;
+        const std::string where = "link " + link.name.value;
+        const NameSet probes = NameSet::just("drill." + pair->name.value + ".*");
+        const std::vector carried{source_topics(link), probes, NameSet::just("salvage.*")};
+        const Link& within_pair = *topology.find_link(pair->links[0].value);
+        if (const auto name = find_name({source_topics(within_pair)}, carried))
+            judgement.find(
+                link.topics.mark,
+                where,
+                "it leaves out topics of pair " + pair->name.value + ", such as '" + *name + "'",
+                "give it the pair's topics"
+            );
+        if (const auto name = find_name({NameSet::of(pair->groups)}, {NameSet::of(link.groups)}))
+            judgement.find(
+                link.mark,
+                where,
+                "it leaves out groups of pair " + pair->name.value + ", such as '" + *name + "'",
+                "give it the pair's groups"
             );
     }
 }

@@ -52,6 +52,8 @@ void judge_split_pairs(Judgement& judgement);
 void judge_links_from_half_a_pair(Judgement& judgement);
 void judge_far_links(Judgement& judgement);
 void judge_far_topics(Judgement& judgement);
+void judge_unnamed_far_standbys(Judgement& judgement);
+void judge_links_of_far_members(Judgement& judgement);
 void judge_pairs(Judgement& judgement);
 void judge_reverse_links(Judgement& judgement);
 // pair_listener_rules.cpp

@@ -739,6 +739,24 @@ constexpr std::array kRules{
         "Use a listener with TLS, or SCRAM.",
         judge_cleartext_logins
     },
+    Rule{
+        "T079",
+        kWarning,
+        "a far standby that its pair does not name",
+        "It keeps the records, but has none of the pair's listener, users and ACLs, so "
+        "applications "
+        "cannot follow to it.",
+        "Add `far_standby` to the pair, and keep the links. Nothing is copied again.",
+        judge_unnamed_far_standbys
+    },
+    Rule{
+        "T080",
+        kError,
+        "a far standby with only a part of its pair",
+        "Applications would not find the other topics and groups after a failover.",
+        "Give its links the topics and groups of the pair.",
+        judge_links_of_far_members
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.

@@ -157,9 +157,13 @@ ShownStatus recover(Deployment& deployment) {
     return status;
 }
 
+enum class Operator : std::uint8_t { kWatches, kAway };
+
 // Waits until every aggregate calls itself complete. The operator keeps watching, because a link
 // may notice a fault only with the next record.
-std::map<std::string, Admissions> await_completeness(Deployment& deployment) {
+std::map<std::string, Admissions> await_completeness(
+    Deployment& deployment, Operator who = Operator::kWatches
+) {
     const Ledger& ledger = deployment.applications.ledger();
     const auto last_ms = std::ranges::max(ledger, {}, &SentRecord::acknowledged_ms).acknowledged_ms;
     std::map<std::string, Admissions> admitted;
@@ -169,7 +173,7 @@ std::map<std::string, Admissions> await_completeness(Deployment& deployment) {
             const Completeness claim = completeness_in(deployment.layout, reply);
             admitted[place.name] = claim.admitted;
             if (claim.until_ms > last_ms) break;
-            if (attempt % 5 == 0) recover(deployment);
+            if (attempt % 5 == 0 && who == Operator::kWatches) recover(deployment);
             if (attempt == 20) deployment.report("never-complete", reply.summary());
             deployment.wait(kDeliveryTime);
         }
@@ -296,6 +300,24 @@ void check_quiet_moment(Deployment& deployment) {
     check_verify(deployment);
     check_group(deployment);
     deployment.has_deleted_topic = false;
+    deployment.settled = deployment.applications.ledger().size();
+}
+
+void check_at_far_standby(Deployment& deployment) {
+    if (deployment.has_failed()) return;
+    deployment.wait(kDeliveryTime);
+    const ShownStatus status = read_status(deployment);
+    for (const std::string& site : write_and_check_answers(deployment, status))
+        deployment.report("failed-write", site + " refuses records while far is the primary");
+    std::map<std::string, Admissions> admitted = await_completeness(deployment, Operator::kAway);
+    if (deployment.has_failed()) return;
+    const bool splits_keys = read_status(deployment).findings.contains("equal keys");
+    const Judge judge = read_when_lake_is_complete(deployment);
+    for (const Place& place : deployment.layout.places) {
+        admitted[place.name].splits_keys = splits_keys;
+        if (!place.topic.empty()) check_place(deployment, judge, place, admitted[place.name]);
+    }
+    check_group(deployment);
     deployment.settled = deployment.applications.ledger().size();
 }
 

@@ -13,6 +13,10 @@ void check_during_fault(Deployment& deployment);
 // must hold, and the status, "complete until" and `verify` must say so.
 void check_quiet_moment(Deployment& deployment);
 
+// While all hosts run, the far standby is the primary and the operator leaves it so: the
+// applications, the links and the group must work there, and the status must say so.
+void check_at_far_standby(Deployment& deployment);
+
 // A restored aggregate must have what it had at the last quiet moment, before any link adds to it.
 void check_restored(Deployment& deployment, const Place& place);
 

@@ -316,6 +316,51 @@ void restore_during_failover(Deployment& deployment, const std::string& site) {
     check_salvaged(deployment, pair, ids_in(*stranded));
 }
 
+void switch_to_far_standby(Deployment& deployment, const std::string& name) {
+    const Place& pair = deployment.layout.place_of(name);
+    run_or_report(deployment, concat("sealane switchover ", pair.name_in_file(), " far"));
+    check_at_far_standby(deployment);
+}
+
+// One side of the far link writes while the other is cut off, and then loses power. The operator
+// fails over as the status advises.
+void lose_side_of_far_link(
+    Deployment& deployment, const Place& pair, const Subjects& lost, const Subjects& surviving
+) {
+    Machines& machines = deployment.machines;
+    for (const std::string& one : lost)
+        for (const std::string& other : surviving) machines.cut_between(one, other);
+    deployment.applications.write();
+    deployment.wait(3s);
+    const auto stranded = deployment.applications.read(pair);
+    if (!stranded) return deployment.report("unreadable", pair.name);
+    for (const std::string& cluster : lost) machines.switch_off(cluster);
+    machines.reconnect_all();
+    deployment.loses_side_of_far_link = true;
+    deployment.wait(12s);
+    follow_advice(deployment, 30s);
+    deployment.loses_side_of_far_link = false;
+    for (const std::string& site : deployment.applications.write())
+        deployment.report("failed-write", site + " refuses records after the advised failover");
+    check_during_fault(deployment);
+    for (const std::string& cluster : lost) machines.switch_on(cluster);
+    deployment.apply();
+    check_quiet_moment(deployment);
+    check_salvaged(deployment, pair, ids_in(*stranded));
+}
+
+void lose_near_sites(Deployment& deployment, const std::string& name) {
+    const Place& pair = deployment.layout.place_of(name);
+    lose_side_of_far_link(deployment, pair, {pair.clusters[0], pair.clusters[1]}, {"far"});
+}
+
+void lose_far_primary(Deployment& deployment, const std::string& name) {
+    const Place& pair = deployment.layout.place_of(name);
+    switch_to_far_standby(deployment, name);
+    if (deployment.has_failed()) return;
+    lose_side_of_far_link(deployment, pair, {"far"}, {pair.clusters[0], pair.clusters[1]});
+}
+
 constexpr EventKind kEventKinds[] = {
     {"power-outage", 2, "", any_cluster, power_outage},
     {"network-outage", 1, "", any_cluster, network_outage},
@@ -335,6 +380,9 @@ constexpr EventKind kEventKinds[] = {
     {"move", 4, "groups-links", the_group, move_group},
     {"evacuate", 4, "groups-links", the_group, evacuate_group},
     {"switchover", 3, "pair", any_pair, switch_over},
+    {"far-drill", 4, "far-standby=member", any_pair, switch_to_far_standby},
+    {"far-takeover", 4, "far-standby=member", any_pair, lose_near_sites},
+    {"far-loss", 3, "far-standby=member", any_pair, lose_far_primary},
     {"restore-in-failover",
      3,
      "pair=first-region",

@@ -53,7 +53,8 @@ Layout::Layout(Choices chosen) : choices(std::move(chosen)) {
                                                       : last;
     pair.clusters.push_back(pair.name + "-b");
     if (choices["pair-mode"] == "automatic") places.push_back({"witness", Tier::kWitness});
-    if (choices.has("far-standby"))
+    if (choices.meets("far-standby=member")) pair.clusters.emplace_back("far");
+    if (choices.meets("far-standby=yes"))
         places.push_back({"far", Tier::kFarStandby, pair.topic, 0, {pair.name}});
 }
 

@@ -24,7 +24,7 @@ inline constexpr std::int64_t kCompactionLagMs = 40'000;
 
 enum class Tier : std::uint8_t { kSite, kRegion, kGlobal, kLake, kFarStandby, kWitness };
 
-// What an application connects to: one cluster, or a pair.
+// What an application connects to: one cluster, or a pair with all of its members.
 struct Place {
     std::string name;
     Tier tier = Tier::kSite;
@@ -39,7 +39,8 @@ struct Place {
     bool is_kafka = false;           // a Sealane broker without its private APIs stands in
     int added_fields = 0;            // to the schema of a site's producers
 
-    [[nodiscard]] bool is_pair() const { return clusters.size() == 2; }
+    [[nodiscard]] bool is_pair() const { return clusters.size() >= 2; }
+    [[nodiscard]] bool has_far_member() const { return clusters.size() == 3; }
     [[nodiscard]] bool is_aggregate() const {
         return tier == Tier::kRegion || tier == Tier::kGlobal;
     }

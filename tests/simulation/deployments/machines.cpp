@@ -140,14 +140,16 @@ void Machines::switch_off(const std::string& cluster) {
 }
 
 void Machines::disconnect(const std::string& cluster) {
-    for (const std::string& other : layout_.clusters()) {
-        if (other == cluster) continue;
-        for (const std::string& inside : layout_.hosts(cluster))
-            for (const std::string& outside : layout_.hosts(other)) {
-                network_.cut(inside, outside);
-                network_.cut(outside, inside);
-            }
-    }
+    for (const std::string& other : layout_.clusters())
+        if (other != cluster) cut_between(cluster, other);
+}
+
+void Machines::cut_between(const std::string& cluster, const std::string& other) {
+    for (const std::string& inside : layout_.hosts(cluster))
+        for (const std::string& outside : layout_.hosts(other)) {
+            network_.cut(inside, outside);
+            network_.cut(outside, inside);
+        }
 }
 
 void Machines::reconnect_all() {

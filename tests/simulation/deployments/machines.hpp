@@ -37,6 +37,7 @@ class Machines {
     [[nodiscard]] bool is_on(const std::string& cluster) const { return !off_.contains(cluster); }
     // Drops all packets between this cluster's hosts and those of other clusters.
     void disconnect(const std::string& cluster);
+    void cut_between(const std::string& cluster, const std::string& other);
     void reconnect_all();
     [[nodiscard]] Disk& disk(const std::string& host) { return server(host).disk(); }
 

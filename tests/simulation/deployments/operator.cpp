@@ -108,7 +108,7 @@ constexpr ManualRemedy kManualRemedies[] = {
 
 // An asynchronous failover warns that it loses the records which are not replicated yet.
 void accept_failover_loss(Deployment& deployment) {
-    if (deployment.layout.choices.has("pair-mode")) return;
+    if (deployment.layout.choices.has("pair-mode") && !deployment.loses_side_of_far_link) return;
     for (const Place& place : deployment.layout.places)
         if (place.is_pair())
             deployment.applications.give_up(

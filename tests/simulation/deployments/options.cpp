@@ -18,7 +18,8 @@ std::span<const Option> option_table() {
         {"groups-links", {{"no"}, {"yes"}}, "regions=2"},
         {"pair", {{"none"}, {"first-site"}, {"first-region"}, {"last-place"}}},
         {"pair-mode", {{"asynchronous"}, {"synchronous"}, {"automatic"}}, "pair"},
-        {"far-standby", {{"no"}, {"yes"}}, "pair"},
+        // With "yes", the far standby is a place of its own that the pair does not name.
+        {"far-standby", {{"no"}, {"yes"}, {"member"}}, "pair"},
         {"fleet", {{"no"}, {"yes"}}},
         {"intermittent", {{"no"}, {"yes"}}},
         {"east-brokers", {{"1"}, {"3"}}},

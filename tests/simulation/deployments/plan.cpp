@@ -93,6 +93,14 @@ Plan draw_plan(std::uint64_t seed) {
     return plan;
 }
 
+Plan draw_plan_with_event(std::uint64_t seed, std::string_view prefix) {
+    const auto is_wanted = [prefix](const Event& event) { return event.kind.starts_with(prefix); };
+    for (Rng seeds(seed);;)
+        if (Plan plan = draw_plan(seeds.below(UINT64_MAX));
+            std::ranges::any_of(plan.events, is_wanted))
+            return plan;
+}
+
 Result<Plan> parse_plan(const std::vector<std::string>& lines) {
     Plan plan;
     for (const std::string& line : lines) {

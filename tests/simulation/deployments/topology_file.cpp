@@ -169,7 +169,9 @@ class FileWriter {
     void add_pair(const Place& place) {
         add_crossings(place, place);
         const std::string name = place.name_in_file();
-        std::string keys = "name: " + name + ", clusters: " + yaml_list(place.clusters);
+        std::string keys =
+            "name: " + name + ", clusters: " + yaml_list({place.clusters[0], place.clusters[1]});
+        if (place.has_far_member()) keys += ", far_standby: " + place.clusters.back();
         keys += ", topics: [" + place.topic + ", drill." + name + ".*], clients: {tls: none}";
         if (choices_.has("pair-mode")) keys += ", synchronous: true";
         if (choices_["pair-mode"] == "automatic")

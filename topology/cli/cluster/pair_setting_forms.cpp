@@ -14,7 +14,7 @@ using runtime::Task;
 
 enum class SettingSites : std::uint8_t { kPrimary, kBoth };
 
-// The standby comes first, so that a change which it refuses does not reach the clients.
+// The standbys come first, so that a change which they refuse does not reach the clients.
 Task<Result<std::vector<std::string>>> responding_sites(
     CommandContext context, SettingSites wanted
 ) {
@@ -28,10 +28,13 @@ Task<Result<std::vector<std::string>>> responding_sites(
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
     SEALANE_CO_TRY(const Pair* const pair, named_pair(topology, context.invocation.text("pair")));
     ClusterPool pool = open_pool(context, topology);
-    const std::size_t primary = (co_await pair_direction(pool, *pair, deadline)).primary;
+    const Text& primary = pair->member((co_await pair_direction(pool, *pair, deadline)).writer());
     std::vector<std::string> sites;
-    if (wanted == SettingSites::kBoth) sites.push_back(pair->clusters.at(1 - primary).value);
-    sites.push_back(pair->clusters.at(primary).value);
+    for (const Text& member : pair->members())
+        if (wanted == SettingSites::kBoth && member != primary.value) sites.push_back(member.value);
+    sites.push_back(primary.value);
+    if (pair->far && wanted == SettingSites::kBoth)
+        co_await pool.call({pair->far->cluster.value}, deadline);
     std::optional<Error> error;
     for (const std::string& site : sites)
         if (const Error* silent = pool.silent(site))
@@ -88,14 +91,14 @@ void note_one_sided_change(const ClusterSession& session, const std::vector<std:
     const auto topology = command_topology(session.context);
     if (!topology) return;
     for (const Pair& pair : topology->pairs)
-        for (const std::size_t side : {0U, 1U})
-            if (pair.clusters.at(side) == session.name)
-                note(
-                    pair.clusters.at(1 - side).value +
-                    ", the other cluster of the pair, was not changed; to change both, replace "
-                    "--cluster by --pair=" +
-                    pair.name.value
-                );
+        if (const auto side = pair.index_of(session.name))
+            note(
+                (pair.far
+                     ? "the other members of the pair were not changed; to change all"
+                     : pair.clusters.at(1 - *side).value +
+                           ", the other cluster of the pair, was not changed; to change both") +
+                ", replace --cluster by --pair=" + pair.name.value
+            );
 }
 
 }  // namespace sealane::topology

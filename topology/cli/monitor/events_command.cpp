@@ -22,7 +22,7 @@ using runtime::Task;
 constexpr std::int64_t kMostEventsShown = 100'000;
 
 bool is_side_of(const Pair& pair, const std::string& cluster) {
-    return pair.clusters[0].value == cluster || pair.clusters[1].value == cluster;
+    return pair.index_of(cluster).has_value();
 }
 
 // Changes to a whole cluster, such as its settings and ACLs, concern each of its pairs.
@@ -31,8 +31,11 @@ bool concerns_pair(const Pair& pair, const std::string& cluster, const audit::Ev
     const std::string kind = event.action.substr(0, event.action.find('.'));
     if (kind == "link" || kind == "pair" || kind == "witness" || kind == "drill") {
         const std::string name = event.resource.substr(0, event.resource.find('/'));
-        return name == pair.name.value || name == pair.links[0].value ||
-               name == pair.links[1].value;
+        const auto has = [&name](const std::array<Text, 2>& links) {
+            return std::ranges::count(links, name, &Text::value) > 0;
+        };
+        return name == pair.name.value || has(pair.links) ||
+               (pair.far && (pair.far->link == name || has(pair.far->failback_links)));
     }
     if (!is_side_of(pair, cluster)) return kind == "audit";
     if (kind == "group")

@@ -12,6 +12,7 @@
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/group_kinds_check.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/down_assertion.hpp"
@@ -184,6 +185,16 @@ void print_failover(
     print(source + "\n");
 }
 
+// No lease stops a pair when its far standby takes over.
+std::string failover_question(const ClusterPool& pool, const FailoverPlan& plan) {
+    const Link& link = plan.link;
+    if (far_link_of(pool.topology(), link) == nullptr || pool.silent(link.from.value) == nullptr ||
+        plan.options.primary_is_down)
+        return "Fail over to " + link.to.value + "?";
+    return "Is " + link.from.value + " off, or cut off from all applications? Fail over to " +
+           link.to.value + "?";
+}
+
 Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     const FailoverOptions options = session.options();
     const auto make_plan = [&] {
@@ -201,7 +212,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
         };
         const auto end = co_await confirm_plan<FailoverPlan>(
             session.context,
-            "Fail over to " + plan.link.to.value + "?",
+            failover_question(session.pool, plan),
             plan,
             plan_again,
             is_same_failover
@@ -723,6 +734,24 @@ Task<ExitCode> run_link_operation(
 
 Task<ExitCode> run_link_waiver(CommandContext context, ClusterPool& pool, const Link& link) {
     return on_chosen_link(std::move(context), pool, link, waive);
+}
+
+Task<bool> awaits_rejoin(CommandContext context, Topology topology, std::string name) {
+    const auto deadline = command_deadline(context);
+    if (!deadline) co_return false;
+    const Link& link = *topology.find_link(name);
+    ClusterPool pool = open_pool(context, topology);
+    co_await orient_far_link(pool, topology, link, *deadline);
+    co_await pool.call({link.from.value, link.to.value}, *deadline);
+    bool awaits = false;
+    if (pool.silent(link.from.value) == nullptr && pool.silent(link.to.value) == nullptr) {
+        const auto plan = co_await plan_rejoin(pool, link, *deadline);
+        // The rejoin itself reports any other error.
+        awaits = plan ? plan->stage != RejoinPlan::Stage::kFollows
+                      : plan.error().code() != ErrorCode::kInvalidRequest;
+    }
+    co_await pool.stop();
+    co_return awaits;
 }
 
 ExitCode report_unmoved_primary(

@@ -18,6 +18,11 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<ExitCode> run_link_waiver(
     CommandContext context, ClusterPool& pool, const Link& link
 );
+// Whether a rejoin over the link has work to do. It has none if one of its clusters is silent, or
+// if it would be refused because nothing was taken over.
+[[nodiscard]] runtime::Task<bool> awaits_rejoin(
+    CommandContext context, Topology topology, std::string name
+);
 // Reports that a switchover, failover or failback has nothing to do.
 [[nodiscard]] ExitCode report_unmoved_primary(
     const Invocation& invocation, const Subject& subject, const std::string& primary

@@ -1,4 +1,4 @@
-// The recovery verbs for a pair. Each chooses one of the pair's two links, and runs on that.
+// The recovery verbs for a pair. Each chooses one of the pair's links, and runs on that.
 
 #include "common/link/leases.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -6,10 +6,13 @@
 #include "topology/cli/pair_forms.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/recovery/link_recovery.hpp"
+#include "topology/judge/member_steps.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/recovery/working_primary.hpp"
 #include "topology/report/pair_report.hpp"
+
+#include <algorithm>
 
 namespace sealane::topology {
 namespace {
@@ -18,20 +21,66 @@ using runtime::Task;
 
 constexpr Duration kFailbackPoll = 500ms;
 
-// The side that the command line names as the new primary; none: the present standby.
+// The member that the command line names as the new primary; none: the present standby.
 Result<std::optional<std::size_t>> named_side(const Invocation& invocation, const Pair& pair) {
-    const std::string both = pair.clusters[0].value + " or " + pair.clusters[1].value;
+    const std::string all = pair.clusters[0].value + (pair.far ? ", " : " or ") +
+                            pair.clusters[1].value +
+                            (pair.far ? " or " + pair.far->cluster.value : "");
     if (invocation.arguments.size() < 2) {
         // A rerun would otherwise force the pair back.
         if (!invocation.enabled("force")) return std::nullopt;
-        return fail(ErrorCode::kBadConfig, "with --force, name the new primary: " + both);
+        return fail(ErrorCode::kBadConfig, "with --force, name the new primary: " + all);
     }
-    for (const std::size_t side : {0U, 1U})
-        if (pair.clusters.at(side) == invocation.arguments[1]) return side;
+    if (const auto member = pair.index_of(invocation.arguments[1])) return member;
     return fail(
         ErrorCode::kBadConfig,
-        "cluster '" + invocation.arguments[1] + "' is not in the pair; name " + both
+        "cluster '" + invocation.arguments[1] + "' is not in the pair; name " + all
     );
+}
+
+void note_far_alternative(const ClusterPool& pool, const Pair& pair, const PairDirection& now) {
+    const auto is_silent = [&pool](const Text& name) { return pool.silent(name.value) != nullptr; };
+    if (!pair.far || now.far_writes || !std::ranges::all_of(pair.clusters, is_silent)) return;
+    note(
+        "If both sites stay down, fail over to the far standby: " +
+        SuggestedCommand{"pair failover", {pair.name.value, pair.far->cluster.value}}.text()
+    );
+}
+
+Task<Result<ExitCode>> take_over_in_pair(
+    CommandContext context,
+    RecoveryVerb verb,
+    std::optional<std::size_t> new_primary,
+    ClusterPool& pool,
+    const Pair& pair,
+    PairDirection now
+) {
+    const TakeoverRequest request{
+        verb == RecoveryVerb::kFailover ? Takeover::kFailover : Takeover::kSwitchover,
+        new_primary,
+        pool.silent(pair.member(now.primary).value) != nullptr
+    };
+    SEALANE_CO_TRY(const TakeoverStep step, choose_takeover(pair, now, request));
+    if (step.crosses_far_link)
+        co_return co_await recover_link(context, pool.topology(), step.link, verb);
+    const std::string& primary = pair.member(step.new_primary).value;
+    const Link& link = *pool.topology().find_link(step.link);
+    // The link's operation can be rerun, but it knows nothing of a primary that never moved.
+    if (step.new_primary == now.primary && !now.lacks_primary && !now.has_moved &&
+        pool.silent(primary) == nullptr) {
+        SEALANE_CO_CHECK(co_await check_working_primary(pool, link));
+        co_return report_unmoved_primary(
+            context.invocation, {Subject::Kind::kPair, pair.name.value}, primary
+        );
+    }
+    const ExitCode code = co_await run_link_operation(context, pool, link, verb);
+    if (code != ExitCode::kOk) note_far_alternative(pool, pair, now);
+    if (code == ExitCode::kOk && now.far_writes)
+        note(
+            "Applications still use " + pair.far->cluster.value + ". To make " + primary +
+            " its standby, run: " + SuggestedCommand{"pair rejoin", {pair.name.value}}.text()
+        );
+    co_return code;
 }
 
 Task<ExitCode> operate_pair(
@@ -41,23 +90,40 @@ Task<ExitCode> operate_pair(
     RecoveryVerb verb,
     std::optional<std::size_t> new_primary
 ) {
-    const auto operate = [&](ClusterPool& pool, const Pair& pair, PairDirection now
-                         ) -> Task<Result<ExitCode>> {
-        const bool rejoins = verb == RecoveryVerb::kRejoin;
-        const std::size_t to = new_primary.value_or(rejoins ? now.primary : 1 - now.primary);
-        const std::string& primary = pair.clusters.at(to).value;
-        const Link& link = *topology.find_link(pair.links.at(1 - to).value);
-        // The link's operation can be rerun, but it knows nothing of a primary that never moved.
-        if (!rejoins && to == now.primary && !now.lacks_primary && !now.has_moved &&
-            pool.silent(primary) == nullptr) {
-            SEALANE_CO_CHECK(co_await check_working_primary(pool, link));
-            co_return report_unmoved_primary(
-                context.invocation, {Subject::Kind::kPair, name}, primary
-            );
-        }
-        co_return co_await run_link_operation(context, pool, link, verb);
-    };
-    co_return co_await with_pair_direction(context, topology, name, operate);
+    return with_pair_direction(
+        context,
+        topology,
+        std::move(name),
+        std::bind_front(take_over_in_pair, context, verb, new_primary)
+    );
+}
+
+// Rejoins each member that needs it. If none does, the link to the primary says so.
+Task<Result<ExitCode>> rejoin_pair(
+    CommandContext context, ClusterPool& pool, const Pair& pair, PairDirection now
+) {
+    const std::vector<std::string> links = rejoin_links(pair, now);
+    const Topology& topology = pool.topology();
+    if (!pair.far)
+        co_return co_await run_link_operation(
+            context, pool, *topology.find_link(links.front()), RecoveryVerb::kRejoin
+        );
+    const Invocation as_text = without_json(context.invocation);
+    const CommandContext step{context.world, as_text, context.interrupted};
+    bool has_rejoined = false;
+    for (const std::string& link : links) {
+        if (!co_await awaits_rejoin(context, topology, link)) continue;
+        const ExitCode code = co_await recover_link(step, topology, link, RecoveryVerb::kRejoin);
+        if (code != ExitCode::kOk) co_return code;
+        has_rejoined = true;
+    }
+    if (!has_rejoined)
+        co_return co_await recover_link(
+            context, topology, now.far_writes ? links.back() : links.front(), RecoveryVerb::kRejoin
+        );
+    if (context.invocation.json())
+        print_json(boost::json::object{{"pair", pair.name.value}, {"follows", true}});
+    co_return ExitCode::kOk;
 }
 
 Task<Status> await_ready_standby(CommandContext context, ClusterPool& pool, const Pair& pair) {
@@ -117,13 +183,28 @@ Task<Result<ExitCode>> fail_pair_back(
     SEALANE_CO_TRY(const Instant limit, command_deadline(context));
     const std::string& name = pair.name.value;
     const std::string& primary = pair.clusters.at(direction.primary).value;
-    if (const auto far = co_await find_far_primary(pool, pair, primary, limit))
+    const Invocation as_text = without_json(context.invocation);
+    const CommandContext step{context.world, as_text, context.interrupted};
+    const Link& inward = *pool.topology().find_link(pair.links.at(1 - direction.primary).value);
+    if (direction.far_writes) {
+        // The near primary takes over from the far standby only together with its own standby.
+        ExitCode code = ExitCode::kOk;
+        if (co_await awaits_rejoin(context, pool.topology(), inward.name.value))
+            code = co_await run_link_operation(step, pool, inward, RecoveryVerb::kRejoin);
+        if (code != ExitCode::kOk) co_return code;
+        code = co_await recover_link(
+            direction.primary == 0 ? context : step,
+            pool.topology(),
+            pair.far->link.value,
+            RecoveryVerb::kFailback
+        );
+        if (code != ExitCode::kOk || direction.primary == 0) co_return code;
+    } else if (const auto far = co_await find_far_primary(pool, pair, primary, limit)) {
         co_return fail(ErrorCode::kInvalidRequest, "nothing was changed: " + far->text);
+    }
     if (direction.primary == 1 && !direction.is_switching_over) {
-        const Invocation as_text = without_json(context.invocation);
-        const CommandContext step{context.world, as_text, context.interrupted};
         const ExitCode code =
-            co_await operate_pair(step, pool.topology(), name, RecoveryVerb::kRejoin, std::nullopt);
+            co_await run_link_operation(step, pool, inward, RecoveryVerb::kRejoin);
         if (code != ExitCode::kOk) co_return code;
         SEALANE_CO_CHECK(co_await await_ready_standby(context, pool, pair));
     }
@@ -139,8 +220,16 @@ Task<Result<ExitCode>> fail_pair_back(
 Task<ExitCode> recover_pair(
     CommandContext context, const Topology& topology, std::string name, RecoveryVerb verb
 ) {
+    const auto abort_failback = [context](ClusterPool& pool, const Pair& pair, PairDirection now) {
+        const std::size_t to = now.far_writes ? now.primary : 0;
+        return take_over_in_pair(context, RecoveryVerb::kSwitchover, to, pool, pair, now);
+    };
     if (verb == RecoveryVerb::kFailback && context.invocation.enabled("abort"))
-        co_return co_await operate_pair(context, topology, name, RecoveryVerb::kSwitchover, 0U);
+        co_return co_await with_pair_direction(context, topology, name, abort_failback);
+    if (verb == RecoveryVerb::kRejoin)
+        co_return co_await with_pair_direction(
+            context, topology, name, std::bind_front(rejoin_pair, context)
+        );
     if (verb == RecoveryVerb::kFailback)
         co_return co_await with_pair_direction(
             context, topology, name, std::bind_front(fail_pair_back, context)

@@ -96,8 +96,32 @@ Task<void> note_reverse_salvage(
     );
 }
 
-// A pair stands for those of its two links that have salvage. If neither has any, it stands for the
-// one that leads to its primary.
+// A far standby that is down does not keep the near clusters' salvage from being used.
+Task<Result<std::vector<SalvageCatalog>>> far_catalogs(
+    ClusterPool& pool, const Pair& pair, SalvageFilter filter, Duration patience
+) {
+    std::vector<SalvageCatalog> catalogs;
+    if (!pair.far) co_return catalogs;
+    const FarStandby& far = *pair.far;
+    co_await pool.call({far.cluster.value}, pool.world().now() + patience);
+    if (pool.silent(far.cluster.value) != nullptr) {
+        note(
+            "warning: " + far.cluster.value +
+            " does not respond, so any salvage of its links is left out"
+        );
+        co_return catalogs;
+    }
+    for (const Text& name : {far.link, far.failback_links[0], far.failback_links[1]}) {
+        const Link& link = *pool.topology().find_link(name.value);
+        if (pool.silent(link.to.value) != nullptr) continue;  // the near links' salvage names it
+        SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, link, filter, patience));
+        catalogs.push_back(std::move(catalog));
+    }
+    co_return catalogs;
+}
+
+// A pair stands for those of its links that have salvage. If none has any, it stands for the one
+// that leads to its near primary.
 Task<Result<std::vector<SalvageCatalog>>> named_catalogs(
     ClusterPool& pool, std::string name, SalvageFilter filter, Duration patience
 ) {
@@ -125,11 +149,14 @@ Task<Result<std::vector<SalvageCatalog>>> named_catalogs(
     const auto is_empty = [](const SalvageCatalog& one) {
         return one.tails.empty() && one.notes.empty();
     };
-    if (std::ranges::all_of(catalogs, is_empty)) {
+    SEALANE_CO_TRY(auto across, co_await far_catalogs(pool, *pair, filter, patience));
+    std::erase_if(across, is_empty);
+    if (across.empty() && std::ranges::all_of(catalogs, is_empty)) {
         const bool leads_to_primary = catalogs.back().primary == catalogs.back().link.to.value;
         catalogs.erase(catalogs.begin() + (leads_to_primary && catalogs.back().has_moved ? 0 : 1));
     } else {
         std::erase_if(catalogs, is_empty);
+        std::ranges::move(across, std::back_inserter(catalogs));
     }
     co_return catalogs;
 }
@@ -146,6 +173,11 @@ Task<Result<ExitCode>> open_named_salvage(
     );
     ExitCode code = ExitCode::kOk;
     for (SalvageCatalog& catalog : catalogs) {
+        // The same records may just have been produced from an earlier one.
+        if (!catalog.link.far_pair.empty() && &catalog != &catalogs.front()) {
+            const Link& link = *pool.topology().find_link(catalog.link.name.value);
+            SEALANE_CO_TRY(catalog, co_await read_salvage_catalog(pool, link, filter, patience));
+        }
         if (catalogs.size() > 1) note("Salvage of link " + catalog.link.name.value + ":");
         for (const std::string& line : catalog.notes) note(line);
         for (const std::string& topic : filter.topics) {

@@ -106,8 +106,10 @@ Task<Result<ExitCode>> list_clients(ClusterSession& session) {
     if (invocation.has("pair")) {
         SEALANE_CO_TRY(const Topology topology, command_topology(session.context));
         SEALANE_CO_TRY(const Pair* const pair, named_pair(topology, invocation.text("pair")));
-        const Link& link =
-            *topology.find_link(pair->links.at(pair->clusters[0] == session.name ? 0 : 1).value);
+        const std::size_t side = pair->index_of(session.name).value_or(0);
+        const Link& link = *topology.find_link(
+            (side == kFarMember ? pair->far->failback_links[0] : pair->links.at(side)).value
+        );
         std::erase_if(seen.clients, [&link](const SeenClient& one) {
             return !is_client_of(link, one);
         });

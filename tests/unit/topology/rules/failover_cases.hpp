@@ -41,8 +41,26 @@ inline std::string automatic_with_links(const std::string& links) {
 inline std::vector<Case> far_cases() {
     const std::string out = "  - {from: p, to: w, kind: replica, topics: [pay]}\n";
     const std::string back = "  - {from: w, to: p, kind: replica, topics: [pay]}\n";
+    const auto with_member = [](const std::string& links) {
+        const std::string file = with(
+            automatic_with_links(links), "    witness: w\n", "    witness: w\n    far_standby: w\n"
+        );
+        return links.empty() ? with(file, "links:\n", "") : file;
+    };
+    const std::string unnamed =
+        "t.yaml:25:19: warning[T079]: link a->w: the applications of pair p cannot follow to w, "
+        "which has no pair listener; add far_standby: w to the pair; nothing is copied again\n";
     return {
-        {"FarStandbyIsHealthy", automatic_with_links(out + back), ""},
+        {"FarStandbyIsHealthy", with_member(""), ""},
+        {"FarStandbyKeepsItsListedLinks",
+         with_member(with(out, "]}", "], groups: ['*']}") + with(back, "]}", "], groups: ['*']}")),
+         ""},
+        {"FarStandbyThatThePairDoesNotName", automatic_with_links(out + back), unnamed},
+        {"FarStandbyWithoutTheGroups",
+         with_member(out),
+         "t.yaml:26:5: error[T080]: link a->w: it leaves out groups of pair p, such as 'a'; give "
+         "it "
+         "the pair's groups\n"},
         {"FarStandbyOfOneCluster",
          automatic_with_links(with(out, "from: p", "from: a")),
          "t.yaml:9:66: warning[T005]: crossing b->w: no link uses it; remove it\n"
@@ -53,15 +71,17 @@ inline std::vector<Case> far_cases() {
          "copied again\n"},
         {"FarStandbyWithAcls",
          automatic_with_links(with(out, "}", ", acls: true}") + back),
-         "t.yaml:25:58: error[T059]: link a->w: a link between a pair and its far standby "
-         "replicates no ACLs; remove acls, and create the ACLs at w\n"},
+         unnamed +
+             "t.yaml:25:58: error[T059]: link a->w: a link between a pair and its far standby "
+             "replicates no ACLs; remove acls, and add far_standby: w to the pair\n"},
         {"FailbackOfOtherTopics",
          automatic_with_links(
              out + with(back, "p, kind: replica, topics: [pay", "a, kind: replica, topics: [x, pay")
          ),
-         "t.yaml:9:172: warning[T005]: crossing w->b: no link uses it; remove it\n"
-         "t.yaml:26:45: error[T060]: link w->a: topics such as 'x' are outside link a->w; name the "
-         "pair under to, and give both links the same topics\n"},
+         "t.yaml:9:172: warning[T005]: crossing w->b: no link uses it; remove it\n" + unnamed +
+             "t.yaml:26:45: error[T060]: link w->a: topics such as 'x' are outside link a->w; name "
+             "the "
+             "pair under to, and give both links the same topics\n"},
     };
 }
 
