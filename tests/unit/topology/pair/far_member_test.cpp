@@ -132,10 +132,12 @@ TEST(FarMember, LeaderEpochsRiseThoughNoRecordShowsThemToTheNextPrimary) {
         co_await op.apply_to_pair(&SiteProcess::crash);
         must(co_await op.fail_over(kToFar));
         co_await expect_leader(sites, {2}, kRegionNode, epoch);
-        // Nor does the pair hear of that one before the far standby is lost.
-        co_await sites.apply("region", &SiteProcess::crash);
-        sites.heal();
+        // The pair gets its fence from the operator, and never a view of that takeover.
         co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(10s);
+        must(co_await op.fail_over(kToFar));
+        co_await sites.apply("region-1", &SiteProcess::crash);
+        sites.heal();
         co_await sites.sleep(10s);
         must(co_await op.fail_over("region->tokyo", {.force = true}));
         co_await sites.sleep(5s);
@@ -175,6 +177,7 @@ TEST(FarMember, AnOpenTransactionIsAbortedAndItsProducerContinues) {
             must(co_await begin_order(sites, producer, "open"));
             must(co_await op.switch_over(link));
             EXPECT_FALSE(co_await producer.commit(sites.soon()));
+            must(co_await application.client.refresh_all(sites.soon()));
             must(co_await begin_order(sites, producer, link));
             must(co_await producer.commit(sites.soon()));
             committed.push_back(link);

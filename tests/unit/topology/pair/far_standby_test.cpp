@@ -19,12 +19,11 @@ namespace sealane::topology::testing {
 namespace {
 
 void play_far(const std::function<Task<void>(ThreeSites&, FarOperator&)>& script) {
-    ThreeSites(1, 1, kFarLinks, std::getenv("MEMBER") ? "far_standby: region" : "")
-        .play([&script](ThreeSites& sites) -> Task<void> {
-            FarOperator op{sites};
-            co_await op.write("korea", "a");
-            co_await script(sites, op);
-        });
+    ThreeSites(1, 1, kFarLinks).play([&script](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        co_await op.write("korea", "a");
+        co_await script(sites, op);
+    });
 }
 
 TEST(FarStandby, TakesOverFromEitherPrimaryAndHandsRecordsAndOffsetsBack) {
