@@ -16,6 +16,11 @@ std::string digest_of_identities(const BufferSlice& bytes) {
     return bytes.empty() ? "" : identity::sha256_hex(bytes.text());
 }
 
+// A change does not wait for the far standby, so a near primary still offers it while handing over.
+bool has_latest_set(const kafka::PairView& view) {
+    return view.is_writer || (view.is_primary && AuthorityEpoch{view.far_turn}.source_writes());
+}
+
 }  // namespace
 
 PairIdentities::PairIdentities(runtime::World& world, Pair& pair, const ListenerConfig& listener)
@@ -119,7 +124,8 @@ void PairIdentities::add_to(kafka::PairView& own_view) {
     own_view.identities_digest = digest();
     const bool partner_lacks_them = !pair_.config().is_far && !are_at(pair_.partner());
     const bool far_side_lacks_them = pair_.across() && !are_at(pair_.across());
-    if ((own_view.is_primary && partner_lacks_them) || (own_view.is_writer && far_side_lacks_them))
+    if ((own_view.is_primary && partner_lacks_them) ||
+        (has_latest_set(own_view) && far_side_lacks_them))
         own_view.identities = current().bytes;
 }
 
@@ -129,7 +135,7 @@ const HeardView* PairIdentities::followed_cluster() {
     if (!facts.own.is_primary && !pair_.config().is_far)
         return pair_.partner() && pair_.partner()->is_primary ? &pair_.partner() : nullptr;
     const bool follows_across = writer_is_across(facts) && !facts.far->own.is_open &&
-                                pair_.across() && pair_.across()->is_writer;
+                                pair_.across() && has_latest_set(*pair_.across());
     return follows_across ? &pair_.across() : nullptr;
 }
 

@@ -50,7 +50,7 @@ void Pair::describe_far_link(const PairFacts& facts, kafka::DescribePairResponse
         .turn = facts.far->latest.value,
         .route = static_cast<std::int8_t>(route),
         .view_age_ms = facts.far->across ? to_ms(facts.far->across->age) : -1,
-        .has_identities = identities_.are_at(across_),
+        .has_identities = identities_.digest().empty() || identities_.are_at(across_),
     };
     if (route == PairRoute::kRedirect && writer_is_across(facts))
         std::ranges::copy(across_->deleted_topics, std::back_inserter(response.deleted_at_primary));

@@ -256,7 +256,8 @@ Task<void> GroupKeeper::add_groups_of_pair() {
     if (!listed) co_return;
     for (const auto& group : *listed) {
         const auto key = config::PairKey::parse(group.group_id);
-        if (!key) continue;
+        const std::string& own = board_.context.half.far_pair;
+        if (!key || (!own.empty() && key->pair != own)) continue;
         std::vector<GroupSync::Committed> commits = sync_.committed(std::string(key->key));
         for (GroupSync::Committed& commit : commits) commit.which.group = group.group_id;
         sync_.on_source(group.group_id, commits);

@@ -75,7 +75,7 @@ StatusFinding deleted_topic_finding(
         topic.source_topic,
         topic.source_topic + ": deleted at the source"
     };
-    if (!link.pair.empty())
+    if (!link.common_pair().empty())
         finding.text += ", or lost there in a restore from a snapshot, so " + link.to.value +
                         " may have the only copy. " +
                         (config::follows_log_start(link.common_pair(), link.topic_policy)

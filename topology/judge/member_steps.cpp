@@ -5,12 +5,14 @@ namespace sealane::topology {
 Result<TakeoverStep> choose_takeover(
     const Pair& pair, const PairDirection& now, const TakeoverRequest& request
 ) {
-    std::size_t standby = now.far_writes ? now.primary : 1 - now.primary;
+    // A lost far standby may have taken over without anybody here having heard of it.
+    const bool leaves_far = now.far_writes || request.gives_up_far;
+    std::size_t standby = leaves_far ? now.primary : 1 - now.primary;
     if (now.is_leaving_for_far && request.kind == Takeover::kSwitchover) standby = kFarMember;
     const std::size_t to = request.new_primary.value_or(standby);
     if (to == kFarMember) return TakeoverStep{pair.far->link.value, to, true};
     const TakeoverStep between_near_clusters{pair.links.at(1 - to).value, to};
-    if (!now.far_writes) return between_near_clusters;
+    if (!leaves_far) return between_near_clusters;
     if (to == now.primary && !now.lacks_primary)
         return TakeoverStep{pair.far->failback_links.at(to).value, to, true};
     // Only the near primary follows the far standby, so a lost one has to be replaced first.

@@ -11,6 +11,7 @@ struct TakeoverRequest {
     Takeover kind = Takeover::kSwitchover;
     std::optional<std::size_t> new_primary;  // as in Pair::member(); none: the present standby
     bool near_primary_is_silent = false;
+    bool gives_up_far = false;  // the operator says that the far standby is off
 };
 
 struct TakeoverStep {

@@ -168,7 +168,7 @@ void add_far_turn(
     Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members, PairDirection& direction
 ) {
     AuthorityEpoch latest;
-    bool primary_is_open = true;
+    bool is_handing_over = false;
     for (const Text& member : members) {
         const Result<ClusterRoles>& roles = inquiry.roles(member.value);
         if (!roles) continue;
@@ -176,10 +176,11 @@ void add_far_turn(
             pair.far->cluster == member.value ? failover::FarSide::kFar : failover::FarSide::kNear;
         const failover::FarRole role = client::far_role_of(*roles, pair.far->link.value, side);
         latest = std::max(latest, role.turn);
-        if (pair.member(direction.primary) == member.value) primary_is_open = role.is_open;
+        if (pair.member(direction.primary) == member.value)
+            is_handing_over = !role.is_open && role.turn.source_writes();
     }
     direction.far_writes = latest.target_writes();
-    direction.is_leaving_for_far = !direction.far_writes && !primary_is_open;
+    direction.is_leaving_for_far = !direction.far_writes && is_handing_over;
 }
 
 ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link) {

@@ -31,7 +31,8 @@ runtime::Task<Result<FailoverOptions>> check_down_assertion(
                     SuggestedCommand{"status"}.text()
             );
     FailoverOptions options;
-    options.force = true;
+    // The partner of a lost primary may have taken over.
+    options.force = link.far_pair.empty() || !link.or_from || names_partner;
     options.primary_is_down = true;
     options.other_side_is_off = !link.witness || names_witness || lost == link.to.value;
     co_return options;

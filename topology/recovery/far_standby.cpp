@@ -5,6 +5,7 @@
 #include "common/kafka/messages/clients.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/judge/pair_findings.hpp"
 #include "topology/links/far_status.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
@@ -107,6 +108,24 @@ Task<std::string> doubt_about_pair_fence(ClusterPool& pool, const Link& link) {
         " could accept writes beside " + link.to.value;
 }
 
+// Returns an empty text if the member has the pair's listener, and any users or ACLs that it needs.
+Task<std::string> obstacle_for_applications(
+    ClusterPool& pool, const Pair& pair, std::string member
+) {
+    const auto cluster = pool.get(member);
+    if (!cluster) co_return cluster.error().to_string();
+    const auto state = co_await (*cluster)->send_any(
+        kafka::DescribePairRequest{pair.name.value}, pool.world().now() + kBrokerVersionTimeout
+    );
+    if (const auto fault = find_unusable_broker(state, member))
+        co_return member + ": " + fault->text;
+    const bool needs_set = pair.acls || (pair.sasl && pair.sasl->offers_scram());
+    if (!needs_set || !state->identities_digest.empty()) co_return "";
+    co_return member +
+        " has never received the pair's users and ACLs. Those that you create there last until the "
+        "failback";
+}
+
 // Refuses a switchover after which the applications would find no primary, or outdated ACLs.
 Task<Status> check_member_serves(ClusterPool& pool, const Link& link, Instant deadline) {
     const Link* const far = far_link_of(pool.topology(), link);
@@ -137,14 +156,18 @@ Task<std::vector<std::string>> far_takeover_notes(ClusterPool& pool, const Link&
     if (pair == nullptr) co_return notes;
     if (pool.silent(link.from.value) != nullptr)
         notes.push_back(
-            "No lease stops " + link.from.value +
-            ". If it still runs, it accepts writes until it hears of this takeover, and those "
+            "No lease stops " +
+            (link.or_from ? link.from.value + " or " + link.or_from->value : link.from.value) +
+            ". A primary that still runs accepts writes until it hears of this takeover, and those "
             "records end in the salvage."
         );
     if (!link.far_pair.empty()) {
-        notes.emplace_back(
-            "Applications follow by themselves. Consumers rejoin their groups at the last "
-            "replicated commit, and open transactions are aborted."
+        const std::string obstacle = co_await obstacle_for_applications(pool, *pair, link.to.value);
+        notes.push_back(
+            obstacle.empty()
+                ? "Applications follow by themselves. Consumers rejoin their groups at the last "
+                  "replicated commit, and open transactions are aborted."
+                : "warning: applications cannot follow yet, because " + obstacle + "."
         );
         co_return notes;
     }

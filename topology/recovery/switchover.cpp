@@ -217,7 +217,7 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
         text += "  " + copy.topic + ": up to " + count_text(copy.records) + " records\n";
     if (config::follows_log_start(link.common_pair(), link.topic_policy))
         text += "If " + link.from.value + " has lost them to a snapshot instead, salvage them: " +
-                SuggestedCommand{"pair rejoin", {link.pair}}.text() + "\n";
+                suggested_rejoin(link).text() + "\n";
     return {
         ErrorCode::kInvalidRequest,
         text + "To delete these copies and switch over: " +

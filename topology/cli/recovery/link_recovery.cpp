@@ -186,13 +186,18 @@ void print_failover(
 }
 
 // No lease stops a pair when its far standby takes over.
-std::string failover_question(const ClusterPool& pool, const FailoverPlan& plan) {
-    const Link& link = plan.link;
-    if (far_link_of(pool.topology(), link) == nullptr || pool.silent(link.from.value) == nullptr ||
-        plan.options.primary_is_down)
-        return "Fail over to " + link.to.value + "?";
-    return "Is " + link.from.value + " off, or cut off from all applications? Fail over to " +
-           link.to.value + "?";
+std::string failover_question(const LinkSession& session, const Link& link) {
+    const std::vector<std::string> down = session.context.invocation.list("down");
+    std::vector<std::string> unknown;
+    if (far_link_of(session.pool.topology(), link) != nullptr)
+        for (const Text& source : link.sources())
+            if (session.pool.silent(source.value) != nullptr &&
+                std::ranges::count(down, source.value) == 0)
+                unknown.push_back(source.value);
+    const std::string question = "Fail over to " + link.to.value + "?";
+    if (unknown.empty()) return question;
+    return (unknown.size() == 1 ? "Is " + unknown[0] : "Are " + unknown[0] + " and " + unknown[1]) +
+           " off, or cut off from all applications? " + question;
 }
 
 Task<Result<ExitCode>> fail_over(const LinkSession& session) {
@@ -212,7 +217,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
         };
         const auto end = co_await confirm_plan<FailoverPlan>(
             session.context,
-            failover_question(session.pool, plan),
+            failover_question(session, plan.link),
             plan,
             plan_again,
             is_same_failover
@@ -736,22 +741,25 @@ Task<ExitCode> run_link_waiver(CommandContext context, ClusterPool& pool, const 
     return on_chosen_link(std::move(context), pool, link, waive);
 }
 
-Task<bool> awaits_rejoin(CommandContext context, Topology topology, std::string name) {
+Task<RejoinNeed> rejoin_need_of(CommandContext context, Topology topology, std::string name) {
     const auto deadline = command_deadline(context);
-    if (!deadline) co_return false;
+    if (!deadline) co_return RejoinNeed::kUnknown;
     const Link& link = *topology.find_link(name);
     ClusterPool pool = open_pool(context, topology);
     co_await orient_far_link(pool, topology, link, *deadline);
     co_await pool.call({link.from.value, link.to.value}, *deadline);
-    bool awaits = false;
+    RejoinNeed need = RejoinNeed::kUnknown;
     if (pool.silent(link.from.value) == nullptr && pool.silent(link.to.value) == nullptr) {
         const auto plan = co_await plan_rejoin(pool, link, *deadline);
-        // The rejoin itself reports any other error.
-        awaits = plan ? plan->stage != RejoinPlan::Stage::kFollows
-                      : plan.error().code() != ErrorCode::kInvalidRequest;
+        bool is_needed = !plan || plan->stage != RejoinPlan::Stage::kFollows;
+        // It is also refused where nothing was taken over. The rejoin itself reports other errors.
+        if (!plan && plan.error().code() == ErrorCode::kInvalidRequest)
+            is_needed =
+                (co_await link_status(pool, link, *deadline)).verdict == LinkHealth::kBroken;
+        need = is_needed ? RejoinNeed::kNeeded : RejoinNeed::kNone;
     }
     co_await pool.stop();
-    co_return awaits;
+    co_return need;
 }
 
 ExitCode report_unmoved_primary(

@@ -18,9 +18,8 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<ExitCode> run_link_waiver(
     CommandContext context, ClusterPool& pool, const Link& link
 );
-// Whether a rejoin over the link has work to do. It has none if one of its clusters is silent, or
-// if it would be refused because nothing was taken over.
-[[nodiscard]] runtime::Task<bool> awaits_rejoin(
+enum class RejoinNeed : std::uint8_t { kNone, kNeeded, kUnknown };  // the last: a cluster is silent
+[[nodiscard]] runtime::Task<RejoinNeed> rejoin_need_of(
     CommandContext context, Topology topology, std::string name
 );
 // Reports that a switchover, failover or failback has nothing to do.

@@ -47,6 +47,15 @@ void note_far_alternative(const ClusterPool& pool, const Pair& pair, const PairD
     );
 }
 
+// The near primary has taken over, but the far standby does not follow it yet.
+Task<bool> has_unfinished_failback(
+    CommandContext context, ClusterPool& pool, const Pair& pair, PairDirection now
+) {
+    if (!pair.far || now.far_writes || now.lacks_primary) co_return false;
+    const std::string& link = pair.far->failback_links.at(now.primary).value;
+    co_return co_await rejoin_need_of(context, pool.topology(), link) == RejoinNeed::kNeeded;
+}
+
 Task<Result<ExitCode>> take_over_in_pair(
     CommandContext context,
     RecoveryVerb verb,
@@ -58,9 +67,14 @@ Task<Result<ExitCode>> take_over_in_pair(
     const TakeoverRequest request{
         verb == RecoveryVerb::kFailover ? Takeover::kFailover : Takeover::kSwitchover,
         new_primary,
-        pool.silent(pair.member(now.primary).value) != nullptr
+        pool.silent(pair.member(now.primary).value) != nullptr,
+        verb == RecoveryVerb::kFailover && pair.far &&
+            context.invocation.list("down") == std::vector{pair.far->cluster.value}
     };
-    SEALANE_CO_TRY(const TakeoverStep step, choose_takeover(pair, now, request));
+    SEALANE_CO_TRY(TakeoverStep step, choose_takeover(pair, now, request));
+    if (verb == RecoveryVerb::kSwitchover && step.new_primary == now.primary &&
+        co_await has_unfinished_failback(context, pool, pair, now))
+        step = {pair.far->failback_links.at(now.primary).value, now.primary, true};
     if (step.crosses_far_link)
         co_return co_await recover_link(context, pool.topology(), step.link, verb);
     const std::string& primary = pair.member(step.new_primary).value;
@@ -112,11 +126,16 @@ Task<Result<ExitCode>> rejoin_pair(
     const CommandContext step{context.world, as_text, context.interrupted};
     bool has_rejoined = false;
     for (const std::string& link : links) {
-        if (!co_await awaits_rejoin(context, topology, link)) continue;
+        if (co_await rejoin_need_of(context, topology, link) != RejoinNeed::kNeeded) continue;
         const ExitCode code = co_await recover_link(step, topology, link, RecoveryVerb::kRejoin);
         if (code != ExitCode::kOk) co_return code;
         has_rejoined = true;
     }
+    for (const Text& member : pair.members())
+        if (const Error* const silent = pool.silent(member.value))
+            co_return fail(silent->in(
+                member.value + " may have to rejoin; rerun this command when it responds"
+            ));
     if (!has_rejoined)
         co_return co_await recover_link(
             context, topology, now.far_writes ? links.back() : links.front(), RecoveryVerb::kRejoin
@@ -189,7 +208,8 @@ Task<Result<ExitCode>> fail_pair_back(
     if (direction.far_writes) {
         // The near primary takes over from the far standby only together with its own standby.
         ExitCode code = ExitCode::kOk;
-        if (co_await awaits_rejoin(context, pool.topology(), inward.name.value))
+        if (co_await rejoin_need_of(context, pool.topology(), inward.name.value) ==
+            RejoinNeed::kNeeded)
             code = co_await run_link_operation(step, pool, inward, RecoveryVerb::kRejoin);
         if (code != ExitCode::kOk) co_return code;
         code = co_await recover_link(
@@ -199,6 +219,12 @@ Task<Result<ExitCode>> fail_pair_back(
             RecoveryVerb::kFailback
         );
         if (code != ExitCode::kOk || direction.primary == 0) co_return code;
+    } else if (direction.primary == 1 &&
+               co_await has_unfinished_failback(context, pool, pair, direction)) {
+        const ExitCode code = co_await recover_link(
+            step, pool.topology(), pair.far->failback_links[1].value, RecoveryVerb::kSwitchover
+        );
+        if (code != ExitCode::kOk) co_return code;
     } else if (const auto far = co_await find_far_primary(pool, pair, primary, limit)) {
         co_return fail(ErrorCode::kInvalidRequest, "nothing was changed: " + far->text);
     }

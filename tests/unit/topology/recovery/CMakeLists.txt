@@ -1,5 +1,5 @@
 sealane_test(topology_recovery_test
-    SOURCES failover_cost_test.cpp failover_report_test.cpp last_word_test.cpp
+    SOURCES member_steps_test.cpp failover_cost_test.cpp failover_report_test.cpp last_word_test.cpp
             salvage_rules_test.cpp
             rejoin_acls_test.cpp
     DEPS sealane_topology_recovery)
