@@ -53,6 +53,7 @@ Result<IdentitySet> read_identity_set(const BufferSlice& bytes) {
         return fail(ErrorCode::kMalformed, "the revision is out of range");
     set.authority = stored.authority;
     set.far_turn = stored.far_turn;
+    set.first_far_turn = stored.first_far_turn;
     set.revision = stored.revision;
     for (const auto& one : stored.records) {
         SEALANE_TRY(const auto record, decode_metadata_record(one.bytes));
@@ -71,8 +72,9 @@ Result<BufferSlice> write_identity_set(
     set.image.security().add_records(records);
     for (const auto& [name, value] : set.image.extensions(kFakeSaltFamily))
         records.emplace_back(ExtensionRecord{std::string(kFakeSaltFamily), name, value});
+    const std::int32_t turn = std::max(primary.far_turn, 0);
     kafka::PairIdentityRecords stored{
-        primary.authority, set.revision + 1, {}, std::max(primary.far_turn, 0)
+        primary.authority, set.revision + 1, {}, turn, set.revision == 0 ? turn : set.first_far_turn
     };
     for (const MetadataRecord& record : records) {
         if (!belongs_in_identity_set(record))
@@ -85,8 +87,13 @@ Result<BufferSlice> write_identity_set(
 }
 
 bool supersedes(const IdentitySet& offered, IdentityAuthor primary, const IdentitySet& stored) {
-    // A pair whose near clusters were both rebuilt learns its turn, but has never had a set.
-    if (primary.far_turn >= 0 && primary.far_turn != stored.far_turn) return offered.revision > 0;
+    if (primary.far_turn >= 0 && stored.revision > 0) {
+        // A side that had no set, because it is new or was rebuilt, must not replace the pair's.
+        if (offered.revision == 0) return false;
+        if (offered.first_far_turn != stored.first_far_turn)
+            return offered.first_far_turn < stored.first_far_turn;
+        if (primary.far_turn > stored.far_turn) return true;
+    }
     if (primary.authority != stored.authority) return primary.authority > stored.authority;
     return offered.revision > stored.revision;
 }

@@ -12,8 +12,9 @@ inline constexpr std::string_view kPairIdentityFamily = "pair-identities";
 inline constexpr std::size_t kMaxIdentitySetBytes = 1'000'000;
 
 struct IdentitySet {
-    std::int32_t authority = 0;  // these three are those of kafka::PairIdentityRecords
+    std::int32_t authority = 0;  // these four are those of kafka::PairIdentityRecords
     std::int32_t far_turn = 0;
+    std::int32_t first_far_turn = 0;
     std::int64_t revision = 0;
     Image image;  // holds only ACLs, credentials, quotas and the key for fake salts
 };

@@ -1,5 +1,6 @@
 #include "topology/judge/flows.hpp"
 
+#include "topology/judge/link_findings.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/model/tiers.hpp"
@@ -23,13 +24,15 @@ NextStep step_of_three_sites(const Link& link, const Flow& pair, const Flow& far
     const StatusAnswer& own = pair.answer;
     const bool is_pair_lost = has_lost(own, pair.from) && has_lost(own, pair.to);
     const NextStep& step = far.answer.next;
+    const bool is_member = !link.far_pair.empty();
     if (far.from != third && has_lost(far.answer, far.from)) {
         if (!is_pair_lost || far.answer.writes != Writes::kNo || !step.command) return own.next;
         return {
-            1, "If both sites of " + own.name + " stay down, fail over to " + third, step.command
+            1,
+            "If both sites of " + own.name + " stay down, fail over to " + third,
+            is_member ? takeover_command("failover", link) : step.command
         };
     }
-    const bool is_member = !link.far_pair.empty();
     const std::string point = "Point the applications to " + third;
     if (far.from == third && is_pair_lost && far.answer.writes == Writes::kYes)
         return {

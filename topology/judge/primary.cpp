@@ -164,12 +164,10 @@ Primary find_primary(Inquiry& inquiry, const Link& link) {
     return primary;
 }
 
-void add_far_turn(
-    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members, PairDirection& direction
-) {
+void add_far_turn(Inquiry& inquiry, const Pair& pair, PairDirection& direction) {
     AuthorityEpoch latest;
     bool is_handing_over = false;
-    for (const Text& member : members) {
+    for (const Text& member : pair.members()) {
         const Result<ClusterRoles>& roles = inquiry.roles(member.value);
         if (!roles) continue;
         const auto side =

@@ -20,10 +20,8 @@ struct Primary {
 // replica link, a pair, or a pair and its far standby. A link and its reverse link agree.
 [[nodiscard]] Primary find_primary(Inquiry& inquiry, const Link& link);
 
-// Adds what these members of a pair with a far standby report about the far link.
-void add_far_turn(
-    Inquiry& inquiry, const Pair& pair, const std::vector<Text>& members, PairDirection& direction
-);
+// Adds what the members of a pair with a far standby report about the far link.
+void add_far_turn(Inquiry& inquiry, const Pair& pair, PairDirection& direction);
 
 // The steps of find_primary(), for callers that must not wait for the other clusters.
 

@@ -20,7 +20,7 @@ runtime::Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair,
     PairDirection direction;
     const auto judge = [&](Inquiry& inquiry) {
         direction = find_primary(inquiry, link).direction;
-        if (pair.far) add_far_turn(inquiry, pair, pair.members(), direction);
+        if (pair.far) add_far_turn(inquiry, pair, direction);
     };
     co_await inquire(pool, link, judge, deadline);
     co_return direction;

@@ -171,11 +171,13 @@ struct PairIdentityRecords {
     std::int64_t revision = 0;   // counts the changes
     std::vector<Record> records;
     std::int32_t far_turn = 0;  // of that primary, as in PairView
+    std::int32_t first_far_turn = 0;  // in which the first revision was written
     static void fields(auto& io, auto& m) {
         io.field("Authority", m.authority, Since{0});
         io.field("Revision", m.revision, Since{0});
         io.field("Records", m.records, Since{0});
         io.field("FarTurn", m.far_turn, Since{0}, Tagged{0});
+        io.field("FirstFarTurn", m.first_far_turn, Since{0}, Tagged{1});
     }
     friend bool operator==(const PairIdentityRecords&, const PairIdentityRecords&) = default;
 };

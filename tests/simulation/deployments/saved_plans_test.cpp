@@ -128,6 +128,17 @@ TEST(SavedDeployments, ALaterTierIsFilledAgainIfNoPlacementFits) {
     EXPECT_EQ(result.notes, "deleted the topic at global");
 }
 
+TEST(SavedDeployments, AFarMemberTakesOverFromBothSitesAndHandsBack) {
+    expect_promises_kept(
+        "pair=first-site; pair-mode=synchronous; far-standby=member; switchover store1; "
+        "far-takeover store1"
+    );
+}
+
+TEST(SavedDeployments, ThePairContinuesAfterTheLossOfItsFarMemberAsThePrimary) {
+    expect_promises_kept("pair=first-site; far-standby=member; transactions=yes; far-loss store1");
+}
+
 TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
     expect_promises_kept("pair=first-site; far-standby=yes; recreate store1");
 }

@@ -36,7 +36,7 @@ struct ModelRole {
 };
 
 struct ModelSide {
-    ModelRole inward;                  // the link that leads to this side
+    ModelRole inward = {};             // the link that leads to this side
     ModelRole fence{Is::kPrimary, 0};  // of the link that leads away
     bool is_fenced = false;            // the fence has not been lifted by a promotion
     bool has_copies = false;           // the inward link replicates the topics

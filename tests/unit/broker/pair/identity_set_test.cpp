@@ -61,5 +61,17 @@ TEST(IdentitySet, OnlyALaterPrimaryCanLowerTheRevision) {
     EXPECT_FALSE(supersedes(newer, {0}, stored));
 }
 
+TEST(IdentitySet, ALaterTurnWinsUnlessItsSideHasBegunFromNothing) {
+    const IdentitySet stored{.far_turn = 2, .revision = 7, .image = {}};
+    const IdentitySet older{.revision = 5, .image = {}};
+    const IdentitySet begun_at_far{.far_turn = 3, .first_far_turn = 3, .revision = 9, .image = {}};
+    EXPECT_TRUE(supersedes(older, {0, 3}, stored));
+    EXPECT_FALSE(supersedes(older, {0, 0}, stored)) << "a primary from a snapshot";
+    EXPECT_FALSE(supersedes({}, {0, 3}, stored));
+    EXPECT_FALSE(supersedes(begun_at_far, {0, 3}, stored));
+    EXPECT_TRUE(supersedes(stored, {0, 4}, begun_at_far));
+    EXPECT_TRUE(supersedes(begun_at_far, {0, 3}, {}));
+}
+
 }  // namespace
 }  // namespace sealane::broker
