@@ -8,6 +8,7 @@
 #include "mirror/link/explicit_settings.hpp"
 #include "mirror/link/far_link.hpp"
 #include "mirror/link/link_direction.hpp"
+#include "mirror/link/replica_counts.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/source/source_session.hpp"
 
@@ -224,6 +225,8 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     if (pair_) (void)co_await pair_->look(context_.world.now() + kPatience);
     const std::set<Uuid> before = std::exchange(listed_, {});
     has_pair_logs_ = std::ranges::any_of(listed, config::is_pair_log, &client::TopicInfo::name);
+    auto last_factors = std::exchange(replication_factors_, {});
+    const std::size_t brokers = context_.cluster.metadata().broker_ids().size();
     Topics topics;
     for (const client::TopicInfo& info : listed) {
         const bool is_link_state =
@@ -240,6 +243,11 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         topic.name = info.name;
         topic.id = pair_ ? pair_->told_id(info.name, info.id) : info.id;
         topic.partition_count = static_cast<std::int32_t>(info.partitions.size());
+        if (context_.half.kind == LinkKind::kReplica) {
+            topic.replication_factor = replication_factor_of(info, last_factors[info.name]);
+            topic.factor_is_minimum = is_limited_by_brokers(topic.replication_factor, brokers);
+            replication_factors_[info.name] = topic.replication_factor;
+        }
         topics.topics.push_back(std::move(topic));
     }
     SEALANE_CO_CHECK(co_await find_reverse_links(topics));

@@ -176,7 +176,8 @@ class SourceSession {
     std::map<std::string, std::int32_t> told_topics_;  // with the number of reported ends
     bool has_pair_logs_ = false;  // the source has, so its topics may be synchronous
     std::set<Uuid> listed_;       // in the last round
-    std::set<BrokerId> telling_;  // ends are asked of them
+    std::map<std::string, std::int16_t> replication_factors_;  // likewise
+    std::set<BrokerId> telling_;                               // ends are asked of them
     std::map<std::string, Groups::Group> told_groups_;
     client::GroupTypes group_types_;  // as last listed
     RootPositions root_positions_{

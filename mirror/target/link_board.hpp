@@ -15,6 +15,7 @@
 #include "mirror/link/link_direction.hpp"
 #include "mirror/link/link_status.hpp"
 #include "mirror/link/partition_copy.hpp"
+#include "mirror/link/replica_counts.hpp"
 #include "mirror/transport/frame_stream.hpp"
 
 #include <algorithm>
@@ -58,6 +59,7 @@ struct CarriedTopic {
     std::optional<std::int32_t> renewed_partitions = std::nullopt;
     bool has_connect_offsets = false;                                   // a barrier has named it
     std::string_view blocker_code = kafka::report_code::kTopicBlocked;  // of its finding
+    ReplicaCounts replicas = {};
 };
 
 struct CarriedPartition {

@@ -235,6 +235,28 @@ std::string unreplicated_acls_text(const RightsStatus& acls, const std::string& 
            ", or remove acls from the link";
 }
 
+// Topics with the same counts share a warning, because a small standby has thousands of them.
+void warn_of_replicas(const LinkBoard& board, LinkStatus& status) {
+    std::map<std::pair<std::int16_t, std::int16_t>, std::vector<std::string>> by_counts;
+    for (const auto& [name, topic] : board.topics)
+        if (topic.replicas.differ() && !topic.cause && !config::is_drill_topic(name))
+            by_counts[{topic.replicas.at_source, topic.replicas.at_target}].push_back(topic.target);
+    for (auto& [counts, topics] : by_counts) {
+        // The warning names the first topic, which should be one that the operator knows.
+        std::ranges::sort(topics, {}, [](const std::string& one) {
+            return std::pair(one.starts_with("__"), std::string_view(one));
+        });
+        const ReplicaWarning warning = replica_warning(
+            topics,
+            {.at_source = counts.first, .at_target = counts.second},
+            board.context.half.cluster,
+            board.context.cluster.metadata().broker_ids().size()
+        );
+        status.warning_codes[status.warnings.emplace_back(warning.text)].code =
+            warning.can_add_replicas ? report_code::kTooFewReplicas : report_code::kReplicasDiffer;
+    }
+}
+
 }  // namespace
 
 LinkFacts ProducerHalf::facts(Instant now) const {
@@ -477,6 +499,7 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
                  .stop = stop.cause}
             );
     }
+    if (!settled) warn_of_replicas(board_, status);
     for (const auto& [name, topic] : board_.topics)
         if (!topic.blocker.empty() && !settled)
             status.add(

@@ -16,6 +16,7 @@
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 namespace sealane::mirror {
@@ -119,6 +120,58 @@ std::string placement_mismatch(
     return target.name + " has replication factor " + std::to_string(replicas) + ", not " +
            std::to_string(replication_factor) +
            ": the link sets it only for new topics; reassign the topic's partitions";
+}
+
+ReplicaCounts wanted_replicas(const HalfConfig& half, const Topics::Topic& source) {
+    if (!keeps_replication_factor(half)) return {};
+    return {source.replication_factor, source.factor_is_minimum};
+}
+
+// Returns 0 if no broker says it.
+Task<std::int16_t> read_default_factor(client::ClusterClient& cluster) {
+    const std::vector<BrokerId> brokers = cluster.metadata().broker_ids();
+    if (brokers.empty()) co_return 0;
+    client::Admin admin(cluster);
+    const client::ConfigResource broker{
+        client::ConfigResource::Type::kBroker, std::to_string(brokers.front().value)
+    };
+    // A broker that has just failed is still listed, and must not delay new topics for long.
+    auto settings = co_await admin.describe_configs(broker, cluster.world().now() + 2s);
+    if (!settings) co_return 0;
+    const std::string value = (*settings)["default.replication.factor"].value.value_or("");
+    std::int16_t factor = 0;
+    std::from_chars(value.data(), value.data() + value.size(), factor);
+    co_return factor;
+}
+
+// The target has too few brokers, or a limit such as sealane.topic.max.replication.factor.
+bool refuses_factor(const Error& error) {
+    return error.code() == ErrorCode::kInvalidReplicationFactor ||
+           (error.code() == ErrorCode::kPolicyViolation &&
+            error.detail().contains("replication.factor"));
+}
+
+// Tries the next of a topic's `factors` while the target refuses the present one, and removes those
+// that were refused. A topic without any has its own.
+Task<std::map<std::string, Status>> create_with_factors(
+    client::ClusterClient& cluster,
+    std::vector<client::NewTopic> topics,
+    std::map<std::string, std::vector<std::int16_t>>& factors
+) {
+    client::Admin admin(cluster);
+    std::map<std::string, Status> made;
+    while (!topics.empty()) {
+        for (client::NewTopic& topic : topics)
+            if (!factors[topic.name].empty()) topic.replication = factors[topic.name].front();
+        auto done = co_await admin.create_topics(topics, cluster.world().now() + kMakingPatience);
+        std::erase_if(topics, [&](const client::NewTopic& topic) {
+            const Status& status = made[topic.name] = done.at(topic.name);
+            return status || !refuses_factor(status.error()) || factors[topic.name].size() <= 1;
+        });
+        for (const client::NewTopic& topic : topics)
+            factors[topic.name].erase(factors[topic.name].begin());
+    }
+    co_return made;
 }
 
 }  // namespace
@@ -237,6 +290,10 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
             co_return "";
         }
     }
+    ReplicaCounts& replicas = board_.topics[topic.name].replicas;
+    const std::int16_t of_copy = replication_factor_of(copy, replicas.at_target);
+    replicas = wanted_replicas(board_.context.half, topic);
+    replicas.at_target = of_copy;
     const std::string mismatch = placement_mismatch(topic, copy, board_.context.half);
     SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, std::move(copy)));
     SEALANE_CO_CHECK(co_await place_partitions(board_, topic, target));
@@ -368,19 +425,29 @@ Task<Result<bool>> TopicKeeper::spares_local_producers(std::string source) {
 Task<std::map<std::string, Status>> TopicKeeper::create_missing(
     const std::vector<Topics::Topic>& topics
 ) {
+    client::ClusterClient& cluster = board_.context.cluster;
     std::map<std::string, client::NewTopic> missing;
+    std::map<std::string, ReplicaCounts> kept_replicas;
     for (const Topics::Topic& topic : topics) {
         const std::string target = target_of(topic.name);
-        if (board_.context.cluster.metadata().topic(target) != nullptr) continue;
+        if (cluster.metadata().topic(target) != nullptr) continue;
         if (!may_create(topic)) continue;
         client::NewTopic& one = missing[target];
         one.name = target;
         one.replication = board_.context.half.topic_policy.replication_factor;
+        if (const auto wanted = wanted_replicas(board_.context.half, topic); wanted.at_source > 0)
+            kept_replicas[target] = wanted;
         const std::int32_t needed = needed_partitions(board_.context.half, topic);
         one.partitions =
             most_partitions(board_.context.half, target, std::max(one.partitions, needed));
         for (const auto& config : settings_for(topic)) one.configs[config.name] = config.value;
         add_declared_settings(board_.context.half.topic_policy, one);
+    }
+    std::map<std::string, std::vector<std::int16_t>> factors;
+    if (!kept_replicas.empty()) {
+        const std::int16_t usual = co_await read_default_factor(cluster);
+        for (const auto& [name, wanted] : kept_replicas)
+            factors[name] = factors_to_try(wanted, usual, cluster.metadata().broker_ids().size());
     }
     std::map<std::string, Status> made;
     for (const CreateWith kept :
@@ -391,9 +458,7 @@ Task<std::map<std::string, Status>> TopicKeeper::create_missing(
             wanted.push_back(topic);
         }
         if (wanted.empty()) break;
-        auto done = co_await admin_.create_topics(
-            std::move(wanted), board_.world().now() + kMakingPatience
-        );
+        auto done = co_await create_with_factors(cluster, std::move(wanted), factors);
         for (auto& [name, status] : done) {
             if (status || !client::refuses_settings(status.error().code())) missing.erase(name);
             made[name] = std::move(status);

@@ -148,6 +148,9 @@ struct Topics {
         // Of the retention settings that are not copied. A pair also lists the inherited `configs`.
         std::vector<Config> defaults = {};
         bool settings_forbidden = false;  // the mirror lacks the permission to read them
+        // Only replica links report these two, as in ReplicaCounts.
+        std::int16_t replication_factor = 0;
+        bool factor_is_minimum = false;
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Id", m.id, kafka::Since{0});
@@ -160,6 +163,10 @@ struct Topics {
             io.field(
                 "SettingsForbidden", m.settings_forbidden, kafka::Since{0}, kafka::Tagged{566}
             );
+            io.field(
+                "ReplicationFactor", m.replication_factor, kafka::Since{0}, kafka::Tagged{990}
+            );
+            io.field("FactorIsMinimum", m.factor_is_minimum, kafka::Since{0}, kafka::Tagged{991});
         }
         friend bool operator==(const Topic&, const Topic&) = default;
     };

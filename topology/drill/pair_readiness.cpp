@@ -128,6 +128,7 @@ Task<PairReadinessFacts> read_pair_readiness(
     ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
 ) {
     PairReadinessFacts facts;
+    if (login) facts.mechanism = login->mechanism;
     facts.status = co_await settled_pair_status(pool, pair, deadline);
     if (facts.status.primary.empty()) co_return facts;
     for (const std::size_t side : {0U, 1U})
@@ -162,6 +163,27 @@ std::vector<ReadinessCheck> judge_pair_readiness(
             checks.push_back(*std::move(late));
     for (const std::size_t side : {0U, 1U})
         checks.push_back(judge_pair_side(pair, side, status.primary, facts.listeners.at(side)));
+    return checks;
+}
+
+std::vector<ReadinessCheck> judge_untried_logins(
+    const Topology& topology, const PairReadinessFacts& facts
+) {
+    const Pair& pair = *topology.find_pair(facts.status.pair);
+    // Without any login, "pair clients" is unknown already.
+    if (!pair.sasl || !facts.mechanism) return {};
+    std::vector<ReadinessCheck> checks;
+    for (const identity::SaslMechanism mechanism : pair.sasl->mechanisms) {
+        const std::string name(identity::name_of(mechanism));
+        // The pair replicates its SCRAM users, and its status compares them.
+        if (mechanism == facts.mechanism || name.starts_with("SCRAM")) continue;
+        checks.push_back(
+            {"pair logins",
+             ReadinessCheck::Verdict::kUnknown,
+             name + " was not tried, and each broker has its own keys or users for it",
+             "rehearse with --sasl-mechanism=" + name + " too"}
+        );
+    }
     return checks;
 }
 

@@ -22,6 +22,7 @@ struct ListenerTrial {
 struct PairReadinessFacts {
     PairStatus status;
     std::array<ListenerTrial, 2> listeners;  // by the pair's clusters; untried without a primary
+    std::optional<identity::SaslMechanism> mechanism = std::nullopt;  // of their logins
 };
 
 [[nodiscard]] runtime::Task<PairReadinessFacts> read_pair_readiness(
@@ -32,6 +33,12 @@ struct PairReadinessFacts {
 // only one cluster is admitted there and led to the primary, for each of the two clusters.
 // "protection": a synchronous pair is in sync, and an automatic one would fail over.
 [[nodiscard]] std::vector<ReadinessCheck> judge_pair_readiness(
+    const Topology& topology, const PairReadinessFacts& facts
+);
+
+// A login with one mechanism says nothing about the standby's keytab, users file or token keys for
+// the others.
+[[nodiscard]] std::vector<ReadinessCheck> judge_untried_logins(
     const Topology& topology, const PairReadinessFacts& facts
 );
 

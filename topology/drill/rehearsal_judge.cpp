@@ -204,6 +204,15 @@ void check_link(const Link& link, const RehearsalFacts& facts, Checks& checks) {
     checks.push_back(judge_lag(status.lag(), behind, may_be_older, link.objectives));
 }
 
+// A standby that is too small is the operator's choice. Replicas that are merely missing are not.
+void check_replicas(const LinkStatus& status, Checks& checks) {
+    for (const StatusFinding& one : status.findings) {
+        if (one.kind == FindingKind::kFewReplicas) checks.push_back(failed("replicas", one.text));
+        if (one.kind == FindingKind::kSettingsDiffer)
+            checks.push_back({"replicas", Verdict::kWarning, one.text, ""});
+    }
+}
+
 void check_way_back(const Topology& topology, const Link& link, Checks& checks) {
     if (reverse_link(topology, link) != nullptr) return;
     checks.push_back(
@@ -235,7 +244,11 @@ std::vector<ReadinessCheck> judge_rehearsal(
         if (!named_files.contains(one.file)) check_application_certificate(one, facts.at, checks);
     check_deployment(topology, facts, checks);
     check_link(link, facts, checks);
-    if (facts.pair) add(judge_pair_readiness(topology, *facts.pair));
+    check_replicas(facts.link, checks);
+    if (facts.pair) {
+        add(judge_pair_readiness(topology, *facts.pair));
+        add(judge_untried_logins(topology, *facts.pair));
+    }
     if (std::ranges::count(checks, std::string_view(kRtoCheck), &ReadinessCheck::name) == 0)
         if (auto late =
                 judge_takeover_time(link, std::max(link.detection, link.lease.value_or(0s))))

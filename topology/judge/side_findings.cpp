@@ -189,6 +189,14 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
                 status.add({FindingKind::kCertificateExpiring, status.from, text});
             continue;
         }
+        if (code == kafka::report_code::kTooFewReplicas) {
+            status.add({FindingKind::kFewReplicas, status.to, text});
+            continue;
+        }
+        if (code == kafka::report_code::kReplicasDiffer) {
+            status.add({FindingKind::kSettingsDiffer, "the replication factor", text});
+            continue;
+        }
         if (std::string split = topic_with_split_keys(text); !split.empty()) {
             status.add({FindingKind::kSplitKeys, std::move(split), text});
             continue;

@@ -15,6 +15,10 @@ inline constexpr std::string_view kSourceTruncated = "SOURCE_TRUNCATED";
 inline constexpr std::string_view kTopicDeleted = "TOPIC_DELETED";
 inline constexpr std::string_view kTlsFiles = "TLS_FILES";
 inline constexpr std::string_view kSourceCertificate = "SOURCE_CERTIFICATE";
+// Copies have another replication factor than the primary's topics. With the first code they have
+// too few replicas although the target has enough brokers.
+inline constexpr std::string_view kTooFewReplicas = "TOO_FEW_REPLICAS";
+inline constexpr std::string_view kReplicasDiffer = "REPLICAS_DIFFER";
 // A finding has one of these codes, kOther, or the name of the cause that has stopped a topic.
 inline constexpr std::string_view kSourceSilent = "SOURCE_SILENT";
 inline constexpr std::string_view kTargetSilent = "TARGET_SILENT";
