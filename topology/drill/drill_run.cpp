@@ -691,12 +691,20 @@ class DrillSession {
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
-    if (source_pair_of(pool.topology(), link) != nullptr ||
-        far_link_of(pool.topology(), link) != nullptr)
+    if (far_link_of(pool.topology(), link) != nullptr)
         co_return fail(
             ErrorCode::kInvalidRequest,
             "drills do not support a pair's far standby. Nothing was changed. To test it, run: " +
                 link_command("switchover", link.name.value)
+        );
+    // The pair's other cluster would not be fenced. No application writes the probe topic.
+    if (const Pair* const pair = source_pair_of(pool.topology(), link);
+        pair != nullptr && state.plan.scope != DrillScope::kProbes)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "link " + link.name.value + " reads only one cluster of pair " + pair->name.value +
+                ", so a drill cannot move its topics. Nothing was changed. To test it, run: " +
+                SuggestedCommand{"drill run", {}, {{"link", link.name.value}, {"rehearse"}}}.text()
         );
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));

@@ -1,4 +1,5 @@
 // A failover drill of a pair passes only if the pair has failed over by itself.
+#include "common/base/text.hpp"
 #include "common/link/link_order.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/drill/drill_run.hpp"
@@ -74,6 +75,45 @@ TEST(LiveDrill, WritesToAPromotedProbeTopicDoNotMakeThePrimaryLookOutdated) {
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "order", kOrders, 30s));
         const PairStatus status = co_await sites.status();
         EXPECT_EQ(status.sync.state, SyncHealth::kInSync) << pair_status_text({status});
+    });
+}
+
+Task<Result<DrillResult>> drill_link_to_region(ThreeSites& sites, DrillScope scope) {
+    DrillResult state{};
+    DrillPlan& plan = state.plan;
+    plan.link = "dr";
+    plan.primary = "korea";
+    plan.standby = "region";
+    plan.move = DrillMove::kSwitchover;
+    plan.scope = scope;
+    plan.probes.topic = concat("orders.drill", sites.world().wall().ms);
+    plan.probes.records_per_second = 10;
+    plan.after = 1s;
+    DrillHooks hooks;
+    hooks.tell = [](const std::string&) {};
+    hooks.interrupted = [] { return false; };
+    const Link& link = *sites.topology.find_link(plan.link);
+    co_return co_await run_drill(*sites.pool, link, std::move(state), hooks);
+}
+
+TEST(LiveDrill, ALinkFromOneClusterOfAPairMovesOnlyProbes) {
+    ThreeSites all(
+        1,
+        1,
+        R"(links: [{name: dr, from: korea, to: region, kind: replica, topics: ["orders*"], groups: ["*"]}])"
+    );
+    all.play([](ThreeSites& sites) -> Task<void> {
+        const auto whole = co_await drill_link_to_region(sites, DrillScope::kEverything);
+        EXPECT_THAT(whole ? "" : whole.error().detail(), ::testing::HasSubstr("--rehearse"));
+        for (int round = 0; round < 2; ++round) {
+            const auto result = must(co_await drill_link_to_region(sites, DrillScope::kProbes));
+            EXPECT_EQ(missed_objectives(result), Texts{});
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "order", kOrders, 2s));
+            EXPECT_TRUE(co_await sites.becomes_protected("korea"));
+        }
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "order", kOrders, 30s));
     });
 }
 
