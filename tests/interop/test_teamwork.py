@@ -316,7 +316,7 @@ def test_a_change_that_is_pending_at_the_standby_fails_the_rehearsal(team):
     apply_without("west", "other", code=4)
     team.run("alice", "sealane drill run --rehearse --pair=main", "deployment +FAILED +revision 2 is still pending at west", code=3)
     apply_without("other", code=4)
-    team.reader.until("(cd alice && sealane drill run --rehearse --pair=main)", r"(?s)only partly applied.*a failover would work")
+    team.reader.until("(cd alice && sealane drill run --rehearse --pair=main)", r"(?s)only partly applied.*no check failed")
     apply_without(code=0)
     assert "revision" not in team.run("alice", "sealane drill run --rehearse --pair=main")
 

@@ -188,6 +188,14 @@ bool is_ready(const std::vector<ReadinessCheck>& checks) {
     });
 }
 
+std::vector<std::string> unknown_checks(const std::vector<ReadinessCheck>& checks) {
+    std::vector<std::string> names;
+    for (const ReadinessCheck& check : checks)
+        if (check.verdict == Verdict::kUnknown && std::ranges::count(names, check.name) == 0)
+            names.push_back(check.name);
+    return names;
+}
+
 std::optional<ReadinessCheck> judge_takeover_time(const Link& link, Duration time) {
     if (!link.objectives.rto || time < *link.objectives.rto) return std::nullopt;
     return ReadinessCheck{

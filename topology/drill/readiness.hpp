@@ -62,6 +62,8 @@ struct GroupsSeen {
 [[nodiscard]] ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups);
 
 [[nodiscard]] bool is_ready(const std::vector<ReadinessCheck>& checks);
+// Returns the names of the checks with an unknown result, each once.
+[[nodiscard]] std::vector<std::string> unknown_checks(const std::vector<ReadinessCheck>& checks);
 
 // A rehearsal moves its probes without waiting for a failure to be detected, so its own RTO is too
 // short. Returns a failed check of this name if that wait alone misses the objective.

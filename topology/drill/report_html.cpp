@@ -237,13 +237,22 @@ std::string refusal_text(const DrillResult& result) {
     return primary + (*result.refused ? " refuses producers" : " still accepts records");
 }
 
+// Returns an empty text if every check has a result.
+std::string unknown_checks_text(const std::vector<ReadinessCheck>& checks) {
+    std::string names;
+    for (const std::string& name : unknown_checks(checks))
+        names += (names.empty() ? "" : ", ") + name;
+    return names.empty() ? "" : ", but these checks are unknown: " + names;
+}
+
 }  // namespace
 
 std::string report_html(const DrillResult& result) {
     const auto missed = missed_objectives(result);
-    std::string verdict = missed.empty()
-                              ? "<p class=\"good\"><strong>Objectives met.</strong></p>"
-                              : "<p class=\"bad\"><strong>Objectives missed.</strong></p><ul>";
+    std::string verdict =
+        missed.empty() ? "<p class=\"good\"><strong>Objectives met" +
+                             xml_escaped(unknown_checks_text(result.checks)) + ".</strong></p>"
+                       : "<p class=\"bad\"><strong>Objectives missed.</strong></p><ul>";
     for (const std::string& what : missed) verdict += "<li>" + xml_escaped(what) + "</li>";
     if (!missed.empty()) verdict += "</ul>";
     if (const std::string clients = clients_text(result.plan); !clients.empty())
@@ -310,8 +319,9 @@ std::string checks_text(const std::vector<ReadinessCheck>& checks) {
         text += fmt::format(
             "warnings: {}, unknown: {}; applications may be affected by these\n", warnings, unknown
         );
-    return text + (is_ready(checks) ? "ready: a failover would work\n\n"
-                                    : "NOT READY: fix the FAILED checks first\n\n");
+    if (!is_ready(checks)) return text + "NOT READY: fix the FAILED checks first\n\n";
+    if (unknown == 0) return text + "ready: a failover would work\n\n";
+    return text + "unconfirmed: no check failed" + unknown_checks_text(checks) + "\n\n";
 }
 
 std::string report_text(const DrillResult& result) {
@@ -343,7 +353,8 @@ std::string report_text(const DrillResult& result) {
     if (result.runs > 1)
         text += "resumed  the RTO can include time in which the drill was not running\n";
     for (const std::string& what : missed) text += "MISSED   " + what + "\n";
-    if (missed.empty()) text += "verdict  objectives met\n";
+    if (missed.empty())
+        text += "verdict  objectives met" + unknown_checks_text(result.checks) + "\n";
     return text;
 }
 

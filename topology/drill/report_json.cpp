@@ -59,7 +59,11 @@ json::value refusal(const std::optional<bool>& refused) {
 }  // namespace
 
 std::string checks_json(const std::vector<ReadinessCheck>& checks) {
-    const json::object document{{"ready", is_ready(checks)}, {"checks", checks_array(checks)}};
+    const json::object document{
+        {"ready", is_ready(checks)},
+        {"unknown_checks", texts(unknown_checks(checks))},
+        {"checks", checks_array(checks)}
+    };
     return json::serialize(document) + "\n";
 }
 
@@ -87,6 +91,7 @@ std::string report_json(const DrillResult& result) {
         {"topic", result.plan.probes.topic},
         {"verdict", missed.empty() ? "objectives met" : "objectives missed"},
         {"missed", texts(missed)},
+        {"unknown_checks", texts(unknown_checks(result.checks))},
         {"records",
          json::object{
              {"sent", f.sent},

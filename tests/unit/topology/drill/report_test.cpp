@@ -65,6 +65,24 @@ TEST(DrillReport, ObjectivesAreMetWhenNothingWasLost) {
     EXPECT_THAT(report_text(result), HasSubstr("objectives met"));
 }
 
+TEST(DrillReport, ARehearsalWithAnUnknownResultIsNotCalledReady) {
+    using enum ReadinessCheck::Verdict;
+    DrillResult result = drill_that_lost(0);
+    result.checks = {{"link", kOk, "", ""}, {"way back", kWarning, "", ""}};
+    EXPECT_THAT(report_text(result), HasSubstr("ready: a failover would work"));
+    EXPECT_THAT(report_text(result), ::testing::EndsWith("objectives met\n"));
+    for (const char* name : {"pair clients", "pair clients", "off site"})
+        result.checks.push_back({name, kUnknown, "", ""});
+    const std::string unknown = ", but these checks are unknown: pair clients, off site";
+    EXPECT_THAT(report_text(result), Not(HasSubstr("ready")));
+    EXPECT_THAT(report_text(result), HasSubstr("unconfirmed: no check failed" + unknown));
+    EXPECT_THAT(report_text(result), ::testing::EndsWith("objectives met" + unknown + "\n"));
+    EXPECT_THAT(report_html(result), HasSubstr("Objectives met" + unknown));
+    EXPECT_THAT(report_json(result), HasSubstr(R"("unknown_checks":["pair clients","off site"])"));
+    result.checks.push_back({"reach", kFailed, "", ""});
+    EXPECT_THAT(report_text(result), HasSubstr("NOT READY"));
+}
+
 TEST(DrillReport, ALostRecordIsSaidHoweverYoungItWas) {
     const DrillResult result = drill_that_lost(3);
     ASSERT_LT(result.findings.rpo, *result.plan.objectives.rpo);

@@ -34,7 +34,7 @@ TEST(Rehearsal, NamesWhatApplicationsWouldMiss) {
         std::string text = co_await rehearse(b);
         expect_line(text, "dependencies ok");
         expect_line(text, "clients      ok");
-        expect_line(text, "ready: a failover would work");
+        expect_line(text, "unconfirmed: no check failed");
 
         const std::map<std::string, std::string> compact{{"cleanup.policy", "compact"}};
         co_await b.bench.create("source", "count-store-changelog", 1, compact);
@@ -78,11 +78,11 @@ TEST(Rehearsal, WarnsOfAnUnfinishedRestoreAndAnUnfinishedApply) {
         );
         expect_line(text, "warning  topology: revision 2 is only partly applied");
         expect_line(text, "  sealane topology plan\n");
-        expect_line(text, "ready: a failover would work");
+        expect_line(text, "unconfirmed: no check failed");
         co_await set_unfinished_mark(b.world(), b.topology, clusters, {"revision 2", {"target"}});
         text = co_await rehearse(b);
         expect_line(text, "revision 2 is still pending at target");
-        EXPECT_FALSE(text.contains("a failover would work")) << text;
+        EXPECT_FALSE(text.contains("no check failed")) << text;
     });
 }
 
