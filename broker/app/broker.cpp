@@ -335,6 +335,7 @@ class Broker::Impl {
         const auto record = std::bind_front(&ClientTable::record, &clients_);
         registry_.set_observer(record);
         pairs_.set_observer(record);
+        pairs_.set_library_lookup(std::bind_front(&ClientTable::library_of, &clients_));
         registry_.add<kafka::DescribeClientsRequest>(
             {0, 0},
             [this](

@@ -254,7 +254,8 @@ std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
 void Pair::encode_view(PairRole role) {
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
     identities_.add_to(view);
-    if (role.is_primary) add_settings(view, *image_, services_.file_config.topic_defaults);
+    if (role.is_primary)
+        add_settings(view, *image_, config(), services_.file_config.topic_defaults);
     view.deleted_topics = deleted_topics(role);
     for (const std::string& link : config().links)
         view.seen_mark =

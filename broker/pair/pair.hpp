@@ -55,6 +55,9 @@ class Pair {
     // Why the topic must not be deleted at this cluster; empty if the pair does not need it.
     [[nodiscard]] std::string deletion_refusal(const std::string& topic);
 
+    // Returns the name of a connection's client library, or an empty one.
+    std::function<std::string(std::uint64_t connection)> library_of = [](auto) { return ""; };
+
  private:
     void read_image() {
         once_.run(services_.metadata, [this] { read_new_image(); });

@@ -18,8 +18,9 @@ using PairReply = ReplyOf<AnyMessage>;
 );
 
 // Runs the request at the primary's active controller. It must name nothing outside the pair, and
-// only this cluster's own node IDs. A broker outside the primary closes the connection, and the
-// client tries another one. `response` is an empty one of the right type.
+// only this cluster's own node IDs. A broker outside the primary responds with NOT_CONTROLLER or
+// closes the connection, and the client tries another one. `response` is an empty one of the right
+// type.
 [[nodiscard]] runtime::Task<PairReply> run_at_controller(
     Pair& pair,
     const ApiEntry& ordinary,
@@ -39,8 +40,6 @@ template <class Request>
         AnyMessage::make<typename Request::Response>()
     );
 }
-// The reverse of PairConfig::shown. The other cluster's IDs become ones that no broker here has.
-void to_own_ids(const PairConfig& pair, std::vector<BrokerId>& shown);
 
 struct PairApis {
     Pair& pair;

@@ -4,6 +4,7 @@
 #include "broker/metadata/group_configs.hpp"
 #include "broker/pair/act_as_broker.hpp"
 #include "broker/pair/pair_apis.hpp"
+#include "broker/pair/shown_ids.hpp"
 #include "broker/pair/view_settings.hpp"
 #include "common/config/pair_logs.hpp"
 
@@ -37,6 +38,9 @@ Task<PairReply> pair_alter_configs(
     Pair& pair, const ApiEntry& ordinary, RequestContext context, Request request
 ) {
     if (request.resources.empty()) return reply_now(typename Request::Response{});
+    for (auto& resource : request.resources)
+        for (auto& one : resource.configs)
+            if (one.value) one.value = with_own_ids(pair.config(), one.name, *one.value);
     if (qualify_groups(pair.config(), request.resources))
         act_as_broker(pair.services().config, context);
     return amended(
@@ -68,6 +72,18 @@ void show_broker_settings(
     }
 }
 
+void show_node_ids(const PairConfig& pair, kafka::DescribeConfigsResponse& response) {
+    const auto show = [&pair](auto& one) {
+        if (one.value) one.value = with_shown_ids(pair, one.name, *one.value);
+    };
+    for (auto& result : response.results) {
+        for (auto& setting : result.configs) {
+            show(setting);
+            std::ranges::for_each(setting.synonyms, show);
+        }
+    }
+}
+
 Task<PairReply> pair_describe_configs(
     Pair& pair,
     const ApiEntry& ordinary,
@@ -84,6 +100,7 @@ Task<PairReply> pair_describe_configs(
     const auto show = [&pair, route, self, request = std::move(request)](AnyMessage& any) {
         auto& response = any.as<kafka::DescribeConfigsResponse>();
         unqualify_groups(response.results);
+        show_node_ids(pair.config(), response);
         if (route == PairRoute::kRedirect)
             show_primary_settings(pair.other_view(), request, response);
         show_broker_settings(pair.config().shown(self), request, response);

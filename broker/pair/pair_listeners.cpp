@@ -198,6 +198,10 @@ void PairListeners::set_detour(ApiRegistry& ordinary, ApiRegistry::Detour detour
     }
 }
 
+void PairListeners::set_library_lookup(const std::function<std::string(std::uint64_t)>& lookup) {
+    for (auto& [name, listener] : listeners_) listener.pair->library_of = lookup;
+}
+
 PairAdmission PairListeners::admission_of(const std::string& pair) const {
     return admission_to(*listeners_.at(pair).pair);
 }

@@ -29,6 +29,7 @@ class PairListeners final : public runtime::MetricSource {
     // Sets it in `ordinary` too.
     void set_detour(ApiRegistry& ordinary, ApiRegistry::Detour detour);
     void set_observer(const ApiRegistry::Observer& observer);
+    void set_library_lookup(const std::function<std::string(std::uint64_t connection)>& lookup);
     [[nodiscard]] const ApiRegistry& registry_of(const std::string& pair) const;
     [[nodiscard]] PairAdmission admission_of(const std::string& pair) const;
 

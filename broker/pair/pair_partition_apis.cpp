@@ -1,9 +1,11 @@
-// Log sizes, elections and reassignments on a pair listener. They concern the primary's replicas,
-// which are the only ones that Metadata shows. The access rules of these APIs do not look at
-// topics, so the handlers keep them within the pair.
+// Log directories, elections and reassignments on a pair listener. They concern the primary's
+// replicas, which are the only ones that Metadata shows. The access rules of these APIs do not look
+// at topics, so the handlers keep them within the pair.
 
 #include "broker/pair/pair_apis.hpp"
+#include "broker/pair/shown_ids.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 
 namespace sealane::broker {
@@ -44,6 +46,37 @@ Task<PairReply> pair_log_dirs(
             });
     };
     return amended(ordinary.decoded(std::move(context), std::move(request)), show);
+}
+
+// A standby shows no replicas in its directories, so it has none to move.
+Task<PairReply> pair_move_replicas(
+    Pair& pair,
+    const ApiEntry& ordinary,
+    RequestContext context,
+    kafka::AlterReplicaLogDirsRequest request
+) {
+    using MovedTopic = kafka::AlterReplicaLogDirsRequest::AlterReplicaLogDirTopic;
+    kafka::AlterReplicaLogDirsResponse refused;
+    const auto refuse = [&refused](const std::vector<MovedTopic>& topics, ErrorCode code) {
+        for (const MovedTopic& topic : topics) {
+            refused.results.push_back({topic.name, {}});
+            for (const PartitionId partition : topic.partitions)
+                refused.results.back().partitions.push_back({partition, code});
+        }
+    };
+    // Only Kafka's fields are passed on. Sealane's own ones give up a whole disk.
+    kafka::AlterReplicaLogDirsRequest own;
+    own.dirs = std::move(request.dirs);
+    for (auto& directory : own.dirs) {
+        refuse(take_outside(pair.config(), directory.topics, &MovedTopic::name), kOutsidePair);
+        if (!pair.serves())
+            refuse(std::exchange(directory.topics, {}), ErrorCode::kReplicaNotAvailable);
+    }
+    const auto show = [refused = std::move(refused.results)](AnyMessage& any) {
+        auto& results = any.as<kafka::AlterReplicaLogDirsResponse>().results;
+        results.insert(results.end(), refused.begin(), refused.end());
+    };
+    return amended(ordinary.decoded(std::move(context), std::move(own)), show);
 }
 
 ElectedTopics all_partitions_of(const Pair& pair) {
@@ -96,13 +129,22 @@ Task<PairReply> pair_reassign(
 ) {
     using Moved = kafka::AlterPartitionReassignmentsRequest::ReassignableTopic;
     auto outside = take_outside(pair.config(), request.topics, &Moved::name);
+    std::map<TopicPartition, std::string> refusals;
     for (Moved& topic : request.topics)
         for (auto& partition : topic.partitions)
-            if (partition.replicas) to_own_ids(pair.config(), *partition.replicas);
-    const auto show = [outside = std::move(outside)](AnyMessage& any) {
+            if (partition.replicas)
+                if (auto why = to_own_replicas(pair, *partition.replicas))
+                    refusals[{topic.name, partition.partition_index}] = *std::move(why);
+    const auto show = [outside = std::move(outside),
+                       refusals = std::move(refusals)](AnyMessage& any) {
+        auto& responses = any.as<kafka::AlterPartitionReassignmentsResponse>().responses;
+        for (auto& topic : responses)
+            for (auto& one : topic.partitions)
+                if (const auto why = refusals.find({topic.name, one.partition_index});
+                    why != refusals.end() && one.error_code == ErrorCode::kInvalidReplicaAssignment)
+                    one.error_message = why->second;
         for (const Moved& topic : outside) {
-            auto& refused =
-                any.as<kafka::AlterPartitionReassignmentsResponse>().responses.emplace_back();
+            auto& refused = responses.emplace_back();
             refused.name = topic.name;
             for (const auto& one : topic.partitions)
                 refused.partitions.push_back({one.partition_index, kOutsidePair, kOutsidePairText});
@@ -132,6 +174,7 @@ Task<PairReply> pair_list_reassignments(
 
 void add_pair_partition_apis(const PairApis& apis) {
     apis.add<kafka::DescribeLogDirsRequest>(pair_log_dirs);
+    apis.add<kafka::AlterReplicaLogDirsRequest>(pair_move_replicas);
     apis.add_waiting<kafka::ElectLeadersRequest>(pair_elect_leaders);
     apis.add_waiting<kafka::AlterPartitionReassignmentsRequest>(pair_reassign);
     apis.add_waiting<kafka::ListPartitionReassignmentsRequest>(pair_list_reassignments);

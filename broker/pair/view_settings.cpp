@@ -3,6 +3,7 @@
 #include "broker/api/configs/config_decisions.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/metadata/file_defaults.hpp"
+#include "broker/pair/shown_ids.hpp"
 #include "common/config/pair_settings.hpp"
 
 namespace sealane::broker {
@@ -33,7 +34,12 @@ bool is_shown_to_pair(std::string_view broker_setting) {
                                 config::is_pair_broker_setting(named->setting->broker[0].name));
 }
 
-void add_settings(kafka::PairView& view, const Image& image, const TopicConfig& file_defaults) {
+void add_settings(
+    kafka::PairView& view,
+    const Image& image,
+    const PairConfig& pair,
+    const TopicConfig& file_defaults
+) {
     view.has_settings = true;
     const TopicConfig of_files = with_safest_cleanup(file_defaults, image);
     for (const Setting* setting : topic_settings()) {
@@ -46,7 +52,8 @@ void add_settings(kafka::PairView& view, const Image& image, const TopicConfig& 
     const std::int32_t min_isr = topic_defaults(file_defaults, image).min_insync_replicas;
     for (kafka::PairView::Topic& shown : view.topics) {
         const Image::TopicPtr topic = image.topic(shown.name);
-        for (const auto& [name, value] : topic->configs) shown.settings.push_back({name, value});
+        for (const auto& [name, value] : topic->configs)
+            shown.settings.push_back({name, with_shown_ids(pair, name, value)});
         if (!topic->partitions.empty())
             shown.default_min_isr =
                 static_cast<std::int32_t>(effective_min_isr(topic->partitions[0], min_isr));

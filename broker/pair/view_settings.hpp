@@ -11,7 +11,12 @@ namespace sealane::broker {
 [[nodiscard]] bool is_shown_to_pair(std::string_view broker_setting);
 
 // `view` was made from `image`.
-void add_settings(kafka::PairView& view, const Image& image, const TopicConfig& file_defaults);
+void add_settings(
+    kafka::PairView& view,
+    const Image& image,
+    const PairConfig& pair,
+    const TopicConfig& file_defaults
+);
 
 // Replaces the results for topics and for the brokers' defaults by the primary's. The response has
 // one result for each resource of the request.

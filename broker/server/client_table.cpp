@@ -57,6 +57,12 @@ void ClientTable::record(const RequestContext& context, AnyMessage& request) {
     }
 }
 
+std::string ClientTable::library_of(std::uint64_t connection) {
+    const std::lock_guard guard(mutex_);
+    const auto known = connected_.find(connection);
+    return known == connected_.end() ? "" : known->second.usage.identity.library;
+}
+
 ClientTable::Session* ClientTable::session_of(const RequestContext& context) {
     const auto known = connected_.find(context.connection);
     if (known != connected_.end() && known->second.is_identified) return &known->second;

@@ -42,6 +42,8 @@ class ClientTable {
 
     void record(const RequestContext& context, AnyMessage& request);
     void close(std::uint64_t connection);
+    // Returns the software name from the connection's ApiVersions request, or an empty one.
+    [[nodiscard]] std::string library_of(std::uint64_t connection);
 
     [[nodiscard]] kafka::DescribeClientsResponse describe(
         const kafka::DescribeClientsRequest& request, Instant now, WallTime wall
@@ -84,7 +86,7 @@ class ClientTable {
     [[nodiscard]] std::vector<Entry> entries(Instant now, WallTime wall) const;
 
     Ports ports_;
-    std::mutex mutex_;  // for record(); the other calls are for kEveryShard
+    std::mutex mutex_;  // for record() and library_of(); the other calls are for kEveryShard
     std::map<std::uint64_t, Session> connected_;
     std::map<Usage, Instant> disconnected_;  // with the time of the last request
     std::size_t names_connected_ = 0;

@@ -33,7 +33,7 @@ BASIC = ("producer", "consumer")
 
 
 def java_program(jars, main="Steady"):
-    sources = [CLIENTS / jars / "pom.xml", CLIENTS / "java" / "Steady.java", *(CLIENTS / jars).glob("SteadyStreams.java")]
+    sources = [CLIENTS / jars / "pom.xml", *sorted((CLIENTS / "java").glob("Steady*.java")), *(CLIENTS / jars).glob("SteadyStreams.java")]
 
     def make(folder):
         copy_jars(folder, sources[0])

@@ -171,6 +171,9 @@ func main() {
 	if feature == "steady" {
 		runSteadily(os.Args[1], os.Args[3:])
 	}
+	if feature == "steady-admin" {
+		administerSteadily(os.Args[1])
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	count = must(strconv.Atoi(os.Getenv("COUNT")))

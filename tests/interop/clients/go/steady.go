@@ -56,7 +56,7 @@ func (a application) produce(send func(value []byte) (failed, fatal error)) erro
 	}
 }
 
-func (a application) franz() error {
+func steadyFranzOptions() []kgo.Opt {
 	options := []kgo.Opt{kgo.SeedBrokers(seeds...), kgo.DefaultProduceTopic(topic)}
 	if config := steadyTLS(); config != nil {
 		auth := scram.Auth{User: os.Getenv("SASL_USER"), Pass: os.Getenv("SASL_PASSWORD")}
@@ -65,6 +65,11 @@ func (a application) franz() error {
 	if hurried {
 		options = append(options, kgo.DialTimeout(shortDial), kgo.RequestTimeoutOverhead(shortDial), kgo.ProduceRequestTimeout(shortRequest))
 	}
+	return options
+}
+
+func (a application) franz() error {
+	options := steadyFranzOptions()
 	switch a.role {
 	case "transactions":
 		options = append(options, kgo.TransactionalID(a.name))

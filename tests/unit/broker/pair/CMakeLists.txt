@@ -1,3 +1,3 @@
 sealane_test(broker_pair_test
-    SOURCES pair_route_test.cpp identity_set_test.cpp
+    SOURCES pair_route_test.cpp identity_set_test.cpp not_controller_test.cpp
     DEPS sealane_broker_pair_core)

@@ -1,12 +1,15 @@
 // A pair as one object for its administrators.
 #include "broker/config/settings.hpp"
+#include "common/base/text.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_settings.hpp"
 #include "common/kafka/messages/acls.hpp"
 #include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
+#include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
+#include "common/kafka/messages/log_dirs.hpp"
 #include "common/kafka/messages/producers.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
@@ -105,15 +108,7 @@ TEST(PairAdministration, EveryApiOfClientsIsServedOrBelongsToOneCluster) {
         // A new API needs a handler in broker/pair, unless it is about a cluster's own nodes.
         EXPECT_THAT(
             missing,
-            ElementsAre(
-                "AlterReplicaLogDirs",
-                "DescribeQuorum",
-                "UpdateFeatures",
-                "UnregisterBroker",
-                "AddRaftVoter",
-                "RemoveRaftVoter",
-                "UpdateRaftVoter"
-            )
+            ElementsAre("DescribeQuorum", "AddRaftVoter", "RemoveRaftVoter", "UpdateRaftVoter")
         );
     });
 }
@@ -271,6 +266,102 @@ TEST(PairAdministration, AdministratorsReachNothingOutsideThePair) {
         users.deletions.push_back({"billing", 2});
         const auto kept = (co_await ask_both(pair, users)).results;
         EXPECT_EQ(kept.at(0).error_code, ErrorCode::kClusterAuthorizationFailed);
+    });
+}
+
+TEST(PairAdministration, TheOldControllerRespondsWithNotController) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.switch_over("link");
+        co_await pair.bench.sleep(1s);
+        constexpr ErrorCode kMoved = ErrorCode::kNotController;
+        kafka::CreateTopicsRequest create;
+        create.topics = {{"orders.new", 1, 1, {}, {}}};
+        EXPECT_EQ(must(co_await pair.ask("source", create)).topics.at(0).error_code, kMoved);
+        kafka::CreatePartitionsRequest grow;
+        grow.topics = {{"orders", 2, std::nullopt}};
+        EXPECT_EQ(must(co_await pair.ask("source", grow)).results.at(0).error_code, kMoved);
+        kafka::DeleteTopicsRequest remove;
+        remove.topics.push_back({"orders", {}});
+        EXPECT_EQ(must(co_await pair.ask("source", remove)).responses.at(0).error_code, kMoved);
+        kafka::ElectLeadersRequest elect;
+        elect.topic_partitions.reset();
+        const auto elected = must(co_await pair.ask("source", elect));
+        EXPECT_EQ(elected.error_code, kMoved);
+        EXPECT_EQ(elected.replica_election_results.at(0).partition_result.at(0).error_code, kMoved);
+        const kafka::AlterPartitionReassignmentsRequest move;
+        EXPECT_EQ(must(co_await pair.ask("source", move)).error_code, kMoved);
+        const kafka::ListPartitionReassignmentsRequest list;
+        EXPECT_EQ(must(co_await pair.ask("source", list)).error_code, kMoved);
+        EXPECT_EQ(must(co_await pair.metadata("source")).controller_id, kAtTarget);
+        const auto created = must(co_await pair.ask("target", create));
+        EXPECT_EQ(created.topics.at(0).error_code, ErrorCode::kNone);
+    });
+}
+
+// Sends every kind of request that places replicas to `primary`, with the standby's broker.
+Task<void> expect_placement_explained(ListeningPair& pair, std::string primary, BrokerId standby) {
+    const auto reason = HasSubstr(concat("Broker ", standby.value, " belongs to the standby"));
+    kafka::CreateTopicsRequest create;
+    create.topics = {
+        {"orders.placed", -1, -1, {{PartitionId(0), {kAtSource, kAtTarget}}}, {}},
+        {"orders.everywhere", 1, 2, {}, {}}
+    };
+    const auto created = must(co_await pair.ask(primary, create)).topics;
+    EXPECT_THAT(created.at(0).error_message.value_or(""), reason);
+    EXPECT_THAT(created.at(1).error_message.value_or(""), HasSubstr("standby keeps its own copy"));
+    kafka::CreatePartitionsRequest grow;
+    grow.topics = {{"orders", 2}};
+    grow.topics[0].assignments->push_back({{standby}});
+    const auto grown = must(co_await pair.ask(primary, grow)).results;
+    EXPECT_THAT(grown.at(0).error_message.value_or(""), reason);
+    kafka::AlterPartitionReassignmentsRequest move;
+    move.topics.push_back({"orders", {{PartitionId(0), std::vector{standby}}}});
+    const auto moved = must(co_await pair.ask(primary, move)).responses.at(0).partitions.at(0);
+    EXPECT_EQ(moved.error_code, ErrorCode::kInvalidReplicaAssignment);
+    EXPECT_THAT(moved.error_message.value_or(""), reason);
+}
+
+TEST(PairAdministration, ANodeIdFromTheMetadataWorksOrTheErrorSaysWhyNot) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await expect_placement_explained(pair, "source", kAtTarget);
+        co_await pair.switch_over("link");
+        co_await pair.bench.sleep(1s);
+        co_await expect_placement_explained(pair, "target", kAtSource);
+        kafka::CreateTopicsRequest create;
+        create.topics = {{"orders.placed", -1, -1, {{PartitionId(0), {kAtTarget}}}, {}}};
+        const auto created = must(co_await pair.ask("target", create));
+        EXPECT_EQ(created.topics.at(0).error_code, ErrorCode::kNone);
+
+        const std::string key = "leader.replication.throttled.replicas";
+        co_await configure(*pair.clients, {.name = "orders"}, {{key, "0:10001"}});
+        co_await pair.bench.sleep(1s);
+        EXPECT_EQ((co_await explicit_settings(pair.bench.cluster("target"), "orders"))[key], "0:1");
+        kafka::DescribeConfigsRequest describe;
+        describe.include_synonyms = true;
+        describe.resources = {{2, "orders", Texts{key}}};
+        EXPECT_EQ((co_await ask_both(pair, describe)).results.at(0).configs.at(0).value, "0:10001");
+
+        const auto kept = co_await ask_both(pair, kafka::UnregisterBrokerRequest{kAtSource});
+        EXPECT_THAT(kept.error_message.value_or(""), HasSubstr("Use an ordinary listener"));
+    });
+}
+
+TEST(PairAdministration, ALogDirectoryThatIsShownTakesOnlyThePairsReplicas) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.bench.create("source", "private", 1);
+        const auto shown = must(co_await pair.ask("source", kafka::DescribeLogDirsRequest{}));
+        kafka::AlterReplicaLogDirsRequest move;
+        const std::string directory = shown.results.at(0).log_dir;
+        move.dirs = {{directory, {{"orders", {PartitionId(0)}}, {"private", {PartitionId(0)}}}}};
+        move.lost_dir = directory;
+        const auto moved = must(co_await pair.ask("source", move));
+        EXPECT_EQ(moved.error_code, ErrorCode::kNone);
+        EXPECT_EQ(moved.results.at(0).partitions.at(0).error_code, ErrorCode::kNone);
+        EXPECT_EQ(
+            moved.results.at(1).partitions.at(0).error_code, ErrorCode::kTopicAuthorizationFailed
+        );
+        const auto at_standby = must(co_await pair.ask("target", move)).results;
+        EXPECT_EQ(at_standby.at(1).partitions.at(0).error_code, ErrorCode::kReplicaNotAvailable);
     });
 }
 
