@@ -282,7 +282,8 @@ std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
 void Pair::encode_view(ViewRole shown) {
     const PairRole role{shown.is_primary, role_.authority};
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
-    if (role.is_primary) add_settings(view, *image_, services_.file_config.topic_defaults);
+    if (role.is_primary)
+        add_settings(view, *image_, config(), services_.file_config.topic_defaults);
     view.deleted_topics = deleted_topics(role);
     if (has_far_standby()) add_far_link_to(view, shown.is_writer);
     identities_.add_to(view);

@@ -189,7 +189,7 @@ TEST(Salvage, OutlivesATopicThatTheNewPrimaryDeleted) {
         EXPECT_EQ(done.tails.back().destination, ReplayDestination::kDeleted);
         co_await b.rejoin();
         EXPECT_EQ(co_await salvaged(b), all);
-        EXPECT_EQ(co_await waiting_records(b), 0);
+        EXPECT_EQ(co_await waiting_records(b), 1) << "ACLs may only hide the topic";
         co_await b.bench.create("target", kOther.topic, 1);
         EXPECT_EQ(co_await written(b), 1);
         EXPECT_EQ(co_await b.read("target", kOther), Texts{"stranded"});
