@@ -183,7 +183,9 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     }
     const auto ends = co_await client::list_offsets(source, std::move(last), false, deadline);
     const auto starts = co_await client::list_offsets(source, std::move(first), false, deadline);
-    const auto placed = find_placed_copies(link, source.metadata().cluster_id(), topics, positions);
+    const auto placed = find_placed_copies(
+        link, source.metadata().cluster_id(), state.source_cluster_id, topics, positions
+    );
     std::vector<LinkPartitionStatus> all;
     for (const client::TopicInfo& topic : topics) {
         for (const auto& partition : topic.partitions) {

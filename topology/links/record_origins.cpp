@@ -24,17 +24,18 @@ boost::json::object RecordOrigin::json() const {
     };
 }
 
-Task<void> RecordOrigins::read_names(Instant deadline) {
-    next_names_ = cluster_.world().now() + 10s;
-    const auto registered = co_await cluster_.send_any(kafka::MirrorLinksRequest{}, deadline);
-    if (!registered) co_return;
+Task<SiteNames> read_site_names(client::ClusterClient& cluster, Instant deadline) {
+    SiteNames names;
+    const auto registered = co_await cluster.send_any(kafka::MirrorLinksRequest{}, deadline);
+    if (!registered) co_return names;
     std::set<std::string> links;
     for (const auto& link : registered->links) links.insert(link.name);
-    const auto stored = co_await client::read_progress(cluster_, std::move(links), deadline);
-    if (!stored) co_return;
+    const auto stored = co_await client::read_progress(cluster, std::move(links), deadline);
+    if (!stored) co_return names;
     for (const auto& [link, progress] : *stored)
         for (const kafka::RouteProgress& route : progress.routes)
-            for (const auto& hop : route.hops) names_.emplace(hop.cluster_id, hop.cluster);
+            for (const auto& hop : route.hops) names.emplace(hop.cluster_id, hop.cluster);
+    co_return names;
 }
 
 Task<Result<RecordOrigins::Window>> RecordOrigins::read_window(
@@ -75,8 +76,10 @@ Task<Result<std::optional<RecordOrigin>>> RecordOrigins::find(
         });
     if (range == window.ranges.end() || offset < range->target_base) co_return std::nullopt;
     const std::string id = cluster_id_of_root(range->root);
-    if (!names_.contains(id) && cluster_.world().now() >= next_names_)
-        co_await read_names(deadline);
+    if (!names_.contains(id) && cluster_.world().now() >= next_names_) {
+        next_names_ = cluster_.world().now() + 10s;
+        names_.merge(co_await read_site_names(cluster_, deadline));
+    }
     co_return RecordOrigin{
         names_.contains(id) ? names_.at(id) : id,
         id,

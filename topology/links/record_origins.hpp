@@ -13,6 +13,13 @@ namespace sealane::topology {
     return root.cluster_id.substr(0, root.cluster_id.find('/'));
 }
 
+// The clusters whose records reach this one, as its links have last reported them, by cluster ID.
+// The result is empty if the reports cannot be read.
+using SiteNames = std::map<std::string, std::string>;
+[[nodiscard]] runtime::Task<SiteNames> read_site_names(
+    client::ClusterClient& cluster, Instant deadline
+);
+
 struct RecordOrigin {
     std::string site;  // its cluster ID if no link has reported its name
     std::string cluster_id;
@@ -41,11 +48,10 @@ class RecordOrigins {
     [[nodiscard]] runtime::Task<Result<Window>> read_window(
         TopicPartition partition, Offset from, Instant deadline
     );
-    [[nodiscard]] runtime::Task<void> read_names(Instant deadline);
 
     client::ClusterClient& cluster_;
     std::map<TopicPartition, Window> windows_;
-    std::map<std::string, std::string> names_;  // by cluster ID
+    SiteNames names_;
     Instant next_names_;
 };
 

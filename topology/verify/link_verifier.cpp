@@ -18,6 +18,7 @@
 #include "topology/verify/compare_digests.hpp"
 #include "topology/verify/compare_replica.hpp"
 #include "topology/verify/deleted_records.hpp"
+#include "topology/verify/repeated_records.hpp"
 #include "topology/verify/rule_comparison.hpp"
 #include "topology/verify/schema_comparison.hpp"
 #include "topology/verify/time_window.hpp"
@@ -195,7 +196,7 @@ class LinkVerification {
         );
         for (Job* job : alone) SEALANE_CO_CHECK(co_await verify(*job));
         if (link_.kind == LinkKind::kAggregate && !kept_ && times.is_everything())
-            SEALANE_CO_CHECK(co_await add_split_roots());
+            SEALANE_CO_CHECK(co_await add_duplicates());
         LinkVerdict verdict{link_.name.value, {}};
         for (Job& job : jobs_) verdict.partitions.push_back(std::move(job.verdict));
         verdict.times = times;
@@ -312,12 +313,15 @@ class LinkVerification {
         if (topics.empty()) co_return Status{};
         std::map<TopicPartition, Job*> by_source;
         for (Job& job : jobs_) by_source[job.verdict.source] = &job;
+        LinkStatus into_sealane;
         for (client::TopicInfo& topic : topics) {
             const auto job = by_source.find({topic.name, PartitionId(0)});
             if (job == by_source.end()) continue;
-            if (const auto& origin = job->second->sides.origin) topic.id = origin->topic_id;
+            if (const auto& origin = job->second->sides.origin) {
+                topic.id = origin->topic_id;
+                into_sealane.source_cluster_id = origin->cluster_id;
+            }
         }
-        const LinkStatus into_sealane;
         SEALANE_CO_TRY(
             const auto partitions,
             co_await read_partitions(source_, target_, link_, topics, into_sealane, deadline())
@@ -329,8 +333,13 @@ class LinkVerification {
         SEALANE_CO_TRY(
             const auto logs, co_await read_target_positions(target_, link_, copies, deadline())
         );
-        for (const auto& [source, copy] :
-             find_placed_copies(link_, source_.metadata().cluster_id(), topics, logs))
+        for (const auto& [source, copy] : find_placed_copies(
+                 link_,
+                 source_.metadata().cluster_id(),
+                 into_sealane.source_cluster_id,
+                 topics,
+                 logs
+             ))
             if (by_source.contains(source))
                 by_source.at(source)->verdict.target.partition = copy.partition;
         co_return Status{};
@@ -462,9 +471,9 @@ class LinkVerification {
         co_return co_await compare_contents(sides, position, is_standby, job.verdict, progress);
     }
 
-    // A source that is an aggregate may have delivered a root to another partition before it was
-    // rebuilt. Each pair of partitions is equal then.
-    Task<Status> add_split_roots() {
+    // Before it was rebuilt, a source that is an aggregate may have delivered its records to
+    // another partition, or under another root. Each pair of partitions is equal then.
+    Task<Status> add_duplicates() {
         std::map<std::string, std::vector<Job*>> by_topic;
         for (Job& job : jobs_)
             if (job.verdict.target_exists) by_topic[job.verdict.source.topic].push_back(&job);
@@ -477,6 +486,27 @@ class LinkVerification {
                 for (Job* job : jobs)
                     if (held->at(split.origin).begin()->first == job->verdict.target.partition)
                         job->verdict.differs(split.text, split.records);
+            SEALANE_CO_CHECK(co_await add_repeated_records(jobs, *held));
+        }
+        co_return Status{};
+    }
+
+    // The jobs are those of one topic.
+    Task<Status> add_repeated_records(const std::vector<Job*>& jobs, const TopicRoots& roots) {
+        const auto& origin = jobs.front()->sides.origin;
+        const std::string source_id = origin ? origin->cluster_id : source_.metadata().cluster_id();
+        const std::string& topic = jobs.front()->verdict.target.topic;
+        Result<std::vector<RepeatedRecords>> found;
+        for (int i = 0; i < kLooks; ++i) {
+            found = co_await find_repeated_records(target_, topic, roots, source_id, timeout_);
+            if (found || found.error().code() != ErrorCode::kOffsetOutOfRange) break;
+        }
+        if (!found) co_return fail(found.error().in(topic));
+        for (const RepeatedRecords& one : *found) {
+            const auto job = std::ranges::find(jobs, one.partition, [](const Job* other) {
+                return other->verdict.target.partition;
+            });
+            (job == jobs.end() ? jobs.front() : *job)->verdict.differs(one.text, one.records);
         }
         co_return Status{};
     }

@@ -248,6 +248,17 @@ void check_verify(Deployment& deployment) {
         deployment.report("false-verify", differs ? "it finds no difference" : complaint);
 }
 
+// No site writes, and every aggregate is complete. A link may still have control batches to pass.
+void check_lags(Deployment& deployment, ShownStatus status) {
+    if (deployment.has_failed()) return;
+    for (const Instant limit = deployment.now() + kLagLimit;
+         !status.lags.empty() && deployment.now() < limit;
+         status = read_status(deployment))
+        deployment.wait(kDeliveryTime);
+    for (const auto& [link, lag] : status.lags)
+        deployment.report("false-lag", concat(link, " shows a lag of ", lag));
+}
+
 void check_group(Deployment& deployment) {
     Applications& applications = deployment.applications;
     const Place& place = deployment.layout.place_of(applications.group_place());
@@ -299,6 +310,7 @@ void check_quiet_moment(Deployment& deployment) {
     check_regions_alike(deployment, judge);
     check_verify(deployment);
     check_group(deployment);
+    check_lags(deployment, healthy);
     deployment.has_deleted_topic = false;
     deployment.settled = deployment.applications.ledger().size();
 }

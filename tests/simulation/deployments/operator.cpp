@@ -163,6 +163,9 @@ ShownStatus read_status(Deployment& deployment) {
         };
     for (const auto& pair : reply.json.at("pairs").as_array())
         status.primaries[text_of(pair.at("pair"))] = text_of(pair.at("primary"));
+    for (const auto& link : reply.json.at("links").as_array())
+        if (link.at("kind") == "aggregate" && !link.at("lag").is_null() && link.at("lag") != 0)
+            status.lags[text_of(link.at("link"))] = link.at("lag").as_int64();
     for (const auto& [list, name] : {std::pair("pairs", "pair"), std::pair("links", "link")})
         for (const auto& row : reply.json.at(list).as_array())
             for (const auto& finding : row.at("findings").as_array()) {

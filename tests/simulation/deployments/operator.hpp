@@ -14,6 +14,7 @@ struct ShownStatus {
     bool is_ok = false;
     std::map<std::string, Answer> answers;         // by the name of a place in the file
     std::map<std::string, std::string> primaries;  // by pair
+    std::map<std::string, std::int64_t> lags;      // of the aggregate links that show one
     std::string command;                           // the advised one; empty if there is none
     std::string findings;                          // their texts, one a line
 };

@@ -189,7 +189,7 @@ TEST(SavedDeployments, ARebuiltRegionRepeatsWhatASiteHasRestoredUnlessItIsTrimme
     const std::string restore = "global=yes; backup=store1; restore-backup store1";
     Plan plan = parse_plan_text(restore).value();
     plan.events.push_back({"rebuild", "east"});
-    EXPECT_EQ(broken_promises(plan), "overstated-loss doubled false-verify");
+    EXPECT_EQ(broken_promises(plan), "overstated-loss doubled");
     plan.events.insert(plan.events.end() - 1, {"expire", "store1"});
     EXPECT_EQ(broken_promises(plan), "");
 }
@@ -200,12 +200,32 @@ TEST(SavedDeployments, ARegionThatIsRebuiltAfterASitesSwitchoverRepeatsNothing) 
     expect_promises_kept("regions=2; groups-links=yes; " + events + "west; move billing");
 }
 
+TEST(SavedDeployments, TheLagOfAPairCountsFromItsNewOrigin) {
+    expect_promises_kept("pair=first-site; rebuild store1; switchover store1");
+}
+
 // The limit that the manual states: a pair's origin is the ID of its first cluster.
 TEST(SavedDeployments, ARebuiltRegionRepeatsTheRecordsOfAPairWhoseFirstClusterIsNew) {
     Plan plan =
         parse_plan_text("global=yes; pair=first-site; rebuild store1; switchover store1").value();
     plan.events.push_back({"rebuild", "east"});
-    EXPECT_EQ(broken_promises(plan), "doubled false-verify");
+    EXPECT_EQ(broken_promises(plan), "doubled");
+}
+
+TEST(SavedDeployments, VerifyReportsRecordsThatHaveArrivedUnderTwoOrigins) {
+    const std::pair<const char*, Event> cases[] = {
+        // Neither the cluster ID nor the topic ID connects the two origins.
+        {"sites=2; global=yes; backup=store1; rebuild store1; restore-backup store1",
+         {"rebuild", "east"}},
+        {"regions=2; transactions=yes; backup=store1; restore-backup store1", {"replace", "east"}},
+    };
+    for (const auto& [text, event] : cases) {
+        Plan plan = parse_plan_text(text).value();
+        plan.events.push_back(event);
+        const std::string broken = broken_promises(plan);
+        EXPECT_TRUE(broken.contains("doubled") && !broken.contains("false-verify"))
+            << text << ": " << broken;
+    }
 }
 
 TEST(SavedDeployments, AFleetBehindNatGrowsAndRecovers) {

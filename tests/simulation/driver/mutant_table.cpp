@@ -619,6 +619,16 @@ constexpr Mutant kMutants[] = {
      "a refill leaves out the records that its source had once got from the rebuilt region",
      "mirror/link/run_splitter.cpp: follow_root",
      "simulation_deployments_test --gtest_filter=SavedDeployments.RecordsReturn*"},
+    {"unverified-new-origin",
+     "Sealane 0.4.0",
+     "link verify finds no difference in a topic that has a site's records under two origins",
+     "topology/verify/repeated_records.cpp: find_repeated_records",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.VerifyReports*"},
+    {"lag-of-earlier-origin",
+     "Sealane 0.4.0",
+     "after a pair has got a new ID, the lag counts from the position of its old one",
+     "topology/links/placed_copies.hpp: find_placed_copies",
+     "simulation_deployments_test --gtest_filter=SavedDeployments.TheLagOfAPair*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
