@@ -1,12 +1,14 @@
 #include "common/backup/pair_backup.hpp"
 
 #include "common/backup/log_reader.hpp"
+#include "common/backup/pair_epoch.hpp"
 #include "common/backup/spare_packs.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -19,7 +21,27 @@ namespace {
 struct LastPrimaryPoint {
     PairPoint point;
     bool is_still_primary = false;  // as far as the cluster's own backup knows
+
+    [[nodiscard]] const RestorePoint& saved() const { return point.found.point; }
+    [[nodiscard]] PairEpoch epoch() const { return PairEpoch::of(saved().pair_epoch); }
 };
+
+// The near clusters are compared by their own links alone, because one of them may have missed
+// turns. A near point without a turn says nothing about a far standby.
+bool has_more_authority(const PairEpoch& one, const PairEpoch& other) {
+    if (!one.is_of_far_standby() && !other.is_of_far_standby())
+        return one.near_authority > other.near_authority;
+    return one.far_turn && other.far_turn && *one.far_turn > *other.far_turn;
+}
+
+bool supersedes(const RestorePoint& one, const RestorePoint& other) {
+    const bool is_of_primary = one.pair_epoch != kNotPairPrimary;
+    if (is_of_primary != (other.pair_epoch != kNotPairPrimary)) return is_of_primary;
+    const PairEpoch own = PairEpoch::of(std::max(one.pair_epoch, 0));
+    const PairEpoch others = PairEpoch::of(std::max(other.pair_epoch, 0));
+    return has_more_authority(own, others) ||
+           (!has_more_authority(others, own) && one.time > other.time);
+}
 
 const SavedTopic* topic_or_copy(const RestorePoint& point, const std::string& name) {
     for (const auto* const topics : {&point.topics, &point.copies})
@@ -59,7 +81,10 @@ Task<Status> add_later_records(
             if (later.end == (is_recreated ? end : saved_end(old, i))) continue;
             const Offset from = is_recreated ? later.start : std::max(later.start, end);
             const TopicPartition id{name, PartitionId(static_cast<std::int32_t>(i))};
-            if (from < later.end)
+            const auto is_listed = [&](const MissingRecords& one) {
+                return one.partition == id && one.from <= from && one.to >= later.end;
+            };
+            if (from < later.end && std::ranges::none_of(found.later_records, is_listed))
                 found.later_records.push_back({id, from, later.end, kNoProducerId, cause});
         }
     }
@@ -89,17 +114,27 @@ Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
     co_return LastPrimaryPoint{{cluster, *std::move(found), std::nullopt}, is_still_primary};
 }
 
-// The damage may be in the standby's part, and an earlier point would then lose records needlessly.
-Task<Error> with_intact_primary(Error damage, NamedArchive other, std::optional<WallTime> time) {
+// The damage may be in a standby's part, and an earlier point would then lose records needlessly.
+Task<Error> with_intact_primary(
+    Error damage, std::vector<NamedArchive> others, std::optional<WallTime> time
+) {
     if (damage.code() != ErrorCode::kCorrupt) co_return damage;
-    const auto found = co_await find_point(*other.archive, time);
-    if (!found || found->point.pair_epoch == kNotPairPrimary) co_return damage;
+    std::string name;
+    WallTime latest;
+    for (const NamedArchive& other : others) {
+        const auto found = co_await find_point(*other.archive, time);
+        if (!found || found->point.pair_epoch == kNotPairPrimary || found->point.time < latest)
+            continue;
+        name = other.name;
+        latest = found->point.time;
+    }
+    if (name.empty()) co_return damage;
     co_return Error(
         damage.code(),
         concat(
-            other.name,
+            name,
             " is the better choice if its point ",
-            point_time_text(found->point.time),
+            point_time_text(latest),
             " is recent enough: that cluster was the primary then, and its manifests are intact. "
             "The other part is damaged: ",
             damage.detail()
@@ -121,65 +156,115 @@ Task<Result<bool>> was_rebuilt_since(
     co_return !shares_topic(then->point, later);
 }
 
-Task<Result<LastPrimaryPoint>> choose_primary(
-    std::array<NamedArchive, 2> archives, std::vector<LastPrimaryPoint> candidates
+// An isolated old primary keeps taking points until it learns of the failover.
+Task<Result<bool>> has_replaced(
+    const LastPrimaryPoint& earlier, const LastPrimaryPoint& later, NamedArchive of_later
 ) {
-    if (candidates.back().point.found.point.time < candidates.front().point.found.point.time)
-        std::swap(candidates.front(), candidates.back());
-    LastPrimaryPoint& earlier = candidates.front();
-    const PairPoint& later = candidates.back().point;
-    // An isolated old primary keeps taking points until it learns of the failover.
-    const bool has_replaced_later =
-        earlier.is_still_primary &&
-        earlier.point.found.point.pair_epoch > later.found.point.pair_epoch;
-    if (!has_replaced_later || SEALANE_MUTANT("backup-follows-old-primary"))
-        co_return std::move(candidates.back());
-    const NamedArchive& own = archives.at(later.cluster);
+    if (!earlier.is_still_primary || !has_more_authority(earlier.epoch(), later.epoch()) ||
+        SEALANE_MUTANT("backup-follows-old-primary"))
+        co_return false;
     const auto is_rebuilt =
-        co_await was_rebuilt_since(*own.archive, earlier.point.found.point, later.found.point);
-    if (!is_rebuilt) co_return fail(is_rebuilt.error().in(own.name));
-    if (*is_rebuilt) co_return std::move(candidates.back());
-    earlier.point.diverged_point = later.found.point.time;
-    co_return std::move(earlier);
+        co_await was_rebuilt_since(*of_later.archive, earlier.saved(), later.saved());
+    if (!is_rebuilt) co_return fail(is_rebuilt.error().in(of_later.name));
+    co_return !*is_rebuilt;
+}
+
+Task<Result<LastPrimaryPoint>> choose_primary(
+    std::vector<NamedArchive> archives, std::vector<LastPrimaryPoint> candidates
+) {
+    // A far standby that was lost as the primary never learns that its turn has ended.
+    for (LastPrimaryPoint& far : candidates)
+        for (const LastPrimaryPoint& near : candidates)
+            if (far.epoch().is_of_far_standby() && has_more_authority(near.epoch(), far.epoch()))
+                far.is_still_primary = far.is_still_primary && near.saved().time < far.saved().time;
+    std::ranges::stable_sort(candidates, {}, [](const auto& one) { return one.saved().time; });
+    const LastPrimaryPoint& latest = candidates.back();
+    const LastPrimaryPoint* chosen = &latest;
+    for (const LastPrimaryPoint& earlier : candidates | std::views::reverse | std::views::drop(1)) {
+        SEALANE_CO_TRY(
+            const bool replaced,
+            co_await has_replaced(earlier, *chosen, archives.at(chosen->point.cluster))
+        );
+        if (replaced) chosen = &earlier;
+    }
+    LastPrimaryPoint result = *chosen;
+    if (chosen == &latest) co_return result;
+    result.point.diverged_point = latest.saved().time;
+    result.point.diverged_cluster = latest.point.cluster;
+    co_return result;
+}
+
+// A part that has no point at all for the wanted time, or that cannot be read.
+struct AbsentPart {
+    std::size_t index = 0;
+    Error why;
+    bool had_earlier_points = false;  // it may have been the primary's then
+};
+
+Task<Status> check_not_needed(
+    AbsentPart absent,
+    const LastPrimaryPoint* chosen,
+    std::vector<NamedArchive> archives,
+    std::optional<WallTime> time
+) {
+    const bool is_unreadable = absent.why.code() != ErrorCode::kNotFound;
+    // The far standby had not been added yet, or had been removed.
+    if (absent.index == kFarPart && chosen != nullptr && !chosen->epoch().far_turn &&
+        (chosen->is_still_primary || (!is_unreadable && !absent.had_earlier_points)))
+        co_return Status{};
+    if (is_unreadable) {
+        archives.erase(archives.begin() + static_cast<std::ptrdiff_t>(absent.index));
+        co_return fail(co_await with_intact_primary(absent.why, archives, time));
+    }
+    if (chosen == nullptr || (chosen->is_still_primary && !absent.had_earlier_points))
+        co_return Status{};
+    co_return fail(
+        ErrorCode::kNotFound,
+        concat(
+            absent.why.detail(),
+            "; the other cluster ",
+            chosen->is_still_primary ? "may not have been" : "was not",
+            " the primary then. To restore what it had, name ",
+            archives.at(chosen->point.cluster).name,
+            chosen->is_still_primary ? "" : " and add --accept-gaps"
+        )
+    );
 }
 
 }  // namespace
 
-Task<Result<bool>> holds_pair_backup(store::Store& store) {
-    for (const std::size_t cluster : {0U, 1U}) {
+Task<Result<std::size_t>> count_pair_parts(store::Store& store) {
+    for (const std::size_t part : {kFarPart, std::size_t{0}, std::size_t{1}}) {
         SEALANE_CO_TRY(
-            const auto manifests,
-            co_await store.list(config::pair_cluster_folder(cluster) + "/log/")
+            const auto manifests, co_await store.list(config::pair_cluster_folder(part) + "/log/")
         );
-        if (!manifests.empty()) co_return true;
+        if (!manifests.empty()) co_return part == kFarPart ? kFarPart + 1 : kFarPart;
     }
-    co_return false;
+    co_return 0;
 }
 
 Task<Result<PairPoint>> find_pair_point(
-    std::array<NamedArchive, 2> archives, std::optional<WallTime> time, LostManifests lost
+    std::vector<NamedArchive> archives, std::optional<WallTime> time, LostManifests lost
 ) {
     std::vector<LastPrimaryPoint> candidates;
     std::vector<std::string> damage;
-    std::array<RestorePoint, 2> at_time;
-    std::optional<Error> absent;      // why one part has no point at all for that time
-    bool had_earlier_points = false;  // that part may have been the primary's then
+    std::vector<RestorePoint> at_time(archives.size());
+    std::vector<AbsentPart> absent;
     for (std::size_t i = 0; i < archives.size(); ++i) {
         auto one = co_await last_primary_point(
             *archives.at(i).archive, i, time, lost, damage, at_time.at(i)
         );
-        if (!one && one.error().code() == ErrorCode::kNotFound) {
-            absent = one.error().in(archives.at(i).name);
+        if (one && *one) candidates.push_back(**std::move(one));
+        if (one) continue;
+        absent.push_back({i, one.error().in(archives.at(i).name)});
+        at_time.at(i) = {};
+        if (one.error().code() == ErrorCode::kNotFound) {
             SEALANE_CO_TRY(const auto all, co_await archives.at(i).archive->generations());
-            had_earlier_points =
+            absent.back().had_earlier_points =
                 !all.empty() && (all.front().earlier_point.ms > 0 || all.front().number > 1);
-            continue;
+        } else if (i != kFarPart || candidates.empty()) {
+            SEALANE_CO_CHECK(co_await check_not_needed(absent.back(), nullptr, archives, time));
         }
-        if (!one)
-            co_return fail(co_await with_intact_primary(
-                one.error().in(archives.at(i).name), archives.at(1 - i), time
-            ));
-        if (*one) candidates.push_back(**std::move(one));
     }
     for (LastPrimaryPoint& one : candidates)
         if (!damage.empty()) one.point.found.lost_manifests = damage;
@@ -190,27 +275,16 @@ Task<Result<PairPoint>> find_pair_point(
             "list` shows what there is. To restore a standby's copy, name its part of the store "
             "and add --accept-gaps"
         );
-    if (const LastPrimaryPoint& only = candidates.front();
-        absent && (had_earlier_points || !only.is_still_primary))
-        co_return fail(
-            ErrorCode::kNotFound,
-            concat(
-                absent->detail(),
-                "; the other cluster ",
-                only.is_still_primary ? "may not have been" : "was not",
-                " the primary then. To restore what it had, name ",
-                archives.at(only.point.cluster).name,
-                only.is_still_primary ? "" : " and add --accept-gaps"
-            )
-        );
     SEALANE_CO_TRY(
         LastPrimaryPoint chosen, co_await choose_primary(archives, std::move(candidates))
     );
+    for (const AbsentPart& part : absent)
+        SEALANE_CO_CHECK(co_await check_not_needed(part, &chosen, archives, time));
+    chosen.point.lacks_far_part = archives.size() == kFarPart && chosen.epoch().far_turn;
     FoundPoint& found = chosen.point.found;
-    // Either part may be ahead by an interval.
-    const WallTime wanted = time.value_or(
-        std::max({archives[0].archive->world().wall(), at_time[0].time, at_time[1].time})
-    );
+    // Each part may be ahead by an interval.
+    const WallTime newest = std::ranges::max_element(at_time, {}, &RestorePoint::time)->time;
+    const WallTime wanted = time.value_or(std::max(archives[0].archive->world().wall(), newest));
     const bool is_on_schedule =
         chosen.is_still_primary &&
         (wanted.ms - found.current_as_of.ms) / kIntervalsWithoutOutage < found.interval_ms;
@@ -220,7 +294,7 @@ Task<Result<PairPoint>> find_pair_point(
 }
 
 Task<Status> scan_pair_records(
-    Archive& own, Archive& other, RestorePlan& plan, ByteProgress progress
+    Archive& own, std::vector<Archive*> others, RestorePlan& plan, ByteProgress progress
 ) {
     RestorePlan alone = plan;
     SEALANE_CO_CHECK(co_await scan_records(own, alone, progress));
@@ -228,7 +302,7 @@ Task<Status> scan_pair_records(
         plan = std::move(alone);
         co_return Status{};
     }
-    SEALANE_CO_TRY(plan.spare_packs, co_await SparePacks::find(own, other, alone));
+    SEALANE_CO_TRY(plan.spare_packs, co_await SparePacks::find(own, std::move(others), alone));
     co_return co_await scan_records(own, plan, std::move(progress));
 }
 
@@ -242,9 +316,7 @@ void add_to_pair_report(ArchiveReport& pair, ArchiveReport one, const std::strin
     });
     std::ranges::copy(one.points_as_pair_primary, std::back_inserter(pair.points));
     std::ranges::sort(pair.points);
-    if (std::tie(one.newest.pair_epoch, one.newest.time) >
-        std::tie(pair.newest.pair_epoch, pair.newest.time))
-        pair.newest = std::move(one.newest);
+    if (supersedes(one.newest, pair.newest)) pair.newest = std::move(one.newest);
 }
 
 }  // namespace sealane::backup

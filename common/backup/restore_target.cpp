@@ -7,6 +7,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
 
 #include <algorithm>
@@ -149,7 +150,16 @@ Task<Result<std::set<std::string>>> groups_of_served_pairs(
             for (const kafka::MirrorLinkTopic& pin : link.topics) by_log.erase(pin.target_topic);
     for (const auto& fence : roles->fences)
         for (const kafka::MirrorLinkTopic& fenced : fence.topics) by_log.erase(fenced.source_topic);
-    for (auto& [log, groups] : by_log) served.merge(groups);
+    for (auto& [log, groups] : by_log) {
+        // The logs do not cross a far link, so they show no role on it.
+        const auto pair = co_await target.send_any(
+            kafka::DescribePairRequest{std::string(config::pair_of_log(log))}, deadline
+        );
+        if (!pair && pair.error().code() != ErrorCode::kUnsupportedVersion)
+            co_return fail(pair.error());
+        if (!pair || pair->far.turn < 0 || pair->far.route == kafka::kPairServes)
+            served.merge(groups);
+    }
     co_return served;
 }
 

@@ -3,6 +3,7 @@
 #include "common/backup/log_reader.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::backup {
 
@@ -30,7 +31,7 @@ Task<Status> for_each_readable_manifest(
 }  // namespace
 
 Task<Result<std::shared_ptr<const SparePacks>>> SparePacks::find(
-    Archive& own, Archive& other, const RestorePlan& plan
+    Archive& own, std::vector<Archive*> others, const RestorePlan& plan
 ) {
     // A hash covers a whole run, which can reach beyond the point's start and end.
     LostRanges lost;
@@ -41,18 +42,21 @@ Task<Result<std::shared_ptr<const SparePacks>>> SparePacks::find(
                     add_gap(lost[run.log], {run.from, run.to, {}});
     };
     SEALANE_CO_CHECK(co_await for_each_readable_manifest(own, plan.generation, note_lost));
-    SEALANE_CO_TRY(auto all, co_await other.generations());
-    std::erase_if(all, [](const Generation& one) { return !one.has_points(); });
-    // The standby receives records later, and deletes them at other times. So the generations
-    // before and after that of the point's time are searched too.
-    const auto reaching = std::ranges::find_if(all, [&plan](const Generation& one) {
-        return one.last_point >= plan.time;
-    });
-    const auto earlier = std::min<std::ptrdiff_t>(reaching - all.begin(), 1);
-    const auto later = std::min<std::ptrdiff_t>(all.end() - reaching, 2);
-    const auto spare = std::make_shared<SparePacks>(other);
-    for (const Generation& generation : std::span(reaching - earlier, reaching + later))
-        SEALANE_CO_CHECK(co_await spare->add_generation(generation, plan, lost));
+    std::shared_ptr<SparePacks> spare;
+    for (Archive* const other : others | std::views::reverse) {
+        SEALANE_CO_TRY(auto all, co_await other->generations());
+        std::erase_if(all, [](const Generation& one) { return !one.has_points(); });
+        // A standby receives records later, and deletes them at other times. So the generations
+        // before and after that of the point's time are searched too.
+        const auto reaching = std::ranges::find_if(all, [&plan](const Generation& one) {
+            return one.last_point >= plan.time;
+        });
+        const auto earlier = std::min<std::ptrdiff_t>(reaching - all.begin(), 1);
+        const auto later = std::min<std::ptrdiff_t>(all.end() - reaching, 2);
+        spare = std::make_shared<SparePacks>(*other, std::move(spare));
+        for (const Generation& generation : std::span(reaching - earlier, reaching + later))
+            SEALANE_CO_CHECK(co_await spare->add_generation(generation, plan, lost));
+    }
     co_return spare;
 }
 
@@ -130,6 +134,12 @@ Task<Result<SparePacks::Runs>> SparePacks::read(std::vector<RunExtent> runs) con
         if (hash_of_run(batches.view()) == copy.wanted.hash)
             found[{copy.wanted.log, copy.wanted.from}] = std::move(batches);
     }
+    std::erase_if(runs, [&found](const RunExtent& run) {
+        return found.contains({run.log, run.from});
+    });
+    if (further_ == nullptr || runs.empty()) co_return found;
+    SEALANE_CO_TRY(Runs more, co_await further_->read(std::move(runs)));
+    found.merge(more);
     co_return found;
 }
 

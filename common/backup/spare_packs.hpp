@@ -1,5 +1,5 @@
 #pragma once
-// SparePacks: the packs of a pair's other cluster that have the offsets of a plan's gaps. Batches
+// SparePacks: the packs of a pair's other members that have the offsets of a plan's gaps. Batches
 // from there replace a run only if they have the hash that the run's own manifest names, so the
 // restore stays exact.
 
@@ -12,11 +12,12 @@ class SparePacks {
     // The batches of runs, by log and first offset.
     using Runs = std::map<std::pair<Uuid, Offset>, BufferSlice>;
 
-    // Reads manifests, but no packs. `other` must outlive the result.
+    // Reads manifests, but no packs. `others` must outlive the result.
     [[nodiscard]] static runtime::Task<Result<std::shared_ptr<const SparePacks>>> find(
-        Archive& own, Archive& other, const RestorePlan& plan
+        Archive& own, std::vector<Archive*> others, const RestorePlan& plan
     );
-    explicit SparePacks(Archive& other) : other_(other) {}
+    SparePacks(Archive& other, std::shared_ptr<const SparePacks> further)
+        : other_(other), further_(std::move(further)) {}
 
     // Returns those of the runs that have an identical copy.
     [[nodiscard]] runtime::Task<Result<Runs>> read(std::vector<RunExtent> runs) const;
@@ -34,6 +35,7 @@ class SparePacks {
     );
 
     Archive& other_;
+    std::shared_ptr<const SparePacks> further_;  // of the next member; may be null
     std::vector<SectionEntry> sections_;
     // By the plan's log, and then by the other backup's. The pieces of a log are in order.
     std::map<Uuid, std::map<Uuid, std::vector<Piece>>> pieces_;

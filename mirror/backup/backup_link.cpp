@@ -161,8 +161,7 @@ class BackupLink::Impl {
                 "every topic was deleted or recreated; the last point with the earlier ones is "
                 "--time=" +
                 backup::point_time_text(last) +
-                (config_.pair_links.empty() ? ""
-                                            : ", unless the pair's other cluster has a later one")
+                (!config_.is_of_pair() ? "" : ", unless another member of the pair has a later one")
             );
         if (lacks_older_key_ && key_problem_.empty() &&
             world_.wall().ms - keys_read_at_.ms <

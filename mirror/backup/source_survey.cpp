@@ -1,5 +1,6 @@
 #include "mirror/backup/source_survey.hpp"
 
+#include "common/backup/pair_epoch.hpp"
 #include "common/backup/restore_plan.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
@@ -11,6 +12,7 @@
 #include "common/kafka/messages/group_admin.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
+#include "common/link/far_role.hpp"
 #include "common/link/pair_of_clusters.hpp"
 
 #include <algorithm>
@@ -91,8 +93,11 @@ BackupSource::BackupSource(client::ClusterClient& cluster, const BackupConfig& c
       topics_(config.topics_include, config.topics_exclude),
       groups_(config.groups_include, config.groups_exclude),
       with_acls_(config.acls),
+      is_of_pair_(config.is_of_pair()),
       pair_links_(config.pair_links),
-      is_first_of_pair_(config.is_first_of_pair) {}
+      is_first_of_pair_(config.is_first_of_pair),
+      far_link_(config.far_link),
+      is_far_standby_(config.is_far_standby) {}
 
 Instant BackupSource::soon() const {
     return cluster_.world().now() + kSurveyTimeout;
@@ -205,10 +210,20 @@ SourceRoles BackupSource::roles_in(
         if (fence.writer_cluster_id != response.cluster_id)
             for (const kafka::MirrorLinkTopic& fenced : fence.topics)
                 add(roles.replicas, fenced.source_topic);
-    if (pair_links_.empty()) return roles;
-    if (const client::PairOfClusters pair(response, pair_links_);
-        pair.standing(is_first_of_pair_).is_primary)
-        roles.pair_epoch = pair.standing().authority;
+    if (!is_of_pair_) return roles;
+    backup::PairEpoch epoch;
+    if (!is_far_standby_) {
+        const client::PairOfClusters pair(response, pair_links_);
+        if (!pair.standing(is_first_of_pair_).is_primary) return roles;
+        epoch.near_authority = pair.standing().authority;
+    }
+    if (!far_link_.empty()) {
+        using enum failover::FarSide;
+        const auto role = client::far_role_of(response, far_link_, is_far_standby_ ? kFar : kNear);
+        if (!role.is_open) return roles;
+        epoch.far_turn = role.turn.value;
+    }
+    roles.pair_epoch = epoch.stored();
     return roles;
 }
 
@@ -222,7 +237,7 @@ Task<Result<SourceRoles>> BackupSource::read_roles(const SourceSurvey& survey) {
         );
         // Apache Kafka has no links. A Sealane broker hides them from other principals.
         if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) {
-            if (pair_links_.empty()) co_return Status{};
+            if (!is_of_pair_) co_return Status{};
             co_return fail(
                 ErrorCode::kClusterAuthorizationFailed,
                 "the backup of a pair needs the mirror among the brokers' mirror.principals"

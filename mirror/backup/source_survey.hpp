@@ -133,8 +133,11 @@ class BackupSource {
     NameFilter groups_;
     GroupSettingsSurvey group_settings_{cluster_};
     bool with_acls_;
+    bool is_of_pair_;
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;
+    std::string far_link_;
+    bool is_far_standby_;
     std::set<std::string> listed_;  // by the last survey
     std::set<std::string> hidden_;
     std::map<TopicPartition, Instant> leaderless_since_;

@@ -26,8 +26,8 @@ std::vector<std::string> narrow_to_pair(Selection& topics, const Pair& pair) {
 void add_pair_backup(
     const BackupLink& whole, const Pair& pair, bool has_own_name, Topology& topology
 ) {
-    for (std::size_t i = 0; i < pair.clusters.size(); ++i) {
-        const std::string& cluster = pair.clusters.at(i).value;
+    for (std::size_t i = 0; i < pair.members().size(); ++i) {
+        const std::string& cluster = pair.member(i).value;
         BackupLink& link = topology.backups.emplace_back(whole);
         link.pair = pair.name.value;
         link.pair_store = whole.to.value;

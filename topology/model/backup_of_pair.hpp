@@ -1,5 +1,5 @@
 #pragma once
-// A backup link from a pair stands for one link from each of its clusters.
+// A backup link from a pair stands for one link from each of its members.
 
 #include "topology/model/topology.hpp"
 
@@ -8,11 +8,11 @@
 
 namespace sealane::topology {
 
-// Both domains can read the store of a pair, so it gets only what both clusters have anyway. "*"
+// Every member can read the store of a pair, so it gets only what they all have anyway. "*"
 // becomes the pair's patterns. Returns the other patterns that reach beyond the pair.
 [[nodiscard]] std::vector<std::string> narrow_to_pair(Selection& topics, const Pair& pair);
 
-// Adds the two links, and their parts of the store.
+// Adds the links, and their parts of the store.
 void add_pair_backup(
     const BackupLink& whole, const Pair& pair, bool has_own_name, Topology& topology
 );

@@ -42,9 +42,13 @@ std::string backup_block(
     out += "    groups: " + selection(link.groups.include, link.groups.exclude);
     if (link.acls) out += "    acls: true\n";
     if (const Pair* const pair = topology.find_pair(link.pair)) {
-        out += "    pair.links: [" + yaml_quote(pair->links[0].value) + ", " +
-               yaml_quote(pair->links[1].value) + "]\n";
+        const bool is_far = pair->index_of(link.from.value) == kFarMember;
+        if (!is_far)
+            out += "    pair.links: [" + yaml_quote(pair->links[0].value) + ", " +
+                   yaml_quote(pair->links[1].value) + "]\n";
         if (pair->clusters[0].value == link.from.value) out += "    pair.first: true\n";
+        if (pair->far) out += "    far.link: " + yaml_quote(pair->far->link.value) + "\n";
+        if (is_far) out += "    far.standby: true\n";
     }
     out += "    interval.ms: " + std::to_string(to_ms(link.schedule.interval)) + "\n";
     out += "    keep.ms: " + std::to_string(to_ms(link.schedule.keep)) + "\n";

@@ -101,8 +101,9 @@ void judge_weak_backups(Judgement& judgement) {
                 link.from.mark,
                 "link " + link.name.value,
                 "it leaves out the topics for which " + replica.to.value + " is the primary",
-                replica.pair.empty() ? "add a backup link from " + replica.to.value
-                                     : "back up the pair, with `from: " + replica.pair + "`"
+                replica.common_pair().empty()
+                    ? "add a backup link from " + replica.to.value
+                    : "back up the pair, with `from: " + replica.common_pair() + "`"
             );
         }
     }

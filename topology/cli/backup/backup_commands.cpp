@@ -38,8 +38,8 @@ Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access
     if (file.empty() || std::filesystem::exists(file, unknown)) co_return Status{};
     SEALANE_CO_TRY(const auto keyless, backup::Archive::open(world, access, 10s));
     SEALANE_CO_TRY(const auto objects, co_await keyless->store().list("log/"));
-    SEALANE_CO_TRY(const bool holds_pair, co_await backup::holds_pair_backup(keyless->store()));
-    if (!objects.empty() || holds_pair)
+    SEALANE_CO_TRY(const auto parts, co_await backup::count_pair_parts(keyless->store()));
+    if (!objects.empty() || parts > 0)
         co_return fail(
             ErrorCode::kBadConfig,
             file.string() +
@@ -313,13 +313,10 @@ Status check_no_offline_partitions(const backup::RestorePoint& newest) {
     );
 }
 
-// A part that has lost its last manifests is intact by itself. Only the other part shows the loss.
+// A part that has lost its last manifests is intact by itself. Only another part shows the loss.
 Task<Status> check_newest_pair_point(const OpenBackups& backups) {
-    const auto named = [&backups](std::size_t part) {
-        return backup::NamedArchive{backups.at(part).store.name, backups.at(part).archive.get()};
-    };
     SEALANE_CO_TRY(
-        const auto newest, co_await backup::find_pair_point({named(0), named(1)}, std::nullopt)
+        const auto newest, co_await backup::find_pair_point(named_archives(backups), std::nullopt)
     );
     if (newest.found.later_records.empty())
         co_return check_no_offline_partitions(newest.found.point);
@@ -372,7 +369,7 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
         );
     if (code == ExitCode::kOk && backups.size() == 1)
         SEALANE_CO_CHECK(check_no_offline_partitions(newest));
-    if (code == ExitCode::kOk && backups.size() == 2)
+    if (code == ExitCode::kOk && backups.size() > 1)
         SEALANE_CO_CHECK(co_await check_newest_pair_point(backups));
     co_return code;
 }

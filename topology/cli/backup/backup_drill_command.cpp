@@ -39,7 +39,7 @@ Task<Result<const OpenBackup*>> backup_of_cluster(
 }
 
 constexpr std::string_view kNeitherHasTopics =
-    "the newest points of both clusters have no topic; `sealane status` shows whether the "
+    "the newest points of all members have no topic; `sealane status` shows whether the "
     "pair has a primary";
 
 struct BackupDrills {
@@ -148,7 +148,8 @@ Task<Result<ExitCode>> drill_at(
     rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
     SEALANE_CO_CHECK(co_await check_schemas_of_backup(session, report, rules.warnings));
     const SampleReport& sample = report.sample;
-    if (sample.topics_in_point == 0 && ++drills.without_topics == 2)
+    if (sample.topics_in_point == 0 &&
+        ++drills.without_topics == std::max(backups.size(), backup::kFarPart))
         report.findings.emplace_back(kNeitherHasTopics);
     if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
         report.findings.push_back(
@@ -176,7 +177,7 @@ Task<Result<ExitCode>> drill_at(
     co_return report.findings.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
-// Both clusters of a pair are drilled, because either may be the next primary.
+// All members of a pair are drilled, because each may be the next primary.
 Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBackups& backups) {
     const Invocation& asked = context.invocation;
     const bool names_cluster = asked.has("bootstrap") || asked.has("cluster");

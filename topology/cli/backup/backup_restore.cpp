@@ -347,60 +347,70 @@ Task<Result<ExitCode>> restore_into(
 Task<Result<backup::PairPoint>> find_point_in(
     const OpenBackups& backups, std::optional<WallTime> time, backup::LostManifests lost
 ) {
-    const auto named = [](const OpenBackup& one) {
-        return backup::NamedArchive{one.store.name, one.archive.get()};
-    };
     if (backups.size() == 1) {
         SEALANE_CO_TRY(
             auto found, co_await backup::find_point(*backups.front().archive, time, lost)
         );
         co_return backup::PairPoint{0, std::move(found), std::nullopt};
     }
-    auto point = co_await backup::find_pair_point(
-        {named(backups.front()), named(backups.back())}, time, lost
-    );
+    auto point = co_await backup::find_pair_point(named_archives(backups), time, lost);
     if (!point) co_return fail(with_pair_advice(point.error(), backups));
     print("The primary's backup for that time is " + backups.at(point->cluster).store.name + ".\n");
     if (point->diverged_point)
         print(concat(
             "warning: ",
-            backups.at(1 - point->cluster).store.name,
+            backups.at(point->diverged_cluster).store.name,
             " has the later point ",
             point_time_text(*point->diverged_point),
             ", which the old primary took after it was replaced; name that store to restore it\n"
         ));
+    if (point->lacks_far_part)
+        print(concat(
+            "warning: the pair had a far standby then, whose part was not read. If that was the "
+            "primary later, name the store's folder ",
+            config::pair_cluster_folder(backup::kFarPart),
+            " by its URL\n"
+        ));
     co_return point;
 }
 
-// `other` is the other part of a pair's store, or null.
+std::string other_parts_text(const OpenBackups& backups, std::size_t part) {
+    std::string text;
+    for (std::size_t i = 0; i < backups.size(); ++i)
+        if (i != part) text += (text.empty() ? "" : " or ") + backups[i].store.name;
+    return text;
+}
+
 Task<Result<ExitCode>> restore_if_readable(
     const CommandContext& context,
-    const OpenBackup& source,
-    const OpenBackup* other,
+    const OpenBackups& backups,
+    std::size_t part,
     backup::RestorePlan& plan
 ) {
+    const OpenBackup& source = backups.at(part);
+    const std::vector<backup::Archive*> others = other_archives(backups, part);
     const Invocation& asked = context.invocation;
     const bool accepts_gaps = asked.enabled("accept-gaps");
     // A topic with records must not make way for a backup that turns out to be damaged.
     const bool reads_twice = plan.choice.has_new_offsets || plan.choice.replaces_topics;
-    if (accepts_gaps || (plan.check_no_gaps() ? reads_twice : other != nullptr)) {
+    if (accepts_gaps || (plan.check_no_gaps() ? reads_twice : !others.empty())) {
         Progress progress(asked.enabled("quiet"));
         const auto shown = byte_progress(context, progress, "reading the backup");
-        if (other == nullptr) {
+        if (others.empty()) {
             SEALANE_CO_CHECK(co_await backup::scan_records(*source.archive, plan, shown));
         } else {
             SEALANE_CO_CHECK(
-                co_await backup::scan_pair_records(*source.archive, *other->archive, plan, shown)
+                co_await backup::scan_pair_records(*source.archive, others, plan, shown)
             );
         }
         progress.done("read the records of the point");
     }
-    if (other != nullptr && plan.spare_packs)
+    if (plan.spare_packs)
         print(concat(
             "warning: ",
             source.store.name,
             " has lost records, which the restore takes from ",
-            other->store.name,
+            other_parts_text(backups, part),
             " where that has an identical copy\n"
         ));
     if (const Status complete = plan.check_no_gaps(); !complete && !accepts_gaps) {
@@ -442,12 +452,14 @@ Task<void> advise_on_pair(
         offered.flags["time"] = {point_time_text(point)};
         note(concat("To restore ", what, " under another name:\n  ", offered.command_line()));
     };
-    const OpenBackup& other = backups.at(1 - part);
     const auto selects = [&plan](const std::string& topic) { return plan.choice.selects(topic); };
-    const auto point =
-        co_await backup::newest_complete_point(*other.archive, std::nullopt, selects);
     offered.flags["as"] = {"{topic}.other-site"};
-    if (point && *point) offer("the other cluster's newest complete point", other, **point);
+    for (const OpenBackup& other : backups) {
+        if (&other == &backups.at(part)) continue;
+        const auto point =
+            co_await backup::newest_complete_point(*other.archive, std::nullopt, selects);
+        if (point && *point) offer("the other cluster's newest complete point", other, **point);
+    }
     offered.flags["as"] = {"{topic}.standby"};
     offered.flags["accept-gaps"] = {"true"};
     for (const OpenBackup& one : backups) {
@@ -466,13 +478,12 @@ Task<Result<ExitCode>> restore_from_part(
     std::optional<WallTime> time,
     backup::RestorePlan plan
 ) {
-    const OpenBackup* const other = backups.size() == 1 ? nullptr : &backups.at(1 - part);
-    auto code = co_await restore_if_readable(context, backups.at(part), other, plan);
-    if (other == nullptr) co_return code;
+    auto code = co_await restore_if_readable(context, backups, part, plan);
+    if (backups.size() == 1) co_return code;
     if (code == ExitCode::kBadData && !plan.is_scanned)
         note(
-            "With --accept-gaps, the restore also takes lost records from " + other->store.name +
-            "."
+            "With --accept-gaps, the restore also takes lost records from " +
+            other_parts_text(backups, part) + "."
         );
     if (!backup::missing_records(plan).empty() || !plan.lost_manifests.empty())
         co_await advise_on_pair(context.invocation, backups, part, time, plan);
@@ -495,16 +506,16 @@ Task<Status> check_newest_point(
     co_return unrestored ? backup::check_not_wiped(found, choice, *unrestored) : plausible;
 }
 
-// Advice about a deleted topic must name its very last point, which another generation or the other
-// cluster of a pair may have. Reading all of them is slow, so it needs a reason.
+// Advice about a deleted topic must name its very last point, which another generation or another
+// member of a pair may have. Reading all of them is slow, so it needs a reason.
 Task<Status> add_history_if_needed(
     const OpenBackups& backups,
     backup::PairPoint& point,
     const backup::RestoreChoice& choice,
     bool is_newest
 ) {
-    std::vector<backup::Archive*> archives{backups.at(point.cluster).archive.get()};
-    if (backups.size() == 2) archives.push_back(backups.at(1 - point.cluster).archive.get());
+    std::vector<backup::Archive*> archives = other_archives(backups, point.cluster);
+    archives.insert(archives.begin(), backups.at(point.cluster).archive.get());
     backup::FoundPoint& found = point.found;
     const auto plan = backup::plan_restore(found, choice);
     if (!plan && plan.error().code() != ErrorCode::kNotFound) co_return Status{};

@@ -1,6 +1,5 @@
 #include "topology/cli/backup/backup_store.hpp"
 
-#include "common/backup/pair_backup.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -58,7 +57,8 @@ Result<ChosenStore> store_of_topology(const Invocation& invocation, const std::s
 enum class StoreLayout : std::uint8_t { kCluster, kPair };
 
 // A store has both layouts once its link's source has changed between a cluster and a pair.
-Task<Result<bool>> holds_layout(
+// Returns the number of that layout's backups.
+Task<Result<std::size_t>> count_backups(
     const CommandContext& context,
     config::StoreAccess access,
     StoreLayout layout,
@@ -66,15 +66,16 @@ Task<Result<bool>> holds_layout(
 ) {
     SEALANE_CO_TRY(const auto whole, store::open_store(context.world, access, retry_for));
     if (retry_for > 0s) wait_while_busy(context, *whole);
-    Result<bool> holds = false;
+    Result<std::size_t> count = 0;
     if (layout == StoreLayout::kPair) {
-        holds = co_await backup::holds_pair_backup(*whole);
+        count = co_await backup::count_pair_parts(*whole);
     } else {
         const auto manifests = co_await whole->list("log/");
-        holds = manifests ? Result<bool>(!manifests->empty()) : fail(manifests.error());
+        count =
+            manifests ? Result<std::size_t>(manifests->empty() ? 0 : 1) : fail(manifests.error());
     }
     whole->stop();
-    co_return holds;
+    co_return count;
 }
 
 Task<Result<StoreLayout>> choose_layout(
@@ -89,9 +90,9 @@ Task<Result<StoreLayout>> choose_layout(
     if (chosen.link) {
         const bool is_pair = !chosen.parts.empty();
         // The command itself reports a store that cannot be read.
-        const auto has_other =
-            co_await holds_layout(context, chosen.access, is_pair ? kCluster : kPair, Duration(0));
-        if (has_other.value_or(false))
+        const auto others =
+            co_await count_backups(context, chosen.access, is_pair ? kCluster : kPair, Duration(0));
+        if (others.value_or(0) > 0)
             note(concat(
                 "warning: ",
                 chosen.name,
@@ -103,13 +104,13 @@ Task<Result<StoreLayout>> choose_layout(
         co_return is_pair ? kPair : kCluster;
     }
     SEALANE_CO_TRY(
-        const bool has_pair, co_await holds_layout(context, chosen.access, kPair, retry_for)
+        const auto parts, co_await count_backups(context, chosen.access, kPair, retry_for)
     );
-    if (!has_pair) co_return kCluster;
+    if (parts == 0) co_return kCluster;
     SEALANE_CO_TRY(
-        const bool has_both, co_await holds_layout(context, chosen.access, kCluster, retry_for)
+        const auto single, co_await count_backups(context, chosen.access, kCluster, retry_for)
     );
-    if (!has_both) co_return kPair;
+    if (single == 0) co_return kPair;
     co_return fail(
         ErrorCode::kBadConfig,
         "the store holds the backups of a single cluster and of a pair; choose one with "
@@ -125,7 +126,14 @@ Task<Result<OpenBackups>> open_backups(
     SEALANE_CO_TRY(const StoreLayout layout, co_await choose_layout(context, chosen, retry_for));
     if ((layout == StoreLayout::kPair) == chosen.parts.empty()) {
         chosen = {chosen.name, chosen.access};
-        for (std::size_t i = 0; layout == StoreLayout::kPair && i < 2; ++i) {
+        std::size_t parts = 0;
+        if (layout == StoreLayout::kPair) {
+            SEALANE_CO_TRY(
+                parts, co_await count_backups(context, chosen.access, layout, retry_for)
+            );
+            parts = std::max(parts, backup::kFarPart);
+        }
+        for (std::size_t i = 0; i < parts; ++i) {
             const config::StoreAccess part = config::pair_cluster_store(chosen.access, i);
             chosen.parts.push_back({part.url, part});
         }
@@ -204,6 +212,19 @@ Task<ExitCode> with_archive(CommandContext context, ArchiveBody body) {
     co_return refused(is_named ? code.error() : code.error().in(chosen->name));
 }
 
+std::vector<backup::NamedArchive> named_archives(const OpenBackups& backups) {
+    std::vector<backup::NamedArchive> all;
+    for (const OpenBackup& one : backups) all.push_back({one.store.name, one.archive.get()});
+    return all;
+}
+
+std::vector<backup::Archive*> other_archives(const OpenBackups& backups, std::size_t part) {
+    std::vector<backup::Archive*> others;
+    for (std::size_t i = 0; i < backups.size(); ++i)
+        if (i != part) others.push_back(backups[i].archive.get());
+    return others;
+}
+
 void prepare_for_restore(const Invocation& invocation, const OpenBackups& backups) {
     for (const OpenBackup& one : backups)
         one.archive->set_options(
@@ -221,6 +242,7 @@ Error with_pair_advice(const Error& error, const OpenBackups& backups) {
             error.detail(),
             "; to read the backup of one cluster alone, which may not be the primary's, name ",
             backups.front().store.name,
+            backups.size() > 2 ? ", " + backups.at(1).store.name : "",
             " or ",
             backups.back().store.name
         )

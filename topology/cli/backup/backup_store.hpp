@@ -1,7 +1,7 @@
 #pragma once
 // The store that a backup command works on: one of the topology by name, or any by its URL.
 
-#include "common/backup/catalog.hpp"
+#include "common/backup/pair_backup.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/model/topology.hpp"
@@ -12,7 +12,7 @@ struct ChosenStore {
     std::string name;  // as a command takes it
     config::StoreAccess access;
     std::optional<BackupLink> link = std::nullopt;  // the topology's link that writes to it
-    // The stores of both clusters, if the topology says that this is the store of a pair.
+    // The stores of all members, if the topology says that this is the store of a pair.
     std::vector<ChosenStore> parts = {};
 };
 // From the command's first argument, and the flags that override the topology.
@@ -24,8 +24,13 @@ struct OpenBackup {
     ChosenStore store;
     std::unique_ptr<backup::Archive> archive;
 };
-// One backup, or those of both clusters of a pair.
+// One backup, or those of the members of a pair.
 using OpenBackups = std::vector<OpenBackup>;
+[[nodiscard]] std::vector<backup::NamedArchive> named_archives(const OpenBackups& backups);
+// Those of the pair's other members. The result is empty outside a pair.
+[[nodiscard]] std::vector<backup::Archive*> other_archives(
+    const OpenBackups& backups, std::size_t part
+);
 using ArchiveBody =
     std::function<runtime::Task<Result<ExitCode>>(const CommandContext&, const OpenBackups&)>;
 // Opens the chosen store and runs the body. Errors are printed and become exit codes.

@@ -306,7 +306,9 @@ TEST(PairBackup, TheOtherPartReplacesLostPacksOnlyWithIdenticalBatches) {
             found.point.adopt_copies([](const std::string&) { return true; });
             const TopicPartition copy{concat("copy", part, "-", time.ms), PartitionId(0)};
             auto plan = must(backup::plan_restore(found, {{"orders"}, copy.topic}));
-            must(co_await backup::scan_pair_records(own, *archives.at(1 - part), plan, keep_going));
+            must(co_await backup::scan_pair_records(
+                own, {archives.at(1 - part).get()}, plan, keep_going
+            ));
             must(co_await backup::run_restore(own, p.bench.cluster("target"), plan, keep_going));
             EXPECT_EQ(co_await p.read("target", copy), (Texts{"a", "b"}));
             const auto missing = backup::missing_records(plan);
