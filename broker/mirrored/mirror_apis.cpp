@@ -193,7 +193,24 @@ LinkDecision register_link(
 }
 
 // All that this cluster keeps for a link as its source, target or witness.
-LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+// A far standby that is released from its link gives up the pair's users, ACLs and quotas, unless
+// it has taken over. If the link runs again, they arrive again.
+void forget_pair_identities(
+    const Image& image, const BrokerConfig& config, const std::string& link, Records& records
+) {
+    const std::string family = "pair-identities";  // as PairIdentities stores them
+    const LinkTable links = LinkTable::of(image);
+    if (const LinkState* known = links.find(link); known && !kafka::follows_source(known->state))
+        return;
+    for (const ListenerConfig& listener : config.listeners)
+        if (const auto& pair = listener.pair; pair && pair->is_far && pair->far_link == link &&
+                                              image.extensions(family).contains(pair->name))
+            records.emplace_back(ExtensionRecord{family, pair->name, std::nullopt});
+}
+
+LinkDecision release_link(
+    const Image& image, const kafka::AlterMirrorLinkRequest& request, const BrokerConfig& config
+) {
     if (Records unreadable = delete_unreadable(image, request.link_name); !unreadable.empty())
         return {std::move(unreadable), {}};
     LinkDecision decision = decide_hold(image, request);
@@ -215,6 +232,7 @@ LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkReques
         if (!more) return broker::refuse(more.error().code(), more.error().detail());
         decision.records.insert(decision.records.end(), more->begin(), more->end());
     }
+    forget_pair_identities(image, config, request.link_name, decision.records);
     if (decision.records.empty())
         return broker::refuse(
             ErrorCode::kResourceNotFound, "there is no retention hold for link " + request.link_name
@@ -348,7 +366,7 @@ LinkDecision decide_link(
         case kafka::kLinkHold:
             return decide_hold(image, request);
         case kafka::kLinkRelease:
-            return release_link(image, request);
+            return release_link(image, request, broker.file_config);
         default:
             return decide_link(image, request);
     }

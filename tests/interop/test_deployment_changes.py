@@ -30,6 +30,7 @@ class Deployment:
         self.sites, self.witness, self.options = {}, None, {}  # a site maps broker IDs to hosts
         self.program = "sealane"
         self.contents, self.is_in_pods = {}, False  # of east
+        self.lists_far_links, self.of_pair, self.revoked = True, {}, []
 
     def cluster(self, name):
         brokers = [{"id": broker, "host": host(number), "data_dir": str(self.reader.work / f"data{number}")}
@@ -51,10 +52,12 @@ class Deployment:
             file["pairs"] = [{"name": PAIR, "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "apps"}}]
             if self.witness:
                 file["pairs"][0] |= {"synchronous": True, "witness": self.witness, "failover": "automatic"}
-            file["domains"] = [*names, {"name": "apps"}]
+            file["pairs"][0] |= self.of_pair
+            file["domains"] = [*names, {"name": "apps"} | ({"revoked": self.revoked} if self.revoked else {})]
         if "far" in self.sites:
             ends = itertools.permutations(("east", "west", "far"), 2)
-            file["crossings"] = [{"from": a, "to": b, "topics": ["*"], "why": "standby"} for a, b in ends]
+            file["crossings"] = [{"from": a, "to": b, "topics": ["*"], "why": "standby", "acls": True} for a, b in ends]
+        if "far" in self.sites and self.lists_far_links:
             replica = {"kind": "replica", "topics": ["*"], "groups": ["*"]}
             file["links"] = [{"name": "dr", "from": PAIR, "to": "far"} | replica, {"from": "far", "to": PAIR} | replica]
         for brokers in self.sites.values():
@@ -352,6 +355,52 @@ def test_a_far_standby_is_removed_only_after_the_failback(deployment):
     assert "never reach" not in deployment.sealane("topology apply --yes", "release dr --cluster=east; .* --cluster=west")
     with deployment.writing(PAIR):
         deployment.sealane("cluster release dr --cluster=east")
+    deployment.read_on(PAIR)
+
+
+@pytest.mark.long
+def test_a_far_standby_is_added_and_takes_changes_while_the_pair_is_down(deployment):
+    def acls_of(user):
+        return {"far_standby": "far", "access": {"acls": [{"allow": user, "operations": ["read"], "topics": ["orders"]}]}}
+
+    def far_answers():
+        settings = deployment.client(PAIR) | {"bootstrap.servers": f"{host(41)}:9097"}
+        with contextlib.suppress(confluent_kafka.KafkaException):
+            return "orders" in confluent_kafka.Producer(settings).list_topics(timeout=5).topics
+        return False
+
+    deployment.sites, deployment.lists_far_links = {"west": {1: 21}}, False
+    deployment.start({1: 11})
+    deployment.sites["far"], deployment.of_pair = {1: 41}, acls_of("ann")
+    with deployment.writing(PAIR):
+        deployment.apply("Add far to bootstrap.servers", "link east->far to the far standby is OK")
+    assert far_answers()
+    deployment.sealane("domain check", r"far-1 listener pair-main")
+
+    deployment.power_off(11)
+    deployment.power_off(21)
+    deployment.sealane("link failover east->far --yes")
+    deployment.of_pair, deployment.contents = acls_of("bob"), {"topics": [{"name": "invoices", "partitions": 1}]}
+    deployment.revoked = ["CN=client,O=apps"]
+    deployment.apply(r"far: .*invoices.*: done", r"pair main: - allow User:ann .*: done", "far: . revocation of .*: done", code=4)
+    assert not far_answers()
+    deployment.of_pair, deployment.revoked = {}, []
+    deployment.apply("first fail back: sealane failback main", code=78)
+
+
+@pytest.mark.long
+def test_a_far_standby_with_links_of_its_own_is_converted_and_removed(deployment):
+    deployment.sites = {"west": {1: 21}, "far": {1: 41}}
+    deployment.start({1: 11})
+    with deployment.writing(PAIR):
+        deployment.reader.until("sealane link status --topology=topology.yaml", r"dr +replica +OK +running +\d+ +0 +3")
+        deployment.of_pair, deployment.lists_far_links = {"far_standby": "far"}, False
+        deployment.apply("has dropped or renamed dr", code=78)
+        deployment.lists_far_links = True
+        deployment.apply("link dr to the far standby is OK")
+        deployment.of_pair, deployment.lists_far_links = {}, False
+        deployment.apply("far standby far of pair main", "delete the coordinator logs of pair main: done")
+    deployment.sealane("cluster release dr --cluster=east", "no retention hold", code=1)
     deployment.read_on(PAIR)
 
 

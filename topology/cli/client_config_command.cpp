@@ -32,10 +32,10 @@ Task<ExitCode> print_pair_client_config(CommandContext context) {
     const std::string properties = pair_client_config(*topology, **pair, *library);
     if (context.invocation.json()) {
         boost::json::array dns;
-        for (const SecondAddress& second : second_addresses_of(*topology, **pair))
+        for (const DnsName& one : dns_names_of(*topology, **pair))
             dns.push_back(boost::json::object{
-                {"name", second.name},
-                {"hosts", boost::json::array{second.own_host, second.other_host}}
+                {"name", one.name},
+                {"hosts", boost::json::array(one.hosts.begin(), one.hosts.end())}
             });
         print_json(boost::json::object{
             {"bootstrap", pair_bootstrap(*topology, **pair)},

@@ -183,6 +183,7 @@ DEFINE_string(
     "",
     "DOMAIN: with --kubernetes, advertise names in this DNS domain instead of those of pods"
 );
+DEFINE_string(far_standby, "", "NAME=HOSTS: give the pair a far standby on these hosts");
 DEFINE_int64(last, 0, "COUNT: print only the newest COUNT, and exit");
 DEFINE_int64(add, 0, "COUNT: add this many partitions");
 DEFINE_int64(broker, -1, "ID: only this broker");
@@ -349,6 +350,7 @@ constexpr std::array kNames = {
     "internal",
     "kubernetes",
     "dns_domain",
+    "far_standby",
     "last",
     "add",
     "broker",

@@ -129,7 +129,9 @@ std::vector<std::string> demo_pairs_of(const Node& tree, const std::string& clus
         const Node* name = pair.find("name");
         const Node* clusters = pair.find("clusters");
         if (name == nullptr || clusters == nullptr) continue;
-        if (std::ranges::find(clusters->items, cluster, &Node::scalar) != clusters->items.end())
+        const Node* far = pair.find("far_standby");
+        if (std::ranges::count(clusters->items, cluster, &Node::scalar) > 0 ||
+            (far != nullptr && far->scalar == cluster))
             names.push_back(name->scalar);
     }
     return names;

@@ -15,6 +15,7 @@ sealane_client_library(sealane_topology_deploy
             certificates/domain_keys.cpp certificates/git_ignore.cpp certificates/local_renewal.cpp
             certificates/older_certificates.cpp certificates/retired_authorities.cpp
             clusters/broker_options.cpp clusters/cluster_contents.cpp clusters/cluster_steps.cpp clusters/content_resets.cpp
+            clusters/far_changes.cpp
             clusters/link_primaries.cpp clusters/pair_changes.cpp clusters/pair_offsets.cpp clusters/pair_removal.cpp
             clusters/protection_wait.cpp clusters/undeclared_retention.cpp clusters/unfinished_mark.cpp
             hosts/dropped_disks.cpp hosts/host_access.cpp hosts/host_facts.cpp hosts/host_plan.cpp hosts/host_refusals.cpp

@@ -8,6 +8,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/access/restriction_survey.hpp"
 #include "topology/deploy/certificates/retired_authorities.hpp"
+#include "topology/deploy/clusters/far_changes.hpp"
 #include "topology/deploy/clusters/link_primaries.hpp"
 #include "topology/deploy/harm.hpp"
 #include "topology/deploy/hosts/dropped_disks.hpp"
@@ -61,9 +62,11 @@ std::set<std::string> running_clusters(const DeploymentPlan& planned) {
     return clusters;
 }
 
-// Whether `cluster` keeps getting views of the pair's other cluster. One that has just stopped
-// sends none between the two questions.
-Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::string pair) {
+// Whether `cluster` keeps getting views of the pair's other near cluster, or of its far standby.
+// One that has just stopped sends none between the two questions.
+Task<bool> hears_other_cluster(
+    ClusterPool& pool, std::string cluster, std::string pair, bool is_far
+) {
     const auto asked = pool.get(cluster);
     for (const Duration pause : {Duration(0), kRecentView}) {
         if (!asked || pool.silent(cluster) != nullptr) co_return false;
@@ -71,9 +74,9 @@ Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::stri
         const auto state = co_await (*asked)->send_any(
             kafka::DescribePairRequest{pair}, pool.world().now() + kClusterLookTimeout
         );
-        if (!state || state->other_view_age_ms < 0 ||
-            state->other_view_age_ms >= to_ms(kRecentView))
-            co_return false;
+        if (!state) co_return false;
+        const std::int64_t age_ms = is_far ? state->far.view_age_ms : state->other_view_age_ms;
+        if (age_ms < 0 || age_ms >= to_ms(kRecentView)) co_return false;
     }
     co_return true;
 }
@@ -97,13 +100,16 @@ Task<PairEdit> edit_of_pair(ClusterPool& pool, const DeploymentPlan& planned, co
         // A pair that was made of links serves no clients until their primary is listed first.
         facts.is_reordered = direction.primary != 0 || direction.has_moved;
     }
-    for (std::size_t side = 0; side < 2; ++side) {
-        const std::string& name = pair.clusters.at(side).value;
-        const std::string& other = pair.clusters.at(1 - side).value;
-        if (starts_empty(planned, name) && running_clusters(planned).contains(other) &&
-            !retires_old_brokers(planned, name) &&
-            co_await hears_other_cluster(pool, other, facts.name))
-            facts.live_twin = {name, other};
+    for (const Text& member : pair.members()) {
+        const std::string& name = member.value;
+        if (!starts_empty(planned, name) || retires_old_brokers(planned, name)) continue;
+        const bool is_far = pair.index_of(name) == kFarMember;
+        // The pair still hears the far standby that this one replaces.
+        if (is_far && planned.pairs.far_standbys.contains(facts.name)) continue;
+        for (const Text& other : pair.clusters)
+            if (other != name && running_clusters(planned).contains(other.value) &&
+                co_await hears_other_cluster(pool, other.value, facts.name, is_far))
+                facts.live_twin = {name, other.value};
     }
     co_return facts;
 }
@@ -150,6 +156,7 @@ Task<void> look_at_running_pairs(
     changes = co_await look_at_pairs(
         pool, std::move(asked), dropped_links(planned.topology, planned.hosts.processes)
     );
+    co_await look_at_far_standbys(pool, planned.hosts.departed.links, changes);
     planned.situation = situation_of(sites, planned.hosts, changes, skipped);
     for (const Pair& pair : planned.topology.pairs)
         planned.situation.pairs.push_back(co_await edit_of_pair(pool, planned, pair));
@@ -222,6 +229,12 @@ SiteRole role_of_site(
     };
     for (const AppliedLink& link : planned.hosts.copies.newest.links) {
         const auto known = primaries.find(link.name);
+        if (link.far_standby == name && link.to == name && known != primaries.end()) {
+            if (known->second.value_or(name) == name) return SiteRole::kPrimary;
+            // Like a witness, it holds up no writes while it is rebuilt.
+            if (role == SiteRole::kOther && planned.pairs.clusters.contains(*known->second))
+                role = SiteRole::kWitness;
+        }
         if (link.pair.empty() || known == primaries.end() || (!stays(link.from) && !stays(link.to)))
             continue;
         const std::string primary = known->second.value_or(name);
@@ -269,13 +282,13 @@ Task<void> read_departures(runtime::World& world, DeploymentPlan& planned, const
     co_await pool.stop();
 }
 
-// The links of a pair have their own checks.
+// The links of a pair and of the far standby that it names have their own checks.
 Task<void> check_departed_links(runtime::World& world, DeploymentPlan& planned) {
     const Topology& file = planned.topology;
     ClusterPool pool(world, file);
     for (const AppliedLink& link : planned.hosts.departed.links) {
-        if (!link.pair.empty() || link.kind != name_of(LinkKind::kReplica) ||
-            file.find_link(link.name) != nullptr)
+        if (!link.pair.empty() || !link.far_pair.empty() ||
+            link.kind != name_of(LinkKind::kReplica) || file.find_link(link.name) != nullptr)
             continue;
         std::set<std::string> ends{link.from, link.to};
         if (const auto second = second_source_of(file, link)) ends.insert(second->value);

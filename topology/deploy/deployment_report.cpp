@@ -64,7 +64,8 @@ std::string unshipped_effect(const DeploymentPlan& planned, const AppliedLink& l
         text +=
             concat(", and ", count_text(*lag), " records of ", link.from, " never reach ", link.to);
     }
-    if (stays || !link.pair.empty() || planned.topology.find_cluster(link.from) == nullptr)
+    if (stays || !link.pair.empty() || !link.far_pair.empty() ||
+        planned.topology.find_cluster(link.from) == nullptr)
         return text;
     const auto release_at = [&link](const std::string& cluster) {
         return SuggestedCommand{"cluster release", {link.name}, {{"cluster", cluster}}}.text();
@@ -273,8 +274,23 @@ boost::json::object planned_json(const ViewerPlan& planned) {
 std::vector<std::string> bootstrap_notices(const DeploymentPlan& planned) {
     const AppliedTopology departed = departures(planned.hosts.copies.newest, planned.hosts.file);
     PlanLines lines;
+    const std::vector<AppliedLink>& applied = planned.hosts.copies.newest.links;
+    for (const Pair& pair : planned.topology.pairs) {
+        const std::string& name = pair.name.value;
+        const auto before = std::ranges::find(applied, name, &AppliedLink::far_pair);
+        if (pair.far && std::ranges::count(applied, name, &AppliedLink::pair) > 0 &&
+            (before == applied.end() || pair.far->cluster != before->far_standby))
+            lines.push_back(concat(
+                "Add ",
+                pair.far->cluster.value,
+                " to bootstrap.servers in the applications of pair ",
+                name,
+                ", or they may not find it after a failover; see: ",
+                SuggestedCommand{"pair client-config", {name}}.text()
+            ));
+    }
     for (const Pair& pair : planned.topology.pairs)
-        for (const Text& cluster : pair.clusters) {
+        for (const Text& cluster : pair.members()) {
             const auto leaves_now = [&cluster](const AppliedProcess& one) {
                 return cluster == one.cluster && !one.is_retired;
             };

@@ -192,6 +192,7 @@ class Application {
                     context_.world, planned_, step.cluster, progress_
                 ));
         }
+        SEALANE_CO_CHECK(co_await clear_former_far_standbys());
         for (const ContentReset& one : planned_.resets.due) SEALANE_CO_CHECK(co_await reset(one));
         SEALANE_CO_CHECK(co_await lock_.store(record_after_steps(file)));
         SEALANE_CO_CHECK(co_await complete_access(context_, planned_, progress_, limit()));
@@ -297,6 +298,26 @@ class Application {
         SEALANE_CO_CHECK(co_await finish_pair_removal(pool_, changes));
         for (const auto& [name, pair] : changes.removed)
             progress_.done("pair " + name + ": released at its clusters");
+        co_return Status();
+    }
+
+    Task<Status> clear_former_far_standbys() {
+        const Topology& file = planned_.topology;
+        for (const auto& [name, far] : planned_.pairs.far_standbys) {
+            const Cluster* const cluster = file.find_cluster(far.cluster);
+            const Pair* const pair = file.find_pair(name);
+            if (cluster == nullptr || !planned_.pairs.clusters.contains(far.cluster) ||
+                planned_.work.unfinished.contains(far.cluster) ||
+                (pair != nullptr && pair->index_of(far.cluster)))
+                continue;
+            const Status done = co_await delete_pair_logs(pool_, far.cluster, name);
+            // Brokers in pods serve the pair until Helm has changed them.
+            if (!done && done.error().code() != ErrorCode::kPolicyViolation) co_return done;
+            progress_.done(
+                far.cluster + ": delete the coordinator logs of pair " + name +
+                (done ? ": done" : ": refused, so they stay: " + done.error().detail())
+            );
+        }
         co_return Status();
     }
 

@@ -262,6 +262,10 @@ HarmLines ending_protection(
         if (!pair.automatic_failover && failover != before.topology.end() &&
             failover->second == "automatic")
             lines.push_back("Pair " + name + " no longer fails over by itself");
+        if (!pair.far && std::ranges::count(before.links, name, &AppliedLink::far_pair) > 0)
+            lines.push_back(
+                "The clients of pair " + name + " can no longer fail over to a far standby"
+            );
     }
     std::map<std::string, std::set<std::string>> links_by_topic;
     for (const AppliedLink& old : before.links) {

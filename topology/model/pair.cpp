@@ -73,30 +73,40 @@ std::vector<PairSide> pair_sides_of(const Topology& topology, const Cluster& clu
     return sides;
 }
 
+namespace {
+
+void add_second_addresses(
+    const PairSide& side, const PairSide& other, std::vector<SecondAddress>& all
+) {
+    const std::vector<Broker>& partners = other.cluster.brokers;
+    for (std::size_t i = 0; i < side.cluster.brokers.size() && !partners.empty(); ++i) {
+        const Broker& broker = side.cluster.brokers[i];
+        const Broker& partner = partners[i % partners.size()];
+        const Listener there = other.listener_on_host(partner);
+        const auto own = reachable_address(side.listener_on_host(broker));
+        const auto second = reachable_address(there);
+        if (!own || !second || !there.address) continue;
+        all.push_back(
+            {side.dns_name(broker),
+             own->host,
+             second->host,
+             &partner,
+             {there.address->host, own->port}}
+        );
+    }
+}
+
+}  // namespace
+
+// A far standby's names get none, because a near cluster opens its second addresses only when its
+// partner is silent.
 std::vector<SecondAddress> second_addresses_of(const Topology& topology, const Pair& pair) {
     std::vector<SecondAddress> all;
-    std::vector<PairSide> sides = sides_of(topology, pair);
-    if (!sides.empty() && sides.back().is_far()) sides.pop_back();
-    if (!pair.names || sides.size() != 2) return all;
-    for (const PairSide& side : sides) {
-        const PairSide& other = sides[1 - side.index];
-        const std::vector<Broker>& partners = other.cluster.brokers;
-        for (std::size_t i = 0; i < side.cluster.brokers.size() && !partners.empty(); ++i) {
-            const Broker& broker = side.cluster.brokers[i];
-            const Broker& partner = partners[i % partners.size()];
-            const Listener there = other.listener_on_host(partner);
-            const auto own = reachable_address(side.listener_on_host(broker));
-            const auto second = reachable_address(there);
-            if (!own || !second || !there.address) continue;
-            all.push_back(
-                {side.dns_name(broker),
-                 own->host,
-                 second->host,
-                 &partner,
-                 {there.address->host, own->port}}
-            );
-        }
-    }
+    if (!pair.names) return all;
+    const std::vector<PairSide> sides = sides_of(topology, pair);
+    for (const PairSide& side : sides)
+        for (const PairSide& other : sides)
+            if (!side.is_far() && other.index != side.index) add_second_addresses(side, other, all);
     return all;
 }
 
@@ -113,8 +123,8 @@ std::set<std::string> certificate_names_of(const Topology& topology, const PairS
     const std::vector<std::string>& listed = side.pair.certificate_names;
     std::set<std::string> names(listed.begin(), listed.end());
     for (const Broker& broker : side.cluster.brokers)
-        if (const auto address = reachable_address(side.listener_on_host(broker)))
-            names.insert(address->host);
+        for (const Listener& listener : {side.listener_on_host(broker), side.listener(broker)})
+            if (const auto address = reachable_address(listener)) names.insert(address->host);
     for (const SecondAddress& second : second_addresses_of(topology, side.pair))
         names.insert(second.name);
     return names;

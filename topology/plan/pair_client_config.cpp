@@ -78,14 +78,21 @@ std::string client_login_lines(
 
 std::string client_dns_lines(const Topology& topology, const Pair& pair) {
     std::string out;
-    for (const SecondAddress& second : second_addresses_of(topology, pair))
-        out += "#   " + second.name + "  " + second.own_host + "  " + second.other_host + "\n";
+    for (const DnsName& one : dns_names_of(topology, pair)) {
+        out += "#   " + one.name;
+        for (const std::string& host : one.hosts) out += "  " + host;
+        out += "\n";
+    }
     if (out.empty())
         return "# This pair has no second addresses (clients.names). Java clients before 4.0 can "
                "then stall\n"
                "# for minutes at a site whose packets vanish.\n";
-    return "# Each of these DNS names needs two address records, one for each host after it:\n" +
-           out;
+    return concat(
+        "# Each of these DNS names needs ",
+        pair.far ? "an address record" : "two address records, one",
+        " for each host after it:\n",
+        out
+    );
 }
 
 // A request outlasts the wait for a lost standby, or the client would retry it for nothing.
@@ -156,6 +163,21 @@ std::map<std::string, ClientListener> client_listeners_of(const Cluster& cluster
 }
 
 }  // namespace
+
+std::vector<DnsName> dns_names_of(const Topology& topology, const Pair& pair) {
+    std::vector<DnsName> all;
+    if (!pair.names) return all;
+    const std::vector<SecondAddress> seconds = second_addresses_of(topology, pair);
+    for (const PairSide& side : sides_of(topology, pair))
+        for (const Broker& broker : side.cluster.brokers) {
+            const auto own = reachable_address(side.listener_on_host(broker));
+            if (!own) continue;
+            DnsName& one = all.emplace_back(DnsName{side.dns_name(broker), {own->host}});
+            for (const SecondAddress& second : seconds)
+                if (second.name == one.name) one.hosts.push_back(second.other_host);
+        }
+    return all;
+}
 
 // The hosts, and not the names with two records: librdkafka picks one record at random, and reports
 // that all brokers are down if it has picked the closed second address of each.

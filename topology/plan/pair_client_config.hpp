@@ -21,4 +21,11 @@ enum class ClientLibrary : std::uint8_t { kJava, kLibrdkafka };
     const std::string& listener
 );
 
+// A name under which a broker of a pair with `names` is advertised.
+struct DnsName {
+    std::string name;
+    std::vector<std::string> hosts;  // its own, and then its second addresses
+};
+[[nodiscard]] std::vector<DnsName> dns_names_of(const Topology& topology, const Pair& pair);
+
 }  // namespace sealane::topology

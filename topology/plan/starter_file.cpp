@@ -65,7 +65,7 @@ Status check_site_names(const Starter& starter) {
 }
 
 Status check_sites(const Starter& starter) {
-    const std::size_t count = starter.sites.size();
+    const std::size_t count = starter.sites.size() - (starter.has_far_standby ? 1 : 0);
     const auto refuse = [](std::string why) { return fail(ErrorCode::kBadConfig, std::move(why)); };
     const bool has_kafka = std::ranges::any_of(starter.sites, &StarterSite::is_kafka);
     if (!starter.dns_domain.empty() && (!starter.on_kubernetes || !is_dns_name(starter.dns_domain)))
@@ -75,6 +75,8 @@ Status check_sites(const Starter& starter) {
         return refuse(
             "--kubernetes takes neither Apache Kafka nor --mirror; add those to the file afterwards"
         );
+    if (starter.has_far_standby && starter.kind != "pair")
+        return refuse("--far-standby needs the kind pair");
     if (starter.kind == "pair") {
         if (count < 2 || count > 3)
             return refuse(
@@ -245,17 +247,26 @@ std::string starter_pair(const Starter& starter) {
     std::string text(kCrossingsHeading);
     text += starter_flow(sites[0], sites[1], topics) + ", why: standby}\n";
     text += starter_flow(sites[1], sites[0], topics) + ", why: failback}\n";
+    for (std::size_t near = 0; starter.has_far_standby && near < 2; ++near) {
+        text += starter_flow(sites[near], sites.back(), topics) + ", why: far standby}\n";
+        text += starter_flow(sites.back(), sites[near], topics) + ", why: failback}\n";
+    }
     text += "pairs:\n  - name: " + starter_word(starter.pair) + "\n";
     text += "    clusters: " + starter_list({sites[0].name, sites[1].name}) +
             "  # The first one starts as the primary. Never change the order.\n";
+    if (starter.has_far_standby)
+        text += "    far_standby: " + starter_word(sites.back().name) +
+                "  # It is asynchronous, and takes over only on your command.\n";
     text += "    topics: " + starter_list(topics) + "\n";
     text += "    clients: {domain: apps";
     if (!starter.dns_domain.empty())
         text += ", advertised: " + starter_word("kafka-{id}.{cluster}." + starter.dns_domain);
-    text +=
-        "}  # Applications connect to ports 9095 and 9096 with "
-        "certificates of this domain.\n";
-    if (sites.size() == 2)
+    text += concat(
+        "}  # Applications connect to ports ",
+        starter.has_far_standby ? "9095 to 9097" : "9095 and 9096",
+        " with certificates of this domain.\n"
+    );
+    if (sites.size() == (starter.has_far_standby ? 3 : 2))
         return text +
                "    synchronous: false  # A failover is manual, and loses the replication lag.\n";
     text += "    synchronous: true  # acks=all waits for the standby.\n";

@@ -24,6 +24,7 @@ struct Starter {
     // Each site then has the number of its brokers in the place of hosts.
     bool on_kubernetes = false;
     std::string dns_domain = {};  // empty: processes advertise the names of their pods
+    bool has_far_standby = false;  // it is the last of the sites
 };
 
 // kBadConfig if the sites do not fit the kind. Names are judged when the text is parsed.

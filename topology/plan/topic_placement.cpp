@@ -17,6 +17,33 @@ struct OtherPrimary {
     std::optional<std::string> cluster;
 };
 
+std::optional<std::string> primary_of_link(const LinkPrimaries& primaries, const Link& link) {
+    const auto known = primaries.find(link.name.value);
+    return known == primaries.end() ? link.from.value : known->second;
+}
+
+// Empty unless the far standby of the topic's pair writes it, or lists it.
+std::optional<OtherPrimary> primary_by_far_link(
+    const Topology& topology,
+    const LinkPrimaries& primaries,
+    const std::string& cluster,
+    const std::string& topic
+) {
+    for (const Pair& pair : topology.pairs) {
+        if (!pair.far || !pair.index_of(cluster)) continue;
+        const Link* const outward = topology.find_link(pair.far->link.value);
+        if (!outward->topics.selects(topic)) continue;
+        const std::string& far = pair.far->cluster.value;
+        if (primary_of_link(primaries, *outward) == far)
+            return cluster == far ? OtherPrimary{} : OtherPrimary{outward, far};
+        if (cluster != far) continue;
+        const auto near = primary_of_link(primaries, *topology.find_link(pair.links[0].value));
+        const Text& back = pair.far->failback_links.at(near == pair.clusters[1].value ? 1 : 0);
+        return OtherPrimary{topology.find_link(back.value), near};
+    }
+    return std::nullopt;
+}
+
 // Only the first link to each other cluster counts. Two new clusters both look like the primary,
 // and a topic that both list must be created at one of them only.
 OtherPrimary other_primary(
@@ -25,16 +52,17 @@ OtherPrimary other_primary(
     const std::string& cluster,
     const std::string& topic
 ) {
+    if (auto found = primary_by_far_link(topology, primaries, cluster, topic)) return *found;
     std::set<std::string> asked;
     for (const Link& link : topology.links) {
-        if (link.kind != LinkKind::kReplica || !link.topics.selects(topic)) continue;
+        if (link.kind != LinkKind::kReplica || !link.far_pair.empty() ||
+            !link.topics.selects(topic))
+            continue;
         const bool leaves = link.from == cluster;
         const std::string& other = leaves ? link.to.value : link.from.value;
         const bool arrives = link.to == cluster && lists_topic(topology.find_cluster(other), topic);
         if ((!leaves && !arrives) || !asked.insert(other).second) continue;
-        const auto known = primaries.find(link.name.value);
-        const std::optional<std::string> primary =
-            known == primaries.end() ? link.from.value : known->second;
+        const std::optional<std::string> primary = primary_of_link(primaries, link);
         if (primary != cluster) return {&link, primary};
     }
     return {};

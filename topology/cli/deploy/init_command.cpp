@@ -101,6 +101,11 @@ Task<Result<Starter>> read_starter(CommandContext context) {
             ErrorCode::kBadConfig, std::string("name the sites, as in: ") + kKubernetesExample
         );
     if (starter.sites.empty()) SEALANE_CO_CHECK(co_await ask_for_sites(context, starter));
+    if (invocation.has("far-standby")) {
+        SEALANE_CO_TRY(const auto site, parse_name_value(invocation.text("far-standby")));
+        starter.sites.push_back({site.first, host_list(site.second)});
+        starter.has_far_standby = true;
+    }
     for (const std::string& text : invocation.list("mirror")) {
         SEALANE_CO_TRY(const auto mirror, parse_name_value(text));
         const auto site = std::ranges::find(starter.sites, mirror.first, &StarterSite::name);
@@ -181,7 +186,15 @@ std::vector<CommandSpec> init_commands() {
                     "Hosts with ports are an existing Apache Kafka cluster, which needs --mirror. "
                     "Without hosts, the\n"
                     "command asks for them.",
-         .flags = {"to", "pair", "topics", "mirror", "plaintext-kafka", "kubernetes", "dns-domain"},
+         .flags =
+             {"to",
+              "pair",
+              "far-standby",
+              "topics",
+              "mirror",
+              "plaintext-kafka",
+              "kubernetes",
+              "dns-domain"},
          .arguments_max = 100,
          .body = init_topology}
     };

@@ -93,8 +93,7 @@ std::optional<std::string> domain_of_subject_names(const ClusterSession& session
     }
     // A cluster's quotas also apply on its pair listeners.
     for (const Pair& one : topology->pairs)
-        if (one.sasl && std::ranges::count(one.clusters, session.name, &Text::value) > 0)
-            return std::nullopt;
+        if (one.sasl && one.index_of(session.name)) return std::nullopt;
     for (const Broker& broker : cluster->brokers)
         for (const auto& listener : broker.listeners)
             if (listener.sasl) return std::nullopt;

@@ -4,6 +4,7 @@
 #include "common/client/access_rights.hpp"
 #include "common/client/admin_request.hpp"
 #include "common/client/scram_users.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/deploy/access/access_survey.hpp"
 #include "topology/deploy/access/former_users.hpp"
@@ -141,7 +142,7 @@ std::set<std::string> started_by_steps(const DeploymentPlan& planned) {
         if (!step.awaited.empty()) names.insert(step.cluster);
     for (const Pair& pair : planned.topology.pairs) {
         const auto starts = [&names](const Text& cluster) { return names.contains(cluster.value); };
-        if (std::ranges::any_of(pair.clusters, starts) && planned.work.pending.empty())
+        if (std::ranges::any_of(pair.members(), starts) && planned.work.pending.empty())
             names.insert("pair " + pair.name.value);
     }
     return names;
@@ -386,15 +387,52 @@ class AccessRound {
                 "warning: the standby may lack " + entries_subject(scope.name()) +
                 "; rerun this command when it is connected, or after a failover"
             );
-        for (const std::string& name : scope.clusters)
-            if (is_replicated) put_scope(survey_.policies.at(name).next, scope.changes.settled);
+        for (std::size_t i = 0; is_replicated && i < scope.clusters.size(); ++i) {
+            const std::string& name = scope.clusters[i];
+            if (i < kFarMember || co_await await_third_member(scope)) {
+                put_scope(survey_.policies.at(name).next, scope.changes.settled);
+            } else if (!scope.changes.lines.empty()) {
+                progress_.update(
+                    "warning: " + name + " may lack " + entries_subject(scope.name()) +
+                    "; rerun this command when it is connected, or after a failover"
+                );
+            }
+        }
         co_return Status();
+    }
+
+    // The near primary hears both other members, whichever of them writes.
+    Task<bool> await_third_member(const SurveyedScope& scope) {
+        if (survey_.policies.at(scope.clusters.back()).trouble) co_return false;
+        const bool far_writes = scope.pair->far->cluster == scope.clusters.front();
+        bool has_them = false;
+        const auto ask = [&](client::ClusterClient& near) -> Task<Status> {
+            const Instant deadline = world_.now() + kAccessChangeTimeout;
+            while (!has_them) {
+                SEALANE_CO_TRY(
+                    const auto state,
+                    co_await near.send_any(
+                        kafka::DescribePairRequest{scope.pair->name.value}, deadline
+                    )
+                );
+                // The brokers get their far standby only with a later step.
+                if (state.far.turn < 0) break;
+                has_them = far_writes ? state.other_has_identities : state.far.has_identities;
+                if (world_.now() >= deadline) break;
+                if (!has_them) co_await world_.sleep(200ms);
+            }
+            co_return Status();
+        };
+        (void)co_await with_access_client(
+            world_, planned_.topology, scope.clusters.at(far_writes ? 1 : 0), nullptr, ask
+        );
+        co_return has_them;
     }
 
     // The mirrors need a moment to connect after a restart.
     Task<bool> await_standby(client::ClusterClient& primary, const SurveyedScope& scope) {
         const Instant deadline = world_.now() + kAccessChangeTimeout;
-        while (world_.now() < deadline && !survey_.policies.at(scope.clusters.back()).trouble) {
+        while (world_.now() < deadline && !survey_.policies.at(scope.clusters.at(1)).trouble) {
             if ((co_await standby_has_identities(primary, *scope.pair, deadline)).value_or(false))
                 co_return true;
             co_await world_.sleep(200ms);

@@ -58,8 +58,11 @@ class AccessSurveyor {
             world_, clusters, [this](const Cluster* cluster) { return add_policy(*cluster); }
         );
         for (const Cluster* cluster : clusters) co_await add_scope(nullptr, {cluster->name.value});
-        for (const Pair& pair : topology_.pairs)
-            co_await add_scope(&pair, {pair.clusters[0].value, pair.clusters[1].value});
+        for (const Pair& pair : topology_.pairs) {
+            std::vector<std::string> members;
+            for (const Text& member : pair.members()) members.push_back(member.value);
+            co_await add_scope(&pair, std::move(members));
+        }
         co_return std::move(survey_);
     }
 
@@ -175,8 +178,11 @@ class AccessSurveyor {
         const PairDirection direction =
             co_await pair_direction(pool, *scope.pair, world_.now() + kAccessReadTimeout);
         co_await pool.stop();
-        if (direction.lacks_primary) co_return fail(ErrorCode::kBusy, "the pair has no primary");
-        if (direction.primary == 1) std::ranges::reverse(scope.clusters);
+        if (direction.lacks_primary && !direction.far_writes)
+            co_return fail(ErrorCode::kBusy, "the pair has no primary");
+        std::vector<std::string>& members = scope.clusters;
+        if (direction.primary == 1) std::swap(members[0], members[1]);
+        if (direction.far_writes) std::ranges::rotate(members, members.begin() + kFarMember);
         co_return Status();
     }
 

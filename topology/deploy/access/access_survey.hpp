@@ -26,7 +26,9 @@ struct SurveyedPolicy {
 
 struct SurveyedScope {
     const Pair* pair = nullptr;         // null for a cluster's own users and ACLs
-    std::vector<std::string> clusters;  // the first one takes the changes
+    // The first one takes the changes. In a pair, the second one is the near standby, or the near
+    // primary if the far standby writes.
+    std::vector<std::string> clusters;
     std::set<identity::AclEntry> acls;  // every ACL that the cluster or pair has
     std::set<std::string> users;        // likewise
     ScopeChanges changes;

@@ -127,7 +127,7 @@ std::optional<client::ClientOptions> scram_client_options(
     const std::string& name = scope.clusters.front();
     if (const Pair* const pair = scope.pair) {
         if (!pair->sasl || !pair->sasl->offers_scram()) return std::nullopt;
-        const std::size_t primary = pair->clusters[0].value == name ? 0 : 1;
+        const std::size_t primary = *pair->index_of(name);
         return pair_client_options(topology, *pair, scram_login_at(*pair->sasl), primary);
     }
     const Cluster& cluster = *topology.find_cluster(name);

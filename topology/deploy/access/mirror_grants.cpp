@@ -32,8 +32,9 @@ class MirrorGrants {
         add(kGroup,
             {kRead, kDelete, kDescribeConfigs, kAlterConfigs},
             at_target(link.groups, link.group_prefix + "{topic}"));
-        if (!link.pair.empty())
-            add(kGroup, {kDescribeConfigs, kAlterConfigs}, of_pair(link.groups, link.pair));
+        if (!link.common_pair().empty())
+            add(kGroup, {kDescribeConfigs, kAlterConfigs}, of_pair(link.groups, link.common_pair())
+            );
         add(kCluster, {kCreate}, named({"*"}));
         if (link.acls) add(kCluster, {kAlter}, named({"*"}));
         // It adds the partition for its progress to its own topic.

@@ -37,14 +37,17 @@ std::vector<AccessScope> access_scopes(const Topology& topology) {
                  {one.name.value},
                  one.has_authorizer()}
             );
-    for (const Pair& one : topology.pairs)
+    for (const Pair& one : topology.pairs) {
+        ClusterNames members;
+        for (const Text& member : one.members()) members.insert(members.end(), member.value);
         scopes.push_back(
             {"pair " + one.name.value,
              &one.access,
              client_domain_of(topology, one),
-             {one.clusters[0].value, one.clusters[1].value},
+             std::move(members),
              one.acls}
         );
+    }
     return scopes;
 }
 

@@ -29,9 +29,11 @@ SuggestedCommand unset_command(
     const Topology& topology, const AppliedContent& one, const std::string& at
 ) {
     for (const Link& link : topology.links)
-        if (topology.find_pair(link.pair) != nullptr && link.from == at &&
+        if (topology.find_pair(link.common_pair()) != nullptr && link.from == at &&
             link.topics.selects(one.topic) && link.topic_policy.follows(one.setting))
-            return {"topic set", {one.topic}, {{"unset", one.setting}, {"pair", link.pair}}};
+            return {
+                "topic set", {one.topic}, {{"unset", one.setting}, {"pair", link.common_pair()}}
+            };
     return {"topic set", {one.topic}, {{"unset", one.setting}, {"cluster", at}}};
 }
 

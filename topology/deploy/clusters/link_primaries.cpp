@@ -2,6 +2,7 @@
 
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/pair_status.hpp"
 
 #include <algorithm>
 
@@ -19,6 +20,17 @@ runtime::Task<LinkPrimaries> read_link_primaries(runtime::World& world, const To
         if (link.kind != LinkKind::kReplica) continue;
         const auto reports = co_await read_pair_reports(pool, link, world.now() + kReportsTimeout);
         primaries[link.name.value] = current_primary(topology, link, reports);
+    }
+    // The ends of one link do not show whether the far standby writes.
+    for (const Pair& pair : topology.pairs) {
+        if (!pair.far) continue;
+        const PairDirection direction =
+            co_await pair_direction(pool, pair, world.now() + kReportsTimeout);
+        for (const Link& link : topology.links) {
+            if (link.far_pair != pair.name.value) continue;
+            const Text& near = link.or_from ? link.from : link.to;
+            primaries[link.name.value] = (direction.far_writes ? pair.far->cluster : near).value;
+        }
     }
     co_await pool.stop();
     co_return primaries;

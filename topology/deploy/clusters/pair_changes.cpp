@@ -76,16 +76,6 @@ class PairComparison {
         return result.has_value();
     }
 
-    Task<Result<std::set<std::string>>> topics_of(std::string cluster) {
-        SEALANE_CO_TRY(client::ClusterClient* const there, pool_.get(cluster));
-        client::Admin admin(*there);
-        SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(pair_look_deadline(pool_)));
-        std::set<std::string> names;
-        for (const client::TopicInfo& topic : topics)
-            if (!config::is_reserved_topic(topic.name)) names.insert(topic.name);
-        co_return names;
-    }
-
     Task<void> compare_link(std::string cluster, const StoredLink& link) {
         const std::string pair = removed_pair_of(topology_, link);
         if (pair.empty()) co_return;
@@ -183,7 +173,7 @@ class PairComparison {
         const auto found =
             std::ranges::find(report.links, pair.links.at(side).value, &StoredLink::name);
         const StoredLink link = found == report.links.end() ? StoredLink{} : *found;
-        const auto topics = co_await topics_of(standby);
+        const auto topics = co_await ordinary_topics_of(pool_, standby);
         if (!note(standby, topics)) co_return;
         std::set<std::string> copies;
         for (const kafka::MirrorLinkTopic& topic : link.topics) copies.insert(topic.target_topic);
@@ -244,6 +234,16 @@ Task<Result<kafka::MirrorLinksResponse>> stored_links_of(ClusterPool& pool, std:
     co_return report;
 }
 
+Task<Result<std::set<std::string>>> ordinary_topics_of(ClusterPool& pool, std::string cluster) {
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+    client::Admin admin(*there);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(pair_look_deadline(pool)));
+    std::set<std::string> names;
+    for (const client::TopicInfo& topic : topics)
+        if (!config::is_reserved_topic(topic.name)) names.insert(topic.name);
+    co_return names;
+}
+
 Task<Result<bool>> requires_lease(ClusterPool& pool, std::string cluster, std::string link) {
     SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
     kafka::MirrorLeaseRequest request;
@@ -273,6 +273,10 @@ std::string pair_changes_text(const PairChanges& changes) {
     for (const auto& [name, pair] : changes.removed)
         text += "  - pair " + name + ": its clients lose their listeners and users" +
                 (pair.links.empty() ? "" : ", and its topics are no longer replicated") + "\n";
+    for (const auto& [name, far] : changes.far_standbys)
+        text += "  - far standby " + far.cluster + " of pair " + name + ": it loses the pair's " +
+                (far.keeps_copying ? "listener and groups, and keeps its links\n"
+                                   : "listener, users and groups, and its copies stop\n");
     for (const std::string& link : changes.leased_links)
         text += "  - the lease of link " + link + ", so that its source keeps accepting writes\n";
     if (changes.has_work() && changes.trouble) text += "  ? " + changes.trouble->to_string() + "\n";
@@ -287,8 +291,11 @@ boost::json::object pair_changes_json(const PairChanges& changes) {
     };
     boost::json::array removed;
     for (const auto& [name, pair] : changes.removed) removed.emplace_back(name);
+    boost::json::object far_standbys;
+    for (const auto& [name, far] : changes.far_standbys) far_standbys[name] = far.cluster;
     boost::json::object row{
         {"removed", std::move(removed)},
+        {"removed_far_standbys", std::move(far_standbys)},
         {"lifted_leases", array_of(changes.leased_links)},
         {"impossible", array_of(changes.refusals)},
         {"warnings", array_of(changes.warnings)}

@@ -20,6 +20,13 @@ struct RemovedPair {
     std::set<std::string> kept_links;  // that continue as ordinary links
 };
 
+// A cluster that a pair no longer names as its far standby.
+struct RemovedFarStandby {
+    std::string cluster;
+    std::set<std::string> links;  // that the file no longer has
+    bool keeps_copying = false;   // the file still lists the link to it
+};
+
 struct PairChanges {
     std::set<std::string> clusters;              // that have responded
     std::optional<Error> trouble;                // why another one has not
@@ -27,11 +34,14 @@ struct PairChanges {
     // Removed links outside pairs whose source accepts writes only with their lease.
     std::set<std::string> leased_links;
     std::map<std::string, std::set<std::string>> dropped_topics;  // by pair that stays
+    std::map<std::string, RemovedFarStandby> far_standbys;        // by pair
     // Each is a sentence with its remedy. A refusal stops the whole deployment.
     std::vector<std::string> warnings;
     std::vector<std::string> refusals;
 
-    [[nodiscard]] bool has_work() const { return !removed.empty() || !leased_links.empty(); }
+    [[nodiscard]] bool has_work() const {
+        return !removed.empty() || !leased_links.empty() || !far_standbys.empty();
+    }
 };
 
 // The clusters that store links, which those of Apache Kafka do not.
@@ -41,6 +51,11 @@ struct PairChanges {
 // and the file no longer has. Other unknown links may belong to a mirror outside the topology.
 [[nodiscard]] runtime::Task<PairChanges> look_at_pairs(
     ClusterPool& pool, std::set<std::string> clusters, std::set<std::string> dropped_links = {}
+);
+
+// The cluster's topics, without the reserved ones.
+[[nodiscard]] runtime::Task<Result<std::set<std::string>>> ordinary_topics_of(
+    ClusterPool& pool, std::string cluster
 );
 
 // The pair that a stored link still serves although the file lacks it, or an empty string.

@@ -1,5 +1,6 @@
 #include "topology/deploy/clusters/pair_removal.hpp"
 
+#include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
@@ -41,17 +42,27 @@ Task<Status> send_removal_order(
     co_return fail(done.error().in(cluster));
 }
 
-// The records of removed links that lead to the cluster.
+std::set<std::string> links_of_removed_pairs(const PairChanges& changes) {
+    std::set<std::string> names;
+    for (const auto& [name, pair] : changes.removed)
+        names.insert(pair.links.begin(), pair.links.end());
+    return names;
+}
+
+std::set<std::string> all_removed_links(const PairChanges& changes) {
+    std::set<std::string> names = links_of_removed_pairs(changes);
+    for (const auto& [name, far] : changes.far_standbys)
+        names.insert(far.links.begin(), far.links.end());
+    return names;
+}
+
+// The records of those of the links that lead to the cluster.
 Task<Result<std::vector<kafka::MirrorLinksResponse::Link>>> removed_links_at(
-    ClusterPool& pool, const PairChanges& changes, std::string cluster
+    ClusterPool& pool, std::set<std::string> names, std::string cluster
 ) {
     auto report = co_await stored_links_of(pool, cluster);
     if (!report) co_return fail(report.error().in(cluster));
-    std::erase_if(report->links, [&changes](const auto& link) {
-        return std::ranges::none_of(changes.removed, [&link](const auto& entry) {
-            return entry.second.links.contains(link.name);
-        });
-    });
+    std::erase_if(report->links, [&names](const auto& link) { return !names.contains(link.name); });
     co_return std::move(report->links);
 }
 
@@ -74,7 +85,7 @@ Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& chang
     for (const std::string& link : changes.leased_links) pairs[link] = "";
     for (const auto& [name, pair] : changes.removed)
         for (const std::string& link : pair.links) pairs[link] = name;
-    if (pairs.empty()) co_return Status{};
+    if (pairs.empty() && changes.far_standbys.empty()) co_return Status{};
     co_await pool.world().sleep(kMirrorsReactWithin);
     SEALANE_CO_CHECK(co_await release_removed_links(pool, changes));
     co_await pool.world().sleep(kMirrorsReactWithin);
@@ -121,7 +132,10 @@ Task<void> await_kept_links(ClusterPool& pool, const PairChanges& changes) {
 
 Task<Status> begin_pair_removal(ClusterPool& pool, const PairChanges& changes) {
     for (const std::string& cluster : changes.clusters) {
-        SEALANE_CO_TRY(const auto links, co_await removed_links_at(pool, changes, cluster));
+        SEALANE_CO_TRY(
+            const auto links,
+            co_await removed_links_at(pool, links_of_removed_pairs(changes), cluster)
+        );
         for (const auto& link : links)
             if (!kafka::has_opened(link.state))
                 SEALANE_CO_CHECK(co_await send_removal_order(
@@ -134,14 +148,13 @@ Task<Status> begin_pair_removal(ClusterPool& pool, const PairChanges& changes) {
 Task<Status> release_removed_links(ClusterPool& pool, const PairChanges& changes) {
     for (const std::string& cluster : changes.clusters) {
         SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
-        for (const auto& [name, pair] : changes.removed) {
-            for (const std::string& link : pair.links)
-                SEALANE_CO_CHECK(co_await send_removal_order(
-                    pool, cluster, removal_order(link, kafka::kLinkRelease)
-                ));
+        for (const std::string& link : all_removed_links(changes))
+            SEALANE_CO_CHECK(
+                co_await send_removal_order(pool, cluster, removal_order(link, kafka::kLinkRelease))
+            );
+        for (const auto& [name, pair] : changes.removed)
             for (const std::string& link : pair.kept_links)
                 SEALANE_CO_CHECK(co_await client::end_sync(*there, link, removal_deadline(pool)));
-        }
         for (const std::string& link : changes.leased_links)
             SEALANE_CO_CHECK(co_await client::waive_lease(*there, link, removal_deadline(pool)));
     }
@@ -152,7 +165,9 @@ Task<Status> finish_pair_removal(ClusterPool& pool, const PairChanges& changes) 
     SEALANE_CO_CHECK(co_await check_no_mirror_is_left(pool, changes));
     co_await await_kept_links(pool, changes);
     for (const std::string& cluster : changes.clusters) {
-        SEALANE_CO_TRY(const auto links, co_await removed_links_at(pool, changes, cluster));
+        SEALANE_CO_TRY(
+            const auto links, co_await removed_links_at(pool, all_removed_links(changes), cluster)
+        );
         for (const auto& link : links) {
             // The record stays, because it keeps the copies read-only. It loses its scope and its
             // pause, so that a later link of this name runs.
@@ -164,6 +179,18 @@ Task<Status> finish_pair_removal(ClusterPool& pool, const PairChanges& changes) 
             without_scope.source_cluster_id = link.source_cluster_id;
             SEALANE_CO_CHECK(co_await send_removal_order(pool, cluster, std::move(without_scope)));
         }
+    }
+    co_return Status{};
+}
+
+Task<Status> delete_pair_logs(ClusterPool& pool, std::string cluster, std::string pair) {
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(cluster));
+    client::Admin admin(*there);
+    for (const std::string& log :
+         {config::pair_groups_log(pair), config::pair_transactions_log(pair)}) {
+        const Status done = co_await admin.delete_topic(log, removal_deadline(pool));
+        if (!done && done.error().code() != ErrorCode::kUnknownTopicOrPartition)
+            co_return fail(done.error().in(cluster + ": deleting " + log));
     }
     co_return Status{};
 }

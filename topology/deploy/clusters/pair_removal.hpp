@@ -1,5 +1,5 @@
 #pragma once
-// Removes pairs from their clusters, so that no primary waits for a standby or a lease that will
+// Removes pairs and far standbys, so that no primary waits for a standby or a lease that will
 // never come. The steps surround the change of the mirrors, and precede that of the brokers. Each
 // can be repeated, and look_at_pairs() finds a pair until the last one is complete.
 
@@ -19,6 +19,10 @@ namespace sealane::topology {
 // Fails if a mirror still runs one of the links.
 [[nodiscard]] runtime::Task<Status> finish_pair_removal(
     ClusterPool& pool, const PairChanges& changes
+);
+// Deletes the coordinator logs of a former far standby, once its brokers run without the pair.
+[[nodiscard]] runtime::Task<Status> delete_pair_logs(
+    ClusterPool& pool, std::string cluster, std::string pair
 );
 
 }  // namespace sealane::topology

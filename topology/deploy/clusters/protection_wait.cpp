@@ -50,7 +50,7 @@ bool waits_only_for_operator(const PairStatus& status) {
 }
 
 bool is_broker_of_pair(const PlannedProcess& one, const Pair& pair) {
-    return pair.clusters[0] == one.process.cluster || pair.clusters[1] == one.process.cluster;
+    return pair.index_of(one.process.cluster).has_value();
 }
 
 // A deployment that starts processes may complete a pair, unless the pair is in an outage.

@@ -1,6 +1,7 @@
 #include "topology/deploy/hosts/host_facts.hpp"
 
 #include "common/config/scalar.hpp"
+#include "topology/deploy/clusters/far_changes.hpp"
 #include "topology/deploy/hosts/host_refusals.hpp"
 #include "topology/deploy/hosts/process_file.hpp"
 #include "topology/model/hosts.hpp"
@@ -124,8 +125,13 @@ std::optional<JointChange> dissolution_of(
     std::set<std::string> names;
     for (const AppliedLink& link : survey.departed.links) {
         const bool loses_pair = !link.pair.empty() && topology.find_pair(link.pair) == nullptr;
-        if (!loses_pair && !pairs.leased_links.contains(link.name)) continue;
-        names.insert(loses_pair ? "pair " + link.pair : "link " + link.name);
+        if (loses_far_standby(topology, link)) {
+            names.insert("the far standby of pair " + link.far_pair);
+        } else if (loses_pair || pairs.leased_links.contains(link.name)) {
+            names.insert(loses_pair ? "pair " + link.pair : "link " + link.name);
+        } else {
+            continue;
+        }
         involve_link(change, topology, link);
     }
     const std::size_t recorded = names.size();

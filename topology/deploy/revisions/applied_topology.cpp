@@ -51,6 +51,8 @@ void stored_fields(AppliedLink& one, auto field) {
     field("include", one.include);
     field("exclude", one.exclude);
     field("synchronous", one.synchronous);
+    field("far_pair", one.far_pair);
+    field("far_standby", one.far_standby);
 }
 void stored_fields(AppliedContent& one, auto field) {
     field("cluster", one.cluster);
@@ -194,6 +196,8 @@ AppliedLink applied_link(const Link& link) {
     for (const Text& pattern : link.topics.include) one.include.push_back(pattern.value);
     for (const Text& pattern : link.topics.exclude) one.exclude.push_back(pattern.value);
     one.synchronous = NameSet::of(link.synchronous);
+    one.far_pair = link.far_pair;
+    if (!link.far_pair.empty()) one.far_standby = (link.or_from ? link.to : link.from).value;
     return one;
 }
 

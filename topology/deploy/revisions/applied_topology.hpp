@@ -40,7 +40,10 @@ struct AppliedLink {
     std::vector<std::string> include;
     std::vector<std::string> exclude;
     NameSet synchronous = {};  // empty if version 0.4.0 has stored the link
-    [[nodiscard]] auto key() const { return std::tie(name, pair, witness); }
+    // Set for the links to and from the far standby that a pair names.
+    std::string far_pair = {};
+    std::string far_standby = {};
+    [[nodiscard]] auto key() const { return std::tie(name, pair, witness, far_pair, far_standby); }
 };
 
 // A topic, a topic's setting or a quota's limit that the file declares.

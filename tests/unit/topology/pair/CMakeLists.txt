@@ -20,3 +20,10 @@ sealane_test(topology_pair_loss_test
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status
     TIMEOUT 900)
 target_compile_definitions(topology_pair_loss_test PRIVATE SEALANE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+# The backups of a pair with a far standby, and what `apply` does for that member.
+sealane_test(topology_far_deployment_test
+    SOURCES far_deployment_test.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
+         sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status sealane_topology_deploy
+         sealane_topology_backup
+    TIMEOUT 900)

@@ -103,6 +103,11 @@ class ThreeSites {
         });
         co_await sleep(1ms);
     }
+    // Starts a program that the topology does not describe.
+    void add_host(const std::string& host, auto factory) {
+        processes_[host] = std::make_unique<Process>(simulator_, network_, host, factory);
+        processes_[host]->start();
+    }
     [[nodiscard]] simulation::Disk& disk(const std::string& host) {
         return processes_.at(host)->disk();
     }

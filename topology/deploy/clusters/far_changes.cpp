@@ -1,0 +1,208 @@
+#include "topology/deploy/clusters/far_changes.hpp"
+
+#include "common/base/text.hpp"
+#include "common/config/name_scope.hpp"
+#include "common/kafka/messages/pair.hpp"
+#include "common/link/far_role.hpp"
+#include "topology/base/response_timeout.hpp"
+#include "topology/base/suggested_command.hpp"
+#include "topology/deploy/short_list.hpp"
+#include "topology/model/internal_topics.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using failover::FarSide;
+using runtime::Task;
+
+constexpr ResponseTimeout kFarLookTimeout{5s};
+
+class FarComparison {
+ public:
+    FarComparison(ClusterPool& pool, std::vector<AppliedLink> departed, PairChanges& changes)
+        : pool_(pool), topology_(pool.topology()), departed_(std::move(departed)), out_(changes) {}
+
+    Task<void> run() {
+        for (const AppliedLink& link : departed_)
+            if (loses_far_standby(topology_, link) && link.to == link.far_standby)
+                co_await check_removal(link);
+        for (const Pair& pair : topology_.pairs)
+            if (pair.far && keeps_link_names(pair)) co_await check_far_cluster(pair);
+    }
+
+ private:
+    // The result is empty if the cluster is down, or fails to respond.
+    template <class T>
+    Task<std::optional<T>> read(
+        std::string cluster, Task<Result<T>> (*ask)(ClusterPool&, std::string)
+    ) {
+        if (!out_.clusters.contains(cluster)) co_return std::nullopt;
+        Result<T> response = co_await ask(pool_, cluster);
+        if (response) co_return *std::move(response);
+        if (!out_.trouble) out_.trouble = response.error().in(cluster);
+        co_return std::nullopt;
+    }
+
+    Task<void> check_removal(const AppliedLink& outward) {
+        RemovedFarStandby& far = out_.far_standbys[outward.far_pair];
+        far.cluster = outward.far_standby;
+        far.keeps_copying = topology_.find_link(outward.name) != nullptr;
+        std::set<std::string> members;
+        for (const AppliedLink& link : departed_) {
+            if (link.far_pair != outward.far_pair || link.far_standby != far.cluster) continue;
+            members.insert(link.to);
+            if (topology_.find_link(link.name) == nullptr) far.links.insert(link.name);
+        }
+        for (const std::string& member : members) {
+            const auto report = co_await read(member, stored_links_of);
+            if (!report) continue;
+            const FarSide side = member == far.cluster ? FarSide::kFar : FarSide::kNear;
+            if (client::far_role_of(*report, outward.name, side).is_open ==
+                (side == FarSide::kNear))
+                continue;
+            out_.refusals.push_back(concat(
+                "pair ",
+                outward.far_pair,
+                " would lose its far standby ",
+                far.cluster,
+                ", which is the primary as far as ",
+                member,
+                " knows. Put it back into the file, and first fail back: ",
+                SuggestedCommand{"failback", {outward.far_pair}}.text()
+            ));
+            co_return;
+        }
+        warn_of_leftovers(outward.far_pair, far);
+    }
+
+    void warn_of_leftovers(const std::string& pair, const RemovedFarStandby& far) {
+        if (!far.keeps_copying && out_.clusters.contains(far.cluster)) {
+            out_.warnings.push_back(
+                concat(far.cluster, " keeps its read-only copies of the topics of pair ", pair)
+            );
+            return;
+        }
+        out_.warnings.push_back(concat(
+            far.cluster,
+            " keeps the SCRAM credentials and ACLs of pair ",
+            pair,
+            " on its disks, because ",
+            far.keeps_copying ? "its links stay" : "it does not respond"
+        ));
+    }
+
+    // The members keep the copies and the roles under the names of the links.
+    bool keeps_link_names(const Pair& pair) {
+        const std::string& far = pair.far->cluster.value;
+        std::set<std::string> names;
+        for (const AppliedLink& link : departed_)
+            if (link.kind == name_of(LinkKind::kReplica) &&
+                (link.from == far) != (link.to == far) && pair.index_of(link.from) &&
+                pair.index_of(link.to) && topology_.find_link(link.name) == nullptr &&
+                find_name({NameSet{link.include, link.exclude}, NameSet::of(pair.topics)}))
+                names.insert(link.name);
+        if (names.empty()) return true;
+        out_.refusals.push_back(concat(
+            "the file has dropped or renamed ",
+            short_list(names),
+            ", under which the members of pair ",
+            pair.name.value,
+            " know their far standby ",
+            far,
+            ". Keep these links in the file with their names: `far_standby` adopts them, and "
+            "copies nothing again"
+        ));
+        return false;
+    }
+
+    Task<void> check_far_cluster(const Pair& pair) {
+        const std::string& far = pair.far->cluster.value;
+        const auto report = co_await read(far, stored_links_of);
+        if (!report) co_return;
+        if (client::far_role_of(*report, pair.far->link.value, FarSide::kFar)
+                .turn.target_writes()) {
+            co_await check_is_member(pair);
+        } else if (const auto topics = co_await read(far, ordinary_topics_of)) {
+            check_topics(pair, *report, *topics);
+        }
+    }
+
+    // As a new member it would serve the pair's clients without their users, ACLs and offsets.
+    Task<void> check_is_member(const Pair& pair) {
+        const std::string& far = pair.far->cluster.value;
+        const auto state = co_await (*pool_.get(far))
+                               ->send_any(
+                                   kafka::DescribePairRequest{pair.name.value},
+                                   pool_.world().now() + kFarLookTimeout
+                               );
+        const ErrorCode code = state ? state->error_code : state.error().code();
+        if (code != ErrorCode::kResourceNotFound && code != ErrorCode::kUnsupportedVersion)
+            co_return;
+        out_.refusals.push_back(concat(
+            far,
+            " has taken over from pair ",
+            pair.name.value,
+            ", and lacks its users, ACLs and groups. Remove `far_standby` for now, and first fail "
+            "back: ",
+            SuggestedCommand{"failback", {pair.far->link.value}}.text()
+        ));
+    }
+
+    void check_topics(
+        const Pair& pair, const kafka::MirrorLinksResponse& report, std::set<std::string> topics
+    ) {
+        const Link& outward = *topology_.find_link(pair.far->link.value);
+        std::erase_if(topics, [&outward](const std::string& topic) {
+            return !selection_covers(outward.topics, topic);
+        });
+        std::string owner;
+        for (const auto& link : report.links) {
+            const bool is_own = outward.name == link.name;
+            if (is_own)
+                std::erase_if(topics, [&link](const std::string& topic) {
+                    return config::scope_covers(link.scope, topic);
+                });
+            for (const kafka::MirrorLinkTopic& bound : link.topics) {
+                if (is_own) topics.erase(bound.target_topic);
+                if (!is_own && topics.contains(bound.target_topic)) owner = link.name;
+            }
+        }
+        if (topics.empty()) return;
+        out_.refusals.push_back(concat(
+            "pair ",
+            pair.name.value,
+            " would cover ",
+            short_list(topics),
+            " at its far standby ",
+            pair.far->cluster.value,
+            ", and cannot replicate a topic that exists there; ",
+            owner.empty() ? "exclude such topics"
+                          : "list the link to the far standby under its former name " + owner,
+            ", or delete the topics there"
+        ));
+    }
+
+    ClusterPool& pool_;
+    const Topology& topology_;
+    std::vector<AppliedLink> departed_;
+    PairChanges& out_;
+};
+
+}  // namespace
+
+Task<void> look_at_far_standbys(
+    ClusterPool& pool, std::vector<AppliedLink> departed, PairChanges& changes
+) {
+    FarComparison comparison(pool, std::move(departed), changes);
+    co_await comparison.run();
+}
+
+bool loses_far_standby(const Topology& topology, const AppliedLink& link) {
+    if (link.far_pair.empty()) return false;
+    const Pair* const pair = topology.find_pair(link.far_pair);
+    return pair == nullptr || !pair->far || pair->far->cluster != link.far_standby;
+}
+
+}  // namespace sealane::topology
