@@ -177,7 +177,9 @@ Task<Result<LastPrimaryPoint>> choose_primary(
         for (const LastPrimaryPoint& near : candidates)
             if (far.epoch().is_of_far_standby() && has_more_authority(near.epoch(), far.epoch()))
                 far.is_still_primary = far.is_still_primary && near.saved().time < far.saved().time;
-    std::ranges::stable_sort(candidates, {}, [](const auto& one) { return one.saved().time; });
+    std::ranges::sort(candidates, {}, [](const LastPrimaryPoint& one) {
+        return std::pair(one.saved().time, one.point.cluster);
+    });
     const LastPrimaryPoint& latest = candidates.back();
     const LastPrimaryPoint* chosen = &latest;
     for (const LastPrimaryPoint& earlier : candidates | std::views::reverse | std::views::drop(1)) {

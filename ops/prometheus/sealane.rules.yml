@@ -57,8 +57,9 @@ groups:
           and on (link) (sealane_mirror_link_verdict == 1 and on (cluster) sealane:at_primary)
       - record: sealane:at_standby
         expr: group by (cluster) (sealane_pair_primary{cluster!=""} and on (pair) sealane_pair_primary == 1) unless sealane:at_primary
-      - record: sealane:link_into_primary
-        expr: group by (link) (sealane_mirror_link_verdict and on (cluster) sealane:at_primary)
+      # While a far standby is the primary, both near clusters are standbys.
+      - record: sealane:link_into_served_pair
+        expr: group by (link) (sealane_mirror_link_verdict and on (cluster) (sealane:at_primary or sealane:at_standby))
       # The present time, while the cluster is a primary whose standby is in sync.
       - record: sealane:in_sync_seconds
         expr: time() * (group by (cluster) (sealane_pair_sync_state{state="in_sync"} == 1) and sealane:at_primary)
@@ -390,7 +391,7 @@ groups:
         # The standby of a pair needs no lease.
         expr: |
           min without (instance) (max without (voter) (sealane_mirror_lease_seconds)) == 0
-          unless on (cluster, link) (sealane_mirror_lease_seconds and on (cluster) sealane:at_standby and on (link) sealane:link_into_primary)
+          unless on (cluster, link) (sealane_mirror_lease_seconds and on (cluster) sealane:at_standby and on (link) sealane:link_into_served_pair)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -420,7 +421,7 @@ groups:
         annotations:
           finding: split-brain
           runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/recovery.md#rejoin-the-old-primary
-          summary: "both clusters of pair {{ $labels.pair }} accept writes"
+          summary: "more than one cluster of pair {{ $labels.pair }} accepts writes"
           description: The old primary has not been fenced after a failover. Stop it, or restore the connection between the mirrors.
       - alert: SealanePairImpaired
         expr: min by (pair, cluster) (sealane_pair_impaired) == 1

@@ -297,6 +297,64 @@ tests:
         exp_samples:
           - {labels: '{alertname="SealanePairSplitBrain"}', value: 1}
 
+  - name: the far standby is the primary, and is lost after 20 minutes
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_primary{pair="shop", cluster="a"}', values: "0x60"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="a"}', values: "1x60"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="b"}', values: "0x60"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="b"}', values: "1x60"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="far"}', values: "1x40 stale"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="far"}', values: "1x40 stale"}
+      - {series: 'sealane_mirror_link_verdict{cluster="a", link="b->a", verdict="PROMOTED"}', values: "1x60"}
+      - {series: 'sealane_mirror_lease_seconds{cluster="b", link="b->a", voter="target"}', values: "0x39 stale"}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", severity="critical"})', eval_time: 15m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SealanePairUnavailable"}', value: 1}
+
+  - name: a far standby is cut off, and fails over while the pair still writes
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_primary{pair="shop", cluster="a"}', values: "1x60"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="a"}', values: "1x60"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="b"}', values: "0x60"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="b"}', values: "1x60"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="far"}', values: "0x30 1x30"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="far"}', values: "1x10 0x50"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SealanePairDisconnected"}', value: 1}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="SealanePairDisconnected"}', value: 1}
+          - {labels: '{alertname="SealanePairSplitBrain"}', value: 1}
+          - {labels: '{alertname="SealanePairPrimaryChanged"}', value: 1}
+
+  - name: both near sites are lost, and the far standby has not taken over
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_primary{pair="shop", cluster="a"}', values: "1x10 stale"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="a"}', values: "1x10 stale"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="b"}', values: "0x10 stale"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="b"}', values: "1x10 stale"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="far"}', values: "0x30"}
+      - {series: 'sealane_pair_connected{pair="shop", cluster="far"}', values: "1x10 0x20"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SealanePairDisconnected"}', value: 1}
+          - {labels: '{alertname="SealanePairUnavailable"}', value: 1}
+
   - name: an automatic pair loses its standby after 10 minutes, and cannot continue alone
     interval: 30s
     input_series:
