@@ -274,7 +274,7 @@ void read_backup(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("pair.links", backup.pair_links, config::not_empty());
     reader.optional("pair.first", backup.is_first_of_pair);
     reader.optional("far.link", backup.far_link, config::not_empty());
-    if (!backup.far_link.empty()) reader.optional("far.standby", backup.is_far_standby);
+    if (!backup.far_link.empty()) reader.optional("far.pair", backup.far_pair, config::not_empty());
     config::read_backup_schedule(
         reader, {"interval.ms", "keep.ms", "full.every.ms", "full.bandwidth"}, backup.schedule
     );

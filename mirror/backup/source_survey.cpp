@@ -69,6 +69,21 @@ backup::SavedGroup group_among(
     return found == groups.end() ? backup::SavedGroup{} : found->second;
 }
 
+// A far standby keeps the pair's groups under their plain names until they join there. A near
+// cluster has them as the pair's, and would not adopt the restored offsets of a plain group.
+void add_groups_of_pair(
+    const std::string& pair, std::map<std::string, backup::SavedGroup>& groups
+) {
+    std::map<std::string, backup::SavedGroup> adopted;
+    for (const auto& [name, group] : groups) {
+        if (config::PairKey::parse(name) || is_restore_group(name) || group.offsets.empty())
+            continue;
+        const std::string qualified = config::PairKey{pair, name}.qualified();
+        adopted[qualified] = {qualified, group.offsets, group.type};
+    }
+    groups.merge(adopted);
+}
+
 std::unexpected<Error> roles_have_changed() {
     return fail(ErrorCode::kFencedLeaderEpoch, "a link changed while a point was taken");
 }
@@ -97,7 +112,7 @@ BackupSource::BackupSource(client::ClusterClient& cluster, const BackupConfig& c
       pair_links_(config.pair_links),
       is_first_of_pair_(config.is_first_of_pair),
       far_link_(config.far_link),
-      is_far_standby_(config.is_far_standby) {}
+      far_pair_(config.far_pair) {}
 
 Instant BackupSource::soon() const {
     return cluster_.world().now() + kSurveyTimeout;
@@ -212,14 +227,15 @@ SourceRoles BackupSource::roles_in(
                 add(roles.replicas, fenced.source_topic);
     if (!is_of_pair_) return roles;
     backup::PairEpoch epoch;
-    if (!is_far_standby_) {
+    if (far_pair_.empty()) {
         const client::PairOfClusters pair(response, pair_links_);
         if (!pair.standing(is_first_of_pair_).is_primary) return roles;
         epoch.near_authority = pair.standing().authority;
     }
     if (!far_link_.empty()) {
         using enum failover::FarSide;
-        const auto role = client::far_role_of(response, far_link_, is_far_standby_ ? kFar : kNear);
+        const auto role =
+            client::far_role_of(response, far_link_, far_pair_.empty() ? kNear : kFar);
         if (!role.is_open) return roles;
         epoch.far_turn = role.turn.value;
     }
@@ -541,6 +557,7 @@ Task<Result<SourceRound>> BackupSource::round(const SourceSurvey& survey) {
     round.time = cluster_.world().wall();
     SEALANE_CO_CHECK(co_await check_unchanged(survey, unstable, round.groups));
     co_await group_settings_.add_to(round.groups, groups_, soon());
+    if (!far_pair_.empty()) add_groups_of_pair(far_pair_, round.groups);
     co_return round;
 }
 

@@ -137,7 +137,7 @@ class BackupSource {
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;
     std::string far_link_;
-    bool is_far_standby_;
+    std::string far_pair_;
     std::set<std::string> listed_;  // by the last survey
     std::set<std::string> hidden_;
     std::map<TopicPartition, Instant> leaderless_since_;

@@ -23,9 +23,10 @@ struct BackupConfig {
     // cluster is the primary until the first switchover or failover.
     std::vector<std::string> pair_links = {};
     bool is_first_of_pair = false;
-    // Set if the pair has a far standby. At the far standby itself, `pair_links` is empty.
+    // Set if the pair has a far standby.
     std::string far_link = {};
-    bool is_far_standby = false;
+    // The pair's name if the cluster is that far standby, which has no `pair_links`.
+    std::string far_pair = {};
     [[nodiscard]] bool is_of_pair() const { return !pair_links.empty() || !far_link.empty(); }
     friend bool operator==(const BackupConfig&, const BackupConfig&) = default;
 };

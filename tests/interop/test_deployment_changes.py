@@ -30,7 +30,7 @@ class Deployment:
         self.sites, self.witness, self.options = {}, None, {}  # a site maps broker IDs to hosts
         self.program = "sealane"
         self.contents, self.is_in_pods = {}, False  # of east
-        self.lists_far_links, self.of_pair, self.revoked = True, {}, []
+        self.lists_far_links, self.of_pair, self.revoked, self.has_backup = True, {}, [], False
 
     def cluster(self, name):
         brokers = [{"id": broker, "host": host(number), "data_dir": str(self.reader.work / f"data{number}")}
@@ -60,6 +60,9 @@ class Deployment:
         if "far" in self.sites and self.lists_far_links:
             replica = {"kind": "replica", "topics": ["*"], "groups": ["*"]}
             file["links"] = [{"name": "dr", "from": PAIR, "to": "far"} | replica, {"from": "far", "to": PAIR} | replica]
+        if self.has_backup:
+            file["stores"] = [{"name": "vault", "url": str(self.reader.work / "vault"), "key": "none"}]
+            file["links"] = [{"kind": "backup", "from": PAIR, "to": "vault", "topics": ["*"], "interval": "1s"}]
         for brokers in self.sites.values():
             for number in brokers.values():
                 if not (self.reader.work / host(number)).exists():
@@ -369,7 +372,8 @@ def test_a_far_standby_is_added_and_takes_changes_while_the_pair_is_down(deploym
             return "orders" in confluent_kafka.Producer(settings).list_topics(timeout=5).topics
         return False
 
-    deployment.sites, deployment.lists_far_links = {"west": {1: 21}}, False
+    deployment.sites, deployment.lists_far_links, deployment.has_backup = {"west": {1: 21}}, False, True
+    (deployment.reader.work / "vault").mkdir()
     deployment.start({1: 11})
     deployment.sites["far"], deployment.of_pair = {1: 41}, acls_of("ann")
     with deployment.writing(PAIR):
@@ -381,9 +385,13 @@ def test_a_far_standby_is_added_and_takes_changes_while_the_pair_is_down(deploym
     deployment.power_off(21)
     deployment.sealane("link failover east->far --yes")
     deployment.of_pair, deployment.contents = acls_of("bob"), {"topics": [{"name": "invoices", "partitions": 1}]}
-    deployment.revoked = ["CN=client,O=apps"]
+    deployment.revoked = ["User:CN=client,O=apps"]
     deployment.apply(r"far: .*invoices.*: done", r"pair main: - allow User:ann .*: done", "far: . revocation of .*: done", code=4)
     assert not far_answers()
+    deployment.sealane("backup verify vault", "vault.far")
+    for number, store in enumerate(("vault", "./vault")):
+        deployment.sealane(f"backup restore {store} --topics=orders --as=copy{number} --skip-groups --cluster=far --yes",
+                           r"The primary's backup for that time is (vault.far|\S+cluster-3)")  # fmt: skip
     deployment.of_pair, deployment.revoked = {}, []
     deployment.apply("first fail back: sealane failback main", code=78)
 

@@ -48,7 +48,7 @@ std::string backup_block(
                    yaml_quote(pair->links[1].value) + "]\n";
         if (pair->clusters[0].value == link.from.value) out += "    pair.first: true\n";
         if (pair->far) out += "    far.link: " + yaml_quote(pair->far->link.value) + "\n";
-        if (is_far) out += "    far.standby: true\n";
+        if (is_far) out += "    far.pair: " + yaml_quote(link.pair) + "\n";
     }
     out += "    interval.ms: " + std::to_string(to_ms(link.schedule.interval)) + "\n";
     out += "    keep.ms: " + std::to_string(to_ms(link.schedule.keep)) + "\n";

@@ -28,11 +28,15 @@ using ::testing::IsEmpty;
 constexpr const char* kOutward = "korea->region";
 constexpr const char* kMember = "far_standby: region";
 constexpr const char* kVault = R"(stores:
-  - {name: vault, url: 's3://bucket', endpoint: 'http://s3', key: none}
+  - {name: vault, url: 's3://bucket', endpoint: 'http://s3', credentials: s3.txt, key: none}
 links:
   - {kind: backup, from: shop, to: vault, topics: ['*'], interval: 1s}
 )";
-constexpr const char* kS3Credentials = "aws_access_key_id = id\naws_secret_access_key = secret";
+
+void log_in(config::StoreAccess& access) {
+    access.credentials_file.clear();
+    access.credentials = "aws_access_key_id = id\naws_secret_access_key = secret";
+}
 
 Topology file_with(const std::string& more, const std::string& of_pair) {
     return ThreeSites(1, 1, more, of_pair).topology;
@@ -62,8 +66,7 @@ class BackedUpSites {
             return std::make_unique<mirror::testing::SimulatedS3>(world, bucket);
         });
         sites.change_mirror = [](mirror::MirrorConfig& config) {
-            for (mirror::BackupConfig& link : config.backups)
-                link.store.credentials = kS3Credentials;
+            for (mirror::BackupConfig& link : config.backups) log_in(link.store);
         };
         sites.play([&](ThreeSites&) -> Task<void> {
             FarOperator op{sites};
@@ -84,7 +87,7 @@ class BackedUpSites {
         std::vector<backup::NamedArchive> named;
         for (std::size_t i = 0; i < parts; ++i) {
             config::StoreAccess access = sites.topology.find_store("vault")->access;
-            access.credentials = kS3Credentials;
+            log_in(access);
             archives.push_back(must(
                 backup::Archive::open(sites.world(), config::pair_cluster_store(access, i), 10s)
             ));
@@ -323,16 +326,10 @@ TEST(FarDeployment, DeclaredTopicsAndAccessAreChangedAtTheMemberThatWrites) {
         again.topology = sites.topology;
         co_await plan_access(sites.world(), again);
         EXPECT_THAT(again.access.changes, IsEmpty());
+        // The alerts about the near clusters stay quiet.
         co_await sites.sleep(60s);
-        for (const std::string site : {"korea", "tokyo", "region"})
-            for (const std::string name :
-                 {"sealane_pair_primary",
-                  "sealane_pair_connected",
-                  "sealane_pair_sync_state",
-                  "sealane_pair_automatic_failover_ready",
-                  "sealane_mirror_lease_seconds"})
-                std::cout << "GAUGE " << site << " " << name
-                          << ::testing::PrintToString(sites.gauge(site, name)) << "\n";
+        EXPECT_THAT(sites.gauge("korea", "sealane_pair_automatic_failover_ready"), ElementsAre(1));
+        EXPECT_THAT(sites.gauge("tokyo", "sealane_pair_sync_state"), ElementsAre(1, 0, 0, 0));
     });
 }
 
