@@ -233,6 +233,9 @@ DEFINE_bool(probes_only, false, "move only the probe topic");
 DEFINE_string(
     lose, "", "COMMAND: a shell command that stops the primary; default: the operator stops it"
 );
+DEFINE_string(
+    standby, "", "CLUSTER: the member of the pair that takes over; default: its near standby"
+);
 DEFINE_string(listener, "plain", "plain|tls: the listener to use");
 DEFINE_string(root_ca, "", "FILE: create intermediate CAs below this root CA (PEM)");
 DEFINE_string(root_key, "", "FILE: the key of --root-ca (PEM), which is not copied");
@@ -381,6 +384,7 @@ constexpr std::array kNames = {
     "failover",
     "probes_only",
     "lose",
+    "standby",
     "listen",
     "login",
     "listener",

@@ -149,7 +149,7 @@ Task<Result<ApplicationFacts>> read_application_facts(
         if (const Cluster& cluster = *topology.find_cluster(name);
             cluster.access.has_acls() && !cluster.has_authorizer())
             side->acls = fail(ErrorCode::kSecurityDisabled);
-    const Pair* const pair = topology.find_pair(link.pair);
+    const Pair* const pair = topology.find_pair(link.common_pair());
     access.pair_enforces_acls = pair != nullptr && pair->acls;
     facts.certificates =
         co_await try_client_certificates(pool, link, certificate_clients(access), deadline);

@@ -53,12 +53,12 @@ ReadinessCheck judge_ordinary_client(const Link& link, const SeenClient& client)
         return check;
     }
     check.what += concat(" would not follow: it ", use, " at ", place);
-    if (link.pair.empty()) {
+    if (link.common_pair().empty()) {
         check.mend = "redirect it when " + link.to.value + " becomes the primary";
     } else {
         check.what += ", not at the pair listener";
         check.mend = "give it the settings of: " +
-                     SuggestedCommand{"pair client-config", {link.pair}}.text();
+                     SuggestedCommand{"pair client-config", {link.common_pair()}}.text();
         if (client.connections > 0) check.verdict = Verdict::kFailed;
     }
     if (client.connections == 0)
@@ -125,8 +125,8 @@ runtime::Task<ClusterClients> read_applications_at(ClusterPool& pool, std::strin
 }  // namespace
 
 bool is_client_of(const Link& link, const SeenClient& client) {
-    if (!link.pair.empty() && !client.identity.pair.empty())
-        return client.identity.pair == link.pair;
+    if (!link.common_pair().empty() && !client.identity.pair.empty())
+        return client.identity.pair == link.common_pair();
     return client.has_more_names || !topic_use_text(link, client).empty();
 }
 
@@ -205,7 +205,7 @@ std::vector<ReadinessCheck> judge_standby_clients(const Link& link, const Cluste
                  printable(names_text(writes))
              ),
              "give it the settings of: " +
-                 SuggestedCommand{"pair client-config", {link.pair}}.text()}
+                 SuggestedCommand{"pair client-config", {link.common_pair()}}.text()}
         );
     }
     return checks;
@@ -214,7 +214,7 @@ std::vector<ReadinessCheck> judge_standby_clients(const Link& link, const Cluste
 runtime::Task<LinkClients> read_link_clients(ClusterPool& pool, const Link& link) {
     LinkClients seen{{{}, {"Apache Kafka does not list them"}}, {}, pool.world().wall()};
     if (!link.from_kafka) seen.at_source = co_await read_applications_at(pool, link.from.value);
-    if (pool.topology().find_pair(link.pair) != nullptr)
+    if (pool.topology().find_pair(link.common_pair()) != nullptr)
         seen.at_standby = co_await read_standby_clients(pool, link);
     co_return seen;
 }
@@ -222,7 +222,8 @@ runtime::Task<LinkClients> read_link_clients(ClusterPool& pool, const Link& link
 std::vector<ReadinessCheck> judge_link_clients(
     const Topology& topology, const Link& link, const LinkClients& seen
 ) {
-    auto checks = judge_clients(link, topology.find_pair(link.pair), seen.at_source, seen.at);
+    auto checks =
+        judge_clients(link, topology.find_pair(link.common_pair()), seen.at_source, seen.at);
     const auto refused = judge_standby_clients(link, seen.at_standby);
     checks.insert(checks.end(), refused.begin(), refused.end());
     if (!refused.empty()) keep_worst_client_checks(link, checks);

@@ -19,16 +19,16 @@ client::ClusterClient& DrillClients::at_standby(client::ClientOptions options) {
     return *standby_;
 }
 
-void DrillClients::use_pair(client::ClientOptions options, std::size_t primary) {
+void DrillClients::use_pair(client::ClientOptions options, ProbeWriter::IsOfPrimary is_of_primary) {
     pair_ = std::make_unique<client::ClusterClient>(world_, std::move(options));
-    old_primary_ = primary;
+    is_of_old_primary_ = std::move(is_of_primary);
 }
 
 Task<Status> DrillClients::begin_at_pair(Instant deadline) {
     if (has_begun_at_pair_) co_return Status{};
     const Status reads = co_await reader_.read_from(*pair_, deadline);
     if (!reads) co_return fail(reads.error().in("as a client of the pair"));
-    co_await writer_.write_to_pair(*pair_, old_primary_);
+    co_await writer_.write_to_pair(*pair_, is_of_old_primary_);
     has_begun_at_pair_ = true;
     co_return Status{};
 }

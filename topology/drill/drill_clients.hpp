@@ -17,8 +17,8 @@ class DrillClients {
         std::function<runtime::Task<void>()> note
     );
 
-    // Call first. `primary`: the index of the cluster that the drill moves away from.
-    void use_pair(client::ClientOptions options, std::size_t primary);
+    // Call first. The primary is the cluster that the drill moves away from.
+    void use_pair(client::ClientOptions options, ProbeWriter::IsOfPrimary is_of_primary);
 
     [[nodiscard]] runtime::Task<Status> begin(
         client::ClientOptions primary, client::ClientOptions standby, Instant deadline
@@ -45,7 +45,7 @@ class DrillClients {
     std::unique_ptr<client::ClusterClient> primary_;
     std::unique_ptr<client::ClusterClient> standby_;
     std::unique_ptr<client::ClusterClient> pair_;
-    std::size_t old_primary_ = 0;
+    ProbeWriter::IsOfPrimary is_of_old_primary_;
     bool has_begun_at_pair_ = false;
     bool has_moved_ = false;
 };

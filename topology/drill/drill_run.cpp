@@ -7,6 +7,7 @@
 #include "topology/drill/drill_clients.hpp"
 #include "topology/drill/drill_moves.hpp"
 #include "topology/drill/drill_notes.hpp"
+#include "topology/drill/far_drill.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/drill/stored_probes.hpp"
 #include "topology/links/kafka_standby.hpp"
@@ -79,7 +80,9 @@ class DrillSession {
                 );
             clients_.use_pair(
                 pair_client_options(pool_.topology(), *pair, hooks_.login),
-                pair->clusters[0] == result_.plan.primary ? 0 : 1
+                [pair, primary = pair->index_of(result_.plan.primary)](BrokerId node) {
+                    return side_of_node(*pair, node) == primary;
+                }
             );
         }
         if (result_.started_at_ms == 0) {
@@ -91,7 +94,8 @@ class DrillSession {
         } else {
             ++result_.runs;
             is_begun_ = true;
-            if (result_.phase == DrillPhase::kSettle) co_await add_unwatched_outage();
+            if (result_.phase == DrillPhase::kSettle && !result_.log.times.failback_ordered)
+                co_await add_unwatched_outage();
             mark("the drill resumes: " + std::string(name_of(result_.phase)));
             if (result_.phase != DrillPhase::kSetUp)
                 co_await learn_sent_probes(standby_, result_.plan.probes, result_.log);
@@ -176,7 +180,8 @@ class DrillSession {
         co_await background_.join();
         (void)co_await notes_.check_not_dismissed(kLastLookForAbort);
         (void)co_await notes_.withdraw();
-        if (!switchover_ && !failover_) co_await pool_.stop();
+        if (!switchover_ && !failover_ && !result_.log.times.failback_ordered)
+            co_await pool_.stop();
     }
 
     Task<Status> withdraw() {
@@ -225,7 +230,13 @@ class DrillSession {
     Task<Status> check_primary_unchanged() {
         const bool is_due =
             result_.phase == DrillPhase::kFault || result_.phase > DrillPhase::kGoOn || is_begun_;
-        if (result_.plan.scope == DrillScope::kProbes || !is_due) co_return Status{};
+        if (result_.plan.standby_is_far && link_.from != result_.plan.primary)
+            co_return fail(
+                moved_meanwhile(link_.from.value + " has replaced " + result_.plan.primary)
+            );
+        if (result_.plan.scope == DrillScope::kProbes || !is_due ||
+            result_.log.times.failback_ordered)
+            co_return Status{};
         SEALANE_CO_TRY(
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)
         );
@@ -598,15 +609,54 @@ class DrillSession {
         co_return Status{};
     }
 
-    Task<Status> settle() {
-        SEALANE_CO_CHECK(co_await clients_.move(standby_.options(), world_.now() + kResumeLimit));
+    Task<void> let_probes_run() {
         const Instant end = world_.now() + result_.plan.after;
         while (world_.now() < end && !hooks_.interrupted()) co_await world_.sleep(50ms);
+    }
+
+    Task<Status> fail_back() {
+        const DrillPlan& plan = result_.plan;
+        DrillTimes& times = result_.log.times;
+        if (!times.failback_ordered) {
+            if (!switchover_) SEALANE_CO_CHECK(co_await switch_over());
+            co_await switching_.join();
+            result_.refused = co_await refuses_writers(primary_, plan.probes.topic);
+        }
+        mark(plan.standby + " begins the failback");
+        SEALANE_CO_CHECK(
+            co_await switch_back_from_far(pool_, link_, result_, notes_, hooks_.interrupted)
+        );
+        const std::vector<Probe>& probes = result_.log.probes;
+        const std::size_t next = probes.size();
+        const Instant limit = world_.now() + kResumeLimit;
+        while (probes.size() <= next || !probes[next].acked) {
+            if (hooks_.interrupted()) co_return fail(Error::stopped());
+            if (world_.now() >= limit)
+                co_return fail(
+                    ErrorCode::kDeadlineExceeded,
+                    "clients did not resume at " + plan.primary + " within a minute"
+                );
+            co_await world_.sleep(20ms);
+        }
+        times.failback_ended = probes[next].acked;
+        mark("producers resume at " + plan.primary);
+        co_await let_probes_run();
+        co_return Status{};
+    }
+
+    Task<Status> settle() {
+        SEALANE_CO_CHECK(co_await clients_.move(standby_.options(), world_.now() + kResumeLimit));
+        co_await let_probes_run();
+        if (result_.plan.fails_back()) SEALANE_CO_CHECK(co_await fail_back());
         co_await losing_.join();
         if (is_dismissed()) co_return fail(Error::stopped());
         hooks_.tell("waiting for the last acknowledgements");
         co_await clients_.writer().finish(world_.now() + kResumeLimit);
-        add_outages_between(result_.log.times.first_write.value_or(run_began_), world_.now());
+        const DrillTimes& times = result_.log.times;
+        add_outages_between(
+            times.first_write.value_or(run_began_), times.failback_ordered.value_or(world_.now())
+        );
+        if (times.failback_ended) add_outages_between(*times.failback_ended, world_.now());
         // The reader has until its position reaches the end; then everything is counted.
         const Instant limit = world_.now() + kResumeLimit;
         while (world_.now() < limit && !all_acknowledged_since_the_move_are_delivered())
@@ -616,19 +666,22 @@ class DrillSession {
 
     [[nodiscard]] bool all_acknowledged_since_the_move_are_delivered() const {
         for (const Probe& probe : result_.log.probes) {
-            if (probe.acked && !probe.acked_by_primary && probe.delivered == 0) return false;
+            const bool is_kept = !probe.acked_by_primary || result_.plan.fails_back();
+            if (probe.acked && is_kept && probe.delivered == 0) return false;
         }
         return true;
     }
 
     Task<Status> count() {
         const DrillPlan& plan = result_.plan;
-        hooks_.tell("reading every probe on " + plan.standby);
+        hooks_.tell("reading every probe on " + (plan.fails_back() ? plan.primary : plan.standby));
         SEALANE_CO_TRY(
             result_.log.stored,
-            co_await read_stored_probes(standby_, plan.probes, world_.now() + kResumeLimit)
+            co_await read_stored_probes(
+                plan.fails_back() ? primary_ : standby_, plan.probes, world_.now() + kResumeLimit
+            )
         );
-        if (plan.can_refuse)
+        if (plan.can_refuse && !plan.fails_back())
             result_.refused = co_await refuses_writers(primary_, plan.probes.topic);
         result_.log.times.end = world_.now();
         mark("verified");
@@ -643,6 +696,12 @@ class DrillSession {
 
     Task<Status> clean_up() {
         const DrillPlan& plan = result_.plan;
+        if (const Pair* const pair = pool_.topology().find_pair(link_.far_pair)) {
+            co_await remove_probes_of_members(
+                pool_, *pair, plan.probes.topic, world_.now() + kSetupLimit
+            );
+            co_return Status{};
+        }
         const bool swaps_roles =
             plan.scope == DrillScope::kEverything && plan.move == DrillMove::kSwitchover;
         // A resumed drill reruns the switchover, which then only lets the old primary rejoin.
@@ -691,12 +750,12 @@ class DrillSession {
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
-    if (source_pair_of(pool.topology(), link) != nullptr ||
-        far_link_of(pool.topology(), link) != nullptr)
+    if (!state.plan.standby_is_far && (source_pair_of(pool.topology(), link) != nullptr ||
+                                       far_link_of(pool.topology(), link) != nullptr))
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "drills do not support a pair's far standby. Nothing was changed. To test it, run: " +
-                link_command("switchover", link.name.value)
+            "drills support a far standby only if its pair names it with far_standby. Nothing was "
+            "changed"
         );
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));

@@ -82,7 +82,8 @@ json::object write(const DrillPlan& plan) {
         {"subject", plan.subject},
         {"principal", plan.principal},
         {"version", plan.version},
-        {"pair_is_automatic", plan.pair_is_automatic}
+        {"pair_is_automatic", plan.pair_is_automatic},
+        {"standby_is_far", plan.standby_is_far}
     };
 }
 
@@ -114,6 +115,7 @@ DrillPlan read_plan(const json::object& from) {
     if (from.contains("pair")) plan.pair = text(from, "pair");
     if (from.contains("pair_is_automatic"))
         plan.pair_is_automatic = from.at("pair_is_automatic").as_bool();
+    if (from.contains("standby_is_far")) plan.standby_is_far = from.at("standby_is_far").as_bool();
     if (!from.contains("version")) return plan;
     plan.is_rehearsal = from.at("rehearsal").as_bool();
     plan.subject = text(from, "subject");
@@ -130,7 +132,9 @@ json::object write(const DrillTimes& times, const Clock& clock) {
         {"first_write", clock.write(times.first_write)},
         {"first_read", clock.write(times.first_read)},
         {"end", clock.write(times.end)},
-        {"other_outages", us(times.other_outages)}
+        {"other_outages", us(times.other_outages)},
+        {"failback_ordered", clock.write(times.failback_ordered)},
+        {"failback_ended", clock.write(times.failback_ended)}
     };
 }
 
@@ -144,6 +148,9 @@ DrillTimes read_times(const json::object& from, const Clock& clock) {
     times.first_read = clock.read(from.at("first_read"));
     times.end = *clock.read(from.at("end"));
     if (from.contains("other_outages")) times.other_outages = *read_span(from.at("other_outages"));
+    if (!from.contains("failback_ordered")) return times;
+    times.failback_ordered = clock.read(from.at("failback_ordered"));
+    times.failback_ended = clock.read(from.at("failback_ended"));
     return times;
 }
 

@@ -40,12 +40,15 @@ struct DrillPlan {
     std::string subject = {};    // the pair of the link, or else the link
     std::string principal = {};  // of the credentials that the standby has accepted
     std::string version = {};    // of this program
+    bool standby_is_far = false;
 
     // A pair has one primary for all its topics, so its clients cannot follow the probe topic
     // alone.
     [[nodiscard]] bool probes_follow_pair() const {
         return !pair.empty() && scope == DrillScope::kEverything;
     }
+    // A far standby is no place for applications to stay, so its drill also switches back.
+    [[nodiscard]] bool fails_back() const { return standby_is_far && probes_follow_pair(); }
     // The drill only loses the primary, and watches.
     [[nodiscard]] bool awaits_takeover() const {
         return pair_is_automatic && probes_follow_pair() && move == DrillMove::kFailover;

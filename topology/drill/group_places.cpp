@@ -34,10 +34,38 @@ void count(
     }
     if (!reads) return;
     ++seen.at_primary;
-    if (missing) seen.missing.push_back(group);
+    const auto of_pair = config::PairKey::parse(group);
+    if (missing) seen.missing.emplace_back(of_pair ? of_pair->key : group);
     if (behind <= seen.behind) return;
     seen.behind = behind;
-    seen.furthest = group;
+    seen.furthest = of_pair ? of_pair->key : group;
+}
+
+// Leaves out a pair's groups unless the standby is its far standby: near clusters replicate the
+// groups' log like a topic, so the link's lag covers them. A far standby keeps the offsets under
+// the name that clients use, until its coordinator has served the group.
+Task<Result<std::map<std::string, std::string>>> ids_at_standby(
+    client::ClusterClient& standby,
+    const Link& link,
+    std::vector<std::string> groups,
+    Instant deadline
+) {
+    std::set<std::string> served;
+    if (!link.far_pair.empty()) {
+        client::Admin admin(standby);
+        SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
+        for (const auto& group : listed) served.insert(group.group_id);
+    }
+    std::map<std::string, std::string> ids;
+    for (const std::string& id : groups) {
+        const auto of_pair = config::PairKey::parse(id);
+        if (!of_pair || served.contains(id)) {
+            ids[id] = id;
+        } else if (!link.far_pair.empty()) {
+            ids[id] = of_pair->key;
+        }
+    }
+    co_return ids;
 }
 
 }  // namespace
@@ -59,12 +87,11 @@ Task<Result<GroupsSeen>> compare_groups(
                types[group].kind == client::GroupKind::kUnknown;
     });
     const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
-    // A pair replicates the log of its groups like a topic, so the link's lag covers them.
-    const auto is_of_pair = [](const std::string& id) {
-        return config::PairKey::parse(id).has_value();
-    };
-    std::vector<std::string> translated = groups;
-    std::erase_if(translated, is_of_pair);
+    SEALANE_CO_TRY(const auto copies, co_await ids_at_standby(standby, link, groups, deadline));
+    std::vector<std::string> translated;
+    for (const auto& [group, copy] : copies) translated.push_back(copy);
+    std::ranges::sort(translated);
+    translated.erase(std::ranges::unique(translated).begin(), translated.end());
     auto there = co_await client::fetch_all_committed(standby, translated, deadline);
     SEALANE_CO_TRY(const auto kept, co_await positions_kept_by(standby, link, deadline));
     for (auto& [group, offsets] : there) {
@@ -78,7 +105,7 @@ Task<Result<GroupsSeen>> compare_groups(
     GroupsSeen seen;
     for (const std::string& group : groups) {
         const auto& at_primary = here.at(group);
-        const auto& at_standby = is_of_pair(group) ? at_primary : there.at(group);
+        const auto& at_standby = copies.contains(group) ? there.at(copies.at(group)) : at_primary;
         const auto is_forbidden = [](const auto& offsets) {
             return !offsets && offsets.error().code() == ErrorCode::kGroupAuthorizationFailed;
         };

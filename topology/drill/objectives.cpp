@@ -66,6 +66,12 @@ std::vector<std::string> missed_objectives(const DrillResult& result) {
             std::to_string(to_ms(*objectives.rto)) + " ms"
         );
     }
+    if (objectives.rto && findings.failback_pause > objectives.rto) {
+        missed.push_back(
+            "the failback stopped writes for " + std::to_string(to_ms(*findings.failback_pause)) +
+            " ms, objective " + std::to_string(to_ms(*objectives.rto)) + " ms"
+        );
+    }
     return missed;
 }
 

@@ -6,6 +6,7 @@
 #include "topology/base/response_timeout.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
+#include "topology/drill/far_drill.hpp"
 #include "topology/drill/stored_probes.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lease.hpp"
@@ -264,9 +265,19 @@ Task<Result<AbortedDrill>> abort_drill(
     auto state = co_await request_abort(journal, pool.world(), drill, deadline);
     co_await journal.stop();
     SEALANE_CO_CHECK(state);
-    SEALANE_CO_TRY(const auto risk, co_await void_drill_orders(pool, link, *state, deadline));
-    SEALANE_CO_TRY(AbortedDrill end, co_await settle_link(pool, link, *state, deadline));
-    co_await remove_probes(*primary, *standby, drill, deadline);
+    const Link& ordered =
+        state->log.times.failback_ordered ? *reverse_link(pool.topology(), link) : link;
+    SEALANE_CO_TRY(const auto risk, co_await void_drill_orders(pool, ordered, *state, deadline));
+    SEALANE_CO_TRY(AbortedDrill end, co_await settle_link(pool, ordered, *state, deadline));
+    if (const Pair* const pair = pool.topology().find_pair(link.far_pair)) {
+        co_await remove_probes_of_members(pool, *pair, drill, deadline);
+        if ((co_await pair_direction(pool, *pair, deadline)).far_writes)
+            end.text +=
+                ". To fail back, run: " +
+                SuggestedCommand{"pair switchover", {link.far_pair, link.from.value}}.text();
+    } else {
+        co_await remove_probes(*primary, *standby, drill, deadline);
+    }
     state->phase = DrillPhase::kAborted;
     state->events.push_back({pool.world().now(), end.text + risk});
     DrillNotes notes(*standby, *state);

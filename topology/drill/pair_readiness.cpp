@@ -24,15 +24,20 @@ std::string missing_client_file(const client::ClientOptions& options) {
     return {};
 }
 
-// Returns what is wrong with the brokers that a client has learned, or an empty text.
+// Returns what is wrong with the brokers that a client has learned at `asked`, or an empty text.
 std::string problem_of_shown_brokers(
-    const ListenerTrial& shown, const Pair& pair, const std::string& primary
+    const Pair& pair, std::size_t asked, const PairReadinessFacts& facts
 ) {
-    const std::vector<BrokerId>& brokers = shown.brokers;
-    for (const std::size_t side : {0U, 1U})
-        if (std::ranges::find(brokers, side, side_of_node) == brokers.end())
-            return "it lists no broker of " + pair.clusters.at(side).value;
-    const std::string& named = pair.clusters.at(side_of_node(shown.controller)).value;
+    const ListenerTrial& shown = facts.listeners.at(asked);
+    const std::string& primary = facts.status.primary;
+    const auto side_of = [&pair](BrokerId node) { return side_of_node(pair, node); };
+    for (std::size_t side = 0; side < facts.listeners.size(); ++side) {
+        // A far standby has no view of the near standby.
+        if (asked == kFarMember && pair.member(side) == facts.status.standby) continue;
+        if (std::ranges::count(shown.brokers, side, side_of) == 0)
+            return "it lists no broker of " + pair.member(side).value;
+    }
+    const std::string& named = pair.member(side_of(shown.controller)).value;
     return named == primary ? "" : "it names " + named + " as the primary";
 }
 
@@ -55,10 +60,11 @@ Task<PairStatus> settled_pair_status(ClusterPool& pool, const Pair& pair, Instan
 // Each broker has its own Kerberos key and files of users, so one login says nothing about the
 // others.
 Task<Status> try_logins(
-    runtime::World& world, client::ClusterClient& application, std::size_t side, Instant deadline
+    client::ClusterClient& application, const Pair& pair, std::size_t side, Instant deadline
 ) {
+    runtime::World& world = application.world();
     for (const BrokerId broker : application.metadata().broker_ids()) {
-        if (side_of_node(broker) != side) continue;
+        if (side_of_node(pair, broker) != side) continue;
         const auto connection = co_await application.connection(
             broker, client::Lane::kControl, std::min(deadline, world.now() + kPairClientTimeout)
         );
@@ -82,17 +88,19 @@ Task<ListenerTrial> try_pair_side(
     trial.brokers = application.metadata().broker_ids();
     trial.controller = application.metadata().controller();
     if (trial.metadata && pair.sasl)
-        trial.logins = co_await try_logins(pool.world(), application, side, deadline);
+        trial.logins = co_await try_logins(application, pair, side, deadline);
     co_await application.stop();
     co_return trial;
 }
 
 ReadinessCheck judge_pair_side(
-    const Pair& pair, std::size_t side, const std::string& primary, const ListenerTrial& trial
+    const Pair& pair, std::size_t side, const PairReadinessFacts& facts
 ) {
     using enum ReadinessCheck::Verdict;
+    const std::string& primary = facts.status.primary;
+    const ListenerTrial& trial = facts.listeners.at(side);
     const std::string name = "pair clients";
-    const std::string where = "the pair listener of " + pair.clusters.at(side).value;
+    const std::string where = "the pair listener of " + pair.member(side).value;
     if (trial.lacks_login)
         return {
             name,
@@ -107,7 +115,7 @@ ReadinessCheck judge_pair_side(
             where + " was not tried, because " + file + " is not on this machine",
             "copy the client's files of the pair's domain here"
         };
-    std::string problem = trial.metadata ? problem_of_shown_brokers(trial, pair, primary)
+    std::string problem = trial.metadata ? problem_of_shown_brokers(pair, side, facts)
                                          : trial.metadata.error().to_string();
     if (problem.empty() && !trial.logins) problem = trial.logins.error().to_string();
     if (problem.empty()) return {name, kOk, where + " leads to " + primary, ""};
@@ -125,13 +133,15 @@ ReadinessCheck judge_pair_side(
 }  // namespace
 
 Task<PairReadinessFacts> read_pair_readiness(
-    ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
+    ClusterPool& pool, const Link& drilled, PairLogin login, Instant deadline
 ) {
+    const Pair& pair = *pool.topology().find_pair(drilled.common_pair());
     PairReadinessFacts facts;
     facts.status = co_await settled_pair_status(pool, pair, deadline);
     if (facts.status.primary.empty()) co_return facts;
-    for (const std::size_t side : {0U, 1U})
-        facts.listeners.at(side) = co_await try_pair_side(pool, pair, login, side, deadline);
+    const std::size_t members = drilled.far_pair.empty() ? 2 : 3;
+    for (std::size_t side = 0; side < members; ++side)
+        facts.listeners.push_back(co_await try_pair_side(pool, pair, login, side, deadline));
     co_return facts;
 }
 
@@ -160,8 +170,8 @@ std::vector<ReadinessCheck> judge_pair_readiness(
                 *topology.find_link(pair.links[0].value), *status.if_lost.takeover_time
             ))
             checks.push_back(*std::move(late));
-    for (const std::size_t side : {0U, 1U})
-        checks.push_back(judge_pair_side(pair, side, status.primary, facts.listeners.at(side)));
+    for (std::size_t side = 0; side < facts.listeners.size(); ++side)
+        checks.push_back(judge_pair_side(pair, side, facts));
     return checks;
 }
 

@@ -21,15 +21,16 @@ struct ListenerTrial {
 
 struct PairReadinessFacts {
     PairStatus status;
-    std::array<ListenerTrial, 2> listeners;  // by the pair's clusters; untried without a primary
+    // By member, and empty without a primary. A far standby is tried only if it is to take over.
+    std::vector<ListenerTrial> listeners;
 };
 
 [[nodiscard]] runtime::Task<PairReadinessFacts> read_pair_readiness(
-    ClusterPool& pool, const Pair& pair, PairLogin login, Instant deadline
+    ClusterPool& pool, const Link& drilled, PairLogin login, Instant deadline
 );
 
 // "pair": what `sealane pair status` reports. "pair clients": a client that knows the addresses of
-// only one cluster is admitted there and led to the primary, for each of the two clusters.
+// only one cluster is admitted there and led to the primary, for each cluster that was tried.
 // "protection": a synchronous pair is in sync, and an automatic one would fail over.
 [[nodiscard]] std::vector<ReadinessCheck> judge_pair_readiness(
     const Topology& topology, const PairReadinessFacts& facts

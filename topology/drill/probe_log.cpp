@@ -46,6 +46,16 @@ std::optional<Duration> between(std::optional<Instant> from, std::optional<Insta
     return *to - *from;
 }
 
+std::optional<Duration> longest_failback_wait(const DrillLog& log) {
+    const auto& [from, to] = std::pair(log.times.failback_ordered, log.times.failback_ended);
+    if (!from || !to) return std::nullopt;
+    Duration longest{0};
+    for (const Probe& probe : log.probes)
+        if (probe.sent <= *to)
+            longest = std::max(longest, probe.acked.value_or(*to) - std::max(probe.sent, *from));
+    return longest;
+}
+
 }  // namespace
 
 Duration DrillFindings::mirror_latency(double share) const {
@@ -111,6 +121,7 @@ DrillFindings analyze(const DrillLog& log) {
     findings.rto_read = between(times.killed, times.first_read);
     if (findings.rto_write) *findings.rto_write += times.other_outages;
     if (findings.rto_read) *findings.rto_read += times.other_outages;
+    findings.failback_pause = longest_failback_wait(log);
     return findings;
 }
 

@@ -43,6 +43,8 @@ struct DrillTimes {
     Instant end;
     // How long writes stalled before `killed` and after `first_write`, as when the primary flaps.
     Duration other_outages{0};
+    std::optional<Instant> failback_ordered;
+    std::optional<Instant> failback_ended;  // the old primary has acknowledged a write again
 };
 
 struct DrillLog {
@@ -71,6 +73,7 @@ struct DrillFindings {
     std::optional<Duration> move_writers;
     std::optional<Duration> rto_write;
     std::optional<Duration> rto_read;
+    std::optional<Duration> failback_pause;  // the longest wait for an acknowledgement in it
     std::vector<Duration> mirror_latencies;  // acknowledgement to standby, sorted
     [[nodiscard]] Duration mirror_latency(double share) const;
 };

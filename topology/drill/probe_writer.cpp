@@ -1,7 +1,5 @@
 #include "topology/drill/probe_writer.hpp"
 
-#include "topology/links/pair_access.hpp"
-
 #include <algorithm>
 #include <charconv>
 
@@ -53,14 +51,13 @@ Task<void> ProbeWriter::write_to(client::ClusterClient& cluster, bool primary) {
     begin(std::move(stay));
 }
 
-Task<void> ProbeWriter::write_to_pair(client::ClusterClient& pair, std::size_t primary) {
+Task<void> ProbeWriter::write_to_pair(client::ClusterClient& pair, IsOfPrimary is_of_primary) {
     co_await leave();
     auto stay = std::make_unique<Stay>(pair, world_);
-    stay->is_led_by_primary = [this, &pair, primary](PartitionId partition) {
+    stay->is_led_by_primary = [this, &pair, is_of_primary](PartitionId partition) {
         const client::PartitionInfo* const known =
             pair.metadata().partition({plan_.topic, partition});
-        return known == nullptr || known->leader == kNoBroker ||
-               side_of_node(known->leader) == primary;
+        return known == nullptr || known->leader == kNoBroker || is_of_primary(known->leader);
     };
     stay->resends = true;
     begin(std::move(stay));

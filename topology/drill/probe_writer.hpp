@@ -25,10 +25,11 @@ class ProbeWriter {
     ProbeWriter(runtime::World& world, ProbePlan plan, DrillLog& log);
     // Begins on a cluster, or moves there.
     [[nodiscard]] runtime::Task<void> write_to(client::ClusterClient& cluster, bool primary);
-    // Begins on a pair, and stays. `primary`: the index of the cluster that the drill moves away
-    // from.
+    // Whether a node of a pair belongs to the cluster that the drill moves away from.
+    using IsOfPrimary = std::function<bool(BrokerId)>;
+    // Begins on a pair, and stays.
     [[nodiscard]] runtime::Task<void> write_to_pair(
-        client::ClusterClient& pair, std::size_t primary
+        client::ClusterClient& pair, IsOfPrimary is_of_primary
     );
     // No new probes; waits until all are acknowledged or the deadline.
     [[nodiscard]] runtime::Task<void> finish(Instant deadline);

@@ -10,7 +10,9 @@
 #include "topology/drill/rehearsal_judge.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_status.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/links/written_side.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/pair.hpp"
@@ -82,7 +84,7 @@ std::vector<LocalCertificate> read_main_certificates(
 std::vector<LocalCertificate> read_application_certificates(
     const Topology& topology, const Link& link
 ) {
-    const Pair* const pair = topology.find_pair(link.pair);
+    const Pair* const pair = topology.find_pair(link.common_pair());
     const Domain* const domain = pair != nullptr
                                      ? client_domain_of(topology, *pair)
                                      : topology.find_domain(topology.domain_of(link.to.value));
@@ -145,7 +147,8 @@ RehearsalHost read_rehearsal_host(const Topology& topology, const Link& link) {
         const Cluster* cluster = topology.find_cluster(site.value);
         if (cluster != nullptr && cluster->uses_domain_ca()) needed.insert(cluster->domain.value);
     }
-    if (const Pair* pair = topology.find_pair(link.pair); pair != nullptr && pair->client_domain)
+    if (const Pair* pair = topology.find_pair(link.common_pair());
+        pair != nullptr && pair->client_domain)
         needed.insert(pair->client_domain->value);
     RehearsalHost host{this_host()};
     for (const std::string& name : needed) {
@@ -170,8 +173,8 @@ Task<RehearsalFacts> read_rehearsal_facts(
     facts.application_certificates = read_application_certificates(topology, link);
     facts.link = co_await settled_link_status(pool, link, deadline);
     if (facts.link.lag() > 0) facts.mirror_lag = co_await ask_last_word(pool, link, deadline);
-    if (const Pair* const pair = topology.find_pair(link.pair))
-        facts.pair = co_await read_pair_readiness(pool, *pair, login, deadline);
+    if (!link.common_pair().empty())
+        facts.pair = co_await read_pair_readiness(pool, link, login, deadline);
     if (pool.silent(both[0]) == nullptr && pool.silent(both[1]) == nullptr) {
         client::ClusterClient& primary = **pool.get(both[0]);
         client::ClusterClient& standby = **pool.get(both[1]);
@@ -194,8 +197,21 @@ Task<RehearsalFacts> read_rehearsal_facts(
 Task<std::vector<ReadinessCheck>> check_readiness(
     ClusterPool& pool, const Link& link, Instant deadline, PairLogin login
 ) {
-    const RehearsalFacts facts = co_await read_rehearsal_facts(pool, link, login, deadline);
-    co_return judge_rehearsal(pool.topology(), link, facts);
+    const Topology& topology = pool.topology();
+    const Pair* const pair = topology.find_pair(link.common_pair());
+    const bool has_far = pair != nullptr && pair->far;
+    if (has_far && (co_await pair_direction(pool, *pair, deadline)).far_writes)
+        co_return std::vector{far_standby_is_primary(*pair)};
+    const Duration allowed = deadline - pool.world().now();
+    auto checks =
+        judge_rehearsal(topology, link, co_await read_rehearsal_facts(pool, link, login, deadline));
+    if (!has_far || link.pair.empty()) co_return checks;
+    deadline = pool.world().now() + allowed;
+    const Link far =
+        co_await written_side(pool, *topology.find_link(pair->far->link.value), deadline);
+    const RehearsalFacts facts = co_await read_rehearsal_facts(pool, far, login, deadline);
+    add_far_standby_checks(*pair, judge_rehearsal(topology, far, facts), checks);
+    co_return checks;
 }
 
 }  // namespace sealane::topology

@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "topology/cluster/cluster_health.hpp"
+#include "topology/judge/member_findings.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/report/answer_report.hpp"
@@ -13,6 +14,8 @@ namespace {
 
 using Verdict = ReadinessCheck::Verdict;
 using Checks = std::vector<ReadinessCheck>;
+
+constexpr const char* kFarStandbyCheck = "far standby";
 
 ReadinessCheck failed(std::string name, std::string what, std::string mend = "") {
     return {std::move(name), Verdict::kFailed, std::move(what), std::move(mend)};
@@ -204,6 +207,21 @@ void check_link(const Link& link, const RehearsalFacts& facts, Checks& checks) {
     checks.push_back(judge_lag(status.lag(), behind, may_be_older, link.objectives));
 }
 
+void check_far_member(const Link& link, const LinkStatus& status, Checks& checks) {
+    const std::vector<std::string> problems = far_member_problems(status);
+    for (const std::string& text : problems) checks.push_back(failed("member", text));
+    for (const std::string& text : status.warnings)
+        if (std::ranges::count(checks, text, &ReadinessCheck::what) == 0)
+            checks.push_back({"member", Verdict::kWarning, text, ""});
+    if (problems.empty() && status.verdict == LinkHealth::kOk)
+        checks.push_back(
+            {"member",
+             Verdict::kOk,
+             link.to.value + " has the listener, users, ACLs and quotas of pair " + link.far_pair,
+             ""}
+        );
+}
+
 void check_way_back(const Topology& topology, const Link& link, Checks& checks) {
     if (reverse_link(topology, link) != nullptr) return;
     checks.push_back(
@@ -250,9 +268,37 @@ std::vector<ReadinessCheck> judge_rehearsal(
     add(judge_applications(facts.applications));
     add(judge_schemas(link, facts.schemas));
     add(judge_link_clients(topology, link, facts.clients));
+    if (!link.far_pair.empty()) check_far_member(link, facts.link, checks);
     check_way_back(topology, link, checks);
     add(judge_offsite_copies(topology, link, facts.host));
     return checks;
+}
+
+void add_far_standby_checks(const Pair& pair, const Checks& of_far, Checks& checks) {
+    const std::size_t near_checks = checks.size();
+    for (const ReadinessCheck& check : of_far)
+        if (check.verdict != Verdict::kOk &&
+            std::ranges::count(checks, check.what, &ReadinessCheck::what) == 0)
+            checks.push_back(
+                {kFarStandbyCheck, check.verdict, check.name + ": " + check.what, check.mend}
+            );
+    if (checks.size() > near_checks) return;
+    const std::string& far = pair.far->cluster.value;
+    checks.push_back(
+        {kFarStandbyCheck,
+         Verdict::kOk,
+         "the same checks find nothing more at " + far + "; with --standby=" + far +
+             ", the probes move there",
+         ""}
+    );
+}
+
+ReadinessCheck far_standby_is_primary(const Pair& pair) {
+    return failed(
+        "link",
+        "the far standby " + pair.far->cluster.value + " is the primary of pair " + pair.name.value,
+        "fail back first: " + SuggestedCommand{"pair failback", {pair.name.value}}.text()
+    );
 }
 
 std::string unreplicated_topic(const LinkStatus& status) {

@@ -52,6 +52,14 @@ struct RehearsalFacts {
     const Topology& topology, const Link& link, const RehearsalFacts& facts
 );
 
+// Adds to the checks of a pair's near standby those of its far standby that say something else and
+// are not ok. They get one name, so that they do not keep the near probes from moving.
+void add_far_standby_checks(
+    const Pair& pair, const std::vector<ReadinessCheck>& of_far, std::vector<ReadinessCheck>& checks
+);
+// The only check of a pair whose far standby has taken over.
+[[nodiscard]] ReadinessCheck far_standby_is_primary(const Pair& pair);
+
 // Returns a source topic that the link does not replicate, or an empty name.
 [[nodiscard]] std::string unreplicated_topic(const LinkStatus& status);
 

@@ -173,6 +173,14 @@ std::string time_rows(const DrillResult& result) {
                "stalls of at least 1 s before the final loss and after that acknowledgement; both "
                "RTOs include them"
            ) +
+           (f.failback_pause
+                ? time(
+                      "failback",
+                      f.failback_pause,
+                      "the longest wait for an acknowledgement while " + result.plan.primary +
+                          " took over again" + objective_text(o.rto)
+                  )
+                : "") +
            time(
                "mirror latency p50",
                f.mirror_latency(0.5),
@@ -221,7 +229,8 @@ std::string check_rows(const std::vector<ReadinessCheck>& checks) {
 std::string title(const DrillPlan& plan) {
     const bool planned = plan.move == DrillMove::kSwitchover;
     return plan.primary + (planned ? " switches over, " : " is lost, ") + plan.standby +
-           " takes over" + (plan.scope == DrillScope::kProbes ? " (probes only)" : "");
+           " takes over" + (plan.scope == DrillScope::kProbes ? " (probes only)" : "") +
+           (plan.fails_back() ? ", and they switch back" : "");
 }
 
 std::string begun_text(const DrillResult& result) {
@@ -339,6 +348,9 @@ std::string report_text(const DrillResult& result) {
         ms(f.mirror_latency(0.5)),
         ms(f.mirror_latency(0.99))
     );
+    if (f.failback_pause)
+        text += "failback to " + result.plan.primary + ", writes waited for " +
+                ms(f.failback_pause) + "\n";
     if (!result.plan.pair.empty()) text += "clients  " + clients_text(result.plan) + "\n";
     if (result.runs > 1)
         text += "resumed  the RTO can include time in which the drill was not running\n";

@@ -102,6 +102,7 @@ std::string report_json(const DrillResult& result) {
         {"rpo_ms", milliseconds(f.rpo)},
         {"rto_write_ms", milliseconds(f.rto_write)},
         {"rto_read_ms", milliseconds(f.rto_read)},
+        {"failback_pause_ms", milliseconds(f.failback_pause)},
         {"rto_parts_ms",
          json::object{
              {"detect", milliseconds(f.detect)},

@@ -157,4 +157,12 @@ void judge_far_member(Inquiry& inquiry, const Link& link, LinkStatus& status) {
     if (inquiry.responds(link.to.value)) MemberJudge(inquiry, link, status).run();
 }
 
+std::vector<std::string> far_member_problems(const LinkStatus& status) {
+    std::vector<std::string> texts;
+    for (const StatusFinding& one : status.findings)
+        if (one.row().level == FindingLevel::kProblem && !one.row().verdict)
+            texts.push_back(one.text);
+    return texts;
+}
+
 }  // namespace sealane::topology

@@ -18,8 +18,10 @@ using PairLogin = std::optional<client::SaslOptions>;
     std::optional<std::size_t> only = std::nullopt
 );
 
-// The cluster of a node ID that a pair listener has shown, as an index of Pair::clusters.
-[[nodiscard]] inline std::size_t side_of_node(BrokerId node) {
+// The member of a node ID that a pair listener has shown, as an index for Pair::member(). The last
+// member's IDs have no upper limit.
+[[nodiscard]] inline std::size_t side_of_node(const Pair& pair, BrokerId node) {
+    if (pair.far && node.value >= 2 * kSecondClusterIdOffset) return kFarMember;
     return node.value >= kSecondClusterIdOffset ? 1 : 0;
 }
 

@@ -9,9 +9,8 @@ namespace sealane::topology {
 
 namespace {
 
-// The copy of a drill's probe topic would outlast the drill.
 void exclude_probes(Link& link, const Pair& pair) {
-    link.topics.exclude.push_back({"drill." + pair.name.value + ".*", link.topics.mark});
+    link.topics.exclude.push_back({excluded_probes(pair), link.topics.mark});
 }
 
 // A link to or from the pair's far standby, with those of the pair's options that are about the
@@ -32,6 +31,10 @@ Link member_link(const Pair& pair, const Topology& topology) {
 }
 
 }  // namespace
+
+std::string excluded_probes(const Pair& pair) {
+    return "drill." + pair.name.value + (pair.far ? ".?????????????" : ".*");
+}
 
 const Link* reversed_far_link(const Topology& topology, const Link& link) {
     if (topology.pairs.empty() || !link.pair.empty()) return nullptr;

@@ -19,6 +19,11 @@ namespace sealane::topology {
 // cluster, or null.
 [[nodiscard]] const Pair* source_pair_of(const Topology& topology, const Link& link);
 
+// The pattern of the probe topics that stay in the near clusters, so that their drills do not
+// depend on a far standby. A member replicates those of its own drills,
+// drill.PAIR.far.MILLISECONDS.
+[[nodiscard]] std::string excluded_probes(const Pair& pair);
+
 // Adds the link. A replica link to a pair becomes one link to each of its clusters.
 void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link>& links);
 

@@ -90,7 +90,7 @@ Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
 // An unfinished rehearsal has taken its probe topic out of the link, so both clusters have one of
 // that name, which would stop the reverse link.
 Task<Status> delete_rehearsal_probes(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {
-    if (plan.back.pair.empty() || is_standby_rejoin(plan)) co_return Status{};
+    if (plan.back.common_pair().empty() || is_standby_rejoin(plan)) co_return Status{};
     for (const std::string& topic : plan.moved.drilled) {
         if (!config::is_drill_topic(topic) || !plan.moved.covers(plan.back, topic) ||
             std::ranges::count(plan.topics, topic, &RejoinTopic::name) > 0)

@@ -1,6 +1,6 @@
 #include "tests/simulation/scenario/pair_face.hpp"
 
-#include "topology/links/pair_access.hpp"
+#include "topology/model/pair.hpp"
 
 #include <fmt/format.h>
 
@@ -36,7 +36,7 @@ void PairFace::saw_leader(
     const std::string& host, const TopicPartition& partition, BrokerId leader, LeaderEpoch epoch
 ) {
     if (leader == kNoBroker || epoch == kNoLeaderEpoch) return;
-    const std::size_t side = topology::side_of_node(leader);
+    const auto side = static_cast<std::size_t>(leader.value / topology::kSecondClusterIdOffset);
     const Shown& first = epochs_[partition].emplace(epoch, Shown{side, host}).first->second;
     if (first.side == side) return;
     report_.add(

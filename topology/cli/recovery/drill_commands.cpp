@@ -22,11 +22,13 @@
 #include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/drill/report_files.hpp"
+#include "topology/judge/member_findings.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/switchover.hpp"
 
 #include <algorithm>
@@ -114,7 +116,7 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
     if (order.context.invocation.json()) return print_json_text(report_json(result));
     print(report_text(result) + "report   " + report + "\n");
     const std::string& link = result.plan.link;
-    if (result.plan.scope == DrillScope::kProbes) return;
+    if (result.plan.scope == DrillScope::kProbes || result.plan.fails_back()) return;
     if (!result.plan.pair.empty()) return note(pair_failback_text(order, result));
     const Link* reverse = reverse_link(order.pool.topology(), order.link);
     if (order.in_demo && reverse != nullptr)
@@ -179,7 +181,7 @@ Task<Status> announce_drill(const Order& order) {
 
 // A step that times out does not know why, but the pair's status often does.
 Task<void> note_pair_risks(const Order& order) {
-    const Pair* const pair = order.pool.topology().find_pair(order.link.pair);
+    const Pair* const pair = order.pool.topology().find_pair(order.link.common_pair());
     if (pair == nullptr) co_return;
     const PairStatus status =
         co_await pair_status(order.pool, *pair, order.context.world.now() + kLookLimit);
@@ -244,11 +246,10 @@ Task<ExitCode> run_order(Order order) {
 // The RTO is left for the drill to measure.
 Task<Status> check_pair_works(const Order& order) {
     if (!order.plan.probes_follow_pair()) co_return Status{};
-    const Pair& pair = *order.pool.topology().find_pair(order.plan.pair);
     const Instant limit = order.context.world.now() + kLookLimit;
     for (const ReadinessCheck& check : judge_pair_readiness(
              order.pool.topology(),
-             co_await read_pair_readiness(order.pool, pair, order.login, limit)
+             co_await read_pair_readiness(order.pool, order.link, order.login, limit)
          ))
         if (check.verdict == ReadinessCheck::Verdict::kWarning)
             note("warning: " + check.what);
@@ -313,6 +314,11 @@ Task<std::optional<ExitCode>> confirm_move(const Order& order) {
                       " does not have by then is lost until " + plan.primary +
                       " is back. Then clients write to " + plan.standby + "."
     );
+    if (plan.fails_back())
+        note(
+            "The drill then switches back to " + plan.primary +
+            ". Each switchover aborts open transactions, and consumers rejoin their groups."
+        );
     const std::string subject = plan.pair.empty() ? "link " + plan.link : "pair " + plan.pair;
     co_return co_await confirm(
         order.context, "This changes the primary for every topic of " + subject + ". Begin?"
@@ -326,6 +332,11 @@ Task<Status> check_link_works(const Order& order) {
     if (!all.front().deleted.empty())
         co_return fail(
             ErrorCode::kInvalidRequest, "the drill was not started: " + all.front().warnings.front()
+        );
+    if (const auto problems = far_member_problems(all.front());
+        order.plan.standby_is_far && !problems.empty())
+        co_return fail(
+            ErrorCode::kInvalidRequest, "the drill was not started: " + problems.front()
         );
     if (all.front().verdict == LinkHealth::kOk) co_return Status{};
     co_return fail(
@@ -405,14 +416,17 @@ Task<ExitCode> drill_groups(const Invocation& asked, ClusterPool& pool, const Li
     co_return is_ready(checks) ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
-Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool) {
+// `topology` is the pool's.
+Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool, Topology& topology) {
     const Invocation& asked = context.invocation;
-    const Topology& topology = pool.topology();
     if (const Link* const named = topology.find_link(asked.text("link"));
         named != nullptr && named->kind == LinkKind::kGroups)
         co_return co_await drill_groups(asked, pool, *named);
     const auto link = co_await drilled_link(pool, asked, false);
     if (!link) co_return refused(link.error());
+    if (const Status chosen = check_drilled_standby(topology, asked, **link); !chosen)
+        co_return refused(chosen.error());
+    co_await orient_far_link(pool, topology, **link, context.world.now() + kLookLimit);
     auto plan = plan_drill(context, topology, **link);
     const bool moves = asked.enabled("switchover") || asked.enabled("failover");
     if (moves && !plan) co_return refused(plan.error());
@@ -457,13 +471,14 @@ Task<ExitCode> run(CommandContext context) {
         );
         co_return ExitCode::kUsage;
     }
-    const bool in_demo = kinds == 0 && !asked.has("topology");
+    const bool in_demo = kinds == 0 && !asked.has("topology") && !asked.has("standby");
     if (in_demo)
         if (const auto state = demo_home(asked).load(); !state) co_return refused(state.error());
-    const auto topology = command_topology(context);
+    auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
     ClusterPool pool = open_pool(context, *topology);
-    const ExitCode code = co_await (in_demo ? drill_demo : drill_topology)(context, pool);
+    const ExitCode code =
+        co_await (in_demo ? drill_demo(context, pool) : drill_topology(context, pool, *topology));
     co_await pool.stop();
     co_return code;
 }
@@ -503,6 +518,10 @@ std::vector<CommandSpec> drill_commands() {
              "over by itself, so\nthe fault may also be a network partition, lost brokers "
              "or full disks.\n"
              "\n"
+             "--standby can name a pair's far standby. Its --switchover drill also switches back. "
+             "Every rehearsal\nof the pair checks the far standby, but moves probes there only "
+             "with this flag.\n"
+             "\n"
              "If --link names a groups link, the drill moves a probe group, and prints how much "
              "each group would\nreread.\n"
              "\n"
@@ -518,6 +537,7 @@ std::vector<CommandSpec> drill_commands() {
              {"topology",
               "link",
               "pair",
+              "standby",
               "rehearse",
               "switchover",
               "failover",

@@ -17,6 +17,7 @@
 #include "topology/drill/report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/recovery/far_standby.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
@@ -72,13 +73,14 @@ Task<Result<AbortedDrill>> abort_stopped_drill(
 }
 
 Task<ExitCode> abort(CommandContext context) {
-    const auto topology = command_topology(context);
+    auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
     ClusterPool pool = open_pool(context, *topology);
     const auto link =
         co_await drilled_link(pool, context.invocation, !context.invocation.has("topology"));
     if (!link) co_return refused(link.error());
+    co_await orient_far_link(pool, *topology, **link, *deadline);
     const auto ended = co_await abort_stopped_drill(pool, **link, *deadline);
     std::string advice;
     if (!ended) advice = co_await failed_abort_advice(pool, **link);

@@ -23,27 +23,59 @@ Result<const Pair*> drilled_pair(const Topology& topology, const Invocation& inv
     if (invocation.has("pair") && invocation.has("link"))
         return fail(ErrorCode::kBadConfig, "choose one of --pair and --link");
     if (invocation.has("pair")) return named_pair(topology, invocation.text("pair"));
-    if (invocation.has("link")) return nullptr;
+    if (invocation.has("link")) {
+        const Link* const link = topology.find_link(invocation.text("link"));
+        return link == nullptr ? nullptr : topology.find_pair(link->far_pair);
+    }
     if (!topology.drills.empty()) {
         const Link* const link = topology.find_link(topology.drills.front().link.value);
-        return link == nullptr ? nullptr : topology.find_pair(link->pair);
+        return link == nullptr ? nullptr : topology.find_pair(link->common_pair());
     }
-    const auto replicas = std::ranges::count(topology.links, LinkKind::kReplica, &Link::kind);
-    return topology.pairs.size() == 1 && replicas == 2 ? &topology.pairs.front() : nullptr;
+    const bool has_other_replicas = std::ranges::any_of(topology.links, [](const Link& link) {
+        return link.kind == LinkKind::kReplica && link.common_pair().empty();
+    });
+    return topology.pairs.size() == 1 && !has_other_replicas ? &topology.pairs.front() : nullptr;
+}
+
+// Empty if the command line leaves the choice to the drill.
+std::string asked_standby(const Topology& topology, const Invocation& invocation) {
+    if (invocation.has("standby")) return invocation.text("standby");
+    const Link* const link = topology.find_link(invocation.text("link"));
+    return link != nullptr && !link->far_pair.empty()
+               ? topology.find_pair(link->far_pair)->far->cluster.value
+               : "";
 }
 
 // The link of an open drill, which may have moved the pair already; else the one from the primary.
-runtime::Task<const Link*> drilled_link_of(ClusterPool& pool, const Pair& pair) {
+runtime::Task<Result<const Link*>> drilled_link_of(
+    ClusterPool& pool, const Pair& pair, std::string asked
+) {
+    if (!asked.empty() && !pair.index_of(asked))
+        co_return fail(
+            ErrorCode::kBadConfig, asked + " is not a member of pair " + pair.name.value
+        );
     const Instant deadline = pool.world().now() + kFindDrilledLink;
     const PairDirection direction = co_await pair_direction(pool, pair, deadline);
-    for (const Text& name : pair.links) {
+    std::vector<Text> names(pair.links.begin(), pair.links.end());
+    if (pair.far) {
+        names.push_back(pair.far->link);
+        co_await pool.call({pair.far->cluster.value}, deadline);
+    }
+    for (const Text& name : names) {
         const Link* const link = pool.topology().find_link(name.value);
         const auto standby = pool.get(link->to.value);
         if (!standby || pool.silent(link->to.value) != nullptr) continue;
         const auto open = co_await find_open_drill(**standby, name.value, deadline);
         if (open && open->has_value()) co_return link;
     }
-    co_return pool.topology().find_link(pair.links.at(direction.primary).value);
+    if (pair.index_of(asked) == direction.primary)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            asked + " is the " + (direction.far_writes ? "near " : "") + "primary of pair " +
+                pair.name.value + "; name a standby"
+        );
+    const bool is_far = pair.index_of(asked) == kFarMember;
+    co_return pool.topology().find_link(names.at(is_far ? kFarMember : direction.primary).value);
 }
 
 Result<const Link*> chosen_replica_link(
@@ -87,6 +119,7 @@ std::string presented_principal(const Topology& topology, const std::string& nam
 }  // namespace
 
 std::string probe_prefix(const Link& link) {
+    if (!link.far_pair.empty()) return "drill." + link.far_pair + ".far.";
     return link.pair.empty() ? "drill." : "drill." + link.pair + ".";
 }
 
@@ -94,8 +127,34 @@ runtime::Task<Result<const Link*>> drilled_link(
     ClusterPool& pool, const Invocation& invocation, bool in_demo
 ) {
     SEALANE_CO_TRY(const Pair* const pair, drilled_pair(pool.topology(), invocation));
-    if (pair != nullptr) co_return co_await drilled_link_of(pool, *pair);
+    if (pair != nullptr)
+        co_return co_await drilled_link_of(pool, *pair, asked_standby(pool.topology(), invocation));
+    if (invocation.has("standby"))
+        co_return fail(
+            ErrorCode::kBadConfig, "--standby names a member of a pair, so name the pair too"
+        );
     co_return chosen_replica_link(pool.topology(), invocation, in_demo);
+}
+
+Status check_drilled_standby(
+    const Topology& topology, const Invocation& invocation, const Link& link
+) {
+    const std::string asked = asked_standby(topology, invocation);
+    const bool is_far = !link.far_pair.empty();
+    if (is_far && invocation.enabled("failover") && !invocation.enabled("probes-only") &&
+        link.to == asked)
+        return fail(
+            ErrorCode::kBadConfig,
+            "a drill does not stop both near clusters; to drill a far standby, use --switchover, "
+            "or add --probes-only"
+        );
+    if (asked.empty() ? !is_far : link.to == asked) return {};
+    const std::string& pair = link.common_pair();
+    return fail(
+        ErrorCode::kInvalidRequest,
+        "a drill of pair " + pair + " has not ended: rerun it with --standby=" + link.to.value +
+            ", or abort it: " + drill_abort_command(link.name.value, pair).text()
+    );
 }
 
 DrillPlan name_drill(const CommandContext& context, const Topology& topology, const Link& link) {
@@ -103,7 +162,8 @@ DrillPlan name_drill(const CommandContext& context, const Topology& topology, co
     plan.link = link.name.value;
     plan.primary = link.from.value;
     plan.standby = link.to.value;
-    plan.subject = link.pair.empty() ? plan.link : link.pair;
+    plan.subject = link.common_pair().empty() ? plan.link : link.common_pair();
+    plan.standby_is_far = !link.far_pair.empty();
     plan.by = who_sits_here();
     plan.principal = presented_principal(topology, plan.standby);
     plan.version = release_version();
@@ -121,10 +181,11 @@ Result<DrillPlan> plan_drill(
     plan.lease = link.lease.value_or(Duration(0));
     SEALANE_TRY(const Pair* const pair, drilled_pair(topology, context.invocation));
     if (pair != nullptr) plan.pair = pair->name.value;
-    plan.pair_is_automatic = pair != nullptr && pair->automatic_failover;
+    plan.pair_is_automatic = pair != nullptr && pair->automatic_failover && !plan.standby_is_far;
     for (const Drill& drill : topology.drills) {
         const Link* const listed = topology.find_link(drill.link.value);
-        const bool is_of_pair = pair != nullptr && listed != nullptr && listed->pair == plan.pair;
+        const bool is_of_pair =
+            pair != nullptr && listed != nullptr && listed->common_pair() == plan.pair;
         if (listed != &link && !is_of_pair) continue;
         plan.probes.records_per_second = drill.records_per_second;
         plan.probes.record_bytes = static_cast<std::size_t>(drill.record_bytes);
@@ -143,7 +204,8 @@ Result<DrillPlan> plan_drill(
         SEALANE_TRY(plan.baseline, config::parse_duration(context.invocation.text("baseline")));
     }
     const std::string prefix = probe_prefix(link);
-    const std::string subject = link.pair.empty() ? "link " + plan.link : "pair " + link.pair;
+    const std::string subject =
+        link.common_pair().empty() ? "link " + plan.link : "pair " + link.common_pair();
     if (!link.topics.selects(plan.probes.topic)) {
         return fail(
             ErrorCode::kBadConfig,

@@ -12,9 +12,15 @@ namespace sealane::topology {
 [[nodiscard]] std::string probe_prefix(const Link& link);
 
 // --link, the link of the topology's first drill, or the only replica link; in the demo the first.
-// For --pair, or where that choice falls on a pair, it is the link from the pair's current primary.
+// For --pair, or where that choice falls on a pair, it is the link from the pair's current primary
+// to --standby, unless the pair has an open drill.
 [[nodiscard]] runtime::Task<Result<const Link*>> drilled_link(
     ClusterPool& pool, const Invocation& invocation, bool in_demo
+);
+
+// Fails if `link`, from drilled_link(), is not to the standby that the command line asks for.
+[[nodiscard]] Status check_drilled_standby(
+    const Topology& topology, const Invocation& invocation, const Link& link
 );
 
 // A failover that moves everything, with the probes that topology and flags ask for.

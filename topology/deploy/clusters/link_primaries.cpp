@@ -27,10 +27,13 @@ runtime::Task<LinkPrimaries> read_link_primaries(runtime::World& world, const To
 // The record has only the pair's first cluster, and the exclusion that add_listed_link() adds.
 std::optional<Text> second_source_of(const Topology& topology, const AppliedLink& link) {
     if (!link.pair.empty() || link.kind != name_of(LinkKind::kReplica)) return std::nullopt;
-    for (const Pair& pair : topology.pairs)
-        if (pair.clusters[0] == link.from &&
-            std::ranges::count(link.exclude, "drill." + pair.name.value + ".*") > 0)
+    for (const Pair& pair : topology.pairs) {
+        const auto is_of_probes = [&pair](const std::string& glob) {
+            return glob.starts_with("drill." + pair.name.value + ".");
+        };
+        if (pair.clusters[0] == link.from && std::ranges::any_of(link.exclude, is_of_probes))
             return pair.clusters[1];
+    }
     return std::nullopt;
 }
 
