@@ -47,7 +47,19 @@ boost::json::array warning_rows(const TopologyAnswer& answer, const OfferedComma
 
 }  // namespace
 
+bool ConsoleFacts::far_standby_writes(const Topology& topology, const Link& link) const {
+    const Pair* const pair = topology.find_pair(link.pair);
+    if (pair == nullptr || !pair->far) return false;
+    const auto found = roles.find(pair->far->link.value);
+    return found != roles.end() && pair->far->cluster == found->second.primary;
+}
+
 NextStep ConsoleFacts::step_for(const Topology& topology, const Link& link) const {
+    // Near clusters that have been replaced need no failover between them.
+    if (far_standby_writes(topology, link))
+        return step_for(
+            topology, *topology.find_link(topology.find_pair(link.pair)->far->link.value)
+        );
     const auto found = roles.find(link.name.value);
     std::vector<const Link*> related{&link};
     if (found != roles.end())

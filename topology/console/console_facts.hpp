@@ -28,6 +28,8 @@ struct ConsoleFacts {
     std::map<std::string, LinkStatus> backups;
     std::optional<DeploymentNotes> notes;
 
+    // Whether `link` is between the near clusters of a pair whose far standby is the primary.
+    [[nodiscard]] bool far_standby_writes(const Topology& topology, const Link& link) const;
     // The next step for a link, which it shares with its pair or its reverse link.
     [[nodiscard]] NextStep step_for(const Topology& topology, const Link& link) const;
     // The first three lines of `sealane status`. Null while a fact is missing or outdated.

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/member_findings.hpp"
 #include "topology/judge/standby_readiness.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/graph.hpp"
@@ -38,6 +39,7 @@ class PairRowWriter {
         row["standby"] = standby_;
         if (outward_ != nullptr) row["link"] = outward_->link;
         if (status_ != nullptr) fill_protection(row);
+        if (seen_.far_writes) return;
         const StandbyReadiness readiness = judge_standby_readiness(
             {.primary_responds = seen_.answers.at(side_),
              .standby_responds = seen_.answers.at(1 - side_),
@@ -46,7 +48,8 @@ class PairRowWriter {
              .has_rejoined = seen_.has_rejoined,
              .is_pair = pair_.declared != nullptr,
              .pair = status_,
-             .next = seen_.next}
+             // That step may be about the near clusters, or be the failback.
+             .next = pair_.far_of != nullptr ? NextStep{} : seen_.next}
         );
         const auto [verdict, cause, if_lost] = words_for(readiness);
         row["verdict"] = verdict;
@@ -57,13 +60,23 @@ class PairRowWriter {
         if (status_ != nullptr && readiness > StandbyReadiness::kMoving)
             for (const auto* texts : {&status_->problems, &status_->risks})
                 problems.insert(problems.end(), texts->begin(), texts->end());
-        if (readiness == StandbyReadiness::kReady && side_ != 0)
+        if (pair_.far_of != nullptr && readiness > StandbyReadiness::kMoving &&
+            seen_.links[0] != nullptr)
+            for (const std::string& text : far_member_problems(*seen_.links[0]))
+                problems.emplace_back(text);
+        if (pair_.far_of != nullptr && readiness == StandbyReadiness::kReady && !problems.empty()) {
+            row["verdict"] = "NOT_READY";
+            row["cause"] = problems.front();
+        } else if (readiness == StandbyReadiness::kReady && side_ != 0) {
             row["failback"] = commands.line(switchover());
+        }
     }
 
  private:
     [[nodiscard]] SuggestedCommand switchover() const {
         if (pair_.declared != nullptr) return {"pair switchover", {pair_.name, standby_}};
+        if (pair_.far_of != nullptr)
+            return {"pair switchover", {pair_.far_of->name.value, standby_}};
         return {"link switchover", {outward_->link}};
     }
 
@@ -172,9 +185,13 @@ class PairRowWriter {
         return "a failover loses only the records that are in flight.";
     }
     [[nodiscard]] std::string clients_sentence() const {
-        if (pair_.declared == nullptr)
+        if (pair_.declared == nullptr && pair_.far_of == nullptr)
             return "You start the failover, and point the clients at " + standby_ + ".";
-        if (seen_.answers.at(side_) && status_ != nullptr && !status_->problems.empty())
+        const bool has_problems =
+            pair_.far_of != nullptr
+                ? seen_.links[0] != nullptr && !far_member_problems(*seen_.links[0]).empty()
+                : status_ != nullptr && !status_->problems.empty();
+        if (seen_.answers.at(side_) && has_problems)
             return "You start the failover, and clients might not follow it.";
         return "You start the failover, and clients follow it by themselves.";
     }
@@ -227,7 +244,8 @@ std::vector<ShownPair> shown_pairs(const Topology& topology) {
             {link.name.value + (is_taken ? " (link)" : ""),
              nullptr,
              {link.from.value, link.to.value},
-             {&link, reverse}}
+             {&link, reverse},
+             topology.find_pair(link.far_pair)}
         );
     }
     return pairs;
@@ -239,6 +257,9 @@ json::object pair_row(
     json::array links;
     for (const Link* link : pair.links)
         if (link != nullptr) links.emplace_back(link->name.value);
+    if (pair.far_of != nullptr)
+        for (const Text& link : pair.far_of->far->failback_links)
+            if (link != pair.links[1]->name.value) links.emplace_back(link.value);
     json::object row{
         {"name", pair.name},
         {"declared", pair.declared != nullptr},
@@ -254,6 +275,9 @@ json::object pair_row(
         {"if_primary_lost", ""},
         {"problems", json::array()},
         {"witness", nullptr},
+        {"far_standby", nullptr},
+        {"far_of", nullptr},
+        {"writer", nullptr},
         {"automatic", pair.declared != nullptr && pair.declared->automatic_failover},
         {"recovery", nullptr},
         {"sync", nullptr},
@@ -262,16 +286,27 @@ json::object pair_row(
     };
     if (pair.declared != nullptr && pair.declared->witness)
         row["witness"] = pair.declared->witness->value;
+    if (pair.declared != nullptr && pair.declared->far)
+        row["far_standby"] = pair.declared->far->cluster.value;
+    if (pair.far_of != nullptr) row["far_of"] = pair.far_of->name.value;
     put_next_step(row, seen == nullptr ? NextStep{} : seen->next, commands);
     if (seen == nullptr) return row;
     for (const LinkStatus* link : seen->links)
         add_stranded_groups(link, row["problems"].as_array());
     if (seen->primary) {
         PairRowWriter(pair, *seen, *seen->primary).fill(row, commands);
-        return row;
+        row["writer"] = pair.clusters.at(*seen->primary);
+    } else {
+        row["verdict"] = "MOVING";
+        row["cause"] =
+            "neither " + pair.clusters[0] + " nor " + pair.clusters[1] + " accepts writes";
     }
-    row["verdict"] = "MOVING";
-    row["cause"] = "neither " + pair.clusters[0] + " nor " + pair.clusters[1] + " accepts writes";
+    if (seen->far_writes) {
+        const std::string& far = pair.declared->far->cluster.value;
+        row["writer"] = far;
+        row["verdict"] = "AT_FAR_STANDBY";
+        row["cause"] = "applications write to the far standby " + far;
+    }
     return row;
 }
 

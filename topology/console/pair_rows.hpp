@@ -15,6 +15,7 @@ struct ShownPair {
     const Pair* declared = nullptr;  // null: clients do not follow a failover by themselves
     std::array<std::string, 2> clusters;
     std::array<const Link*, 2> links{};  // links[i] leads away from clusters[i]; [1] may be null
+    const Pair* far_of = nullptr;        // set if clusters[1] is the far standby of that pair
 };
 // The result points into the topology.
 [[nodiscard]] std::vector<ShownPair> shown_pairs(const Topology& topology);
@@ -29,6 +30,7 @@ struct SeenPair {
     // A declared pair has one. It is refreshed less often, so it may be about the last primary.
     const PairStatus* status = nullptr;
     NextStep next = {};
+    bool far_writes = false;  // the far standby of a declared pair is the primary
 };
 
 // `seen` is null before the first query.

@@ -100,6 +100,7 @@ Task<void> PairWatch::watch(const ShownPair& listed) {
         roles.primary = seen.primary ? pair.clusters.at(*seen.primary) : "";
         state_.set_roles(roles);
         seen.next = state_.facts().step_for(state_.topology(), *pair.links[0]);
+        seen.far_writes = state_.facts().far_standby_writes(state_.topology(), *pair.links[0]);
         for (const std::size_t side : {0U, 1U})
             if (const Link* link = pair.links.at(side))
                 seen.links.at(side) = state_.link(link->name.value);

@@ -20,3 +20,9 @@ sealane_test(topology_pair_loss_test
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status
     TIMEOUT 900)
 target_compile_definitions(topology_pair_loss_test PRIVATE SEALANE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+# Drills and the console in a pair with a far standby.
+sealane_test(topology_far_drill_test
+    SOURCES far_drill_test.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_broker_config_file
+         sealane_mirror_config_file sealane_topology_plan sealane_topology_drill sealane_topology_console
+    TIMEOUT 900)

@@ -21,9 +21,10 @@ class ThreeSites {
         int brokers = 1,
         std::uint64_t seed = 1,
         const std::string& more = "",
-        const std::string& of_pair = ""
+        const std::string& of_pair = "",
+        const std::string& more_topics = ""
     )
-        : topology(must(parse_topology(file(brokers, of_pair) + more, "sites.yaml"))),
+        : topology(must(parse_topology(file(brokers, of_pair, more_topics) + more, "sites.yaml"))),
           simulator_(seed, std::getenv("SEALANE_TRACE") != nullptr),
           network_(simulator_) {
         for (const Cluster& cluster : topology.clusters) {
@@ -176,7 +177,9 @@ class ThreeSites {
         std::vector<double> values;
     };
 
-    static std::string file(int brokers, const std::string& of_pair) {
+    static std::string file(
+        int brokers, const std::string& of_pair, const std::string& more_topics
+    ) {
         std::string clusters;
         std::string mirrors;
         for (const std::string site : {"korea", "tokyo", "region"}) {
@@ -200,7 +203,8 @@ datacenters: [{name: korea}, {name: tokyo}, {name: region}]
 pairs:
   - name: shop
     clusters: [korea, tokyo]
-    topics: ["orders*", clicks]
+    topics: ["orders*", clicks)" +
+               more_topics + R"(]
     clients: {tls: none, ports: [9095, 9095]}
     synchronous: ["orders*"]
     witness: region

@@ -54,7 +54,7 @@ function columnsOf(clusters, links) {
   return column;
 }
 
-const isReverse = (link) => pairsOfLink(link.name).some((pair) => pair.links[1] === link.name);
+const isReverse = (link) => pairsOfLink(link.name).some((pair) => pair.links.indexOf(link.name) > 0);
 
 function brokerMarks(brokers) {
   const shown = brokers.length > BROKERS_UP_TO ? brokers.filter((broker) => broker.state !== "up") : brokers;

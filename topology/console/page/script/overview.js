@@ -88,9 +88,9 @@ const backupCells = (backup) => [
 
 // A pair has one row: the link from its primary. Its other link has one only while that needs attention.
 function withPairs(links) {
-  const pairs = new Map([...state.pairs.values()].filter((pair) => pair.declared && pair.link).flatMap((pair) => pair.links.map((name) => [name, pair])));
+  const pairs = new Map([...state.pairs.values()].filter((pair) => (pair.declared || pair.far_of) && pair.link).flatMap((pair) => pair.links.map((name) => [name, pair])));
   const isSpare = (link) => pairs.has(link.name) && pairs.get(link.name).link !== link.name && isIdle(link) && linkColour(link) === "none";
-  return links.filter((link) => !isSpare(link)).map((link) => ({ ...link, pair: pairs.get(link.name)?.name }));
+  return links.filter((link) => !isSpare(link)).map((link) => ({ ...link, pair: pairs.get(link.name)?.far_of ?? pairs.get(link.name)?.name }));
 }
 
 export function overview(visit) {

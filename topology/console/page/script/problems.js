@@ -27,8 +27,11 @@ function pairsBy(namesOf) {
 export const pairsOfLink = pairsBy((pair) => pair.links);
 export const pairsOfWitness = pairsBy((pair) => [pair.witness].filter(Boolean));
 export const pairsOfCluster = pairsBy((pair) => pair.clusters);
+const farRowsOf = pairsBy((pair) => [pair.far_of].filter(Boolean));
 
 const isFailedOver = (pair) => pair.verdict === "FAILED_OVER";
+export const isAtFar = (pair) => pair.verdict === "AT_FAR_STANDBY";
+const isFailedOverToFar = (pair) => isAtFar(pair) && farRowsOf(pair.name).some(isFailedOver);
 export const isTrouble = (colour) => colour === "bad" || colour === "care";
 const isDown = (name) => state.clusters.get(name)?.verdict === "UNAVAILABLE";
 
@@ -42,7 +45,8 @@ export function isIdle(link) {
 function isReplaced(name) {
   const pairs = pairsOfCluster(name);
   const waitsForIt = (pair) => !isFailedOver(pair) && ["in sync", "leaving"].includes(pair.sync?.state);
-  return isDown(name) && pairs.some(isFailedOver) && pairs.every((pair) => pair.standby === name && !waitsForIt(pair));
+  return isDown(name) && pairs.some((pair) => isFailedOver(pair) || isFailedOverToFar(pair)) &&
+    pairs.every((pair) => isFailedOverToFar(pair) || (pair.standby === name && !waitsForIt(pair)));
 }
 
 // The link leads to an old primary that has not rejoined.

@@ -1,14 +1,14 @@
 // Numbers, times and verdicts in words and colours.
 
 const COLOURS = {
-  OK: "good", HEALTHY: "good", READY: "good", "objectives met": "good", ended: "good", REMOTE: "none", OFFLINE: "none",
+  OK: "good", HEALTHY: "good", READY: "good", "objectives met": "good", ended: "good", REMOTE: "none", OFFLINE: "none", AT_FAR_STANDBY: "none",
   LAGGING: "care", PAUSED: "care", PROMOTED: "care", DEGRADED: "care", aborted: "care", NOT_READY: "care", AT_RISK: "care", FAILED_OVER: "care", MOVING: "care",
 };
 const WORST_FIRST = ["bad", "care", "none", "good", "idle"];
 
 export const verdictText = (verdict) => verdict?.replaceAll("_", " ") ?? "not asked yet";
 export const linkTitle = (link) => `${link.or_from ? `${link.from} or ${link.or_from}` : link.from} → ${link.writes ?? link.to}`;
-export const pairTitle = (pair) => (pair.declared ? `Pair ${pair.name}` : `${pair.clusters[0]} and ${pair.clusters[1]}`);
+export const pairTitle = (pair) => (pair.declared ? `Pair ${pair.name}` : pair.far_of ? `Far standby of pair ${pair.far_of}` : `${pair.clusters[0]} and ${pair.clusters[1]}`);
 // A datacenter that has its cluster's name is left out.
 export const placeLabel = (cluster, prefix) => [prefix, cluster.datacenter !== cluster.name && cluster.datacenter, cluster.kind === "kafka" && "Apache Kafka"].filter(Boolean).join(" · ");
 export const colourOf = (verdict) => (verdict ? COLOURS[verdict] ?? "bad" : "none");
