@@ -16,6 +16,7 @@ FOUR_SHARDS = "env SEALANE_CPUS=4 SEALANE_HAND_OVER_ALL=1"
 # The slowest come first, so that the parallel workers end at about the same time.
 SHORT_FORMS = [
     ("site_loss", "tests/interop/site_loss --quick --faults=0", root),
+    ("far_standby", "tests/interop/far_standby --quick", root),
     ("kafka_security", "tests/interop/kafka_security --only users acls quotas"),
     ("kafka_tools", "tests/interop/kafka_tools --only topics"),
     ("connect", "tests/interop/connect --quick"),
@@ -54,6 +55,7 @@ LONG_FORMS = [
     ("endurance", "tests/chaos/endurance"),
     ("site_loss", "tests/interop/site_loss", root),
     ("pair_clients", "tests/interop/pair", root),
+    ("far_standby", "tests/interop/far_standby", root),
     ("client_matrix", "tests/interop/run --all"),
     ("client_matrix_three_brokers", "tests/interop/run --three-brokers"),
     ("after_mirror_maker", "tests/interop/after_mirror_maker"),

@@ -119,14 +119,14 @@ class Sites:
         self.apply()
         self.wait_ready()
 
-    def become_a_pair_with_scram(self, second_addresses=True, **keys):
-        """The applications get a security domain of their own, and log in as one user."""
+    def become_a_pair_with_scram(self, second_addresses=True, sasl=None, **keys):
+        """The applications get a security domain of their own, and log in as one user. `sasl` has more keys for that."""
         self.topology["domains"].append({"name": "shop"})
         self._create_domains("shop")
         for crossing in self.topology["crossings"]:
             crossing |= {"acls": True, "users": True}
         names = {"names": "orders.shop.example"} if second_addresses else {}
-        self.become_a_pair({"domain": "shop", "sasl": {"mechanisms": [MECHANISM]}} | names, acls=True, **keys)
+        self.become_a_pair({"domain": "shop", "sasl": {"mechanisms": [MECHANISM]} | (sasl or {})} | names, acls=True, **keys)
         self.reader.do(f"(umask 077; echo {self.password} > password) && sealane user set {USER} --pair={PAIR} --password-file=password")
         everything = "'--topic=*' '--group=*' '--transactional-id=*'"
         self.reader.do(f"sealane acl add --pair={PAIR} --allow-principal=User:{USER} --operation=all {everything}")
@@ -160,11 +160,11 @@ class Sites:
             "TLS_DIR": str(self.reader.work), "SASL_MECHANISM": MECHANISM, "SASL_USER": USER, "SASL_PASSWORD": self.password,
         } | ({"SHORT_TIMEOUTS": "1"} if short_timeouts else {})  # fmt: skip
 
-    def values(self, topic):
+    def values(self, topic, form=r"%s\n"):
         """Returns the committed records of a topic, as kcat reads them through the pair."""
         self.reader.write("kcat.conf", self.client_settings(short_timeouts=True)["LIBRDKAFKA_SETTINGS"] + "\n")
         # With a longer wait kcat never sees the end of a busy topic.
-        self.reader.do(f"kcat -F kcat.conf -C -t {topic} -e -q -X fetch.wait.max.ms=0 > values.txt")
+        self.reader.do(f"kcat -F kcat.conf -C -t {topic} -f '{form}' -e -q -X fetch.wait.max.ms=0 > values.txt")
         return (self.reader.work / "values.txt").read_text().splitlines()
 
     def salvaged(self, old_primary, topic):

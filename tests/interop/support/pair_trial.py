@@ -90,11 +90,13 @@ class Trial:
         self.checks.equal("no idempotent producer's record is stored twice", duplicated, [])
         self.checks.equal(f"none of {len(aborted)} aborted records is visible", sorted(aborted & stored.keys()), [])
 
-    def check_readers(self):
+    def check_readers(self, markers=frozenset()):
+        """`markers` has the (partition, offset) of the feed's transaction markers, which no consumer gets."""
         readers = [one for one in self.running if one.role.startswith("consumer") or one.role == applications.CONNECT]
         skipped = {}
         for one in readers:
             read = one.read.copy()
+            read |= {(partition, offset) for partition, offset in markers if (partition, offset + 1) in read}
             if gaps := [(partition, offset - 1) for partition, offset in read if offset and (partition, offset - 1) not in read]:
                 skipped[one.name] = gaps
         self.checks.equal(f"none of {len(readers)} consumers skipped a record", skipped, {})
