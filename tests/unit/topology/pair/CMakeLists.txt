@@ -27,3 +27,9 @@ sealane_test(topology_far_deployment_test
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status sealane_topology_deploy
          sealane_topology_backup
     TIMEOUT 900)
+# Drills and the console in a pair with a far standby.
+sealane_test(topology_far_drill_test
+    SOURCES far_drill_test.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_broker_config_file
+         sealane_mirror_config_file sealane_topology_plan sealane_topology_drill sealane_topology_console
+    TIMEOUT 900)
