@@ -21,7 +21,10 @@ bool link_has_all(const LinkState& part, const std::vector<MirrorLinkTopic>& ask
 
 // Why the name cannot be used; empty: it can.
 std::string taken_by(const Image& image, const LinkState& part, const LinkState& whole) {
-    if (part.kind != whole.kind || part.source_cluster_id != whole.source_cluster_id)
+    // The source of the whole link may have been rebuilt since the last split.
+    const bool has_same_source =
+        part.split_from == whole.name || part.source_cluster_id == whole.source_cluster_id;
+    if (part.kind != whole.kind || !has_same_source)
         return "link " + part.name + " is of another kind or source";
     for (const MirrorLinkTopic& topic : part.topics)
         if (image.topic(topic.target_topic) != nullptr)

@@ -9,6 +9,7 @@
 #include "broker/failover/roles.hpp"
 #include "broker/failover/standby.hpp"
 #include "common/failover/authority_epoch.hpp"
+#include "common/failover/authority_order.hpp"
 #include "common/kafka/codec/instantiate.hpp"
 #include "common/kafka/messages/mirror_renewal.hpp"
 
@@ -35,7 +36,8 @@ std::int32_t known_to_source(const Request& request) {
 // While this cluster was the standby, the link appended at the other cluster and bound topics
 // there. The mirror has read those bindings from the origins in the replicated log.
 LinkDecision adopt_origins(const LinkState& link, const Request& request) {
-    if (request.target_authority <= link.target_authority) return accept(&link, link);
+    if (!failover::replaces_period(request.target_authority, link.target_authority))
+        return accept(&link, link);
     LinkState changed = link;
     changed.target_authority = request.target_authority;
     changed.source_cluster_id = request.source_cluster_id;
@@ -47,8 +49,15 @@ LinkDecision adopt_origins(const LinkState& link, const Request& request) {
 
 // A cluster that was rebuilt with empty disks has a new id. A replica link accepts it as its source
 // if the link has replicated nothing, or if that cluster has since taken over from this one.
-bool accepts_rebuilt_source(const Image& image, const LinkState& link, const std::string& id) {
+// A failback link that has ended reads nothing. It accepts a far standby that has copies of this
+// cluster's topics, which the request then names.
+bool accepts_rebuilt_source(const Image& image, const LinkState& link, const Request& request) {
     if (link.kind != kafka::kReplicaLink) return false;
+    const auto is_here = [&image](const kafka::MirrorLinkTopic& copy) {
+        return image.topic(copy.source_topic_id) != nullptr;
+    };
+    if (kafka::has_opened(link.state) && std::ranges::any_of(request.topics, is_here)) return true;
+    const std::string& id = request.source_cluster_id;
     const FenceTable fences = FenceTable::of(image);
     return link.topics.empty() || std::ranges::any_of(fences.fences(), [&id](const auto& entry) {
                return entry.second.writer_cluster_id == id;
@@ -82,7 +91,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
     if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
         return adopt_origins(*link, request);
     if (link->source_cluster_id != request.source_cluster_id &&
-        !accepts_rebuilt_source(image, *link, request.source_cluster_id))
+        !accepts_rebuilt_source(image, *link, request))
         return refuse(
             ErrorCode::kInconsistentClusterId,
             "the link exists with source cluster " + link->source_cluster_id + ", not " +
@@ -91,7 +100,8 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         );
     // A far standby that has taken over reads nothing, and its pair may be rebuilt meanwhile.
     const bool reads = kafka::follows_source(link->state);
-    if (reads && request.source_reign != 0 && request.source_reign < link->source_reign)
+    if (reads && request.source_reign != 0 &&
+        failover::is_superseded(request.source_reign, link->source_reign))
         return refuse(
             ErrorCode::kFencedStateEpoch,
             "the link has been read from a cluster that began to write later",
@@ -112,8 +122,8 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
     // A mirror that reports no scope is older and would never withdraw these.
     if (request.scope.empty()) changed.reverse_scopes.clear();
     if (!request.scope.empty()) end_release(changed);
-    changed.source_reign = std::max(reads ? link->source_reign : 0, request.source_reign);
-    if (reads && changed.source_reign > link->source_reign) {
+    if (!reads || request.source_reign != 0) changed.source_reign = request.source_reign;
+    if (reads && changed.source_reign != link->source_reign) {
         ++changed.epoch;
         // The request names the topics that the source's new primary never got. A topic that it
         // has under such a name is a new origin, and no recreation that an operator must confirm.

@@ -1,6 +1,8 @@
 #pragma once
 // Which of two clusters is the primary.
 
+#include "common/failover/authority_order.hpp"
+
 #include <cstdint>
 #include <optional>
 
@@ -10,6 +12,7 @@ namespace sealane::failover {
 struct Standing {
     bool is_primary = false;
     // The sum of the authority epochs that it knows. It rises with each change of the primary.
+    // With a far standby, it is a period as in authority_order.hpp.
     std::int32_t authority = 0;
 };
 
@@ -23,8 +26,8 @@ enum class Primary : std::uint8_t { kFirst, kSecond, kNeither };
     const Standing assumed = first.value_or(Standing{true, 0});
     if (!second) return assumed.is_primary ? Primary::kFirst : Primary::kSecond;
     if (!assumed.is_primary) return second->is_primary ? Primary::kSecond : Primary::kNeither;
-    return second->is_primary && second->authority > assumed.authority ? Primary::kSecond
-                                                                       : Primary::kFirst;
+    const bool is_later = is_superseded(assumed.authority, second->authority);
+    return second->is_primary && is_later ? Primary::kSecond : Primary::kFirst;
 }
 
 }  // namespace sealane::failover

@@ -2,6 +2,7 @@
 
 #include "common/config/pair_logs.hpp"
 #include "common/failover/later_takeover.hpp"
+#include "common/link/far_role.hpp"
 
 #include <algorithm>
 #include <map>
@@ -58,30 +59,48 @@ const Fence* abandoning_fence(const Link& link, const kafka::MirrorLinksResponse
     return own;
 }
 
-PairOfClusters::PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std::string> links)
+PairOfClusters::PairOfClusters(
+    kafka::MirrorLinksResponse told, std::vector<std::string> links, const FarLinks& far
+)
     : told_(std::move(told)) {
-    const auto is_other = [&links](const std::string& name) {
-        return std::ranges::find(links, name) == links.end();
+    const auto is_near = [&links](const std::string& name) {
+        return std::ranges::count(links, name) > 0;
+    };
+    const auto is_other = [&](const std::string& name) {
+        return !is_near(name) && std::ranges::count(far.names, name) == 0;
     };
     std::erase_if(told_.links, [&](const Link& link) {
         return link.kind != kafka::kReplicaLink || is_other(link.name);
     });
     std::erase_if(told_.fences, [&](const Fence& fence) { return is_other(fence.link); });
+    near_link_count_ =
+        told_.links.size() - std::ranges::partition(told_.links, is_near, &Link::name).size();
+    near_fence_count_ =
+        told_.fences.size() - std::ranges::partition(told_.fences, is_near, &Fence::link).size();
+    if (!far.names.empty()) far_role_ = far_role_of(told_, far.names.front(), far.side);
+}
+
+std::span<const Link> PairOfClusters::near_links() const {
+    return std::span(told_.links).first(near_link_count_);
+}
+
+std::span<const Fence> PairOfClusters::near_fences() const {
+    return std::span(told_.fences).first(near_fence_count_);
 }
 
 void PairOfClusters::narrow_to(const NameTest& takes, const NameTest& overlaps) {
     const auto is_taken = [&takes](const kafka::MirrorLinkTopic& topic) {
         return takes(topic.source_topic);
     };
-    for (const Link& link : told_.links)
+    for (const Link& link : near_links())
         if (std::ranges::any_of(link.topics, is_taken)) deciding_.insert(link.name);
-    for (const Fence& fence : told_.fences)
+    for (const Fence& fence : near_fences())
         if (std::ranges::any_of(fence.topics, is_taken)) deciding_.insert(fence.link);
     if (!deciding_.empty()) return;
     const auto may_select = [&overlaps](const kafka::TopicPatterns& patterns) {
         return std::ranges::any_of(patterns.include, overlaps);
     };
-    for (const Link& link : told_.links)
+    for (const Link& link : near_links())
         if (!link.scope.empty() && std::ranges::all_of(link.scope.patterns, may_select))
             deciding_.insert(link.name);
 }
@@ -90,23 +109,23 @@ bool PairOfClusters::has_open_topics() const {
     const auto decides = [this](const std::string& link) {
         return deciding_.empty() || deciding_.contains(link);
     };
-    for (const Link& link : told_.links) {
+    for (const Link& link : near_links()) {
         if (link.topics.empty() || !decides(link.name)) continue;
         // Topics that the other side had deleted may stay fenced when the rest has come home.
         return kafka::has_opened(link.state) &&
-               std::ranges::none_of(told_.fences, [&link](const Fence& fence) {
+               std::ranges::none_of(near_fences(), [&link](const Fence& fence) {
                    return is_taken_back(link, fence);
                });
     }
-    return std::ranges::all_of(told_.fences, [&decides](const Fence& fence) {
+    return std::ranges::all_of(near_fences(), [&decides](const Fence& fence) {
         return fence.topics.empty() || !decides(fence.link);
     });
 }
 
 std::int32_t PairOfClusters::authority() const {
     std::map<std::string_view, std::int32_t> epochs;
-    for (const Link& link : told_.links) epochs[link.name] = link.authority_epoch;
-    for (const Fence& fence : told_.fences) {
+    for (const Link& link : near_links()) epochs[link.name] = link.authority_epoch;
+    for (const Fence& fence : near_fences()) {
         std::int32_t& epoch = epochs[fence.link];
         epoch = std::max(epoch, fence.authority_epoch);
     }
@@ -150,16 +169,18 @@ std::optional<Offset> PairOfClusters::cut_at(const TopicPartition& partition, Le
 }
 
 failover::Standing PairOfClusters::standing(std::optional<bool> is_first) const {
-    const bool took_over = std::ranges::any_of(told_.links, [](const Link& link) {
+    if (far_role_.side == failover::FarSide::kFar)
+        return {far_role_.is_open, failover::period_in_turn(far_role_.turn, 0)};
+    const bool took_over = std::ranges::any_of(near_links(), [](const Link& link) {
         return kafka::has_opened(link.state);
     });
     // A fence has no topics if the link had replicated none.
-    const bool was_replaced = std::ranges::any_of(told_.fences, [this](const Fence& fence) {
+    const bool was_replaced = std::ranges::any_of(near_fences(), [this](const Fence& fence) {
         return fence.writer_cluster_id != told_.cluster_id;
     });
-    return {
-        has_open_topics() && (!is_first || took_over || (*is_first && !was_replaced)), authority()
-    };
+    const bool is_primary =
+        has_open_topics() && (!is_first || took_over || (*is_first && !was_replaced));
+    return {is_primary && far_role_.is_open, failover::period_in_turn(far_role_.turn, authority())};
 }
 
 std::vector<std::string> PairOfClusters::cluster_ids() const {
@@ -169,9 +190,32 @@ std::vector<std::string> PairOfClusters::cluster_ids() const {
     return {ids.begin(), ids.end()};
 }
 
-bool PairOfClusters::has(std::string_view cluster_id) const {
-    const std::vector<std::string> ids = cluster_ids();
-    return std::ranges::find(ids, cluster_id) != ids.end();
+std::string PairOfClusters::first_cluster_id() const {
+    // The far link names the first cluster as its source, whichever it reads.
+    if (far_role_.side == failover::FarSide::kFar)
+        return told_.links.empty() ? told_.cluster_id : told_.links.front().source_cluster_id;
+    std::set<std::string> others;
+    for (const Link& link : near_links()) others.insert(link.source_cluster_id);
+    for (const Fence& fence : near_fences()) others.insert(fence.writer_cluster_id);
+    others.erase("");
+    others.erase(told_.cluster_id);
+    return others.empty() ? told_.cluster_id : *others.begin();
+}
+
+bool PairOfClusters::is_known_as(
+    std::string_view cluster_id,
+    const std::vector<kafka::MirrorLinkTopic>& bound,
+    const TopicIdOf& id_here
+) const {
+    if (cluster_id.empty()) return false;
+    if (std::ranges::count(cluster_ids(), cluster_id) > 0) return true;
+    if (told_.fences.empty() && std::ranges::none_of(told_.links, kafka::has_opened, &Link::state))
+        return false;
+    return bound.empty() || std::ranges::any_of(bound, [&](const kafka::MirrorLinkTopic& topic) {
+               const Uuid id = id_here(topic.source_topic);
+               return !id.is_zero() && (id == topic.source_topic_id ||
+                                        continues(topic.source_topic, id, topic.source_topic_id));
+           });
 }
 
 bool PairOfClusters::continues(std::string_view name, const Uuid& id, const Uuid& other) const {

@@ -1,14 +1,15 @@
 #pragma once
-// Two clusters that hold the same topics and take turns in writing them, as one of them tells it:
-// by the replica links that join them. Whoever reads "from the pair" reads from the one that
-// writes.
+// The members of a pair, as one of them reports them by the replica links that join them: two near
+// clusters, and perhaps a far standby. A link from the pair reads the member that is the primary.
 
+#include "common/failover/far_role.hpp"
 #include "common/failover/primary.hpp"
 #include "common/kafka/messages/mirror.hpp"
 
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,10 +29,17 @@ namespace sealane::client {
     const kafka::MirrorLinksResponse::Link& link, const kafka::MirrorLinksResponse& target
 );
 
+struct FarLinks {
+    std::vector<std::string> names;  // the far link, then its failback links; empty: no far standby
+    failover::FarSide side = failover::FarSide::kNear;  // of the reporting cluster
+};
+
 class PairOfClusters {
  public:
-    // `links`: the names of the replica links between the two, in one or both directions.
-    PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std::string> links);
+    // `links`: the names of the replica links between the near clusters, in one or both directions.
+    PairOfClusters(
+        kafka::MirrorLinksResponse told, std::vector<std::string> links, const FarLinks& far = {}
+    );
 
     // Links for other topics may have the other primary. From now on standing() considers only
     // the links with a topic that `takes` selects. The first primary has no such link; there it
@@ -43,10 +51,20 @@ class PairOfClusters {
     // replicated, only `is_first` tells the two clusters apart, and without it both count as
     // primaries.
     [[nodiscard]] failover::Standing standing(std::optional<bool> is_first = std::nullopt) const;
-    // The ids of the two clusters, as far as this one knows them.
+    // The ids of the members, as far as this one knows them.
     [[nodiscard]] std::vector<std::string> cluster_ids() const;
-    // Whether the id is of one of the two, as far as this one knows.
-    [[nodiscard]] bool has(std::string_view cluster_id) const;
+    // For a member other than the first: the id of the first, or its own if it knows no other.
+    [[nodiscard]] std::string first_cluster_id() const;
+    // Whether this cluster is a member of the pair that a link knows by `cluster_id` and by its
+    // `bound` topics. That ID may belong to a member that has been rebuilt since, so a cluster that
+    // has taken part in a takeover is also recognized by a topic, or if the link has bound none.
+    // `id_here` returns the ID of this cluster's topic, or zero.
+    using TopicIdOf = std::function<Uuid(const std::string&)>;
+    [[nodiscard]] bool is_known_as(
+        std::string_view cluster_id,
+        const std::vector<kafka::MirrorLinkTopic>& bound,
+        const TopicIdOf& id_here
+    ) const;
     // Whether the topic `name`, which has `id` here, goes on where the one with the id `other`
     // ended: the same records at the same offsets.
     [[nodiscard]] bool continues(std::string_view name, const Uuid& id, const Uuid& other) const;
@@ -71,7 +89,13 @@ class PairOfClusters {
     [[nodiscard]] bool has_open_topics() const;
     [[nodiscard]] std::int32_t authority() const;
 
-    kafka::MirrorLinksResponse told_;  // of those links only
+    [[nodiscard]] std::span<const kafka::MirrorLinksResponse::Link> near_links() const;
+    [[nodiscard]] std::span<const kafka::MirrorLinksResponse::Fence> near_fences() const;
+
+    kafka::MirrorLinksResponse told_;  // of the members' links only, the near ones first
+    std::size_t near_link_count_ = 0;
+    std::size_t near_fence_count_ = 0;
+    failover::FarRole far_role_;
     std::set<std::string> deciding_;   // the links that standing() heeds; empty: all
 };
 

@@ -242,6 +242,10 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("other.peer", half.other_peer, config::not_empty());
     reader.optional("other.source", half.other_source, config::not_empty());
     reader.optional("pair.links", half.pair_links, config::not_empty());
+    reader.optional("far.socket", half.far_socket);
+    reader.optional("far.peer", half.far_peer, config::not_empty());
+    reader.optional("far.source", half.far_source, config::not_empty());
+    reader.optional("pair.far.links", half.pair_far_links, config::not_empty());
     reader.optional("peer.intermittent", half.has_intermittent_peer);
     reader.optional("origins.relay", half.relays);
     reader.optional("origins.other.paths", half.other_paths, config::not_empty());
@@ -251,6 +255,7 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("target.pair", half.target_pair, config::not_empty());
     reader.optional("target.cluster", half.target_cluster, config::not_empty());
     reader.optional("target.links", half.target_links, config::not_empty());
+    reader.optional("target.far.links", half.target_far_links, config::not_empty());
     read_names(reader, "synchronous", half.synchronous_include, half.synchronous_exclude);
     reader.optional("witness.socket", half.witness_socket);
     reader.optional("witness.peer", half.witness_peer, config::not_empty());

@@ -69,8 +69,10 @@ Status validate_synchronous(const HalfConfig& half) {
 Status validate_second_mirrors(const HalfConfig& half) {
     if (half.standby_is_quick && !half.standby) return bad(half, "standby.quick needs standby");
     for (const auto& [first, second] : half.second_mirrors) {
-        const bool is_called = (first == half.socket && !half.peer.empty()) ||
-                               (first == half.other_socket && !half.other_peer.empty()) ||
+        const auto is_there = [&first](const SourceSide& side) {
+            return side.socket == first && !side.peer.empty();
+        };
+        const bool is_called = std::ranges::any_of(half.sources(), is_there) ||
                                (first == half.witness_socket && !half.witness_peer.empty());
         const auto leads_here = [&first](const auto& entry) {
             return entry.second == first && entry.first != first;
@@ -98,21 +100,46 @@ Status validate_meeting(const HalfConfig& half, const MirrorConfig& config) {
         return bad(half, "its peer comes over the network: links.address is needed");
     }
     if (half.socket == runtime::Endpoint{}) return bad(half, "a socket is needed");
-    SEALANE_CHECK(validate_place(half, config, half.socket, half.peer));
-    if (!half.other_socket) return {};
-    return validate_place(half, config, *half.other_socket, half.other_peer);
+    for (const SourceSide& side : half.sources())
+        SEALANE_CHECK(validate_place(half, config, side.socket, side.peer));
+    return {};
+}
+
+Status validate_source_pair(const HalfConfig& half) {
+    if (half.other_socket.has_value() != !half.pair_links.empty())
+        return bad(half, "other.socket and pair.links go together: name both or neither");
+    if (half.far_socket.has_value() != !half.pair_far_links.empty())
+        return bad(half, "far.socket and pair.far.links go together: name both or neither");
+    if (half.far_socket && (!half.other_socket || half.kind != LinkKind::kAggregate))
+        return bad(half, "far.socket is for an aggregate link with other.socket; remove it");
+    if (half.other_socket && half.kind == LinkKind::kReplica &&
+        (half.lease > Duration(0) || half.into_kafka || half.acls || !half.pair.empty()))
+        return bad(
+            half,
+            "a replica link from a pair cannot have lease.ms, kafka.target, acls or pair; remove "
+            "that key"
+        );
+    return {};
 }
 
 Status validate_target_pair(const HalfConfig& half) {
     const bool is_producer = half.role == HalfRole::kProducer;
+    const std::size_t members = half.target_pair.size();
+    if (is_producer && (members == 3) == half.target_far_links.empty())
+        return bad(half, "target.far.links goes with a third cluster in target.pair");
     if (half.target_pair.empty()) {
         if (half.target_cluster.empty() && half.target_links.empty()) return {};
         return bad(half, "target.cluster and target.links need target.pair");
     }
     if (half.kind == LinkKind::kReplica)
         return bad(half, "a replica link has one target; remove target.pair");
-    if (half.target_pair.size() != 2 || half.target_pair[0] == half.target_pair[1])
-        return bad(half, "target.pair must name two clusters: the primary, then its standby");
+    if (members < 2 || members > 3 ||
+        std::set(half.target_pair.begin(), half.target_pair.end()).size() != members)
+        return bad(
+            half,
+            "target.pair must name two clusters: the primary, then its standby. A far standby "
+            "may follow them"
+        );
     if (std::ranges::find(half.target_pair, half.own_target()) == half.target_pair.end())
         return bad(
             half,
@@ -218,16 +245,7 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
             "a principal that may read one source topic would also read the other sources' "
             "records: remove acls, or let target.topic contain {topic}"
         );
-    if (half.other_socket.has_value() != !half.pair_links.empty())
-        return bad(half, "other.socket and pair.links go together: name both or neither");
-    if (half.other_socket && half.kind == LinkKind::kReplica &&
-        (half.lease > Duration(0) || half.into_kafka || half.acls || !half.pair.empty()))
-        return bad(
-            half,
-            "a replica link from a pair cannot have lease.ms, kafka.target, acls or pair; remove "
-            "that key"
-        );
-    return {};
+    return validate_source_pair(half);
 }
 
 Status validate_backups(const MirrorConfig& config) {
@@ -269,13 +287,21 @@ std::string HalfConfig::own_target() const {
     return role == HalfRole::kProducer ? cluster : target_cluster;
 }
 
-std::string HalfConfig::other_target() const {
-    if (target_pair.empty()) return {};
-    return own_target() == target_pair.front() ? target_pair.back() : target_pair.front();
+std::vector<std::string> HalfConfig::other_targets() const {
+    std::vector<std::string> others = target_pair;
+    std::erase(others, own_target());
+    return others;
+}
+
+std::vector<SourceSide> HalfConfig::sources() const {
+    std::vector<SourceSide> sides{{socket, peer, source}};
+    if (other_socket) sides.push_back({*other_socket, other_peer, other_source});
+    if (far_socket) sides.push_back({*far_socket, far_peer, far_source, true});
+    return sides;
 }
 
 std::set<std::string> HalfConfig::peers() const {
-    std::set<std::string> all{peer, other_peer, witness_peer};
+    std::set<std::string> all{peer, other_peer, far_peer, witness_peer};
     all.erase("");
     return all;
 }

@@ -75,6 +75,14 @@ struct LinkAccess {
     friend bool operator==(const LinkAccess&, const LinkAccess&) = default;
 };
 
+// Where a producer half meets the consumer half of one source cluster.
+struct SourceSide {
+    runtime::Endpoint socket;
+    std::string peer;
+    std::string cluster;  // empty on one host
+    bool is_far = false;  // the far standby of a pair
+};
+
 // One half of one link. The patterns are those of NameFilter (mirror/link/name_filter.hpp). Both
 // halves filter: the consumer half's patterns say what may leave its domain, the producer half's
 // what it takes in.
@@ -115,11 +123,18 @@ struct HalfConfig : config::LinkOptions {
     std::string other_peer = {};
     std::string other_source = {};
     std::vector<std::string> pair_links = {};
-    // An aggregate link whose target is an active/passive pair has both halves once for each of the
-    // two clusters. The first cluster is the primary until a failover.
+    // The same for that pair's far standby. The far link is the first of its links.
+    std::optional<runtime::Endpoint> far_socket = std::nullopt;
+    std::string far_peer = {};
+    std::string far_source = {};
+    std::vector<std::string> pair_far_links = {};
+    // An aggregate link whose target is an active/passive pair has both halves once for each
+    // member. The first is the primary until a failover, and a third is the far standby.
     std::vector<std::string> target_pair = {};
-    std::string target_cluster = {};             // consumer half: the one of the two that it serves
-    std::vector<std::string> target_links = {};  // producer half: the replica links between the two
+    std::string target_cluster = {};  // consumer half: the member that it serves
+    // Producer half: the replica links of that pair, like `pair_links` and `pair_far_links`.
+    std::vector<std::string> target_links = {};
+    std::vector<std::string> target_far_links = {};
     // Both halves: the source is an aggregate, and its records keep their first origins.
     bool relays = false;
     bool has_intermittent_peer = false;  // the other half's site may be offline
@@ -128,7 +143,7 @@ struct HalfConfig : config::LinkOptions {
     // Producer half: the links that must catch up with a topic before this one begins it.
     std::vector<std::string> refill_links = {};
     bool is_refill = false;  // producer half of such a link
-    // Consumer half at the second cluster of a pair: a new link names the first as its source, so
+    // Consumer half at a further member of a pair: a new link names the first as its source, so
     // that all paths agree on the origin.
     bool names_first_of_pair = false;
     // Replica links: clients write at the source only while the target or the witness has promised,
@@ -169,10 +184,12 @@ struct HalfConfig : config::LinkOptions {
         const;
     // The name at the target of a source topic.
     [[nodiscard]] std::string target_topic_of(const std::string& source_topic) const;
-    // The cluster of `target_pair` that this half works for, and the other one. Both are empty for
+    // Producer half: its only source, or the members of its pair in their order.
+    [[nodiscard]] std::vector<SourceSide> sources() const;
+    // The cluster of `target_pair` that this half works for, and the other ones. Both are empty for
     // a link with one target.
     [[nodiscard]] std::string own_target() const;
-    [[nodiscard]] std::string other_target() const;
+    [[nodiscard]] std::vector<std::string> other_targets() const;
     // The principals of the mirrors on other hosts that this half calls or admits.
     [[nodiscard]] std::set<std::string> peers() const;
     [[nodiscard]] bool is_for_second_target() const {

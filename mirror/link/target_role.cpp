@@ -28,6 +28,20 @@ PairWord TargetReports::of(const std::string& link, const std::string& target, I
     return now - heard < kTargetReportLifetime ? state : PairWord{};
 }
 
+PairWord TargetReports::of_others(
+    const std::string& link, const std::vector<std::string>& targets, Instant now
+) const {
+    PairWord latest;
+    bool has_all = true;
+    for (const std::string& target : targets) {
+        const PairWord report = of(link, target, now);
+        has_all = has_all && report.reign > 0;
+        if (failover::primary_of(latest.standing(), report.standing()) != failover::Primary::kFirst)
+            latest = report;
+    }
+    return latest.writes || has_all ? latest : PairWord{};
+}
+
 OriginBindings bindings_in(const std::vector<PartitionOrigins>& partitions) {
     std::set<Uuid> replaced;
     for (const PartitionOrigins& partition : partitions) {

@@ -1,5 +1,5 @@
 #pragma once
-// Decisions for an aggregate link whose target is an active/passive pair: which of the two producer
+// Decisions for an aggregate link whose target is an active/passive pair: which of the producer
 // halves appends, and which source topics a new primary continues. A core.
 
 #include "common/base/time.hpp"
@@ -31,7 +31,7 @@ struct TargetFacts {
 };
 [[nodiscard]] TargetRole role_of(const TargetFacts& facts);
 
-// What the targets of each link have last reported to the consumer halves of one process. The two
+// What the targets of each link have last reported to the consumer halves of one process. The
 // targets are in different security domains and may be isolated from each other.
 class TargetReports {
  public:
@@ -39,6 +39,11 @@ class TargetReports {
     // Reign 0 if there is no report, or only an expired one.
     [[nodiscard]] PairWord of(const std::string& link, const std::string& target, Instant now)
         const;
+    // The report of the latest primary among `targets`. Without one it is that of a standby, but
+    // only if all have reported, because a silent target may be the primary.
+    [[nodiscard]] PairWord of_others(
+        const std::string& link, const std::vector<std::string>& targets, Instant now
+    ) const;
 
  private:
     std::map<std::pair<std::string, std::string>, std::pair<PairWord, Instant>> reports_;

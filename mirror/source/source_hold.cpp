@@ -52,8 +52,10 @@ SourceHold::SourceHold(HalfContext& context, Takes takes)
     : context_(context),
       takes_(std::move(takes)),
       log_(context.world.log("mirror.source")),
-      name_(kafka::hold_name(context.half.link, context.half.own_target())),
-      other_name_(kafka::hold_name(context.half.link, context.half.other_target())) {}
+      name_(kafka::hold_name(context.half.link, context.half.own_target())) {
+    for (const std::string& target : context.half.other_targets())
+        other_names_.push_back(kafka::hold_name(context.half.link, target));
+}
 
 void SourceHold::carried(
     const TopicPartition& partition, const Uuid& topic, Offset offset, LeaderEpoch last_epoch
@@ -64,7 +66,7 @@ void SourceHold::carried(
 }
 
 void SourceHold::began(const TopicPartition& partition, const Uuid& topic, Offset offset) {
-    if (other_name_ == name_) return;
+    if (other_names_.empty()) return;
     Offset& first = held_partition(begun_, partition, topic).carried;
     if (first == kNoOffset || offset < first) first = offset;
 }
@@ -84,7 +86,7 @@ Task<void> SourceHold::loop(runtime::TaskGroup& tasks) {
         next =
             context_.world.now() + std::max<Duration>(kTellEvery, kForEachTopic * changed_.size());
         Status told = co_await tell();
-        if (told) told = co_await hold_for_other_target();
+        if (told) told = co_await hold_for_other_targets();
         if (told) told = co_await release_former();
         if (!told && keeps_nothing(told.error().code())) {
             log_.info(
@@ -137,7 +139,8 @@ Task<Status> SourceHold::find_known() {
             for (const MirrorHold::Partition& one : hold.partitions)
                 raise_purge_baseline({hold.topic_id, one.partition_index}, one.purge_baseline);
             held_[hold.topic_id] = hold.topic;
-        } else if (hold.link != other_name_ && kafka::is_hold_of(hold.link, context_.half.link)) {
+        } else if (std::ranges::count(other_names_, hold.link) == 0 &&
+                   kafka::is_hold_of(hold.link, context_.half.link)) {
             former_.push_back({hold.link, hold.topic, hold.topic_id, {}});
         }
     }
@@ -170,11 +173,18 @@ Task<Status> SourceHold::send(std::string name, std::vector<MirrorHold> holds) {
     co_return Status{};
 }
 
-Task<Status> SourceHold::hold_for_other_target() {
+Task<Status> SourceHold::hold_for_other_targets() {
     if (begun_.empty()) co_return Status{};
     const auto told = begun_;
+    for (const std::string& name : other_names_) SEALANE_CO_CHECK(co_await add_missing(name, told));
+    for (const auto& [id, hold] : told)
+        if (begun_.at(id) == hold) begun_.erase(id);
+    co_return Status{};
+}
+
+Task<Status> SourceHold::add_missing(std::string name, std::map<Uuid, MirrorHold> holds) {
     kafka::MirrorLinksRequest request;
-    request.link_name = other_name_;
+    request.link_name = name;
     const Instant deadline = context_.world.now() + kPatience;
     SEALANE_CO_TRY(const auto answer, co_await context_.cluster.send_any(request, deadline));
     std::set<std::pair<Uuid, PartitionId>> held;
@@ -182,16 +192,13 @@ Task<Status> SourceHold::hold_for_other_target() {
         for (const MirrorHold::Partition& partition : hold.partitions)
             held.emplace(hold.topic_id, partition.partition_index);
     std::vector<MirrorHold> missing;
-    for (auto [id, hold] : told) {
+    for (auto& [id, hold] : holds) {
         std::erase_if(hold.partitions, [&](const MirrorHold::Partition& partition) {
             return held.contains({id, partition.partition_index});
         });
         if (!hold.partitions.empty()) missing.push_back(std::move(hold));
     }
-    SEALANE_CO_CHECK(co_await send(other_name_, std::move(missing)));
-    for (const auto& [id, hold] : told)
-        if (begun_.at(id) == hold) begun_.erase(id);
-    co_return Status{};
+    co_return co_await send(std::move(name), std::move(missing));
 }
 
 // A former hold stays until this one has taken its place.

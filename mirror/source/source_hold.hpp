@@ -1,7 +1,7 @@
 #pragma once
 // SourceHold: tells a Sealane source how far the link has carried its topics, so that retention
 // there waits for the rest. Part of one source session. Other sources delete when they like.
-// A link with two targets has a hold for each, so retention waits for the one that is behind.
+// A link with several targets has a hold for each, so retention waits for the one that is behind.
 
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
@@ -29,7 +29,7 @@ class SourceHold {
         Offset offset,
         LeaderEpoch last_epoch = kNoLeaderEpoch
     );
-    // The link reads the partition from `offset` on. If the other target has no hold there yet,
+    // The link reads the partition from `offset` on. If another target has no hold there yet,
     // because it lacks the partition or its mirror is down, it gets one at that offset.
     void began(const TopicPartition& partition, const Uuid& topic, Offset offset);
     void hear(const AuthorityWord& word);
@@ -56,7 +56,11 @@ class SourceHold {
     // Topics that were held and are not the link's any more.
     [[nodiscard]] std::vector<kafka::MirrorHold> released();
     [[nodiscard]] runtime::Task<Status> tell();
-    [[nodiscard]] runtime::Task<Status> hold_for_other_target();
+    [[nodiscard]] runtime::Task<Status> hold_for_other_targets();
+    // Stores those of `holds` whose partitions the hold `name` lacks.
+    [[nodiscard]] runtime::Task<Status> add_missing(
+        std::string name, std::map<Uuid, kafka::MirrorHold> holds
+    );
     [[nodiscard]] runtime::Task<Status> release_former();
     [[nodiscard]] runtime::Task<Status> send(
         std::string name, std::vector<kafka::MirrorHold> holds
@@ -66,12 +70,12 @@ class SourceHold {
     Takes takes_;
     runtime::Log log_;
     std::string name_;
-    std::string other_name_;  // the same as name_ for a link with one target
+    std::vector<std::string> other_names_;  // of the holds of the other targets
     bool target_writes_ = false;
     bool asked_ = false;
     std::map<Uuid, std::string> held_;           // at the source
     std::map<Uuid, kafka::MirrorHold> changed_;  // not told yet
-    std::map<Uuid, kafka::MirrorHold> begun_;    // for the other target, not told yet
+    std::map<Uuid, kafka::MirrorHold> begun_;    // for the other targets, not told yet
     std::vector<kafka::MirrorHold> former_;      // for targets that the link no longer has
     std::map<PartitionKey, Offset> baselines_;
     std::set<Uuid> raised_;  // topics with a baseline that the source does not have yet

@@ -9,6 +9,10 @@ namespace sealane::mirror {
 SourcePair::SourcePair(client::ClusterClient& cluster, const Hello& hello)
     : cluster_(cluster),
       links_(hello.pair_links),
+      far_{
+          hello.far_links,
+          hello.calls_far_standby ? failover::FarSide::kFar : failover::FarSide::kNear
+      },
       source_cluster_id_(hello.source_cluster_id),
       known_(hello.known_topics),
       topics_(hello.topics_include, hello.topics_exclude),
@@ -17,7 +21,7 @@ SourcePair::SourcePair(client::ClusterClient& cluster, const Hello& hello)
 runtime::Task<Status> SourcePair::look(Instant deadline) {
     SEALANE_CO_TRY(auto told, co_await cluster_.send_any(kafka::MirrorLinksRequest{}, deadline));
     if (told.error_code != ErrorCode::kNone) co_return fail(told.error_code, "its links");
-    pair_.emplace(std::move(told), links_);
+    pair_.emplace(std::move(told), links_, far_);
     const auto overlaps = [this](const std::string& glob) {
         return std::ranges::any_of(patterns_, [&glob](const std::string& own) {
             return config::globs_overlap(own, glob);
@@ -33,11 +37,15 @@ PairWord SourcePair::word() const {
     return {standing.authority + 1, standing.is_primary};
 }
 
-std::string SourcePair::told_cluster_id(bool prefers_other) const {
-    if (prefers_other && source_cluster_id_.empty() && pair_)
-        for (const std::string& id : pair_->cluster_ids())
-            if (!id.empty() && id != cluster_.metadata().cluster_id()) return id;
-    const bool known = !source_cluster_id_.empty() && pair_ && pair_->has(source_cluster_id_);
+Uuid SourcePair::id_here(const std::string& topic) const {
+    const client::TopicInfo* here = cluster_.metadata().topic(topic);
+    return here == nullptr ? Uuid{} : here->id;
+}
+
+std::string SourcePair::told_cluster_id(bool names_first) const {
+    if (names_first && source_cluster_id_.empty() && pair_) return pair_->first_cluster_id();
+    const auto id_of = [this](const std::string& topic) { return id_here(topic); };
+    const bool known = pair_ && pair_->is_known_as(source_cluster_id_, known_, id_of);
     return known ? source_cluster_id_ : cluster_.metadata().cluster_id();
 }
 
@@ -51,8 +59,7 @@ bool SourcePair::is_known(const std::string& topic, const Uuid& id) const {
 std::vector<kafka::MirrorLinkTopic> SourcePair::lost_topics() const {
     std::vector<kafka::MirrorLinkTopic> lost;
     for (const kafka::MirrorLinkTopic& known : known_) {
-        const client::TopicInfo* here = cluster_.metadata().topic(known.source_topic);
-        const Uuid id = here == nullptr ? Uuid{} : here->id;
+        const Uuid id = id_here(known.source_topic);
         if (pair_->never_got(known.source_topic, id, known.source_topic_id)) lost.push_back(known);
     }
     return lost;

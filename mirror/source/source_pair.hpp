@@ -1,7 +1,7 @@
 #pragma once
 // SourcePair: one cluster of a pair that takes turns, as its consumer half sees it. The target
 // knows the topics of the pair by the ids and the cluster id that they first came with; this
-// translates, so that nothing else has to know which of the two is read.
+// translates, so that nothing else has to know which member is read.
 
 #include "common/client/cluster_client.hpp"
 #include "common/client/log_extents.hpp"
@@ -18,8 +18,8 @@ class SourcePair {
     [[nodiscard]] runtime::Task<Status> look(Instant deadline);
 
     [[nodiscard]] PairWord word() const;
-    [[nodiscard]] std::string told_cluster_id(bool prefers_other) const;
-    // The ids of both clusters. Call it only after a successful look().
+    [[nodiscard]] std::string told_cluster_id(bool names_first) const;
+    // The ids of the members. Call it only after a successful look().
     [[nodiscard]] std::vector<std::string> cluster_ids() const { return pair_->cluster_ids(); }
     // Whether the topic that has `id` here is the one that has `other` at the other cluster.
     [[nodiscard]] bool continues(const std::string& topic, const Uuid& id, const Uuid& other)
@@ -41,8 +41,11 @@ class SourcePair {
     ) const;
 
  private:
+    [[nodiscard]] Uuid id_here(const std::string& topic) const;
+
     client::ClusterClient& cluster_;
     std::vector<std::string> links_;
+    client::FarLinks far_;
     std::string source_cluster_id_;
     std::vector<kafka::MirrorLinkTopic> known_;
     NameFilter topics_;

@@ -6,6 +6,7 @@
 #include "common/client/bootstrap_recheck.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
+#include "mirror/link/far_link.hpp"
 #include "mirror/link/link_verdict.hpp"
 #include "mirror/source/source_views.hpp"
 
@@ -29,6 +30,24 @@ bool has_asynchronous_topics(const HalfConfig& half) {
     };
     return !half.synchronous_exclude.empty() ||
            !std::ranges::all_of(half.topics_include, is_synchronous);
+}
+
+// A new standby counts as a primary until its link reaches it, and knows only its own ID till then.
+// All members of a pair with a far standby learn the first cluster's, so a new link can wait.
+bool would_name_wrong_origin(
+    const HalfContext& context, const Hello& hello, const Welcome& welcome
+) {
+    const bool has_far_standby = !hello.far_links.empty() || !context.half.far_pair.empty();
+    return has_far_standby && context.half.names_first_of_pair && hello.source_cluster_id.empty() &&
+           welcome.cluster_id == context.cluster.metadata().cluster_id();
+}
+
+// Returns nothing after an error. The target then refuses this session, and tries another.
+Task<std::vector<kafka::MirrorLinkTopic>> topics_of_far_link(HalfContext& context) {
+    const kafka::MirrorLinksRequest request{context.half.reverse_link, ""};
+    const auto report = co_await context.cluster.send_any(request, context.world.now() + kPatience);
+    if (!report || report->links.empty()) co_return std::vector<kafka::MirrorLinkTopic>{};
+    co_return report->links.front().topics;
 }
 
 }  // namespace
@@ -236,6 +255,9 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
         if (!welcome.cluster_id.empty() && welcome.cluster_id == hello.target_cluster_id)
             welcome.refusal = same_cluster_refusal(welcome.cluster_id);
         welcome.authority_epoch = co_await fence_.own_epoch(context_.world.now() + patience);
+        if (is_failback_link(context_.half) && !hello.source_cluster_id.empty() &&
+            hello.source_cluster_id != welcome.cluster_id)
+            welcome.copied_topics = co_await topics_of_far_link(context_);
     } else {
         welcome.refusal = "source cluster " + context_.half.cluster +
                           " cannot be reached: " + known.error().to_string();
@@ -276,6 +298,8 @@ Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
                           " does not tell whether clients write to it: " + told.error().to_string();
     } else if (!only_looks_ && !welcome.pair.writes) {
         welcome.refusal = "clients do not write to " + context_.half.cluster + " now";
+    } else if (!only_looks_ && would_name_wrong_origin(context_, hello, welcome)) {
+        welcome.refusal = context_.half.cluster + " has not met the first cluster of its pair yet";
     }
 }
 
@@ -285,7 +309,14 @@ void SourceSession::welcome_target(const Hello& hello, Welcome& welcome) {
     target_state_ = hello.target_state;
     report_target();
     welcome.other_target = other_target();
-    welcome.source_cluster_ids = pair_ ? pair_->cluster_ids() : std::vector{welcome.cluster_id};
+    welcome.source_cluster_ids = {welcome.cluster_id};
+    if (!pair_) return;
+    std::ranges::copy(pair_->cluster_ids(), std::back_inserter(welcome.source_cluster_ids));
+    const client::MetadataCache& metadata = context_.cluster.metadata();
+    for (const std::string& name : metadata.topic_names())
+        if (const client::TopicInfo* topic = metadata.topic(name);
+            topic != nullptr && topics_.takes(name))
+            welcome.source_topic_ids.push_back(topic->id);
 }
 
 void SourceSession::report_target() {
@@ -296,7 +327,7 @@ void SourceSession::report_target() {
 
 PairWord SourceSession::other_target() const {
     const HalfConfig& half = context_.half;
-    return context_.targets.of(half.link, half.other_target(), context_.world.now());
+    return context_.targets.of_others(half.link, half.other_targets(), context_.world.now());
 }
 
 void SourceSession::note_stored(const std::vector<StoredTo>& stored) {

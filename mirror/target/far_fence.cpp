@@ -46,14 +46,14 @@ AuthorityWord authority_of(
     return word;
 }
 
-Task<Result<PairWord>> fence_pair_cluster(
-    LinkBoard& board, runtime::Endpoint socket, AuthorityWord word
-) {
+Task<Result<PairWord>> fence_pair_cluster(LinkBoard& board, SourceSide side, AuthorityWord word) {
     runtime::World& world = board.world();
-    SEALANE_CO_TRY(Meeting met, co_await meet_any_at(board.context, socket, kFenceCallTimeout));
+    SEALANE_CO_TRY(
+        Meeting met, co_await meet_any_at(board.context, side.socket, kFenceCallTimeout)
+    );
     runtime::TaskGroup call(world);
     const auto stream = frames_over(world, call, std::move(met));
-    Hello hello = hello_of(board, socket);
+    Hello hello = hello_of(board, side);
     hello.only_looks = true;
     hello.views_of.clear();
     hello.knows_channels = false;
@@ -66,9 +66,7 @@ Task<Result<PairWord>> fence_pair_cluster(
     co_return role;
 }
 
-Task<void> keep_pair_cluster_fenced(
-    LinkBoard& board, runtime::Endpoint socket, runtime::TaskGroup& tasks
-) {
+Task<void> keep_pair_cluster_fenced(LinkBoard& board, SourceSide side, runtime::TaskGroup& tasks) {
     runtime::World& world = board.world();
     const kafka::MirrorLinksRequest request{board.context.half.link, ""};
     AuthorityWord stored;
@@ -80,7 +78,7 @@ Task<void> keep_pair_cluster_fenced(
         const auto& link = report->links.front();
         AuthorityWord word = authority_of(link, link.source_cluster_id, report->cluster_id);
         if (word.epoch == 0 || (word == stored && world.now() < repeat_at)) continue;
-        if (!co_await fence_pair_cluster(board, socket, word)) continue;
+        if (!co_await fence_pair_cluster(board, side, word)) continue;
         repeat_at =
             world.now() +
             (AuthorityEpoch{word.epoch}.target_writes() ? kRepeatFenceEvery : kRepeatReleaseEvery);

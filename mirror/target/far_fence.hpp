@@ -16,12 +16,12 @@ namespace sealane::mirror {
 
 // Returns the cluster's role in its pair after it has stored `word`.
 [[nodiscard]] runtime::Task<Result<PairWord>> fence_pair_cluster(
-    LinkBoard& board, runtime::Endpoint socket, AuthorityWord word
+    LinkBoard& board, SourceSide side, AuthorityWord word
 );
 
 // Delivers every change of the link's authority epoch to one cluster, until `tasks` stops.
 [[nodiscard]] runtime::Task<void> keep_pair_cluster_fenced(
-    LinkBoard& board, runtime::Endpoint socket, runtime::TaskGroup& tasks
+    LinkBoard& board, SourceSide side, runtime::TaskGroup& tasks
 );
 
 }  // namespace sealane::mirror

@@ -103,8 +103,8 @@ struct LinkBoard {
     HalfContext context;
     // The halves' connection; null while there is none.
     FrameStream* stream = nullptr;
-    // To the other cluster of a pair, to learn when clients write there; null while there is none.
-    FrameStream* other_stream = nullptr;
+    // To the other members of a pair, to learn when clients write there.
+    std::vector<FrameStream*> other_streams;
     // Set when the target serves no mirror API: Apache Kafka.
     ForeignTarget* foreign = nullptr;
     bool is_leaving = false;        // no further transaction may begin there

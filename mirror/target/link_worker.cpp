@@ -126,7 +126,7 @@ Task<Status> LinkWorker::run_session(runtime::TaskGroup& tasks, std::size_t turn
 }
 
 Task<Status> LinkWorker::greet(RecordIntake& intake) {
-    Hello hello = hello_of(board_, board_.context.half.socket);
+    Hello hello = hello_of(board_, board_.context.half.sources().front());
     hello.protocol_version = kWorkerProtocolVersion;
     hello.wants_quick_pings = true;
     board_.stream->send(hello);

@@ -117,9 +117,8 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
             });
         });
     if (is_far_link(half))
-        for (const runtime::Endpoint& socket : {half.socket, *half.other_socket})
-            tasks_.spawn([this, socket] { return keep_pair_cluster_fenced(board_, socket, tasks_); }
-            );
+        for (const SourceSide& side : half.sources())
+            tasks_.spawn([this, side] { return keep_pair_cluster_fenced(board_, side, tasks_); });
     if (half.schemas.imports) {
         importer_.emplace(board_, [this] {
             if (!apart_since_) ping();
@@ -197,11 +196,11 @@ Task<Status> ProducerHalf::run_session() {
     PositionKeeper positions(board_, ledger_, session);
     LogStartKeeper log_starts(board_, session);
     const auto on_recreated = std::bind_front(&TopicKeeper::on_made_again, &topics_);
-    intake_.emplace(board_, session, sources_.socket(), sources_.turn(), on_recreated);
+    intake_.emplace(board_, session, sources_.side().socket, sources_.turn(), on_recreated);
     if (importer_) intake_->hold_for(*importer_);
     board_.stream = &stream;
     session.on_stop([this] {
-        if (board_.other_stream != nullptr) board_.other_stream->close();
+        for (FrameStream* other : board_.other_streams) other->close();
         board_.tell();
     });
     if (tasks_.stopping()) stream.close();
@@ -235,7 +234,7 @@ Task<Status> ProducerHalf::run_session() {
         const auto groups = [this] { return groups_.names(); };
         if (board_.context.half.acls)
             session.spawn([this, groups, &session] { return rights_.loop(groups, session); });
-        if (sources_.is_pair()) session.spawn([this, &session] { return pair_loop(session); });
+        watch_other_members(session);
         if (board_.context.half.may_rejoin())
             session.spawn([this, &session] { return rejoin_.loop(session); });
         status = co_await read_loop();
@@ -310,7 +309,7 @@ Status ProducerHalf::become_active() {
 
 // The consumer half, in this process or behind the socket.
 Task<Result<Meeting>> ProducerHalf::meet(Instant deadline) {
-    co_return co_await meet_at(board_.context, sources_.socket(), deadline, sources_.turn());
+    co_return co_await meet_at(board_.context, sources_.side().socket, deadline, sources_.turn());
 }
 
 namespace {
@@ -339,7 +338,7 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     authority_ = {};
     farewell_ = {};
     const HalfConfig& half = board_.context.half;
-    Hello hello = hello_of(board_, sources_.socket());
+    Hello hello = hello_of(board_, sources_.side());
     if (targets_) hello.target_state = targets_->state();
     progress_.begin_session(hello);
     if (importer_) importer_->begin_session();
@@ -381,6 +380,7 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     board_.source_cluster_id =
         half.kind == LinkKind::kGroups ? kSiblingSourceId : welcome->cluster_id;
     lost_topics_ = welcome->lost_topics;
+    copied_topics_ = welcome->copied_topics;
     if (reign_ != welcome->pair.reign) {
         reign_ = welcome->pair.reign;
         topics_.forget_report();  // of the old primary
@@ -412,6 +412,7 @@ Task<Status> ProducerHalf::register_link() {
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
     if (!is_far_link(board_.context.half)) request.topics = lost_topics_;
+    if (is_failback_link(board_.context.half)) request.topics = copied_topics_;
     request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
     request.scope = scope_;

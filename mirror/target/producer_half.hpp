@@ -98,7 +98,7 @@ class ProducerHalf {
     void hear_of_source(const SourceContact& told);
     [[nodiscard]] runtime::Task<void> control_loop(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> ping_loop(runtime::TaskGroup& session);
-    [[nodiscard]] runtime::Task<void> pair_loop(runtime::TaskGroup& session);
+    void watch_other_members(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> group_loop(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> follow_link_state();
     // Resumed or unpinned: what was stopped may go on.
@@ -156,6 +156,7 @@ class ProducerHalf {
     std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not
     bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
     std::vector<kafka::MirrorLinkTopic> lost_topics_;  // as in the last Welcome
+    std::vector<kafka::MirrorLinkTopic> copied_topics_;  // likewise
     std::string registered_source_id_;                 // of an aggregate link, in the last session
     std::int32_t reign_ = 0;                // of the cluster of a pair that is read; 0: it is none
     std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met

@@ -47,15 +47,17 @@ Task<void> ProducerHalf::repeat_takeover() {
             follow_authority(link);
 }
 
-// Of two that both write the one that has begun later does so rightly; the other has not heard of
-// it.
-Task<void> ProducerHalf::pair_loop(runtime::TaskGroup& session) {
-    while (!session.stopping()) {
-        const auto later = co_await later_writer(board_, sources_.other_socket(), reign_, session);
-        if (later && board_.stream != nullptr) board_.stream->close();
-        if (later) co_return;
-        co_await session.sleep(kLookAtPair);
-    }
+// If two members accept writes, the later one is the primary. The other has not heard of it.
+void ProducerHalf::watch_other_members(runtime::TaskGroup& session) {
+    for (const SourceSide& side : sources_.other_sides())
+        session.spawn([this, side, &session]() -> Task<void> {
+            while (!session.stopping()) {
+                const bool later = co_await later_writer(board_, side, reign_, session);
+                if (later && board_.stream != nullptr) board_.stream->close();
+                if (later) co_return;
+                co_await session.sleep(kLookAtPair);
+            }
+        });
 }
 
 bool ProducerHalf::has_everything() const {
@@ -155,7 +157,8 @@ Task<bool> ProducerHalf::end_switchover() {
     // The pair's other cluster could take over at any moment, or may have done so already.
     if (!called_off && is_far_link(board_.context.half)) {
         const std::int32_t epoch = authority_.epoch;
-        const auto other = co_await fence_pair_cluster(board_, sources_.other_socket(), authority_);
+        const auto other =
+            co_await fence_pair_cluster(board_, sources_.other_sides().front(), authority_);
         if (!other || (other->writes && other->reign > reign_) || farewell_.epoch != epoch ||
             farewell_.called_off)
             co_return false;

@@ -86,7 +86,7 @@ Task<Status> ProducerHalf::idle(FrameStream& stream, runtime::TaskGroup& session
     const auto groups = [this] { return groups_.names(); };
     if (board_.context.half.acls)
         session.spawn([this, groups, &session] { return rights_.loop(groups, session); });
-    if (sources_.is_pair()) session.spawn([this, &session] { return pair_loop(session); });
+    watch_other_members(session);
     co_return co_await read_loop();
 }
 

@@ -2,6 +2,7 @@
 
 #include "mirror/transport/offers.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace sealane::mirror {
@@ -15,20 +16,27 @@ constexpr Duration kPingEvery = 5s;
 }  // namespace
 
 SourceChoice::SourceChoice(const HalfConfig& half)
-    : is_pair_(half.other_socket.has_value()),
-      has_second_mirror_(half.second_mirrors.contains(half.socket)),
-      sockets_{half.socket, half.other_socket.value_or(half.socket)} {}
+    : has_second_mirror_(half.second_mirrors.contains(half.socket)),
+      sides_(half.sources()),
+      why_(sides_.size()) {}
 
-std::string SourceChoice::next(std::string why) {
-    if (!is_pair_ || at_ == 1) ++turn_;
-    if (!is_pair_) return why;
-    why_.at(at_) = std::move(why);
-    at_ = 1 - at_;
-    if (why_[1].empty()) return why_[0];
-    return why_[0].empty() ? why_[1] : why_[0] + "; " + why_[1];
+std::vector<SourceSide> SourceChoice::other_sides() const {
+    std::vector<SourceSide> others = sides_;
+    others.erase(others.begin() + static_cast<std::ptrdiff_t>(at_));
+    return others;
 }
 
-Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
+std::string SourceChoice::next(std::string why) {
+    why_.at(at_) = std::move(why);
+    at_ = (at_ + 1) % sides_.size();
+    if (at_ == 0) ++turn_;
+    std::string all;
+    for (const std::string& one : why_)
+        if (!one.empty()) all += (all.empty() ? "" : "; ") + one;
+    return all;
+}
+
+Hello hello_of(const LinkBoard& board, const SourceSide& side) {
     const HalfConfig& half = board.context.half;
     Hello hello;
     hello.link = half.link;
@@ -43,16 +51,18 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.knows_barriers = true;
     hello.knows_channels = true;
     hello.knows_record_rules = true;
-    hello.opens_data_connections = !board.context.near.contains(socket);
+    hello.opens_data_connections = !board.context.near.contains(side.socket);
     hello.views_of = half.common_pair();
     hello.confirms_changes = !half.pair.empty();
-    hello.wants_quick_pings = half.second_mirrors.contains(socket);
+    hello.wants_quick_pings = half.second_mirrors.contains(side.socket);
     hello.target_cluster_id = board.target_cluster_id;
-    hello.source = socket == half.socket ? half.source : half.other_source;
+    hello.source = side.cluster;
     hello.target = half.own_target();
     hello.source_cluster_id = board.known.source_cluster_id;
     if (!half.other_socket) return hello;
     hello.pair_links = half.pair_links;
+    hello.far_links = half.pair_far_links;
+    hello.calls_far_standby = side.is_far;
     hello.known_topics = board.known.topics;
     return hello;
 }
@@ -64,7 +74,8 @@ Task<Result<Meeting>> meet_at(
     const auto near = context.near.find(socket);
     if (near != context.near.end()) co_return near->second();
     const HalfConfig& half = context.half;
-    const std::string& peer = socket == half.socket ? half.peer : half.other_peer;
+    const std::vector<SourceSide> sides = half.sources();
+    const std::string& peer = std::ranges::find(sides, socket, &SourceSide::socket)->peer;
     if (half.second_mirrors.contains(socket))
         deadline = std::min(deadline, context.world.now() + kQuickSilence);
     co_return co_await connect_to(
@@ -82,21 +93,21 @@ Task<Result<Meeting>> meet_any_at(
 }
 
 Task<bool> later_writer(
-    LinkBoard& board, runtime::Endpoint socket, std::int32_t reign, runtime::TaskGroup& session
+    LinkBoard& board, SourceSide side, std::int32_t reign, runtime::TaskGroup& session
 ) {
     runtime::World& world = board.world();
-    auto met = co_await meet_any_at(board.context, socket, kPatience);
+    auto met = co_await meet_any_at(board.context, side.socket, kPatience);
     if (!met || session.stopping()) co_return false;
     runtime::TaskGroup look(world);
     const auto stream = frames_over(world, look, *std::move(met));
-    Hello hello = hello_of(board, socket);
+    Hello hello = hello_of(board, side);
     hello.only_looks = true;
     hello.views_of.clear();
     stream->send(std::move(hello));
     look.spawn([&look, &stream]() -> Task<void> {
         while (co_await look.sleep(kPingEvery)) stream->send(Ping{});
     });
-    board.other_stream = stream.get();
+    board.other_streams.push_back(stream.get());
     bool is_later = false;
     while (!session.stopping() && !is_later) {
         const auto frame = co_await stream->read(world.now() + kSilence);
@@ -107,7 +118,7 @@ Task<bool> later_writer(
         is_later = failover::primary_of(failover::Standing{true, reign}, told.standing()) ==
                    failover::Primary::kSecond;
     }
-    board.other_stream = nullptr;
+    std::erase(board.other_streams, stream.get());
     co_await look.stop_and_join();
     co_return is_later;
 }

@@ -20,7 +20,10 @@ Task<Status> TargetPair::look() {
     );
     if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
     const bool is_same_cluster = std::exchange(cluster_id_, links.cluster_id) == links.cluster_id;
-    const client::PairOfClusters pair(std::move(links), half.target_links);
+    client::FarLinks far{half.target_far_links};
+    if (!far.names.empty() && half.cluster == half.target_pair.back())
+        far.side = failover::FarSide::kFar;
+    const client::PairOfClusters pair(std::move(links), half.target_links, far);
     const failover::Standing standing = pair.standing(!half.is_for_second_target());
     here_ = {standing.authority + 1, standing.is_primary};
     if (!is_same_cluster) first_welcome_.reset();
@@ -30,6 +33,7 @@ Task<Status> TargetPair::look() {
 void TargetPair::on_welcome(const Welcome& welcome) {
     other_ = welcome.other_target;
     source_cluster_ids_ = welcome.source_cluster_ids;
+    source_topic_ids_ = {welcome.source_topic_ids.begin(), welcome.source_topic_ids.end()};
     if (!first_welcome_) first_welcome_ = board_.world().now();
 }
 
@@ -41,22 +45,41 @@ TargetRole TargetPair::role() const {
 
 std::string TargetPair::why_idle() const {
     const HalfConfig& half = board_.context.half;
+    std::string others;
+    for (const std::string& name : half.other_targets())
+        others += (others.empty() ? "" : " or ") + name;
     switch (role()) {
         case TargetRole::kPrimary:
             return {};
         case TargetRole::kStandby:
             return "idle: " + half.cluster + " is not the primary";
         case TargetRole::kSuperseded:
-            return "idle: " + half.other_target() + " has taken over from " + half.cluster;
+            return "idle: " + others + " has taken over from " + half.cluster;
         case TargetRole::kUndecided:
-            return "waiting to hear whether " + half.other_target() + " is the primary";
+            return "waiting to hear whether " + others + " is the primary";
     }
     return {};
 }
 
 // Before the first failover no other cluster can have appended for the link.
 bool TargetPair::must_adopt() const {
-    return here_.reign > std::max(1, board_.known.target_authority);
+    return here_.reign > 1 && failover::replaces_period(here_.reign, board_.known.target_authority);
+}
+
+// The origins may name a member of the source pair that was rebuilt before this cluster first met
+// the link. Only their topic IDs identify them then.
+void TargetPair::drop_other_sources(std::vector<PartitionOrigins>& partitions) const {
+    const auto names_source = [this](const auto& position) {
+        return std::ranges::count(source_cluster_ids_, position.origin.cluster_id) > 0;
+    };
+    const bool is_named = std::ranges::any_of(partitions, [&](const PartitionOrigins& partition) {
+        return std::ranges::any_of(partition.origins, names_source);
+    });
+    for (PartitionOrigins& partition : partitions)
+        std::erase_if(partition.origins, [&](const auto& position) {
+            return is_named ? !names_source(position)
+                            : !source_topic_ids_.contains(position.origin.topic_id);
+        });
 }
 
 Task<Result<TargetPair::Origins>> TargetPair::read_origins() {
@@ -89,12 +112,12 @@ Task<Result<TargetPair::Origins>> TargetPair::read_origins() {
         }
         std::erase_if(answer->second.origins, [&](const auto& position) {
             const kafka::MirrorOrigin& origin = position.origin;
-            return std::ranges::count(source_cluster_ids_, origin.cluster_id) == 0 ||
-                   !sources.takes(origin.topic_name) ||
+            return !sources.takes(origin.topic_name) ||
                    half.target_topic_of(origin.topic_name) != partition.topic;
         });
         found.partitions.push_back({partition, std::move(answer->second.origins)});
     }
+    drop_other_sources(found.partitions);
     co_return found;
 }
 

@@ -35,12 +35,14 @@ class TargetPair {
         std::optional<Error> incomplete;  // why a partition is missing
     };
     [[nodiscard]] runtime::Task<Result<Origins>> read_origins();
+    void drop_other_sources(std::vector<PartitionOrigins>& partitions) const;
 
     LinkBoard& board_;
     std::string cluster_id_;  // that `here_` is about
     PairWord here_;
     PairWord other_;
     std::vector<std::string> source_cluster_ids_;
+    std::set<Uuid> source_topic_ids_;
     std::optional<Instant> first_welcome_;
 };
 

@@ -81,6 +81,9 @@ struct Hello {
     bool wants_watermarks = false;
     std::string caller = {};  // as its roster names it
     bool knows_record_rules = false;
+    // If the pair of `pair_links` has a far standby: its links, and whether it is the one called.
+    std::vector<std::string> far_links = {};
+    bool calls_far_standby = false;
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -113,6 +116,8 @@ struct Hello {
         io.field("ConfirmsChanges", m.confirms_changes, kafka::Since{0}, kafka::Tagged{530});
         io.field("Caller", m.caller, kafka::Since{0}, kafka::Tagged{780});
         io.field("KnowsBarriers", m.knows_barriers, kafka::Since{0}, kafka::Tagged{964});
+        io.field("FarLinks", m.far_links, kafka::Since{0}, kafka::Tagged{990});
+        io.field("CallsFarStandby", m.calls_far_standby, kafka::Since{0}, kafka::Tagged{991});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -167,7 +172,7 @@ struct Welcome {
     std::int32_t authority_epoch = 0;  // of a replica link, as the source knows it
     kafka::LeasePromise promise = {};  // of a witness
     bool consents = false;             // likewise
-    PairWord other_target = {};        // what the other cluster of a target pair has reported
+    PairWord other_target = {};        // as in TargetReports::of_others()
     std::string serves = {};           // the cluster of a target pair that this half works for
     // Sent to a target pair: every cluster id under which origins of this source may be stored.
     std::vector<std::string> source_cluster_ids = {};
@@ -183,6 +188,10 @@ struct Welcome {
     bool lacks_hold = false;  // the source neither holds tombstones nor reports their removal
     bool stays_open = false;  // a witness takes another question on this connection
     std::int64_t record_rules = -1;  // their rules_checksum(); -1: the link has none
+    // Sent by a source pair to a target pair, for origins that name a member which was rebuilt.
+    std::vector<Uuid> source_topic_ids = {};
+    // From a far standby with another ID than its failback link knows: what its far link has bound.
+    std::vector<kafka::MirrorLinkTopic> copied_topics = {};
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -209,6 +218,8 @@ struct Welcome {
         io.field("RecordRules", m.record_rules, kafka::Since{0}, kafka::Tagged{106});
         io.field("LacksHold", m.lacks_hold, kafka::Since{0}, kafka::Tagged{567});
         io.field("StaysOpen", m.stays_open, kafka::Since{0}, kafka::Tagged{568});
+        io.field("SourceTopicIds", m.source_topic_ids, kafka::Since{0}, kafka::Tagged{990});
+        io.field("CopiedTopics", m.copied_topics, kafka::Since{0}, kafka::Tagged{991});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };

@@ -7,6 +7,7 @@
 #include "topology/demo/demo_home.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_watch.hpp"
+#include "topology/links/surveyor.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/remote_sites.hpp"
 #include "topology/status/deployment_status.hpp"
@@ -326,9 +327,7 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
 
 // Whether clusters and mirrors of the link were asked at all.
 bool ConsoleState::can_judge(const Link& link) const {
-    std::vector<std::string> clusters{link.from.value, link.to.value};
-    if (link.or_to) clusters.push_back(link.or_to->value);
-    if (link.or_from) clusters.push_back(link.or_from->value);
+    const std::set<std::string> clusters = clusters_of_link(link);
     return std::ranges::all_of(clusters, [this](const std::string& name) {
         const std::string domain(topology_.domain_of(name));
         return facts_.clusters.contains(name) &&

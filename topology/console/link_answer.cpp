@@ -5,6 +5,7 @@
 #include "topology/judge/mirror_findings.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/surveyor.hpp"
 
 #include <algorithm>
 #include <set>
@@ -94,10 +95,8 @@ json::array worst_of(Rows rows) {
 json::object certificates_of(const ConsoleState& state, const Link& link) {
     std::set<std::string, std::less<>> domains;
     const Topology& topology = state.topology();
-    domains.emplace(topology.domain_of(link.from.value));
-    domains.emplace(topology.domain_of(link.to.value));
-    if (link.or_to) domains.emplace(topology.domain_of(link.or_to->value));
-    if (link.or_from) domains.emplace(topology.domain_of(link.or_from->value));
+    for (const std::string& cluster : clusters_of_link(link))
+        domains.emplace(topology.domain_of(cluster));
     const auto ends = certificate_ends(topology, state.context().world.wall());
     json::object answer{{"certificates", json::array()}};
     if (!ends) answer["certificates_trouble"] = ends.error().to_string();

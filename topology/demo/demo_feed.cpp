@@ -134,8 +134,7 @@ std::vector<std::string> local_clusters(const Topology& topology) {
             return link.from == cluster.name.value;
         });
         const bool receives = std::ranges::any_of(links, [&](const Link& link) {
-            return link.to == cluster.name.value ||
-                   (link.or_to && *link.or_to == cluster.name.value);
+            return std::ranges::count(link.targets(), cluster.name.value, &Text::value) > 0;
         });
         if (sends && !receives) names.push_back(cluster.name.value);
     }

@@ -94,9 +94,8 @@ void add_registration_error(const SideReport& report, LinkStatus& status) {
     status.conclude();
 }
 
-// The link works without its side at the standby, but only until the next failover.
-void judge_second_target(Inquiry& inquiry, const Link& link, LinkStatus& status) {
-    const std::string& standby = status.to == link.to.value ? link.or_to->value : link.to.value;
+// The link works without its side at a standby, but only until the next failover.
+void judge_idle_target(Inquiry& inquiry, const std::string& standby, LinkStatus& status) {
     const ServedSide side = served_side(inquiry, status, standby, "producer");
     // The replica link to the standby shows a mirror or a cluster that is down.
     if (!side.responds) return;
@@ -216,7 +215,9 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
         if (counts(source) && !is_remote && !is_named) judge_served_side(source, status);
     }
     judge_rpo(link, status);
-    if (link.or_to && status.runs()) judge_second_target(inquiry, link, status);
+    if (link.or_to && status.runs())
+        for (const Text& member : link.targets())
+            if (member != status.to) judge_idle_target(inquiry, member.value, status);
     if (target.report) judge_mirror_start(link, *target.report, status);
 }
 

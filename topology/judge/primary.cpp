@@ -57,6 +57,28 @@ std::optional<failover::Standing> standing_as_target(const PairMember& member, b
     return standing;
 }
 
+// Returns the far standby if the members report that it is its turn, and otherwise null.
+const Text* writing_far_standby(
+    Inquiry& inquiry, const std::optional<ThirdMember>& third, StatusFindings& doubts
+) {
+    if (!third) return nullptr;
+    const Pair& pair = *inquiry.topology().find_pair(third->pair);
+    (void)roles_or_doubt(inquiry, pair.far->cluster, doubts);
+    PairDirection direction;
+    add_far_turn(inquiry, pair, pair.members(), direction);
+    return direction.far_writes ? &pair.far->cluster : nullptr;
+}
+
+// Returns the link with a near cluster as `from` and as `to`.
+Link between_near_clusters(const Topology& topology, Link link) {
+    const auto is_far = [&topology](const Text& end, const std::optional<ThirdMember>& third) {
+        return third && topology.find_pair(third->pair)->far->cluster == end.value;
+    };
+    if (is_far(link.from, link.third_from)) std::swap(link.from, link.third_from->cluster);
+    if (is_far(link.to, link.third_to)) std::swap(link.to, link.third_to->cluster);
+    return link;
+}
+
 // The link that the file lists first begins at the original primary.
 const Link* forward_of(const Topology& topology, const Link& link) {
     if (const Pair* const pair = topology.find_pair(link.pair))
@@ -182,9 +204,12 @@ void add_far_turn(
     direction.is_leaving_for_far = !direction.far_writes && !primary_is_open;
 }
 
-ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link) {
+ActiveEnds find_active_ends(Inquiry& inquiry, const Link& asked) {
+    const Link link = between_near_clusters(inquiry.topology(), asked);
     ActiveEnds ends{link};
-    if (link.or_from) {
+    if (const Text* const far = writing_far_standby(inquiry, link.third_from, ends.doubts)) {
+        ends.link = link.with_source(far->value);
+    } else if (link.or_from) {
         const auto replicas = inquiry.topology().pair_links(link);
         const auto first = member_of(roles_or_doubt(inquiry, link.from, ends.doubts), replicas);
         const auto second =
@@ -198,6 +223,10 @@ ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link) {
             std::swap(ends.link.from, *ends.link.or_from);
     }
     if (!link.or_to) return ends;
+    if (const Text* const far = writing_far_standby(inquiry, link.third_to, ends.doubts)) {
+        ends.link = ends.link.with_target(far->value);
+        return ends;
+    }
     const auto replicas = replicas_of_targets(inquiry.topology(), link);
     const auto first = member_of(roles_or_doubt(inquiry, link.to, ends.doubts), replicas);
     const auto second = member_of(roles_or_doubt(inquiry, *link.or_to, ends.doubts), replicas);

@@ -34,7 +34,7 @@ struct ActiveEnds {
     bool lacks_primary = false;  // both targets respond, and neither is the primary
     StatusFindings doubts = {};
 };
-[[nodiscard]] ActiveEnds find_active_ends(Inquiry& inquiry, const Link& link);
+[[nodiscard]] ActiveEnds find_active_ends(Inquiry& inquiry, const Link& asked);
 
 // The roles of a cluster that keeps no links are empty.
 struct PairReports {

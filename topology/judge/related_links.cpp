@@ -14,8 +14,7 @@ std::set<std::string> related_links(const std::vector<Link>& links, std::set<std
         if (names.contains(link.name.value)) found.push_back(&link);
         for (const Text& source : link.sources()) leaving[source.value].push_back(&link);
         if (link.kind != LinkKind::kReplica && !makes_relay(link)) continue;
-        closing[link.to.value].push_back(&link);
-        if (link.or_to) closing[link.or_to->value].push_back(&link);
+        for (const Text& target : link.targets()) closing[target.value].push_back(&link);
     }
     const auto add = [&](const std::vector<const Link*>& near,
                          NameSet (*topics_of)(const Link&),
@@ -41,10 +40,11 @@ std::set<std::string> related_links(const std::vector<Link>& links, std::set<std
 }
 
 std::set<std::string> ends_and_witness_of(const Link& link) {
-    std::set<std::string> names{link.from.value};
-    if (link.kind != LinkKind::kBackup) names.insert(link.to.value);
-    for (const auto& other : {link.or_from, link.or_to, link.witness})
-        if (other) names.insert(other->value);
+    std::set<std::string> names;
+    for (const Text& source : link.sources()) names.insert(source.value);
+    if (link.kind != LinkKind::kBackup)
+        for (const Text& target : link.targets()) names.insert(target.value);
+    if (link.witness) names.insert(link.witness->value);
     return names;
 }
 

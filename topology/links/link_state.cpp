@@ -4,6 +4,7 @@
 #include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/judge/stored_state.hpp"
 #include "topology/links/link_logs.hpp"
 #include "topology/links/link_status.hpp"
@@ -142,22 +143,35 @@ Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant
 
 namespace {
 
-Task<Result<Answer>> alter_at_both_targets(
+Task<Result<Answer>> alter_at_all_targets(
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
 ) {
     std::vector<Link> targets = (co_await written_side(pool, link, deadline)).per_target();
-    for (Link& one : targets) one.or_to.reset();
+    for (Link& one : targets) {
+        one.or_to.reset();
+        one.third_to.reset();
+    }
     SEALANE_CO_TRY(Answer answer, co_await alter_link(pool, targets[0], request, deadline));
-    const auto standby = co_await alter_link(pool, targets[1], request, deadline);
-    if (standby) co_return answer;
-    co_return fail(
-        standby.error().code(),
-        "link " + link.name.value + " is " +
-            std::string(name_of(link_state_of(answer.link_state))) + " at the primary " +
-            targets[0].to.value + ", but unchanged at " + targets[1].to.value + " (" +
-            standby.error().detail() + "); rerun the command before " + targets[1].to.value +
-            " takes over"
+    std::optional<Error> failure;
+    const auto alter_standby = [&](Link standby) -> Task<void> {
+        const auto done = co_await alter_link(pool, standby, request, deadline);
+        if (done) co_return;
+        const std::string before =
+            failure ? failure->detail() + ". It is also"
+                    : "link " + link.name.value + " is " +
+                          std::string(name_of(link_state_of(answer.link_state))) +
+                          " at the primary " + targets[0].to.value + ", but";
+        failure.emplace(
+            done.error().code(),
+            before + " unchanged at " + standby.to.value + " (" + done.error().detail() +
+                "); rerun the command before " + standby.to.value + " takes over"
+        );
+    };
+    co_await runtime::for_each_at_once<Link>(
+        pool.world(), std::vector(targets.begin() + 1, targets.end()), alter_standby
     );
+    if (failure) co_return fail(*std::move(failure));
+    co_return answer;
 }
 
 }  // namespace
@@ -168,7 +182,7 @@ Task<Result<Answer>> alter_link(
     const bool pauses_or_resumes =
         request.operation == kafka::kLinkPause || request.operation == kafka::kLinkResume;
     if (link.or_to && pauses_or_resumes)
-        co_return co_await alter_at_both_targets(pool, link, std::move(request), deadline);
+        co_return co_await alter_at_all_targets(pool, link, std::move(request), deadline);
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     const auto kept = co_await positions_kept_by(*target, link, deadline);
     if (!kept) co_return fail(kept.error().in(link.to.value));

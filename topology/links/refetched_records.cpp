@@ -247,7 +247,8 @@ std::vector<const Link*> following_links(const Topology& topology, const Link& r
     };
     std::vector<const Link*> following;
     for (const Link& link : topology.links)
-        if (std::ranges::any_of(replicas_of_targets(topology, link), is_it))
+        if ((link.third_to && link.third_to->pair == replica.far_pair) ||
+            std::ranges::any_of(replicas_of_targets(topology, link), is_it))
             following.push_back(&link);
     return following;
 }

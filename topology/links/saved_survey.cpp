@@ -41,6 +41,8 @@ BOOST_DESCRIBE_STRUCT(
     Cluster, (), (name, domain, datacenter, kind, intermittent, brokers, topics, fence)
 )
 BOOST_DESCRIBE_STRUCT(Objectives, (), (rpo, rto))
+BOOST_DESCRIBE_STRUCT(ThirdMember, (), (cluster, pair))
+BOOST_DESCRIBE_STRUCT(FarStandby, (), (cluster, link, failback_links))
 BOOST_DESCRIBE_STRUCT(
     Link,
     (),
@@ -49,6 +51,8 @@ BOOST_DESCRIBE_STRUCT(
      or_from,
      to,
      or_to,
+     third_from,
+     third_to,
      kind,
      topics,
      groups,
@@ -61,6 +65,7 @@ BOOST_DESCRIBE_STRUCT(
      acls,
      records,
      pair,
+     far_pair,
      automatic_failover,
      degrade_after,
      standby,
@@ -76,7 +81,16 @@ BOOST_DESCRIBE_STRUCT(
 BOOST_DESCRIBE_STRUCT(
     Pair,
     (),
-    (name, clusters, links, topics, groups, witness, automatic_failover, synchronous, degrade_after)
+    (name,
+     clusters,
+     links,
+     far,
+     topics,
+     groups,
+     witness,
+     automatic_failover,
+     synchronous,
+     degrade_after)
 )
 BOOST_DESCRIBE_STRUCT(MirrorProcess, (), (domain, host))
 BOOST_DESCRIBE_STRUCT(BackupLink, (), (name, from, to, topics, groups, rpo, pair, pair_store))
@@ -210,7 +224,13 @@ Topology without_rule_values(Topology topology) {
 }
 
 bool is_sound_link(const Topology& topology, const Link& link) {
-    return link.kind <= LinkKind::kGroups &&
+    const auto is_sound_third = [&topology](const std::optional<ThirdMember>& third) {
+        const Pair* const pair = third ? topology.find_pair(third->pair) : nullptr;
+        return !third ||
+               (pair != nullptr && pair->far && pair->far->cluster == third->cluster.value);
+    };
+    return link.kind <= LinkKind::kGroups && is_sound_third(link.third_from) &&
+           is_sound_third(link.third_to) &&
            (link.pair.empty() || topology.find_pair(link.pair) != nullptr) &&
            std::ranges::all_of(clusters_of_link(link), [&topology](const std::string& name) {
                return topology.find_cluster(name) != nullptr;

@@ -44,11 +44,11 @@ std::vector<OpenRoute> routes_over(const Link& link, OpenRoute rest) {
     return found;
 }
 
-// The clusters of a pair count as one site, and a failback link brings no other site's records.
+// The members of a pair count as one site, and a failback link brings no other site's records.
 bool joins_one_site(const Topology& topology, const Link& link) {
     if (link.kind != LinkKind::kReplica) return false;
     const Link* const reverse = reverse_link(topology, link);
-    return !link.pair.empty() || (reverse != nullptr && reverse < &link) ||
+    return !link.common_pair().empty() || (reverse != nullptr && reverse < &link) ||
            std::ranges::any_of(topology.links, [&link](const Link& other) {
                return other.or_to && other.to == link.from.value && *other.or_to == link.to.value;
            });
@@ -206,8 +206,7 @@ Result<std::vector<SiteRoute>> routes_into(
         if ((link.kind != LinkKind::kAggregate && link.kind != LinkKind::kReplica) ||
             joins_one_site(topology, link))
             continue;
-        entering[link.to.value].push_back(&link);
-        if (link.or_to) entering[link.or_to->value].push_back(&link);
+        for (const Text& target : link.targets()) entering[target.value].push_back(&link);
     }
     std::vector<SiteRoute> routes;
     std::vector<OpenRoute> open{{{{}, topic}, topic, NameSet::just(topic)}};

@@ -105,12 +105,10 @@ Task<void> inquire(ClusterPool& pool, const Link& link, Judging judging, Instant
 }
 
 std::set<std::string> clusters_of_link(const Link& link) {
-    return {
-        link.from.value,
-        link.to.value,
-        link.or_from.value_or(link.from).value,
-        link.or_to.value_or(link.to).value
-    };
+    std::set<std::string> names;
+    for (const std::vector<Text>& end : {link.sources(), link.targets()})
+        for (const Text& cluster : end) names.insert(cluster.value);
+    return names;
 }
 
 }  // namespace sealane::topology

@@ -29,7 +29,7 @@ void attach_record_rules(Topology& topology) {
         // Validation refuses a link whose crossings disagree.
         config::RecordRules rules;
         for (const Text& from : link.sources())
-            for (const Text& to : {link.to, link.or_to.value_or(link.to)})
+            for (const Text& to : link.targets())
                 if (has_rules && rules.empty()) rules = crossing_rules_of(topology, link, from, to);
         link.records.insert(link.records.begin(), rules.begin(), rules.end());
         if (!config::needs_hash_key(link.records)) continue;

@@ -31,6 +31,23 @@ Link member_link(const Pair& pair, const Topology& topology) {
     return link;
 }
 
+const Pair* far_pair_of(
+    const Topology& topology,
+    const Text& one,
+    const std::optional<Text>& other,
+    const NameSet& topics
+) {
+    for (const Pair& pair : topology.pairs) {
+        const auto is_near = [&pair](const Text& cluster) {
+            return pair.index_of(cluster.value).value_or(kFarMember) != kFarMember;
+        };
+        if (pair.far && other && is_near(one) && is_near(*other) &&
+            find_name({topics, NameSet::of(pair.topics)}))
+            return &pair;
+    }
+    return nullptr;
+}
+
 }  // namespace
 
 const Link* reversed_far_link(const Topology& topology, const Link& link) {
@@ -101,6 +118,38 @@ void add_far_links(Pair& pair, const Topology& topology, std::vector<Link>& list
     far.link = adopt(pair.clusters[0], pair.clusters[1], far.cluster);
     for (const std::size_t side : {0U, 1U})
         far.failback_links.at(side) = adopt(far.cluster, std::nullopt, pair.clusters.at(side));
+}
+
+std::vector<std::string> far_link_names(
+    const Topology& topology, const std::optional<ThirdMember>& third
+) {
+    if (!third) return {};
+    const FarStandby& far = *topology.find_pair(third->pair)->far;
+    return {far.link.value, far.failback_links[0].value, far.failback_links[1].value};
+}
+
+PairsAtEnds far_pairs_of(const Topology& topology, const Link& link) {
+    if (!link.or_from && !link.or_to) return {};
+    return {
+        far_pair_of(topology, link.from, link.or_from, source_topics(link)),
+        far_pair_of(topology, link.to, link.or_to, target_topics(link))
+    };
+}
+
+void add_third_members(const Topology& topology, Link& link) {
+    if (link.kind != LinkKind::kAggregate) return;
+    const auto third_of = [](const Pair* pair, const Text& end, const std::vector<Text>& across) {
+        const bool follows =
+            pair != nullptr &&
+            std::ranges::count(across, pair->far->cluster.value, &Text::value) == 0;
+        return follows ? std::optional(
+                             ThirdMember{{pair->far->cluster.value, end.mark}, pair->name.value}
+                         )
+                       : std::nullopt;
+    };
+    const PairsAtEnds pairs = far_pairs_of(topology, link);
+    link.third_to = third_of(pairs.target, link.to, link.sources());
+    link.third_from = third_of(pairs.source, link.from, link.targets());
 }
 
 }  // namespace sealane::topology

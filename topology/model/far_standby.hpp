@@ -26,4 +26,21 @@ void add_listed_link(Link link, const std::vector<Pair>& pairs, std::vector<Link
 // names and options, and adds the others. `topology` has only the pairs' own links so far.
 void add_far_links(Pair& pair, const Topology& topology, std::vector<Link>& listed);
 
+// The far link and then the failback links. The result is empty if `third` is.
+[[nodiscard]] std::vector<std::string> far_link_names(
+    const Topology& topology, const std::optional<ThirdMember>& third
+);
+
+// The pair with a far standby whose near clusters the link names as its source, or as its target,
+// and whose topics it replicates. Each may be null.
+struct PairsAtEnds {
+    const Pair* source = nullptr;
+    const Pair* target = nullptr;
+};
+[[nodiscard]] PairsAtEnds far_pairs_of(const Topology& topology, const Link& link);
+
+// Lets an aggregate link follow those pairs to their far standbys. It does not follow to a cluster
+// that is at its other end too.
+void add_third_members(const Topology& topology, Link& link);
+
 }  // namespace sealane::topology

@@ -35,11 +35,15 @@ std::string arrow_of(const Link& link) {
     return link.kind == LinkKind::kReplica ? "===replica===>" : "--aggregate-->";
 }
 
+std::string one_of(const std::vector<Text>& clusters) {
+    std::string text;
+    for (const Text& cluster : clusters) text += (text.empty() ? "" : " or ") + cluster.value;
+    return text;
+}
+
 std::string line_of(const Link& link, const LinkNotes& notes) {
-    const std::string other = link.or_from ? " or " + link.or_from->value : "";
-    std::string line = "    " + link.from.value + other + " " + arrow_of(link) + " " +
-                       link.to.value + (link.or_to ? " or " + link.or_to->value : "") + "   " +
-                       describe(link.topics, kPatternsShown);
+    std::string line = "    " + one_of(link.sources()) + " " + arrow_of(link) + " " +
+                       one_of(link.targets()) + "   " + describe(link.topics, kPatternsShown);
     if (link.target_topic != "{topic}") line += " as " + link.target_topic;
     for (const config::RenameRule& rule : link.renames) line += ", " + rule.from + " as " + rule.to;
     if (link.bandwidth > 0) line += " at most " + config::format_bytes(link.bandwidth) + "/s";

@@ -65,9 +65,10 @@ std::string draw_mermaid(const Topology& topology, const LinkNotes& notes) {
         const bool replica = link->kind == LinkKind::kReplica;
         out += "    " + ids[link->from.value] + (replica ? " ==>|\"" : " -.->|\"") +
                label_of(*link, notes) + "\"| " + ids[link->to.value] + "\n";
-        if (link->or_to && ids.contains(link->or_to->value))
-            out += "    " + ids[link->from.value] + " -.->|\"after a failover\"| " +
-                   ids[link->or_to->value] + "\n";
+        for (const Text& standby : link->targets())
+            if (standby.value != link->to.value && ids.contains(standby.value))
+                out += "    " + ids[link->from.value] + " -.->|\"after a failover\"| " +
+                       ids[standby.value] + "\n";
     }
     return out;
 }

@@ -116,11 +116,10 @@ class Ports {
  public:
     explicit Ports(const std::vector<const Link*>& links) {
         for (const Link* link : links) {
-            ++out_[link->from.value].count;
-            ++in_[link->to.value].count;
-            if (!link->or_to) continue;
-            ++out_[link->from.value].count;
-            ++in_[link->or_to->value].count;
+            for (const Text& target : link->targets()) {
+                ++out_[link->from.value].count;
+                ++in_[target.value].count;
+            }
         }
     }
     int leave(const std::string& cluster, const Box& card) { return spread(out_[cluster], card); }

@@ -350,7 +350,9 @@ NameSet target_groups(const Link& link) {
 
 std::vector<const Link*> replicas_of_targets(const Topology& topology, const Link& link) {
     if (!link.or_to) return {};
-    std::vector<const Link*> replicas = topology.replicas_between(link.to, *link.or_to);
+    const Pair* const pair = link.third_to ? topology.find_pair(link.third_to->pair) : nullptr;
+    const auto near = pair != nullptr ? pair->clusters : std::array{link.to, *link.or_to};
+    std::vector<const Link*> replicas = topology.replicas_between(near[0], near[1]);
     std::erase_if(replicas, [&link](const Link* replica) {
         return !find_name({target_topics(link), source_topics(*replica)});
     });

@@ -750,6 +750,7 @@ void read_parts(ObjectReader& r, Topology& topology) {
             add_listed_link(read_link(item, topology), topology.pairs, listed);
     });
     for (Pair& pair : topology.pairs) add_far_links(pair, topology, listed);
+    for (Link& link : listed) add_third_members(topology, link);
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });
     r.each("drills", [&](ObjectReader& item) { topology.drills.push_back(read_drill(item)); });

@@ -46,25 +46,47 @@ std::vector<const Link*> links_touching(const Topology& topology, std::string_vi
     const auto is_here = [&clusters](const std::optional<Text>& name) {
         return name && clusters.contains(name->value);
     };
+    const auto is_third_here = [&clusters](const std::optional<ThirdMember>& third) {
+        return third && clusters.contains(third->cluster.value);
+    };
     std::vector<const Link*> touching;
     for (const Link& link : topology.links)
         if (clusters.contains(link.from.value) || clusters.contains(link.to.value) ||
-            is_here(link.or_from) || is_here(link.or_to) || is_here(link.witness))
+            is_here(link.or_from) || is_here(link.or_to) || is_here(link.witness) ||
+            is_third_here(link.third_from) || is_third_here(link.third_to))
             touching.push_back(&link);
     return touching;
 }
 
 std::vector<Link> flows_of_links(const std::vector<const Link*>& links) {
     std::vector<Link> flows;
-    for (const Link* link : links) {
-        for (Link& flow : link->per_target()) {
-            flows.push_back(flow);
-            if (!flow.or_from) continue;
-            std::swap(flow.from, *flow.or_from);
-            flows.push_back(std::move(flow));
-        }
-    }
+    for (const Link* link : links)
+        for (const Link& flow : link->per_target())
+            for (const Text& source : link->sources())
+                flows.push_back(flow.with_source(source.value));
     return flows;
+}
+
+std::vector<Text> members_of_end(
+    const Text& first, const std::optional<Text>& second, const std::optional<ThirdMember>& third
+) {
+    std::vector<Text> members{first};
+    if (second) members.push_back(*second);
+    if (third) members.push_back(third->cluster);
+    return members;
+}
+
+void put_first(
+    std::string_view cluster,
+    Text& first,
+    std::optional<Text>& second,
+    std::optional<ThirdMember>& third
+) {
+    if (second && second->value == cluster) {
+        std::swap(first, *second);
+    } else if (third && third->cluster.value == cluster) {
+        std::swap(first, third->cluster);
+    }
 }
 
 std::vector<Link> meetings_of_links(const std::vector<const Link*>& links) {
@@ -176,15 +198,29 @@ std::optional<std::size_t> Pair::index_of(std::string_view cluster) const {
 }
 
 std::vector<Text> Link::sources() const {
-    if (or_from) return {from, *or_from};
-    return {from};
+    return members_of_end(from, or_from, third_from);
+}
+
+std::vector<Text> Link::targets() const {
+    return members_of_end(to, or_to, third_to);
+}
+
+Link Link::with_source(std::string_view cluster) const {
+    Link link = *this;
+    put_first(cluster, link.from, link.or_from, link.third_from);
+    return link;
+}
+
+Link Link::with_target(std::string_view cluster) const {
+    Link link = *this;
+    put_first(cluster, link.to, link.or_to, link.third_to);
+    return link;
 }
 
 std::vector<Link> Link::per_target() const {
-    if (!or_to) return {*this};
-    Link other = *this;
-    std::swap(other.to, *other.or_to);
-    return {*this, std::move(other)};
+    std::vector<Link> all;
+    for (const Text& target : targets()) all.push_back(with_target(target.value));
+    return all;
 }
 
 Link Link::call_of_witness(const Text& end) const {
@@ -214,6 +250,8 @@ std::set<std::string> Topology::mirrored_domains() const {
 
 std::vector<const Link*> Topology::pair_links(const Link& link) const {
     if (!link.or_from) return {};
+    if (const Pair* const pair = link.third_from ? find_pair(link.third_from->pair) : nullptr)
+        return replicas_between(pair->clusters[0], pair->clusters[1]);
     return replicas_between(link.from, *link.or_from);
 }
 

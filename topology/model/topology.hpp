@@ -201,6 +201,13 @@ struct Objectives {
     Mark mark;
 };
 
+// The third member of the pair at one end of an aggregate link. In the topology's own links it is
+// the far standby.
+struct ThirdMember {
+    Text cluster;
+    std::string pair;
+};
+
 struct Link : config::DeclaredLinkOptions {
     Text name;  // "source->target" when the file names none
     Text from;
@@ -211,6 +218,8 @@ struct Link : config::DeclaredLinkOptions {
     // Aggregate links: the standby of `to`. The link appends at whichever of the two is the
     // primary.
     std::optional<Text> or_to;
+    std::optional<ThirdMember> third_from;
+    std::optional<ThirdMember> third_to;
     LinkKind kind = LinkKind::kReplica;
     Selection topics;
     Selection groups;  // nothing included: no group offsets are carried
@@ -235,7 +244,12 @@ struct Link : config::DeclaredLinkOptions {
     // Between two hosts, the mirror of caller() opens the connections to that of callee().
     [[nodiscard]] const Text& caller() const { return dial == config::Dial::kSource ? from : to; }
     [[nodiscard]] const Text& callee() const { return dial == config::Dial::kSource ? to : from; }
+    // The clusters that the link may read, and those that it may write. `from` and `to` come first.
     [[nodiscard]] std::vector<Text> sources() const;
+    [[nodiscard]] std::vector<Text> targets() const;
+    // The link with that one of its sources as `from`, or of its targets as `to`.
+    [[nodiscard]] Link with_source(std::string_view cluster) const;
+    [[nodiscard]] Link with_target(std::string_view cluster) const;
     // The link once for each of its targets, as its `to`.
     [[nodiscard]] std::vector<Link> per_target() const;
     // As in Topology::meetings().
@@ -401,7 +415,7 @@ struct Topology {
     [[nodiscard]] std::vector<Link> meetings_at(std::string_view domain) const;
     // The domains at either end of any of meetings(), and those with a backup link.
     [[nodiscard]] std::set<std::string> mirrored_domains() const;
-    // The replica links between the two clusters that a link reads from.
+    // The replica links between the two near clusters that a link reads from.
     [[nodiscard]] std::vector<const Link*> pair_links(const Link& link) const;
     // The replica links between two clusters, in both directions.
     [[nodiscard]] std::vector<const Link*> replicas_between(const Text& one, const Text& other)

@@ -127,26 +127,33 @@ std::string meeting_block(
     return out + "    " + before + "source: " + yaml_quote(flow.from.value) + "\n";
 }
 
-// Where the other consumer half of a link listens that reads from a pair, and what joins the pair.
+// Where the other consumer halves of a link from a pair listen, and what joins the pair.
 std::string pair_block(const Topology& topology, const Link& link, const RenderOptions& options) {
-    Link other = link;
-    std::swap(other.from, *other.or_from);
     std::vector<std::string> between;
     for (const Link* replica : topology.pair_links(link)) between.push_back(replica->name.value);
-    return meeting_block(topology, other, "other.", options) +
-           "    pair.links: " + list_of(between) + "\n";
+    const std::string near =
+        meeting_block(topology, link.with_source(link.or_from->value), "other.", options) +
+        "    pair.links: " + list_of(between) + "\n";
+    if (!link.third_from) return near;
+    return near +
+           meeting_block(
+               topology, link.with_source(link.third_from->cluster.value), "far.", options
+           ) +
+           "    pair.far.links: " + list_of(far_link_names(topology, link.third_from)) + "\n";
 }
 
-// `flow` is one of Topology::flows(), for one of two targets.
+// `flow` is one of Topology::flows(), for one of several targets.
 std::string targets_block(const Topology& topology, const Link& flow, bool producer) {
     const Link& link = *topology.find_link(flow.name.value);
-    const std::string pair =
-        "    target.pair: " + list_of(std::vector{link.to, *link.or_to}) + "\n";
-    if (!producer) return pair + "    target.cluster: " + yaml_quote(flow.to.value) + "\n";
+    std::string out = "    target.pair: " + list_of(link.targets()) + "\n";
+    if (!producer) return out + "    target.cluster: " + yaml_quote(flow.to.value) + "\n";
     std::vector<std::string> between;
     for (const Link* replica : replicas_of_targets(topology, link))
         between.push_back(replica->name.value);
-    return pair + "    target.links: " + list_of(between) + "\n";
+    out += "    target.links: " + list_of(between) + "\n";
+    if (link.third_to)
+        out += "    target.far.links: " + list_of(far_link_names(topology, link.third_to)) + "\n";
+    return out;
 }
 
 using config::LinkSide;
@@ -235,6 +242,10 @@ class OriginLines {
     explicit OriginLines(const Topology& topology) : topology_(topology) {}
 
     std::string of(const Link& flow, LinkSide role) {
+        // A new link that reads the far standby learns the first cluster's ID from the far link.
+        if (const Pair* const pair = topology_.find_pair(flow.far_pair);
+            pair != nullptr && role == LinkSide::kSource && pair->clusters[1] == flow.from.value)
+            return "    origins.second.of.pair: true\n";
         if (flow.kind != LinkKind::kAggregate) return "";
         const Link& link = *topology_.find_link(flow.name.value);
         std::string out = relays_origins(topology_, link) ? "    origins.relay: true\n" : "";

@@ -13,6 +13,7 @@
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/far_standby.hpp"
 #include "topology/verify/rule_comparison.hpp"
 
 #include <algorithm>
@@ -90,9 +91,16 @@ class RenewalPlanner {
         std::vector<std::string> between;
         for (const Link* one : pool_.topology().pair_links(link_))
             between.push_back(one->name.value);
-        const client::PairOfClusters pair(std::move(report), std::move(between));
+        client::FarLinks far{far_link_names(pool_.topology(), link_.third_from)};
+        if (link_.third_from &&
+            pool_.topology().find_pair(link_.third_from->pair)->far->cluster == link_.from.value)
+            far.side = failover::FarSide::kFar;
+        const client::PairOfClusters pair(std::move(report), std::move(between), far);
         pair_ids_ = pair.cluster_ids();
-        if (is_source(plan_.state.source_cluster_id))
+        const auto id_here = [this](const std::string& topic) {
+            return topics_.contains(topic) ? topics_.at(topic).id : Uuid{};
+        };
+        if (pair.is_known_as(plan_.state.source_cluster_id, plan_.state.bound, id_here))
             plan_.source_id = plan_.state.source_cluster_id;
         for (const kafka::MirrorLinkTopic& bound : plan_.state.bound) {
             const auto now = topics_.find(bound.source_topic);
@@ -336,12 +344,13 @@ Task<Status> compare_with_source(
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(plan.link.to.value));
     RenewalPlanner planner(pool, *source, link_source.form(), *target, plan, timeout);
     SEALANE_CO_CHECK(co_await planner.run(std::move(only_topic)));
-    if (!plan.link.or_to) co_return Status{};
-    const Link to_standby = plan.link.per_target().back();
-    const auto standby = co_await link_state(pool, to_standby, pool.world().now() + timeout);
-    plan.standby_is_outdated =
-        standby ? standby->target_follows() && !planner.is_source(standby->source_cluster_id)
-                : plan.replaces_source();
+    for (const Link& to_standby : plan.link.per_target()) {
+        if (to_standby.to == plan.link.to.value) continue;
+        const auto standby = co_await link_state(pool, to_standby, pool.world().now() + timeout);
+        if (standby ? standby->target_follows() && !planner.is_source(standby->source_cluster_id)
+                    : plan.replaces_source())
+            plan.outdated_standbys.push_back(to_standby.to.value);
+    }
     co_return Status{};
 }
 
@@ -414,13 +423,9 @@ std::string renewal_text(const SourceRenewal& plan) {
             plan.state.source_cluster_id,
             "\n"
         );
-    if (plan.standby_is_outdated)
-        text += concat(
-            plan.link.or_to->value,
-            ": the standby accepts cluster ",
-            plan.source_id,
-            " as the source\n"
-        );
+    for (const std::string& standby : plan.outdated_standbys)
+        text +=
+            concat(standby, ": the standby accepts cluster ", plan.source_id, " as the source\n");
     std::set<std::string> former;
     for (const client::FormerPosition& one : plan.adopted)
         if (former.insert(one.link).second)

@@ -20,8 +20,8 @@ struct SourceRenewal {
     std::vector<client::FormerPosition> adopted;
     std::vector<ResumePoint> resumed;
     std::vector<TopicPartition> unchecked;  // as in PartitionFinding
-    // The standby of a target pair still expects another source, or did not answer.
-    bool standby_is_outdated = false;
+    // The standbys of a target pair that still expect another source, or did not answer.
+    std::vector<std::string> outdated_standbys;
 
     [[nodiscard]] bool replaces_source() const {
         return !state.source_cluster_id.empty() && state.source_cluster_id != source_id;
@@ -44,7 +44,7 @@ struct SourceRenewal {
     ClusterPool& pool, const SourceRenewal& plan, Duration timeout
 );
 [[nodiscard]] runtime::Task<Status> renew_standby(
-    ClusterPool& pool, const SourceRenewal& plan, Instant deadline
+    ClusterPool& pool, const SourceRenewal& plan, std::string name, Instant deadline
 );
 // Fails with the link's cause unless the link replicates by the deadline, or is paused. It serves
 // replica links too, for which `renewal` is null.

@@ -376,8 +376,10 @@ Task<Status> run_source_renewal(ClusterPool& pool, const SourceRenewal& plan, Du
 }
 
 // The standby gets the positions with the log, and pins the topics when it takes over.
-Task<Status> renew_standby(ClusterPool& pool, const SourceRenewal& plan, Instant deadline) {
-    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(plan.link.or_to->value));
+Task<Status> renew_standby(
+    ClusterPool& pool, const SourceRenewal& plan, std::string name, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(name));
     const auto done = co_await send_link_order(*standby, source_replacement(plan), deadline);
     if (done) co_return Status{};
     co_return fail(
@@ -386,7 +388,7 @@ Task<Status> renew_standby(ClusterPool& pool, const SourceRenewal& plan, Instant
             "the link is renewed at ",
             plan.link.to.value,
             ", but would not follow a failover to ",
-            plan.link.or_to->value,
+            name,
             " (",
             done.error().detail(),
             "). When that cluster is back, rerun: ",

@@ -45,6 +45,16 @@ std::string between(const Passage& passage) {
     return "from domain " + std::string(passage.from) + " to " + std::string(passage.to);
 }
 
+// Explains a flow whose cluster the link does not name itself. It is empty for other flows.
+std::string why_it_flows(const Topology& topology, const Link& flow) {
+    for (const auto& [end, third] :
+         {std::pair(&flow.from, &flow.third_from), std::pair(&flow.to, &flow.third_to)})
+        if (*third && topology.find_pair((*third)->pair)->far->cluster == end->value)
+            return "; the link follows pair " + (*third)->pair + " to its far standby " +
+                   end->value;
+    return "";
+}
+
 }  // namespace
 
 void judge_permissions(Judgement& judgement) {
@@ -60,7 +70,7 @@ void judge_permissions(Judgement& judgement) {
             judgement.find(
                 link.from.mark,
                 "link " + link.name.value,
-                "no crossing allows anything " + between(*passage),
+                "no crossing allows anything " + between(*passage) + why_it_flows(topology, link),
                 "add a crossing for its topics, with the reason"
             );
         } else {
@@ -68,7 +78,7 @@ void judge_permissions(Judgement& judgement) {
                 link.topics.mark,
                 "link " + link.name.value,
                 "it would replicate topics such as '" + *slipping + "', which no crossing allows " +
-                    between(*passage),
+                    between(*passage) + why_it_flows(topology, link),
                 "narrow its topics, or widen the crossing"
             );
         }

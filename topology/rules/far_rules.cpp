@@ -5,6 +5,59 @@
 #include "topology/rules/rule_functions.hpp"
 
 namespace sealane::topology {
+namespace {
+
+// `topics` are those that the link has at `pair`, and `third` is its member at that end.
+void judge_following(
+    Judgement& judgement,
+    const Link& link,
+    const Pair& pair,
+    const std::optional<ThirdMember>& third,
+    const NameSet& topics
+) {
+    const std::string where = "link " + link.name.value;
+    const std::string& far = pair.far->cluster.value;
+    const std::string stays =
+        "it does not follow pair " + pair.name.value + " to its far standby " + far;
+    if (link.kind == LinkKind::kReplica)
+        return judgement.find(
+            link.from.mark,
+            where,
+            stays + ", because it is a replica link",
+            "use an aggregate link, or accept that it stops when both near clusters are lost"
+        );
+    if (!third)
+        return judgement.find(
+            link.mark,
+            where,
+            stays + ", because " + far + " is at its other end too",
+            "use another cluster as the far standby, or accept that the link stops there"
+        );
+    const Link& far_link = *judgement.topology().find_link(pair.far->link.value);
+    // Each member has a salvage and probes of its own.
+    const NameSet local{{"salvage.*", "drill." + pair.name.value + ".*"}, {}};
+    if (const auto name = find_name({topics}, {source_topics(far_link), local}))
+        judgement.find(
+            link.topics.mark,
+            where,
+            stays + " with topics such as '" + *name + "', which link " + far_link.name.value +
+                " does not replicate",
+            "replicate them to " + far + " too, or give them a link of their own"
+        );
+}
+
+}  // namespace
+
+void judge_links_behind_far_standby(Judgement& judgement) {
+    for (const Link& link : judgement.topology().links) {
+        if (!link.far_pair.empty()) continue;
+        const PairsAtEnds pairs = far_pairs_of(judgement.topology(), link);
+        if (pairs.source != nullptr)
+            judge_following(judgement, link, *pairs.source, link.third_from, source_topics(link));
+        if (pairs.target != nullptr)
+            judge_following(judgement, link, *pairs.target, link.third_to, target_topics(link));
+    }
+}
 
 void judge_links_from_half_a_pair(Judgement& judgement) {
     for (const Link& link : judgement.topology().links) {

@@ -163,11 +163,11 @@ class CircleSearch {
     std::size_t steps_ = 0;
 };
 
-// A replica link between the two targets of an aggregate link fills the standby, and the aggregate
+// A replica link between the targets of an aggregate link fills a standby, and the aggregate
 // link the primary. They never write to the same cluster at the same time.
 bool joins_targets_of(const Link& replica, const Link& aggregate) {
     return replica.kind == LinkKind::kReplica && aggregate.or_to &&
-           replica.from.value == aggregate.or_to->value;
+           std::ranges::count(aggregate.targets(), replica.from.value, &Text::value) > 0;
 }
 
 // A link with one of its targets as its `to`, and the names that it writes there.
@@ -230,10 +230,9 @@ bool is_any_link(const Link& /*link*/) {
 }
 
 bool share_a_source(const Link& one, const Link& other) {
-    const auto is_source = [&other](const Text& cluster) {
-        return other.from == cluster.value || (other.or_from && *other.or_from == cluster.value);
-    };
-    return is_source(one.from) || (one.or_from && is_source(*one.or_from));
+    return std::ranges::any_of(one.sources(), [&other](const Text& cluster) {
+        return std::ranges::count(other.sources(), cluster.value, &Text::value) > 0;
+    });
 }
 
 // An aggregate link that collides with a reverse link usually ought to follow the failover.

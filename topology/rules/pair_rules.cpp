@@ -13,10 +13,9 @@ namespace sealane::topology {
 namespace {
 
 bool share_a_target(const Link& one, const Link& other) {
-    const auto is_target = [&other](const Text& cluster) {
-        return other.to == cluster.value || (other.or_to && *other.or_to == cluster.value);
-    };
-    return is_target(one.to) || (one.or_to && is_target(*one.or_to));
+    return std::ranges::any_of(one.targets(), [&other](const Text& cluster) {
+        return std::ranges::count(other.targets(), cluster.value, &Text::value) > 0;
+    });
 }
 
 // A pair defines its own replica links, so its topics are what has to change. `partial` is the link

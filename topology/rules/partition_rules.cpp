@@ -8,12 +8,12 @@
 namespace sealane::topology {
 namespace {
 
-// The topics with a declared count at one end of a link, which may be a primary and its standby.
+// The topics with a declared count at one end of a link, which may be the members of a pair.
 std::map<std::string, const WantedTopic*> counted_topics(
-    const Topology& topology, const Text& first, const std::optional<Text>& second
+    const Topology& topology, const std::vector<Text>& members
 ) {
     std::map<std::string, const WantedTopic*> topics;
-    for (const Text& name : {first, second.value_or(first)})
+    for (const Text& name : members)
         if (const Cluster* const cluster = topology.find_cluster(name.value))
             for (const WantedTopic& topic : cluster->topics)
                 if (topic.partitions > 0) topics.emplace(topic.name.value, &topic);
@@ -26,8 +26,8 @@ void judge_declared_counts(Judgement& judgement) {
     std::map<std::pair<std::string, std::string>, std::int32_t> compacted;
     for (const Link& link : topology.links) {
         if (link.kind != LinkKind::kAggregate) continue;
-        const auto targets = counted_topics(topology, link.to, link.or_to);
-        for (const auto& [name, topic] : counted_topics(topology, link.from, link.or_from)) {
+        const auto targets = counted_topics(topology, link.targets());
+        for (const auto& [name, topic] : counted_topics(topology, link.sources())) {
             if (!link.topics.selects(name)) continue;
             const std::string target = link.naming().target_of(name);
             const std::string has = concat("'", name, "' has ", topic->partitions, " partitions");
@@ -59,7 +59,7 @@ void judge_declared_counts(Judgement& judgement) {
 // or null.
 const Link* link_relying_on_placement(const Topology& topology, const Link& feed) {
     const auto is_fed = [&feed](const Text& cluster) {
-        return feed.to == cluster.value || (feed.or_to && *feed.or_to == cluster.value);
+        return std::ranges::count(feed.targets(), cluster.value, &Text::value) > 0;
     };
     for (const Link& link : topology.links)
         if (link.kind == LinkKind::kAggregate && is_fed(link.from) &&
@@ -69,7 +69,7 @@ const Link* link_relying_on_placement(const Topology& topology, const Link& feed
 }
 
 void judge_declared_spread(Judgement& judgement, const Link& link) {
-    for (const auto& [name, topic] : counted_topics(judgement.topology(), link.to, link.or_to))
+    for (const auto& [name, topic] : counted_topics(judgement.topology(), link.targets()))
         if (topic->partitions < link.spread_over &&
             find_name({target_topics(link), NameSet::just(name)}))
             judgement.find(

@@ -50,6 +50,7 @@ void judge_overrides_of_listed_topics(Judgement& judgement);  // part of judge_c
 // pair_rules.cpp
 void judge_split_pairs(Judgement& judgement);
 void judge_links_from_half_a_pair(Judgement& judgement);
+void judge_links_behind_far_standby(Judgement& judgement);
 void judge_far_links(Judgement& judgement);
 void judge_far_topics(Judgement& judgement);
 void judge_unnamed_far_standbys(Judgement& judgement);

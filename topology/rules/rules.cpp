@@ -757,6 +757,15 @@ constexpr std::array kRules{
         "Give its links the topics and groups of the pair.",
         judge_links_of_far_members
     },
+    Rule{
+        "T081",
+        kWarning,
+        "a link that does not follow a pair to its far standby",
+        "The link stops when both near clusters are lost, although the applications continue.",
+        "Use an aggregate link with only the pair's topics, whose other end is not the far "
+        "standby.",
+        judge_links_behind_far_standby
+    },
 };
 
 // A mistake in the template of a fleet is found once for each site. `sorted` is ordered by place.

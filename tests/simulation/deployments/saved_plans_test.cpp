@@ -132,6 +132,13 @@ TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
     expect_promises_kept("pair=first-site; far-standby=yes; recreate store1");
 }
 
+TEST(SavedDeployments, AFarStandbyFollowsAPairWhoseFirstClusterWasRebuilt) {
+    expect_promises_kept(
+        "pair=first-site; pair-mode=automatic; far-standby=yes; switchover; rebuild store1; "
+        "switchover"
+    );
+}
+
 TEST(SavedDeployments, ARegionContinuesFromItsBackup) {
     expect_promises_kept("global=yes; backup=east; expire store1; restore-backup east");
 }

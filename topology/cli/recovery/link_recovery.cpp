@@ -649,8 +649,8 @@ Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
     );
     if (end) co_return *end;
     SEALANE_CO_CHECK(co_await run_source_renewal(session.pool, plan, session.timeout));
-    if (plan.standby_is_outdated)
-        SEALANE_CO_CHECK(co_await renew_standby(session.pool, plan, session.deadline()));
+    for (const std::string& standby : plan.outdated_standbys)
+        SEALANE_CO_CHECK(co_await renew_standby(session.pool, plan, standby, session.deadline()));
     co_return co_await report_renewal(session, "is replicating", &plan);
 }
 

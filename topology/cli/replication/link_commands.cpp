@@ -41,12 +41,11 @@ Task<ExitCode> list(CommandContext context) {
         std::string topics;
         for (const Text& pattern : link.topics.include)
             topics += (topics.empty() ? "" : ",") + pattern.value;
+        std::string targets;
+        for (const Text& target : link.targets())
+            targets += (targets.empty() ? "" : ",") + target.value;
         table.row(
-            {link.name.value,
-             std::string(name_of(link.kind)),
-             link.from.value,
-             link.or_to ? link.to.value + "," + link.or_to->value : link.to.value,
-             topics}
+            {link.name.value, std::string(name_of(link.kind)), link.from.value, targets, topics}
         );
         rows.push_back(boost::json::object{
             {"link", link.name.value},

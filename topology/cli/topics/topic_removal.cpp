@@ -69,8 +69,7 @@ Task<std::string> links_of_topic_text(ClusterSession& session, std::string topic
     const auto topology = command_topology(session.context);
     if (!topology) co_return text + "\n  " + topology.error().detail();
     for (const Link& link : topology->links) {
-        const bool reads_here =
-            link.from == session.name || (link.or_from && *link.or_from == session.name);
+        const bool reads_here = std::ranges::count(link.sources(), session.name, &Text::value) > 0;
         // At a standby, the reverse link is idle.
         const Link* const reverse = reverse_link(*topology, link);
         const bool is_idle = reverse != nullptr && writers.contains(reverse->name.value);

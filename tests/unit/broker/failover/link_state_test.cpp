@@ -351,6 +351,25 @@ Request split(const std::string& topic) {
     return request;
 }
 
+TEST(LinkSplit, IsRepeatedAfterTheSourceWasRebuilt) {
+    Cluster cluster;
+    cluster.upsert();
+    cluster.pin("probe", 1, "probe");
+    EXPECT_EQ(cluster.alter(split("probe")).error_code, ErrorCode::kNone);
+    Request rebuilt;
+    rebuilt.link_name = "korea->tokyo";
+    rebuilt.source_cluster_id = "new-korea-id";
+    EXPECT_EQ(cluster.alter(rebuilt).error_code, ErrorCode::kNone);
+    cluster.pin("next", 2, "next");
+    Request again = split("next");
+    rebuilt.link_name = again.into = "unrelated";
+    rebuilt.source_cluster_id = "busan-id";
+    cluster.alter(rebuilt);
+    EXPECT_EQ(cluster.alter(again).error_code, ErrorCode::kInvalidRequest);
+    EXPECT_EQ(cluster.alter(split("next")).error_code, ErrorCode::kNone);
+    EXPECT_EQ(LinkTable::of(cluster.image).owner_of("next")->source_cluster_id, "new-korea-id");
+}
+
 TEST(LinkSplit, TakesTopicsOutAndTheRestNoticesNothing) {
     Cluster cluster;
     cluster.upsert();

@@ -83,6 +83,21 @@ TEST(PrimaryOf, TwoClustersWithDifferentAuthorityNeverBothChooseThemselves) {
     EXPECT_EQ(primary_of(Standing{true, 0}, Standing{true, 0}), Primary::kFirst);
 }
 
+TEST(AuthorityOrder, TheFarStandbyIsOrderedByTurnsAndNearClustersByBothParts) {
+    const auto period = [](int turn, int near) {
+        return period_in_turn(AuthorityEpoch{turn}, near);
+    };
+    EXPECT_TRUE(is_superseded(period(0, 7), period(1, 0)));
+    EXPECT_TRUE(is_superseded(period(1, 0), period(2, 0)));
+    EXPECT_TRUE(is_superseded(period(2, 1), period(2, 2)));
+    EXPECT_TRUE(is_superseded(period(0, 1), period(2, 2)));
+    EXPECT_TRUE(replaces_period(period(2, 1), period(0, 1))) << "a failback";
+    EXPECT_TRUE(replaces_period(period(0, 1), period(2, 1))) << "the far standby was removed";
+    EXPECT_TRUE(replaces_period(period(0, 2), period(2, 1))) << "a rebuilt member took over";
+    EXPECT_TRUE(replaces_period(period(2, 0), period(0, 5))) << "the pair was rebuilt";
+    EXPECT_FALSE(replaces_period(period(2, 1), period(2, 1)));
+}
+
 TEST(PrimaryOf, ASilentClusterIsThePrimaryUnlessTheOtherOneIs) {
     EXPECT_EQ(primary_of(std::nullopt, std::nullopt), Primary::kFirst);
     EXPECT_EQ(primary_of(std::nullopt, Standing{false, 2}), Primary::kFirst);

@@ -16,14 +16,16 @@ class ThreeSites {
     using Process = simulation::SimProcess;
 
     // The hosts of a site are korea-1, korea-2, ... and korea-m1, korea-m2.
-    // `more` is appended to the topology file, and `of_pair` is one more key of the pair.
+    // `more` is appended to the topology file, and `of_pair` is one more key of the pair. Each
+    // of `more_sites` has one broker and one mirror, as the witness has.
     explicit ThreeSites(
         int brokers = 1,
         std::uint64_t seed = 1,
         const std::string& more = "",
-        const std::string& of_pair = ""
+        const std::string& of_pair = "",
+        const Texts& more_sites = {}
     )
-        : topology(must(parse_topology(file(brokers, of_pair) + more, "sites.yaml"))),
+        : topology(must(parse_topology(file(brokers, of_pair, more_sites) + more, "sites.yaml"))),
           simulator_(seed, std::getenv("SEALANE_TRACE") != nullptr),
           network_(simulator_) {
         for (const Cluster& cluster : topology.clusters) {
@@ -47,6 +49,12 @@ class ThreeSites {
                 add<mirror::Mirror>(mirrors[i]->host->value, config);
             }
         }
+    }
+
+    [[nodiscard]] static Topology topology_with(
+        const std::string& more, const std::string& of_pair, const Texts& more_sites
+    ) {
+        return must(parse_topology(file(1, of_pair, more_sites) + more, "sites.yaml"));
     }
 
     // Creates `orders`, which is synchronous, and `clicks`, which is not, and runs the script as
@@ -147,6 +155,17 @@ class ThreeSites {
         return site + "-m1";
     }
 
+    // The status of each side of a link at the running mirrors, with the mirror's host.
+    [[nodiscard]] std::vector<std::pair<std::string, mirror::LinkStatus>> link_sides() {
+        std::vector<std::pair<std::string, mirror::LinkStatus>> sides;
+        for (const auto& [host, process] : processes_)
+            if (auto* running =
+                    dynamic_cast<mirror::testing::Running<mirror::Mirror>*>(process->program()))
+                for (const mirror::LinkStatus& side : running->server.status().links)
+                    sides.emplace_back(host, side);
+        return sides;
+    }
+
     // The values of a gauge at the running brokers of the site.
     [[nodiscard]] std::vector<double> gauge(const std::string& site, std::string_view name) {
         GaugeReader reader;
@@ -176,27 +195,27 @@ class ThreeSites {
         std::vector<double> values;
     };
 
-    static std::string file(int brokers, const std::string& of_pair) {
+    static std::string file(int brokers, const std::string& of_pair, Texts sites) {
+        std::string names;
         std::string clusters;
         std::string mirrors;
-        for (const std::string site : {"korea", "tokyo", "region"}) {
-            const bool is_witness = site == "region";
+        sites.insert(sites.begin(), {"korea", "tokyo", "region"});
+        for (const std::string& site : sites) {
+            const bool is_small = site != "korea" && site != "tokyo";
+            names += "{name: " + site + "},";
             clusters += "  - {name: " + site + ", domain: " + site + ", datacenter: " + site +
                         ", options: {offsets.topic.num.partitions: 1, " +
                         "transaction.state.log.num.partitions: 1}, brokers: [";
-            for (int id = 1; id <= (is_witness ? 1 : brokers); ++id)
+            for (int id = 1; id <= (is_small ? 1 : brokers); ++id)
                 clusters += "{id: " + std::to_string(id) + ", listeners: [{name: tls, address: '" +
                             site + "-" + std::to_string(id) + ":9092'}]},";
             clusters += "]}\n";
             for (const std::string& host : {site + "-m1", site + "-m2"})
-                if (!is_witness || host.ends_with('1'))
+                if (!is_small || host.ends_with('1'))
                     mirrors += "  - {domain: " + site + ", host: " + host + ", address: '" + host +
                                ":9790'}\n";
         }
-        return R"(version: 1
-name: sites
-domains: [{name: korea}, {name: tokyo}, {name: region}]
-datacenters: [{name: korea}, {name: tokyo}, {name: region}]
+        return "version: 1\nname: sites\ndomains: [" + names + "]\ndatacenters: [" + names + R"(]
 pairs:
   - name: shop
     clusters: [korea, tokyo]

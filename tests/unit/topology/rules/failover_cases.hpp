@@ -55,6 +55,13 @@ inline std::vector<Case> far_cases() {
         {"FarStandbyKeepsItsListedLinks",
          with_member(with(out, "]}", "], groups: ['*']}") + with(back, "]}", "], groups: ['*']}")),
          ""},
+        {"AggregateIntoTheFarStandbyItself",
+         with_member(
+             "  - {name: c, from: p, to: w, kind: aggregate, topics: [pay], target_topic: all}\n"
+         ),
+         "t.yaml:26:5: warning[T081]: link c: it does not follow pair p to its far standby w, "
+         "because w is at its other end too; use another cluster as the far standby, or accept "
+         "that the link stops there\n"},
         {"FarStandbyThatThePairDoesNotName", automatic_with_links(out + back), unnamed},
         {"FarStandbyWithoutTheGroups",
          with_member(out),
