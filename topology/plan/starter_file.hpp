@@ -23,7 +23,7 @@ struct Starter {
     bool kafka_has_tls = true;
     // Each site then has the number of its brokers in the place of hosts.
     bool on_kubernetes = false;
-    std::string dns_domain = {};  // empty: processes advertise the names of their pods
+    std::string dns_domain = {};   // empty: processes advertise the names of their pods
     bool has_far_standby = false;  // it is the last of the sites
 };
 

@@ -170,7 +170,7 @@ struct PairIdentityRecords {
     std::int32_t authority = 0;  // of the primary that made the last change, as in PairView
     std::int64_t revision = 0;   // counts the changes
     std::vector<Record> records;
-    std::int32_t far_turn = 0;  // of that primary, as in PairView
+    std::int32_t far_turn = 0;        // of that primary, as in PairView
     std::int32_t first_far_turn = 0;  // in which the first revision was written
     static void fields(auto& io, auto& m) {
         io.field("Authority", m.authority, Since{0});

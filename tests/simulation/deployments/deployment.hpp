@@ -38,12 +38,12 @@ struct Deployment {
     std::set<std::string> clones;                    // sites that run on a copy of another's disk
     std::string earlier_placement{layout.choices["partitions"]};  // before its last edit
     std::optional<Layout> first_layout =
-        layout;                      // until the operator has returned to its placement
-    bool has_deleted_topic = false;  // on purpose, since the last quiet moment
-    bool has_lost_region = false;    // with its disks, or some of their contents
+        layout;                           // until the operator has returned to its placement
+    bool has_deleted_topic = false;       // on purpose, since the last quiet moment
+    bool has_lost_region = false;         // with its disks, or some of their contents
     bool loses_side_of_far_link = false;  // now, so that a failover is asynchronous
-    std::string exported_salvage;    // as `sealane salvage read` has printed it
-    std::string notes;               // the costly remedies that the operator has needed
+    std::string exported_salvage;         // as `sealane salvage read` has printed it
+    std::string notes;                    // the costly remedies that the operator has needed
     Violations violations;
 };
 

@@ -25,7 +25,7 @@ struct SurveyedPolicy {
 };
 
 struct SurveyedScope {
-    const Pair* pair = nullptr;         // null for a cluster's own users and ACLs
+    const Pair* pair = nullptr;  // null for a cluster's own users and ACLs
     // The first one takes the changes. In a pair, the second one is the near standby, or the near
     // primary if the far standby writes.
     std::vector<std::string> clusters;

@@ -21,7 +21,7 @@ using ::testing::Not;
 constexpr const char* kFarLink = "korea->region";
 
 void play_with_far_standby(const std::function<Task<void>(FarOperator&)>& script) {
-    ThreeSites(1, 1, "", "far_standby: region", ", 'drill.shop.*'")
+    ThreeSites(1, 1, "", "far_standby: region", {}, ", 'drill.shop.*'")
         .play([&script](ThreeSites& sites) -> Task<void> {
             FarOperator op{sites};
             co_await sites.sleep(5s);
