@@ -53,8 +53,15 @@ LinkDecision adopt_origins(const LinkState& link, const Request& request) {
 // cluster's topics, which the request then names.
 bool accepts_rebuilt_source(const Image& image, const LinkState& link, const Request& request) {
     if (link.kind != kafka::kReplicaLink) return false;
-    const auto is_here = [&image](const kafka::MirrorLinkTopic& copy) {
-        return image.topic(copy.source_topic_id) != nullptr;
+    const LinkTable links = LinkTable::of(image);
+    const auto is_here = [&](const kafka::MirrorLinkTopic& copy) {
+        const auto is_bound = [&copy](const kafka::MirrorLinkTopic& own) {
+            return own.source_topic_id == copy.source_topic_id;
+        };
+        return image.topic(copy.source_topic_id) != nullptr ||
+               std::ranges::any_of(links.links(), [&](const auto& entry) {
+                   return std::ranges::any_of(entry.second.topics, is_bound);
+               });
     };
     if (kafka::has_opened(link.state) && std::ranges::any_of(request.topics, is_here)) return true;
     const std::string& id = request.source_cluster_id;

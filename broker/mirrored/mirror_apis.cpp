@@ -15,6 +15,7 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/sync_changes.hpp"
+#include "broker/pair/identity_set.hpp"
 #include "common/base/mutants.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
@@ -192,13 +193,12 @@ LinkDecision register_link(
     return decision;
 }
 
-// All that this cluster keeps for a link as its source, target or witness.
 // A far standby that is released from its link gives up the pair's users, ACLs and quotas, unless
 // it has taken over. If the link runs again, they arrive again.
 void forget_pair_identities(
     const Image& image, const BrokerConfig& config, const std::string& link, Records& records
 ) {
-    const std::string family = "pair-identities";  // as PairIdentities stores them
+    const std::string family(kPairIdentityFamily);
     const LinkTable links = LinkTable::of(image);
     if (const LinkState* known = links.find(link); known && !kafka::follows_source(known->state))
         return;
@@ -208,6 +208,7 @@ void forget_pair_identities(
             records.emplace_back(ExtensionRecord{family, pair->name, std::nullopt});
 }
 
+// All that this cluster keeps for a link as its source, target or witness.
 LinkDecision release_link(
     const Image& image, const kafka::AlterMirrorLinkRequest& request, const BrokerConfig& config
 ) {

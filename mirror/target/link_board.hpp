@@ -12,6 +12,7 @@
 #include "common/link/retention_note.hpp"
 #include "common/runtime/event.hpp"
 #include "mirror/link/half_context.hpp"
+#include "mirror/link/lasting_error.hpp"
 #include "mirror/link/link_direction.hpp"
 #include "mirror/link/link_status.hpp"
 #include "mirror/link/partition_copy.hpp"
@@ -107,6 +108,7 @@ struct LinkBoard {
     FrameStream* stream = nullptr;
     // To the other members of a pair, to learn when clients write there.
     std::vector<FrameStream*> other_streams;
+    std::map<std::string, LastingError> other_sources;  // by member: why its mirror is not met
     // Set when the target serves no mirror API: Apache Kafka.
     ForeignTarget* foreign = nullptr;
     bool is_leaving = false;        // no further transaction may begin there

@@ -49,6 +49,7 @@ Task<void> ProducerHalf::repeat_takeover() {
 
 // If two members accept writes, the later one is the primary. The other has not heard of it.
 void ProducerHalf::watch_other_members(runtime::TaskGroup& session) {
+    for (auto& [member, failure] : board_.other_sources) failure.clear();
     for (const SourceSide& side : sources_.other_sides())
         session.spawn([this, side, &session]() -> Task<void> {
             while (!session.stopping()) {

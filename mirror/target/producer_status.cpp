@@ -220,6 +220,16 @@ void warn_of_source_certificate(LinkStatus& status, const std::string& expiring)
     status.warning_codes[text].code = report_code::kSourceCertificate;
 }
 
+void warn_of_unreadable_standbys(const LinkBoard& board, Instant now, LinkStatus& status) {
+    for (const auto& [member, failure] : board.other_sources) {
+        if (!failure.error || now - failure.since < board.context.config.stalled_after) continue;
+        const std::string& text = status.warnings.emplace_back(
+            "it would not follow a failover to " + member + ": " + failure.error->detail()
+        );
+        status.warning_codes[text] = {std::string(report_code::kStandbyUnreadable), member};
+    }
+}
+
 void add_schema_findings(LinkStatus& status, const SchemaWatch& watch) {
     for (const auto& [topic, text] : watch.faults())
         add_omission(status, report_code::kSchemaMismatch, text, topic);
@@ -370,6 +380,7 @@ LinkStatus ProducerHalf::status() const {
         return status;
     }
     warn_of_source_certificate(status, expiring_certificate_);
+    if (!apart_since_) warn_of_unreadable_standbys(board_, now, status);
     add_lack_of_topics(status, topics_, unreadable_);
     if (shares_) shares_->add_warnings(status.warnings);
     add_bandwidth(status);

@@ -97,7 +97,12 @@ Task<bool> later_writer(
 ) {
     runtime::World& world = board.world();
     auto met = co_await meet_any_at(board.context, side.socket, kPatience);
-    if (!met || session.stopping()) co_return false;
+    if (session.stopping()) co_return false;
+    LastingError& failure = board.other_sources[side.cluster];
+    if (!met) {
+        failure.note(met.error(), world.now());
+        co_return false;
+    }
     runtime::TaskGroup look(world);
     const auto stream = frames_over(world, look, *std::move(met));
     Hello hello = hello_of(board, side);
@@ -109,11 +114,22 @@ Task<bool> later_writer(
     });
     board.other_streams.push_back(stream.get());
     bool is_later = false;
+    bool is_welcomed = false;
     while (!session.stopping() && !is_later) {
         const auto frame = co_await stream->read(world.now() + kSilence);
-        if (!frame) break;
+        if (!frame) {
+            if (!is_welcomed) failure.note(frame.error(), world.now());
+            break;
+        }
         PairWord told;
-        if (const auto* welcome = std::get_if<Welcome>(&*frame)) told = welcome->pair;
+        if (const auto* welcome = std::get_if<Welcome>(&*frame)) {
+            told = welcome->pair;
+            is_welcomed = true;
+            if (welcome->refusal.empty())
+                failure.clear();
+            else
+                failure.note({ErrorCode::kInvalidRequest, welcome->refusal}, world.now());
+        }
         if (const auto* ping = std::get_if<Ping>(&*frame)) told = ping->pair;
         is_later = failover::primary_of(failover::Standing{true, reign}, told.standing()) ==
                    failover::Primary::kSecond;

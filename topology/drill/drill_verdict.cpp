@@ -30,7 +30,8 @@ audit::DrillVerdict drill_verdict(
     return {
         .drill = plan.probes.topic,
         .subject = plan.subject.empty() ? plan.link : plan.subject,
-        .kind = plan.is_rehearsal ? "rehearsal" : move,
+        .kind = (plan.is_rehearsal ? "rehearsal" : move) +
+                std::string(plan.standby_is_far ? kFarDrillSuffix : ""),
         .verdict = std::move(verdict),
         .reason = std::move(reason),
         .version = plan.version,

@@ -10,6 +10,9 @@
 
 namespace sealane::topology {
 
+// Ends the kind of a far standby's drill, whose verdict must not replace that of a near one.
+inline constexpr std::string_view kFarDrillSuffix = "-far";
+
 inline constexpr const char* kDrillNotStarted = "not started";
 // The checks of a rehearsal have found that a failover would not work, so it moved no probes.
 inline constexpr const char* kDrillChecksFailed = "checks failed";

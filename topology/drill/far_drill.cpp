@@ -68,7 +68,6 @@ Task<void> remove_probes_of_members(
     ClusterPool& pool, const Pair& pair, std::string topic, Instant deadline
 ) {
     const PairDirection direction = co_await pair_direction(pool, pair, deadline);
-    co_await pool.call({pair.far->cluster.value}, deadline);
     const std::size_t near = direction.primary;
     const std::size_t across = direction.far_writes ? near : kFarMember;
     for (const auto& [from, to] : {std::pair(direction.writer(), across), {near, 1 - near}}) {

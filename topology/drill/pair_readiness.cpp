@@ -158,7 +158,7 @@ std::vector<ReadinessCheck> judge_pair_readiness(
     if (checks.empty())
         checks.push_back({"pair", kOk, "every broker serves pair " + status.pair, ""});
     for (const std::string& warning : status.warnings)
-        checks.push_back({"pair", kWarning, warning, ""});
+        checks.push_back(check_of_warning("pair", warning, status.findings));
     if (status.primary.empty()) return checks;
     for (const std::string& risk : status.risks)
         checks.push_back({"protection", kFailed, risk, ""});

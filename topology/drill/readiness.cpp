@@ -182,6 +182,19 @@ ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups
     return check;
 }
 
+ReadinessCheck check_of_warning(
+    std::string name, const std::string& warning, const StatusFindings& findings
+) {
+    const auto found = std::ranges::find(findings, warning, &StatusFinding::text);
+    const bool is_unchecked = found != findings.end() && found->is_unchecked;
+    return {
+        std::move(name),
+        is_unchecked ? ReadinessCheck::Verdict::kUnknown : ReadinessCheck::Verdict::kWarning,
+        warning,
+        ""
+    };
+}
+
 bool is_ready(const std::vector<ReadinessCheck>& checks) {
     return std::ranges::none_of(checks, [](const ReadinessCheck& check) {
         return check.verdict == Verdict::kFailed;

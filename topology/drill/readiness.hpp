@@ -2,6 +2,7 @@
 // Whether a standby could take over now: what a rehearsal concludes from what it saw. Pure.
 
 #include "topology/drill/drill_state.hpp"
+#include "topology/judge/status_finding.hpp"
 
 #include <string>
 #include <vector>
@@ -60,6 +61,11 @@ struct GroupsSeen {
     std::int64_t forbidden = 0;  // groups outside the link whose offsets may not be read
 };
 [[nodiscard]] ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups);
+
+// The result is unknown if the status's warning is about a check that could not be made.
+[[nodiscard]] ReadinessCheck check_of_warning(
+    std::string name, const std::string& warning, const StatusFindings& findings
+);
 
 [[nodiscard]] bool is_ready(const std::vector<ReadinessCheck>& checks);
 // Returns the names of the checks with an unknown result, each once.

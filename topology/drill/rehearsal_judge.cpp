@@ -211,7 +211,7 @@ void check_link(const Link& link, const RehearsalFacts& facts, Checks& checks) {
 void check_replicas(const LinkStatus& status, Checks& checks) {
     for (const StatusFinding& one : status.findings) {
         if (one.kind == FindingKind::kFewReplicas) checks.push_back(failed("replicas", one.text));
-        if (one.kind == FindingKind::kSettingsDiffer)
+        if (one.kind == FindingKind::kSettingsDiffer && one.subject == kReplicationFactorSubject)
             checks.push_back({"replicas", Verdict::kWarning, one.text, ""});
     }
 }
@@ -221,8 +221,9 @@ void check_far_member(const Link& link, const LinkStatus& status, Checks& checks
     for (const std::string& text : problems) checks.push_back(failed("member", text));
     for (const std::string& text : status.warnings)
         if (std::ranges::count(checks, text, &ReadinessCheck::what) == 0)
-            checks.push_back({"member", Verdict::kWarning, text, ""});
-    if (problems.empty() && status.verdict == LinkHealth::kOk)
+            checks.push_back(check_of_warning("member", text, status.findings));
+    if (problems.empty() && status.verdict == LinkHealth::kOk &&
+        std::ranges::none_of(status.findings, &StatusFinding::is_unchecked))
         checks.push_back(
             {"member",
              Verdict::kOk,

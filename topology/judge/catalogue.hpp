@@ -64,6 +64,7 @@ enum class FindingKind : std::uint8_t {
     kMirrorStarting,
     kMirrorStandby,
     kSecondTargetNotReady,
+    kSecondSourceNotReady,
     kTopicNotSeen,
     kRecordsSkipped,
     kIdle,

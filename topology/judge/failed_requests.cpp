@@ -32,7 +32,9 @@ StatusFinding unchecked_warning(const std::string& question, const Error& error)
     return {
         FindingKind::kOtherWarning,
         "",
-        "it is unknown whether " + question + ": " + error.to_string()
+        "it is unknown whether " + question + ": " + error.to_string(),
+        std::nullopt,
+        true
     };
 }
 

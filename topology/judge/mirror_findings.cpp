@@ -111,6 +111,20 @@ void judge_idle_target(Inquiry& inquiry, const std::string& standby, LinkStatus&
     );
 }
 
+// The status of the pair shows a member that is down, or whose mirror is.
+void judge_idle_sources(Inquiry& inquiry, const SideReport& report, LinkStatus& status) {
+    if (!status.runs()) return;
+    for (const auto& [text, about] : report.warnings) {
+        if (about.code != kafka::report_code::kStandbyUnreadable) continue;
+        const std::string& standby = about.topic;
+        if (inquiry.topology().find_cluster(standby) == nullptr || !inquiry.responds(standby))
+            continue;
+        const ServedSide side = served_side(inquiry, status, standby, "consumer");
+        if (side.responds || side.address.empty())
+            status.add({FindingKind::kSecondSourceNotReady, standby, text});
+    }
+}
+
 // Returns whether one end is a remote site, for which the mirror of the other end has answered.
 bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) {
     for (const bool is_source : {true, false}) {
@@ -188,6 +202,7 @@ void judge_stored_report(Inquiry& inquiry, const Link& link, LinkStatus& status)
         return add_reported_faults(report, status);
     }
     judge_side_report(report, status);
+    judge_idle_sources(inquiry, report, status);
     judge_mirror_start(link, report, status);
 }
 
@@ -218,7 +233,9 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
     if (link.or_to && status.runs())
         for (const Text& member : link.targets())
             if (member != status.to) judge_idle_target(inquiry, member.value, status);
-    if (target.report) judge_mirror_start(link, *target.report, status);
+    if (!target.report) return;
+    judge_idle_sources(inquiry, *target.report, status);
+    judge_mirror_start(link, *target.report, status);
 }
 
 std::optional<Offset> find_undecodable_offset(

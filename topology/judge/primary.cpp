@@ -65,7 +65,7 @@ const Text* writing_far_standby(
     const Pair& pair = *inquiry.topology().find_pair(third->pair);
     (void)roles_or_doubt(inquiry, pair.far->cluster, doubts);
     PairDirection direction;
-    add_far_turn(inquiry, pair, pair.members(), direction);
+    add_far_turn(inquiry, pair, direction);
     return direction.far_writes ? &pair.far->cluster : nullptr;
 }
 

@@ -182,6 +182,8 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
         if (code == kafka::report_code::kTopicDeleted &&
             topic.starts_with(audit::kProbeTopicPrefix))
             continue;
+        // Only the survey knows whether that standby is down.
+        if (code == kafka::report_code::kStandbyUnreadable) continue;
         // Both sides may run in one process, and then have the same warning.
         if (std::ranges::count(status.warnings, text) > 0) continue;
         if (code == kafka::report_code::kSourceCertificate) {
@@ -194,7 +196,7 @@ void add_mirror_warnings(const SideReport& report, LinkStatus& status) {
             continue;
         }
         if (code == kafka::report_code::kReplicasDiffer) {
-            status.add({FindingKind::kSettingsDiffer, "the replication factor", text});
+            status.add({FindingKind::kSettingsDiffer, kReplicationFactorSubject, text});
             continue;
         }
         if (std::string split = topic_with_split_keys(text); !split.empty()) {

@@ -12,11 +12,14 @@ struct StatusFinding {
     std::string subject = {};  // a cluster, topic or partition; empty for the whole link or pair
     std::string text = {};     // empty if the catalogue's meaning says it all
     std::optional<SuggestedCommand> remedy = std::nullopt;  // never taken from a mirror's text
+    bool is_unchecked = false;  // the text names a check that could not be made
 
     [[nodiscard]] const CatalogueRow& row() const { return catalogue_row(kind); }
     [[nodiscard]] bool is_fault() const { return row().level <= FindingLevel::kRisk; }
 };
 using StatusFindings = std::vector<StatusFinding>;
+
+inline constexpr const char* kReplicationFactorSubject = "the replication factor";
 
 // Returns the first finding of that kind, or null. An empty `subject` matches any.
 [[nodiscard]] const StatusFinding* first_finding(

@@ -6,6 +6,7 @@
 #include "topology/verify/compare_replica.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::topology {
 namespace {
@@ -47,7 +48,12 @@ bool may_be_one_log(const StoredRoot& one, const StoredRoot& other, const SiteNa
 
 // Ranges of one root that ascend in the root's offsets as they do in the partition's. A fork or a
 // late delivery begins another stretch.
-using RootStretch = std::vector<kafka::RootRange>;
+struct StretchRange {
+    Offset root_base;
+    Offset target_base;
+    std::int64_t count = 0;
+};
+using RootStretch = std::vector<StretchRange>;
 using StretchesByRoot = std::map<kafka::MirrorOrigin, std::vector<RootStretch>>;
 
 LogExtent root_extent_of(const RootStretch& stretch) {
@@ -56,14 +62,17 @@ LogExtent root_extent_of(const RootStretch& stretch) {
 
 // Where the stretch has this offset of its root, or else the next one. The offset is in its extent.
 Offset target_offset_in(const RootStretch& stretch, Offset root_offset) {
-    const auto range = std::ranges::partition_point(stretch, [=](const kafka::RootRange& one) {
+    const auto range = std::ranges::partition_point(stretch, [=](const StretchRange& one) {
         return one.root_base + one.count <= root_offset;
     });
     return range->target_base + std::max<std::int64_t>(0, root_offset - range->root_base);
 }
 
 Task<Result<StretchesByRoot>> read_stretches(
-    client::ClusterClient& target, TopicPartition partition, Duration timeout
+    client::ClusterClient& target,
+    TopicPartition partition,
+    const std::set<kafka::MirrorOrigin>& wanted,
+    Duration timeout
 ) {
     StretchesByRoot found;
     kafka::MirrorRootsRequest request{partition.topic, partition.partition};
@@ -74,19 +83,17 @@ Task<Result<StretchesByRoot>> read_stretches(
         if (response.ranges.empty()) break;
         end = std::min(end, response.high_watermark);
         request.ranges_from = response.ranges.back().target_base + response.ranges.back().count;
-        for (kafka::RootRange& range : response.ranges) {
+        for (const kafka::RootRange& range : response.ranges) {
             const LogExtent kept =
                 LogExtent{range.target_base, range.target_base + range.count}.overlap(
                     {response.log_start_offset, end}
                 );
-            if (kept.count() == 0) continue;
-            range.root_base = range.root_base + (kept.start - range.target_base);
-            range.target_base = kept.start;
-            range.count = kept.count();
+            if (kept.count() == 0 || !wanted.contains(range.root)) continue;
+            const Offset root_base = range.root_base + (kept.start - range.target_base);
             std::vector<RootStretch>& stretches = found[range.root];
-            if (stretches.empty() || range.root_base < root_extent_of(stretches.back()).end)
+            if (stretches.empty() || root_base < root_extent_of(stretches.back()).end)
                 stretches.emplace_back();
-            stretches.back().push_back(std::move(range));
+            stretches.back().push_back({root_base, kept.start, kept.count()});
         }
     }
     co_return found;
@@ -162,12 +169,40 @@ class RepetitionSearch {
     RepetitionSearch(client::ClusterClient& target, std::string topic, Duration timeout)
         : target_(target), topic_(std::move(topic)), timeout_(timeout) {}
 
+    void add_candidates(const StoredRoot& one, const StoredRoot& other) {
+        for (const StoredRoot* root : {&one, &other}) {
+            needs_[root->partition].roots.insert(root->origin);
+            ++needs_[root->partition].comparisons;
+        }
+        candidates_.emplace_back(&one, &other);
+    }
+
+    // Only the ranges of the candidates are in memory, and only until their last comparison.
+    Task<Result<std::vector<RepeatedRecords>>> run() {
+        std::ranges::stable_sort(candidates_, {}, [](const auto& both) {
+            return std::pair(both.first->partition, both.second->partition);
+        });
+        for (const auto& [one, other] : candidates_) {
+            SEALANE_CO_CHECK(co_await compare(*one, *other));
+            for (const PartitionId partition : {one->partition, other->partition})
+                if (--needs_[partition].comparisons == 0) stretches_.erase(partition);
+        }
+        co_return found_;
+    }
+
+ private:
+    struct PartitionNeed {
+        std::set<kafka::MirrorOrigin> roots;
+        int comparisons = 0;
+    };
+
     Task<Status> compare(const StoredRoot& one, const StoredRoot& other) {
         for (const PartitionId partition : {one.partition, other.partition})
             if (!stretches_.contains(partition)) {
                 const TopicPartition asked{topic_, partition};
                 SEALANE_CO_TRY(
-                    stretches_[partition], co_await read_stretches(target_, asked, timeout_)
+                    stretches_[partition],
+                    co_await read_stretches(target_, asked, needs_[partition].roots, timeout_)
                 );
             }
         for (const RootStretch& ours : stretches_[one.partition][one.origin])
@@ -185,9 +220,6 @@ class RepetitionSearch {
         co_return Status{};
     }
 
-    [[nodiscard]] const std::vector<RepeatedRecords>& found() const { return found_; }
-
- private:
     void add(const StoredRoot& one, const StoredRoot& other, const EqualRecords& equal) {
         const auto place = [this](const StoredRoot& root, Offset offset) {
             return concat(topic_, "-", root.partition.value, "@", offset.value);
@@ -207,6 +239,8 @@ class RepetitionSearch {
     client::ClusterClient& target_;
     std::string topic_;
     Duration timeout_;
+    std::vector<std::pair<const StoredRoot*, const StoredRoot*>> candidates_;
+    std::map<PartitionId, PartitionNeed> needs_;
     std::map<PartitionId, StretchesByRoot> stretches_;
     std::vector<RepeatedRecords> found_;
 };
@@ -232,10 +266,10 @@ Task<Result<std::vector<RepeatedRecords>>> find_repeated_records(
         auto& earlier = by_site_partition[{one.origin.topic_name, one.origin.partition_index}];
         for (const StoredRoot* other : earlier)
             if ((one.is_offered || other->is_offered) && may_be_one_log(one, *other, sites))
-                SEALANE_CO_CHECK(co_await search.compare(one, *other));
+                search.add_candidates(one, *other);
         earlier.push_back(&one);
     }
-    co_return search.found();
+    co_return co_await search.run();
 }
 
 }  // namespace sealane::topology

@@ -19,6 +19,8 @@ inline constexpr std::string_view kSourceCertificate = "SOURCE_CERTIFICATE";
 // too few replicas although the target has enough brokers.
 inline constexpr std::string_view kTooFewReplicas = "TOO_FEW_REPLICAS";
 inline constexpr std::string_view kReplicasDiffer = "REPLICAS_DIFFER";
+// A standby of the link's source cannot be read. The warning has that cluster in place of a topic.
+inline constexpr std::string_view kStandbyUnreadable = "STANDBY_UNREADABLE";
 // A finding has one of these codes, kOther, or the name of the cause that has stopped a topic.
 inline constexpr std::string_view kSourceSilent = "SOURCE_SILENT";
 inline constexpr std::string_view kTargetSilent = "TARGET_SILENT";

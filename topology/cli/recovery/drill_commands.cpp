@@ -188,6 +188,14 @@ Task<void> note_pair_risks(const Order& order) {
     for (const std::string& risk : status.risks) note("at risk: " + risk);
 }
 
+// The drill has promised to switch back.
+Task<void> note_if_far_writes(const Order& order) {
+    const Pair& pair = *order.pool.topology().find_pair(order.plan.pair);
+    const Instant limit = order.context.world.now() + kLookLimit;
+    if ((co_await pair_direction(order.pool, pair, limit)).far_writes)
+        note(order.plan.standby + " is the primary now, and stays so until the drill is resumed.");
+}
+
 Task<ExitCode> run_order(Order order) {
     auto state = co_await begin_or_go_on(order);
     if (!state) co_return co_await refuse_drill(order, state.error());
@@ -228,6 +236,7 @@ Task<ExitCode> run_order(Order order) {
         const Error shown = can_resume ? result.error()
                                        : Error(ErrorCode::kInvalidRequest, result.error().detail());
         const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(shown);
+        if (can_resume && order.plan.fails_back()) co_await note_if_far_writes(order);
         if (can_resume) note("To resume, rerun: " + order.context.invocation.command_line());
         note("To abort it: " + abort_command(order));
         co_await record_failure(
@@ -266,7 +275,7 @@ Task<ExitCode> drill_demo(CommandContext context, ClusterPool& pool) {
     const DemoHome home = demo_home(context.invocation);
     const auto state = home.load();
     if (!state) co_return refused(state.error());
-    const auto link = co_await drilled_link(pool, context.invocation, true);
+    const auto link = co_await drilled_link(pool, context.invocation, true, DrillPurpose::kRun);
     if (!link) co_return refused(link.error());
     auto plan = plan_drill(context, pool.topology(), **link);
     if (!plan) co_return refused(plan.error());
@@ -422,7 +431,7 @@ Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool, Topolog
     if (const Link* const named = topology.find_link(asked.text("link"));
         named != nullptr && named->kind == LinkKind::kGroups)
         co_return co_await drill_groups(asked, pool, *named);
-    const auto link = co_await drilled_link(pool, asked, false);
+    const auto link = co_await drilled_link(pool, asked, false, DrillPurpose::kRun);
     if (!link) co_return refused(link.error());
     if (const Status chosen = check_drilled_standby(topology, asked, **link); !chosen)
         co_return refused(chosen.error());

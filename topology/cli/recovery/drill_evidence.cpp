@@ -77,8 +77,9 @@ Task<ExitCode> abort(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
     ClusterPool pool = open_pool(context, *topology);
-    const auto link =
-        co_await drilled_link(pool, context.invocation, !context.invocation.has("topology"));
+    const auto link = co_await drilled_link(
+        pool, context.invocation, !context.invocation.has("topology"), DrillPurpose::kAbort
+    );
     if (!link) co_return refused(link.error());
     co_await orient_far_link(pool, *topology, **link, *deadline);
     const auto ended = co_await abort_stopped_drill(pool, **link, *deadline);
@@ -108,9 +109,12 @@ void add_announced_drills(Entries& entries) {
         plan.link = plan.subject = start->subject;
         plan.by = start->by;
         plan.version = start->version;
-        plan.is_rehearsal = start->kind == "rehearsal";
-        if (!start->kind.starts_with(name_of(plan.move))) plan.move = DrillMove::kSwitchover;
-        if (start->kind != name_of(plan.move)) plan.scope = DrillScope::kProbes;
+        std::string_view kind = start->kind;
+        plan.standby_is_far = kind.ends_with(kFarDrillSuffix);
+        if (plan.standby_is_far) kind.remove_suffix(kFarDrillSuffix.size());
+        plan.is_rehearsal = kind == "rehearsal";
+        if (!kind.starts_with(name_of(plan.move))) plan.move = DrillMove::kSwitchover;
+        if (kind != name_of(plan.move)) plan.scope = DrillScope::kProbes;
         state.started_at_ms = start->time.ms;
         entries.emplace(start->drill, state_json(state));
         start->verdict = "unknown";

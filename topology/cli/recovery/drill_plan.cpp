@@ -48,7 +48,7 @@ std::string asked_standby(const Topology& topology, const Invocation& invocation
 
 // The link of an open drill, which may have moved the pair already; else the one from the primary.
 runtime::Task<Result<const Link*>> drilled_link_of(
-    ClusterPool& pool, const Pair& pair, std::string asked
+    ClusterPool& pool, const Pair& pair, std::string asked, DrillPurpose purpose
 ) {
     if (!asked.empty() && !pair.index_of(asked))
         co_return fail(
@@ -57,10 +57,7 @@ runtime::Task<Result<const Link*>> drilled_link_of(
     const Instant deadline = pool.world().now() + kFindDrilledLink;
     const PairDirection direction = co_await pair_direction(pool, pair, deadline);
     std::vector<Text> names(pair.links.begin(), pair.links.end());
-    if (pair.far) {
-        names.push_back(pair.far->link);
-        co_await pool.call({pair.far->cluster.value}, deadline);
-    }
+    if (pair.far) names.push_back(pair.far->link);
     for (const Text& name : names) {
         const Link* const link = pool.topology().find_link(name.value);
         const auto standby = pool.get(link->to.value);
@@ -68,6 +65,10 @@ runtime::Task<Result<const Link*>> drilled_link_of(
         const auto open = co_await find_open_drill(**standby, name.value, deadline);
         if (open && open->has_value()) co_return link;
     }
+    // Only the far standby knows of a drill there, which may have stopped the pair's writes.
+    if (purpose == DrillPurpose::kAbort && pair.far &&
+        pool.silent(pair.far->cluster.value) != nullptr)
+        co_return pool.topology().find_link(pair.far->link.value);
     if (pair.index_of(asked) == direction.primary)
         co_return fail(
             ErrorCode::kInvalidRequest,
@@ -124,11 +125,13 @@ std::string probe_prefix(const Link& link) {
 }
 
 runtime::Task<Result<const Link*>> drilled_link(
-    ClusterPool& pool, const Invocation& invocation, bool in_demo
+    ClusterPool& pool, const Invocation& invocation, bool in_demo, DrillPurpose purpose
 ) {
     SEALANE_CO_TRY(const Pair* const pair, drilled_pair(pool.topology(), invocation));
     if (pair != nullptr)
-        co_return co_await drilled_link_of(pool, *pair, asked_standby(pool.topology(), invocation));
+        co_return co_await drilled_link_of(
+            pool, *pair, asked_standby(pool.topology(), invocation), purpose
+        );
     if (invocation.has("standby"))
         co_return fail(
             ErrorCode::kBadConfig, "--standby names a member of a pair, so name the pair too"
@@ -181,6 +184,8 @@ Result<DrillPlan> plan_drill(
     plan.lease = link.lease.value_or(Duration(0));
     SEALANE_TRY(const Pair* const pair, drilled_pair(topology, context.invocation));
     if (pair != nullptr) plan.pair = pair->name.value;
+    if (pair != nullptr && plan.standby_is_far && !plan.objectives.rto)
+        plan.objectives.rto = topology.find_link(pair->links[0].value)->objectives.rto;
     plan.pair_is_automatic = pair != nullptr && pair->automatic_failover && !plan.standby_is_far;
     for (const Drill& drill : topology.drills) {
         const Link* const listed = topology.find_link(drill.link.value);

@@ -11,11 +11,13 @@ namespace sealane::topology {
 // of its own.
 [[nodiscard]] std::string probe_prefix(const Link& link);
 
+enum class DrillPurpose : std::uint8_t { kRun, kAbort };
+
 // --link, the link of the topology's first drill, or the only replica link; in the demo the first.
 // For --pair, or where that choice falls on a pair, it is the link from the pair's current primary
 // to --standby, unless the pair has an open drill.
 [[nodiscard]] runtime::Task<Result<const Link*>> drilled_link(
-    ClusterPool& pool, const Invocation& invocation, bool in_demo
+    ClusterPool& pool, const Invocation& invocation, bool in_demo, DrillPurpose purpose
 );
 
 // Fails if `link`, from drilled_link(), is not to the standby that the command line asks for.

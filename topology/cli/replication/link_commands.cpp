@@ -42,8 +42,11 @@ Task<ExitCode> list(CommandContext context) {
         for (const Text& pattern : link.topics.include)
             topics += (topics.empty() ? "" : ",") + pattern.value;
         std::string targets;
-        for (const Text& target : link.targets())
+        boost::json::array target_names;
+        for (const Text& target : link.targets()) {
             targets += (targets.empty() ? "" : ",") + target.value;
+            target_names.emplace_back(target.value);
+        }
         table.row(
             {link.name.value, std::string(name_of(link.kind)), link.from.value, targets, topics}
         );
@@ -53,6 +56,7 @@ Task<ExitCode> list(CommandContext context) {
             {"from", link.from.value},
             {"to", link.to.value},
             {"or_to", link.or_to ? boost::json::value(link.or_to->value) : boost::json::value()},
+            {"targets", std::move(target_names)},
             {"topics", topics}
         });
     }

@@ -55,30 +55,79 @@ class FarComparison {
             members.insert(link.to);
             if (topology_.find_link(link.name) == nullptr) far.links.insert(link.name);
         }
+        std::map<std::string, failover::FarRole> roles;
+        failover::AuthorityEpoch latest;
         for (const std::string& member : members) {
             const auto report = co_await read(member, stored_links_of);
             if (!report) continue;
             const FarSide side = member == far.cluster ? FarSide::kFar : FarSide::kNear;
-            if (client::far_role_of(*report, outward.name, side).is_open ==
-                (side == FarSide::kNear))
-                continue;
-            out_.refusals.push_back(concat(
-                "pair ",
-                outward.far_pair,
-                " would lose its far standby ",
-                far.cluster,
-                ", which is the primary as far as ",
-                member,
-                " knows. Put it back into the file, and first fail back: ",
-                SuggestedCommand{"failback", {outward.far_pair}}.text()
-            ));
+            roles[member] = client::far_role_of(*report, outward.name, side);
+            latest = std::max(latest, roles[member].turn);
+        }
+        const std::string& pair = outward.far_pair;
+        if (const std::string why = why_far_must_stay(pair, far, roles, latest); !why.empty()) {
+            out_.refusals.push_back(
+                concat("pair ", pair, " would lose its far standby ", far.cluster, ", which ", why)
+            );
             co_return;
         }
-        warn_of_leftovers(outward.far_pair, far);
+        if (!roles.contains(far.cluster) && latest.value > 0)
+            out_.warnings.push_back(concat(
+                far.cluster,
+                " has been the primary of pair ",
+                pair,
+                ". If it was lost in that role, it will accept writes when it returns. Remove it "
+                "from the applications' bootstrap.servers, and do not start its brokers again"
+            ));
+        warn_of_leftovers(pair, far, co_await is_member(far.cluster, pair));
     }
 
-    void warn_of_leftovers(const std::string& pair, const RemovedFarStandby& far) {
-        if (!far.keeps_copying && out_.clusters.contains(far.cluster)) {
+    static std::string why_far_must_stay(
+        const std::string& pair,
+        const RemovedFarStandby& far,
+        const std::map<std::string, failover::FarRole>& roles,
+        failover::AuthorityEpoch latest
+    ) {
+        const auto first = [&pair](const std::string& what, const std::string& verb) {
+            return concat(
+                ". Put it back into the file, and first ",
+                what,
+                ": ",
+                SuggestedCommand{verb, {pair}}.text()
+            );
+        };
+        const auto own = roles.find(far.cluster);
+        const bool is_handing_over = std::ranges::any_of(roles, [latest](const auto& entry) {
+            const failover::FarRole& role = entry.second;
+            return role.side == FarSide::kNear && role.turn == latest && !role.is_open;
+        });
+        if (latest.target_writes() || is_handing_over)
+            return own == roles.end()
+                       ? "is the primary and does not respond" + first("fail over", "failover")
+                       : "is the primary" + first("fail back", "failback");
+        if (own != roles.end() && own->second.is_open)
+            return "still accepts writes after the pair has taken over" +
+                   first("save its records", "rejoin");
+        return {};
+    }
+
+    // Empty if the cluster does not tell.
+    Task<std::optional<bool>> is_member(std::string cluster, std::string pair) {
+        if (!out_.clusters.contains(cluster)) co_return std::nullopt;
+        const auto state =
+            co_await (*pool_.get(cluster))
+                ->send_any(kafka::DescribePairRequest{pair}, pool_.world().now() + kFarLookTimeout);
+        const ErrorCode code = state ? state->error_code : state.error().code();
+        if (code == ErrorCode::kResourceNotFound || code == ErrorCode::kUnsupportedVersion)
+            co_return false;
+        if (!state && !out_.trouble) out_.trouble = state.error().in(cluster);
+        co_return state ? std::optional(true) : std::nullopt;
+    }
+
+    void warn_of_leftovers(
+        const std::string& pair, const RemovedFarStandby& far, std::optional<bool> serves_pair
+    ) {
+        if (!far.keeps_copying && serves_pair == true) {
             out_.warnings.push_back(
                 concat(far.cluster, " keeps its read-only copies of the topics of pair ", pair)
             );
@@ -89,7 +138,9 @@ class FarComparison {
             " keeps the SCRAM credentials and ACLs of pair ",
             pair,
             " on its disks, because ",
-            far.keeps_copying ? "its links stay" : "it does not respond"
+            far.keeps_copying ? "its links stay"
+            : serves_pair     ? "its brokers have already left the pair"
+                              : "it does not respond"
         ));
     }
 
@@ -132,14 +183,7 @@ class FarComparison {
     // As a new member it would serve the pair's clients without their users, ACLs and offsets.
     Task<void> check_is_member(const Pair& pair) {
         const std::string& far = pair.far->cluster.value;
-        const auto state = co_await (*pool_.get(far))
-                               ->send_any(
-                                   kafka::DescribePairRequest{pair.name.value},
-                                   pool_.world().now() + kFarLookTimeout
-                               );
-        const ErrorCode code = state ? state->error_code : state.error().code();
-        if (code != ErrorCode::kResourceNotFound && code != ErrorCode::kUnsupportedVersion)
-            co_return;
+        if ((co_await is_member(far, pair.name.value)).value_or(true)) co_return;
         out_.refusals.push_back(concat(
             far,
             " has taken over from pair ",

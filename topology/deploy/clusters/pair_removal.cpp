@@ -80,6 +80,24 @@ Task<Result<bool>> is_still_run(
     co_return described.sync.state.is_on();
 }
 
+// A mirror that still runs a link to a far standby restores its retention hold at the source.
+Task<Status> check_far_links_have_ended(
+    ClusterPool& pool, const PairChanges& changes, std::string cluster
+) {
+    if (changes.far_standbys.empty()) co_return Status{};
+    const auto report = co_await stored_links_of(pool, cluster);
+    if (!report) co_return fail(report.error().in(cluster));
+    for (const auto& [pair, far] : changes.far_standbys)
+        for (const kafka::MirrorHold& hold : report->holds)
+            if (far.links.contains(hold.link))
+                co_return fail(
+                    ErrorCode::kInvalidRequest,
+                    "a mirror still runs link " + hold.link + " at " + cluster +
+                        "; deploy the file to the mirrors, and apply it again"
+                );
+    co_return Status{};
+}
+
 Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& changes) {
     std::map<std::string, std::string> pairs;  // by link; empty outside pairs
     for (const std::string& link : changes.leased_links) pairs[link] = "";
@@ -90,6 +108,7 @@ Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& chang
     SEALANE_CO_CHECK(co_await release_removed_links(pool, changes));
     co_await pool.world().sleep(kMirrorsReactWithin);
     for (const std::string& cluster : changes.clusters) {
+        SEALANE_CO_CHECK(co_await check_far_links_have_ended(pool, changes, cluster));
         for (const auto& [link, pair] : pairs) {
             const auto is_run = co_await is_still_run(pool, cluster, pair, link);
             if (!is_run && is_run.error().code() == ErrorCode::kUnsupportedVersion) continue;

@@ -4,7 +4,6 @@
 #include "common/identity/sha256.hpp"
 #include "topology/deploy/access/access_plan.hpp"
 #include "topology/deploy/clusters/link_primaries.hpp"
-#include "topology/model/far_standby.hpp"
 #include "topology/model/hosts.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/plan/content_plan.hpp"
@@ -375,7 +374,6 @@ Topology with_departed_links(Topology topology, const AppliedTopology& departed)
         if (one.kind == name_of(LinkKind::kGroups)) link.kind = LinkKind::kGroups;
         for (const std::string& pattern : one.include) link.topics.include.push_back({pattern, {}});
         for (const std::string& pattern : one.exclude) link.topics.exclude.push_back({pattern, {}});
-        add_third_members(topology, link);
     }
     return topology;
 }

@@ -4,6 +4,7 @@
 #include "topology/drill/client_access.hpp"
 #include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/topic_dependencies.hpp"
+#include "topology/judge/failed_requests.hpp"
 
 #include <gtest/gtest.h>
 
@@ -30,6 +31,19 @@ PrimaryApplications with_orders() {
     primary.topics["orders"].of_this_link = true;
     primary.topics["orders"].replicated = true;
     return primary;
+}
+
+TEST(Readiness, AWarningAboutACheckThatFailedIsUnknown) {
+    const StatusFindings findings{
+        unchecked_warning("far has the settings", Error(ErrorCode::kRequestTimedOut, "far")),
+        {FindingKind::kOtherWarning, "", "a setting differs"}
+    };
+    const auto verdict = [&findings](const std::string& warning) {
+        return check_of_warning("member", warning, findings).verdict;
+    };
+    EXPECT_EQ(verdict(findings[0].text), ReadinessCheck::Verdict::kUnknown);
+    EXPECT_EQ(verdict(findings[1].text), ReadinessCheck::Verdict::kWarning);
+    EXPECT_EQ(verdict("a mirror's warning"), ReadinessCheck::Verdict::kWarning);
 }
 
 TEST(Dependencies, StreamsTopicsBelongToTheLongestGroupId) {

@@ -398,6 +398,8 @@ TEST(FarDeployment, AFarStandbyIsRemovedOnlyAsAStandbyAndCanReturn) {
         sites.topology = without;
         co_await reconnect(sites);
         must(co_await begin_pair_removal(*sites.pool, changes));
+        const Status too_early = co_await finish_pair_removal(*sites.pool, changes);
+        EXPECT_THAT(too_early ? "" : too_early.error().detail(), HasSubstr("a mirror still runs"));
         co_await restart_mirrors(sites);
         must(co_await finish_pair_removal(*sites.pool, changes));
         EXPECT_THAT(co_await allowed_at(sites, "region"), IsEmpty());
@@ -419,6 +421,32 @@ TEST(FarDeployment, AFarStandbyIsRemovedOnlyAsAStandbyAndCanReturn) {
         co_await op.write("region", "c");
         co_await op.expect_everywhere({"a", "b", "c"});
         EXPECT_THAT(co_await allowed_at(sites, "region"), ElementsAre("User:ann"));
+    });
+}
+
+TEST(FarDeployment, TheRemovalOfAFarStandbyThatWasLostAsThePrimaryNamesTheNextStep) {
+    ThreeSites(1, 1, "", kMember).play([](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        const Topology without = file_with("", "");
+        co_await op.write("korea", "a");
+        must(co_await op.switch_over(kOutward));
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(10s);
+        EXPECT_THAT(
+            (co_await changes_for(sites, without)).refusals,
+            ElementsAre(HasSubstr("first fail over: sealane failover shop"))
+        );
+        must(co_await op.fail_over("region->korea", {.force = true}));
+        const PairChanges while_down = co_await changes_for(sites, without);
+        EXPECT_THAT(while_down.refusals, IsEmpty());
+        EXPECT_THAT(while_down.warnings, ::testing::Contains(HasSubstr("it will accept writes")));
+        // Without its mirror, no fence reaches it.
+        co_await sites.apply("region-1", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        EXPECT_THAT(
+            (co_await changes_for(sites, without)).refusals,
+            ElementsAre(HasSubstr("save its records: sealane rejoin shop"))
+        );
     });
 }
 

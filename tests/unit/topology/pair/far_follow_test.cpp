@@ -168,6 +168,29 @@ TEST(FarFollow, BothLinksLeaveAPairThatHasNotHeardOfTheFailover) {
     });
 }
 
+TEST(FarFollow, TheStatusFindsAMemberThatALinkCouldNotFollowTo) {
+    play_hub([](ThreeSites& sites, HubStory& story) -> Task<void> {
+        constexpr FindingKind kKind = FindingKind::kSecondSourceNotReady;
+        co_await story.expect_flow("korea");
+        for (const std::string standby : {"region", "tokyo"}) {
+            sites.cut("hub", standby);
+            co_await sites.sleep(120s);
+            const LinkStatus status = co_await story.status_of("out");
+            const StatusFinding* const found = first_finding(status.findings, kKind, standby);
+            EXPECT_THAT(
+                found == nullptr ? "" : found->text,
+                ::testing::HasSubstr("would not follow a failover to " + standby)
+            );
+            sites.heal();
+            co_await sites.sleep(30s);
+            co_await story.expect_no_alarm();
+        }
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(120s);
+        EXPECT_FALSE((co_await story.status_of("out")).has(kKind)) << "the pair reports that";
+    });
+}
+
 TEST(FarFollow, ALinkThatBeginsAtTheFarStandbyNamesTheFirstClusterAsTheOrigin) {
     play_hub([](ThreeSites& sites, HubStory& story) -> Task<void> {
         co_await story.op.write("korea", "a", kOutbound);

@@ -7,7 +7,7 @@ import { eventList } from "./events.js";
 import { ask, clock, state } from "./live.js";
 import { pairCard } from "./pairs.js";
 import { awaitsRejoin, isIdle, linkColour, pairsOfLink, stepOf } from "./problems.js";
-import { allowed, behind, count, counted, linkVerdict, measured, span } from "./words.js";
+import { allowed, behind, count, counted, linkVerdict, measured, sourcesOf, span } from "./words.js";
 
 const LOOK_MS = 2000;
 const GROUPS_MS = 10_000;
@@ -31,7 +31,8 @@ function actionsOf(link) {
 
 function headOf(link) {
   const target = link.writes ?? link.to;
-  const rests = link.or_from ? ` (${link.reads === link.from ? link.or_from : link.from} is the standby)` : "";
+  const standbys = sourcesOf(link).filter((source) => source !== link.reads);
+  const rests = link.or_from ? ` (${standbys.join(" and ")} ${standbys.length > 1 ? "are standbys" : "is the standby"})` : "";
   const lag = isIdle(link) ? "idle" : awaitsRejoin(link) ? "not replicating" : behind(link) + allowed(link);
   return node("div", "summary",
     node("h1", "", linkTo(link.reads, "cluster", link.reads), " → ", linkTo(target, "cluster", target), rests),

@@ -6,7 +6,7 @@ import { foldFleets } from "./fleets.js";
 import { state } from "./live.js";
 import { roleBadge, rolesOf } from "./pairs.js";
 import { awaitsRejoin, clusterColour, isIdle, isTrouble, linkColour, pairsOfLink } from "./problems.js";
-import { behind, linkVerdict, placeLabel, verdictText, worstFirst } from "./words.js";
+import { behind, linkVerdict, placeLabel, sourcesOf, verdictText, worstFirst } from "./words.js";
 
 const LABELS_UP_TO = 24;  // more would hide the map
 const BROKERS_UP_TO = 12;
@@ -25,7 +25,7 @@ const ROOM = { across: { ends: 38, passing: 24 }, down: { ends: 96, passing: 46 
 function linesOf(links) {
   const lines = new Map();
   for (const link of links.filter((one) => !isIdle(one)).sort(worstFirst(linkColour))) {
-    for (const from of [link.from, link.or_from].filter(Boolean)) {
+    for (const from of sourcesOf(link)) {
       const line = { from, to: link.writes ?? link.to, link, rests: Boolean(link.or_from) && from !== link.reads };
       const key = JSON.stringify([line.from, line.to]);
       if (!lines.has(key) || (lines.get(key).rests && !line.rests)) lines.set(key, line);

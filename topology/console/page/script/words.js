@@ -7,7 +7,9 @@ const COLOURS = {
 const WORST_FIRST = ["bad", "care", "none", "good", "idle"];
 
 export const verdictText = (verdict) => verdict?.replaceAll("_", " ") ?? "not asked yet";
-export const linkTitle = (link) => `${link.or_from ? `${link.from} or ${link.or_from}` : link.from} → ${link.writes ?? link.to}`;
+// A pair's far standby is among them while the link reads it.
+export const sourcesOf = (link) => (link.or_from ? [...new Set([link.from, link.or_from, link.reads ?? link.from])] : [link.from]);
+export const linkTitle = (link) => `${sourcesOf(link).join(" or ")} → ${link.writes ?? link.to}`;
 export const pairTitle = (pair) => (pair.declared ? `Pair ${pair.name}` : pair.far_of ? `Far standby of pair ${pair.far_of}` : `${pair.clusters[0]} and ${pair.clusters[1]}`);
 // A datacenter that has its cluster's name is left out.
 export const placeLabel = (cluster, prefix) => [prefix, cluster.datacenter !== cluster.name && cluster.datacenter, cluster.kind === "kafka" && "Apache Kafka"].filter(Boolean).join(" · ");
