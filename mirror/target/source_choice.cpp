@@ -125,10 +125,10 @@ Task<bool> later_writer(
         if (const auto* welcome = std::get_if<Welcome>(&*frame)) {
             told = welcome->pair;
             is_welcomed = true;
-            if (welcome->refusal.empty())
+            if (!welcome->refusal)
                 failure.clear();
             else
-                failure.note({ErrorCode::kInvalidRequest, welcome->refusal}, world.now());
+                failure.note({ErrorCode::kInvalidRequest, *welcome->refusal}, world.now());
         }
         if (const auto* ping = std::get_if<Ping>(&*frame)) told = ping->pair;
         is_later = failover::primary_of(failover::Standing{true, reign}, told.standing()) ==

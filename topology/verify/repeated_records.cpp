@@ -179,8 +179,8 @@ class RepetitionSearch {
 
     // Only the ranges of the candidates are in memory, and only until their last comparison.
     Task<Result<std::vector<RepeatedRecords>>> run() {
-        std::ranges::stable_sort(candidates_, {}, [](const auto& both) {
-            return std::pair(both.first->partition, both.second->partition);
+        std::ranges::sort(candidates_, {}, [](const auto& both) {
+            return std::tuple(both.first->partition, both.second->partition, both);
         });
         for (const auto& [one, other] : candidates_) {
             SEALANE_CO_CHECK(co_await compare(*one, *other));

@@ -56,7 +56,7 @@ class FarComparison {
             if (topology_.find_link(link.name) == nullptr) far.links.insert(link.name);
         }
         std::map<std::string, failover::FarRole> roles;
-        failover::AuthorityEpoch latest;
+        AuthorityEpoch latest;
         for (const std::string& member : members) {
             const auto report = co_await read(member, stored_links_of);
             if (!report) continue;
@@ -86,7 +86,7 @@ class FarComparison {
         const std::string& pair,
         const RemovedFarStandby& far,
         const std::map<std::string, failover::FarRole>& roles,
-        failover::AuthorityEpoch latest
+        AuthorityEpoch latest
     ) {
         const auto first = [&pair](const std::string& what, const std::string& verb) {
             return concat(

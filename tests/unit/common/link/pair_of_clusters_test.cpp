@@ -128,12 +128,12 @@ TEST(PairOfClusters, OtherLinksOfTheClusterDoNotCount) {
     fence(told, "beta->delta", 3, true);
     EXPECT_TRUE(pair(told).standing().is_primary);
     EXPECT_EQ(pair(told).standing().authority, 0);
-    EXPECT_FALSE(pair(told).has("gamma-id"));
+    EXPECT_EQ(std::ranges::count(pair(told).cluster_ids(), "gamma-id"), 0);
 }
 
 TEST(PairOfClusters, ATopicGoesOnUnderItsOtherIdUntilItIsMadeAnew) {
     const PairOfClusters beta = pair(target(kThere, kafka::kLinkPromoted, 1));
-    EXPECT_TRUE(beta.has("alpha-id"));
+    EXPECT_EQ(std::ranges::count(beta.cluster_ids(), "alpha-id"), 1);
     EXPECT_TRUE(beta.continues("log", id_of(2), id_of(1)));
     EXPECT_FALSE(beta.continues("log", id_of(3), id_of(1))) << "made anew";
     EXPECT_FALSE(beta.continues("log", id_of(2), id_of(9)));

@@ -57,7 +57,7 @@ class ThreeSites {
     [[nodiscard]] static Topology topology_with(
         const std::string& more, const std::string& of_pair, const Texts& more_sites
     ) {
-        return must(parse_topology(file(1, of_pair, more_sites) + more, "sites.yaml"));
+        return must(parse_topology(file(1, of_pair, more_sites, "") + more, "sites.yaml"));
     }
 
     // Creates `orders`, which is synchronous, and `clicks`, which is not, and runs the script as
