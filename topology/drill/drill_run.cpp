@@ -758,7 +758,7 @@ Task<Result<DrillResult>> run_drill(
         );
     // The pair's other cluster would not be fenced. No application writes the probe topic.
     if (const Pair* const pair = source_pair_of(pool.topology(), link);
-        pair != nullptr && state.plan.scope != DrillScope::kProbes)
+        pair != nullptr && !is_far_link(link) && state.plan.scope != DrillScope::kProbes)
         co_return fail(
             ErrorCode::kInvalidRequest,
             "link " + link.name.value + " reads only one cluster of pair " + pair->name.value +

@@ -375,7 +375,7 @@ constexpr EventKind kEventKinds[] = {
     {"add-field", 2, "schemas", any_site, add_field},
     {"recreate", 1, "", any_site, recreate_topic},
     {"expire", 2, "cleanup=delete", any_site, expire_records},
-    {"outlast-retention", 1, "cleanup=delete", any_single_site, outlast_retention},
+    {"outlast-retention", 2, "cleanup=delete", any_single_site, outlast_retention},
     {"edit", 1, "", any_edit, edit_file},
     {"move", 4, "groups-links", the_group, move_group},
     {"evacuate", 4, "groups-links", the_group, evacuate_group},

@@ -145,8 +145,8 @@ TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
 
 TEST(SavedDeployments, AFarStandbyFollowsAPairWhoseFirstClusterWasRebuilt) {
     expect_promises_kept(
-        "pair=first-site; pair-mode=automatic; far-standby=yes; switchover; rebuild store1; "
-        "switchover"
+        "pair=first-site; pair-mode=automatic; far-standby=yes; switchover store1; "
+        "rebuild store1; switchover store1"
     );
 }
 

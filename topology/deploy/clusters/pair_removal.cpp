@@ -19,6 +19,7 @@ using runtime::Task;
 constexpr ResponseTimeout kRemovalStepTimeout{30s};
 // A mirror takes up a new file, and restores what was released, in a fraction of this time.
 constexpr Duration kMirrorsReactWithin = 1s;
+constexpr Duration kSilenceOfEndedLink = 3s;
 constexpr Duration kLookAtKeptLinksEvery = 100ms;
 
 Instant removal_deadline(ClusterPool& pool) {
@@ -80,22 +81,26 @@ Task<Result<bool>> is_still_run(
     co_return described.sync.state.is_on();
 }
 
-// A mirror that still runs a link to a far standby restores its retention hold at the source.
-Task<Status> check_far_links_have_ended(
-    ClusterPool& pool, const PairChanges& changes, std::string cluster
-) {
-    if (changes.far_standbys.empty()) co_return Status{};
-    const auto report = co_await stored_links_of(pool, cluster);
-    if (!report) co_return fail(report.error().in(cluster));
-    for (const auto& [pair, far] : changes.far_standbys)
-        for (const kafka::MirrorHold& hold : report->holds)
-            if (far.links.contains(hold.link))
-                co_return fail(
-                    ErrorCode::kInvalidRequest,
-                    "a mirror still runs link " + hold.link + " at " + cluster +
-                        "; deploy the file to the mirrors, and apply it again"
-                );
-    co_return Status{};
+// A mirror that still runs the link to a far standby would restore all that the removal releases.
+// It relays the pair's view every second.
+Task<Status> await_end_of_far_link(ClusterPool& pool, std::string pair, std::string far) {
+    SEALANE_CO_TRY(client::ClusterClient* const there, pool.get(far));
+    const Instant limit = pool.world().now() + 3 * kSilenceOfEndedLink;
+    while (pool.world().now() < limit) {
+        const auto state =
+            co_await there->send_any(kafka::DescribePairRequest{pair}, removal_deadline(pool));
+        const ErrorCode code = state ? state->error_code : state.error().code();
+        if (code == ErrorCode::kResourceNotFound) co_return Status{};
+        if (!state) co_return fail(state.error().in(far));
+        const std::int64_t age_ms = state->far.view_age_ms;
+        if (age_ms < 0 || age_ms >= to_ms(kSilenceOfEndedLink)) co_return Status{};
+        co_await pool.world().sleep(kMirrorsReactWithin);
+    }
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "a mirror still runs the link from pair " + pair + " to " + far +
+            "; deploy the file to the mirrors, and apply it again"
+    );
 }
 
 Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& changes) {
@@ -104,11 +109,13 @@ Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& chang
     for (const auto& [name, pair] : changes.removed)
         for (const std::string& link : pair.links) pairs[link] = name;
     if (pairs.empty() && changes.far_standbys.empty()) co_return Status{};
+    for (const auto& [pair, far] : changes.far_standbys)
+        if (!far.keeps_copying && changes.clusters.contains(far.cluster))
+            SEALANE_CO_CHECK(co_await await_end_of_far_link(pool, pair, far.cluster));
     co_await pool.world().sleep(kMirrorsReactWithin);
     SEALANE_CO_CHECK(co_await release_removed_links(pool, changes));
     co_await pool.world().sleep(kMirrorsReactWithin);
     for (const std::string& cluster : changes.clusters) {
-        SEALANE_CO_CHECK(co_await check_far_links_have_ended(pool, changes, cluster));
         for (const auto& [link, pair] : pairs) {
             const auto is_run = co_await is_still_run(pool, cluster, pair, link);
             if (!is_run && is_run.error().code() == ErrorCode::kUnsupportedVersion) continue;

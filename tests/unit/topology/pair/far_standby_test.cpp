@@ -74,8 +74,9 @@ TEST(FarStandby, TheStatusFollowsThePrimaryOfThePair) {
         co_await op.expect_status({"fail over to region: sealane failover"});
         const Link* const far = co_await op.open("dr");
         const Texts notes = co_await far_takeover_notes(*sites.pool, *far);
-        EXPECT_TRUE(notes.at(0).contains("point them to region. The users, ACLs"));
-        EXPECT_TRUE(notes.at(1).contains("the version of korea is unknown"));
+        EXPECT_TRUE(notes.at(0).contains("No lease stops"));
+        EXPECT_TRUE(notes.at(1).contains("point them to region. The users, ACLs"));
+        EXPECT_TRUE(notes.at(2).contains("the version of korea is unknown"));
     });
 }
 

@@ -49,11 +49,15 @@ inline std::vector<Case> far_cases() {
     };
     const std::string unnamed =
         "t.yaml:25:19: warning[T079]: link a->w: the applications of pair p cannot follow to w, "
-        "which has no pair listener; add far_standby: w to the pair; nothing is copied again\n";
+        "which has no pair listener, and knows neither their certificates nor their ACLs; add "
+        "far_standby: w to the pair; nothing is copied again\n";
     return {
         {"FarStandbyIsHealthy", with_member(""), ""},
         {"FarStandbyKeepsItsListedLinks",
-         with_member(with(out, "]}", "], groups: ['*']}") + with(back, "]}", "], groups: ['*']}")),
+         with_member(
+             with(out, "pay]}", "'pay*'], groups: ['*']}") +
+             with(back, "pay]}", "'pay*'], groups: ['*']}")
+         ),
          ""},
         {"AggregateIntoTheFarStandbyItself",
          with_member(
@@ -64,10 +68,9 @@ inline std::vector<Case> far_cases() {
          "that the link stops there\n"},
         {"FarStandbyThatThePairDoesNotName", automatic_with_links(out + back), unnamed},
         {"FarStandbyWithoutTheGroups",
-         with_member(out),
-         "t.yaml:26:5: error[T080]: link a->w: it leaves out groups of pair p, such as 'a'; give "
-         "it "
-         "the pair's groups\n"},
+         with_member(with(out, "[pay]", "['pay*']")),
+         "t.yaml:26:5: error[T080]: link a->w: it leaves out groups of pair p, such as 'x'; give "
+         "it the pair's groups\n"},
         {"FarStandbyOfOneCluster",
          automatic_with_links(with(out, "from: p", "from: a")),
          "t.yaml:9:66: warning[T005]: crossing b->w: no link uses it; remove it\n"
