@@ -3,6 +3,7 @@
 
 #include "broker/api/registry.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/failover/pair_identity_family.hpp"
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/failover/pair_witness.hpp"
 #include "broker/failover/rejoin.hpp"
@@ -15,7 +16,6 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/sync_changes.hpp"
-#include "broker/pair/identity_set.hpp"
 #include "common/base/mutants.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"

@@ -2,12 +2,11 @@
 // IdentitySet: the users, ACLs and quotas of one pair. Each cluster stores the whole set as one
 // record of its metadata log, so a standby never holds a part of a change. Deciders.
 
+#include "broker/failover/pair_identity_family.hpp"
 #include "broker/metadata/image.hpp"
 
 namespace sealane::broker {
 
-// The family of ExtensionRecords. A record has the name of its pair.
-inline constexpr std::string_view kPairIdentityFamily = "pair-identities";
 // Each change writes and replicates the whole set.
 inline constexpr std::size_t kMaxIdentitySetBytes = 1'000'000;
 

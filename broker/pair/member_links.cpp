@@ -1,6 +1,6 @@
 #include "broker/pair/member_links.hpp"
 
-#include "broker/log/epoch_turns.hpp"
+#include "common/kafka/messages/epochs_of_turn.hpp"
 
 #include <algorithm>
 
@@ -27,7 +27,8 @@ Result<Records> remember_writer_epoch(
     if (newest > kHighestWriterEpoch) return records;
     const LinkTable links = LinkTable::of(image);
     for (const auto& [name, link] : links.links()) {
-        if (link.source_epoch.value / kEpochsOfOneTurn >= newest.value / kEpochsOfOneTurn ||
+        if (link.source_epoch.value / kafka::kEpochsOfOneTurn >=
+                newest.value / kafka::kEpochsOfOneTurn ||
             !fills_topics_of(link, pair))
             continue;
         LinkState changed = link;

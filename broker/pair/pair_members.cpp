@@ -1,10 +1,10 @@
 // Pair: what it knows of the other side of the far link, in a pair with a far standby.
 
 #include "broker/failover/fence.hpp"
-#include "broker/log/epoch_turns.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "broker/pair/member_links.hpp"
 #include "broker/pair/pair.hpp"
+#include "common/kafka/messages/epochs_of_turn.hpp"
 #include "common/link/far_role.hpp"
 
 #include <algorithm>
@@ -88,7 +88,8 @@ kafka::UpdatePairResponse Pair::update_across(const kafka::UpdatePairRequest& re
 
 void Pair::follow_epochs_of(const kafka::PairView& writer) {
     const LeaderEpoch newest = newest_epoch_in(writer);
-    if (!services_.metadata.is_active() || is_storing_epoch_ || newest.value < kEpochsOfOneTurn)
+    if (!services_.metadata.is_active() || is_storing_epoch_ ||
+        newest.value < kafka::kEpochsOfOneTurn)
         return;
     const auto decide = [this, newest](const Image& image) {
         return remember_writer_epoch(image, config(), newest);

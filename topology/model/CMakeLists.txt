@@ -5,5 +5,5 @@ sealane_core_library(sealane_topology_model OPTIMIZED
             far_standby.cpp principal.cpp crossing_records.cpp
     DEPS sealane_base sealane_config_values sealane_link_settings)
 sealane_library(sealane_topology_parse
-    SOURCES file_values.cpp fleets.cpp hosts.cpp load.cpp parse.cpp parse_access.cpp parse_contents.cpp parse_security.cpp
+    SOURCES file_values.cpp fleets.cpp hosts.cpp load.cpp parse.cpp parse_access.cpp parse_contents.cpp parse_names.cpp parse_security.cpp
     DEPS sealane_topology_model sealane_config sealane_identity_core sealane_link_keys)
