@@ -79,6 +79,19 @@ Status check_may_follow_far(
     );
 }
 
+LinkState idle_failback_link(const LinkState& link) {
+    LinkState idle = with_role(
+        link, {failover::Role::Kind::kStandby, AuthorityEpoch{link.authority_epoch}.of_source()}
+    );
+    idle.topics.clear();
+    idle.ends.clear();
+    idle.reverse_scopes.clear();
+    idle.rejoined = false;
+    idle.cuts.clear();
+    ++idle.epoch;
+    return idle;
+}
+
 Records stop_following_far(const Image& image, const Fence& pair_fence) {
     const LinkTable links = LinkTable::of(image);
     const FenceTable fences = FenceTable::of(image);
@@ -90,16 +103,9 @@ Records stop_following_far(const Image& image, const Fence& pair_fence) {
         if (!is_failback_link(fences, link) || kafka::has_opened(link.state) ||
             std::ranges::none_of(link.topics, is_of_pair))
             continue;
-        LinkState idle = with_role(
-            link, {failover::Role::Kind::kStandby, AuthorityEpoch{link.authority_epoch}.of_source()}
+        std::ranges::copy(
+            accept(&link, idle_failback_link(link)).records, std::back_inserter(records)
         );
-        idle.topics.clear();
-        idle.ends.clear();
-        idle.reverse_scopes.clear();
-        idle.rejoined = false;
-        idle.cuts.clear();
-        ++idle.epoch;
-        std::ranges::copy(accept(&link, idle).records, std::back_inserter(records));
     }
     return records;
 }

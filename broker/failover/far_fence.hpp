@@ -29,6 +29,9 @@ void cover_far_scope(const Image& image, const LinkTable& links, Fence& fence);
     const LinkTable& links, const FenceTable& fences, const LinkState& link, std::string_view topic
 );
 
+// Returns the link as one that neither follows the far standby nor has taken over from it.
+[[nodiscard]] LinkState idle_failback_link(const LinkState& link);
+
 // Applies rule C to a cluster that gets `pair_fence` from the other cluster of its pair.
 [[nodiscard]] Records stop_following_far(const Image& image, const Fence& pair_fence);
 

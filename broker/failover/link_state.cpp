@@ -8,6 +8,7 @@
 #include "broker/failover/restore_link.hpp"
 #include "broker/failover/roles.hpp"
 #include "broker/failover/standby.hpp"
+#include "common/base/mutants.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/failover/authority_order.hpp"
 #include "common/kafka/codec/instantiate.hpp"
@@ -47,24 +48,30 @@ LinkDecision adopt_origins(const LinkState& link, const Request& request) {
     return accept(&link, changed);
 }
 
-// A cluster that was rebuilt with empty disks has a new id. A replica link accepts it as its source
-// if the link has replicated nothing, or if that cluster has since taken over from this one.
-// A failback link that has ended reads nothing. It accepts a far standby that has copies of this
-// cluster's topics, which the request then names.
-bool accepts_rebuilt_source(const Image& image, const LinkState& link, const Request& request) {
-    if (link.kind != kafka::kReplicaLink) return false;
+// Whether a failback link that has ended meets a far standby that was rebuilt since. That cluster
+// has copies of this one's topics, which the request names.
+bool meets_rebuilt_far_standby(const Image& image, const LinkState& link, const Request& request) {
+    if (link.kind != kafka::kReplicaLink || !kafka::has_opened(link.state) ||
+        link.source_cluster_id == request.source_cluster_id)
+        return false;
     const LinkTable links = LinkTable::of(image);
-    const auto is_here = [&](const kafka::MirrorLinkTopic& copy) {
-        const auto is_bound = [&copy](const kafka::MirrorLinkTopic& own) {
-            return own.source_topic_id == copy.source_topic_id;
+    return std::ranges::any_of(request.topics, [&](const kafka::MirrorLinkTopic& copy) {
+        const auto binds_it = [&copy](const auto& entry) {
+            return std::ranges::count(
+                       entry.second.topics,
+                       copy.source_topic_id,
+                       &kafka::MirrorLinkTopic::source_topic_id
+                   ) > 0;
         };
         return image.topic(copy.source_topic_id) != nullptr ||
-               std::ranges::any_of(links.links(), [&](const auto& entry) {
-                   return std::ranges::any_of(entry.second.topics, is_bound);
-               });
-    };
-    if (kafka::has_opened(link.state) && std::ranges::any_of(request.topics, is_here)) return true;
-    const std::string& id = request.source_cluster_id;
+               std::ranges::any_of(links.links(), binds_it);
+    });
+}
+
+// A cluster that was rebuilt with empty disks has a new id. A replica link accepts it as its source
+// if the link has replicated nothing, or if that cluster has since taken over from this one.
+bool accepts_rebuilt_source(const Image& image, const LinkState& link, const std::string& id) {
+    if (link.kind != kafka::kReplicaLink) return false;
     const FenceTable fences = FenceTable::of(image);
     return link.topics.empty() || std::ranges::any_of(fences.fences(), [&id](const auto& entry) {
                return entry.second.writer_cluster_id == id;
@@ -97,8 +104,15 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         return refuse(ErrorCode::kInvalidRequest, "the link exists with the other kind", link);
     if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
         return adopt_origins(*link, request);
+    // The link has never taken over from that cluster, and must not fence it in a later turn.
+    if (meets_rebuilt_far_standby(image, *link, request)) {
+        LinkState idle =
+            SEALANE_MUTANT("failback-fences-rebuilt") ? *link : idle_failback_link(*link);
+        idle.source_cluster_id = request.source_cluster_id;
+        return accept(link, idle);
+    }
     if (link->source_cluster_id != request.source_cluster_id &&
-        !accepts_rebuilt_source(image, *link, request))
+        !accepts_rebuilt_source(image, *link, request.source_cluster_id))
         return refuse(
             ErrorCode::kInconsistentClusterId,
             "the link exists with source cluster " + link->source_cluster_id + ", not " +

@@ -256,8 +256,10 @@ Task<Result<PairPoint>> find_pair_point(
         auto one = co_await last_primary_point(
             *archives.at(i).archive, i, time, lost, damage, at_time.at(i)
         );
-        if (one && *one) candidates.push_back(**std::move(one));
-        if (one) continue;
+        if (one) {
+            if (*one) candidates.push_back(**std::move(one));
+            continue;
+        }
         absent.push_back({i, one.error().in(archives.at(i).name)});
         at_time.at(i) = {};
         if (one.error().code() == ErrorCode::kNotFound) {

@@ -2,6 +2,7 @@
 
 #include "common/backup/expiry.hpp"
 #include "common/base/text.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "common/store/bucket_rules.hpp"
 #include "mirror/backup/generation_writer.hpp"
 #include "mirror/backup/point_file.hpp"
@@ -341,31 +342,53 @@ class BackupLink::Impl {
     }
 
     // Whether this mirror may add to what the store holds.
-    [[nodiscard]] Status check_ownership(
+    Task<Status> check_ownership(
         const std::vector<backup::Generation>& all, const std::string& cluster_id
     ) {
-        if (all.empty()) return {};
+        if (all.empty()) co_return Status{};
         const std::optional<Error>& problem = all.back().problem;
         if (problem && problem->code() != ErrorCode::kCorrupt)
-            return fail(
+            co_return fail(
                 problem->code(),
                 problem->detail() + "; if it stays unreadable, give the link a new store"
             );
+        std::string owner;
         for (const backup::Generation& generation : all)
-            if (!generation.source_cluster_id.empty() && generation.source_cluster_id != cluster_id)
-                return fail(
-                    ErrorCode::kInconsistentClusterId,
-                    concat(
-                        "the store holds the backup of cluster ",
-                        generation.source_cluster_id,
-                        ", but ",
-                        config_.cluster,
-                        " has the id ",
-                        cluster_id,
-                        "; give the link a new store"
-                    )
-                );
-        return {};
+            if (!generation.source_cluster_id.empty()) owner = generation.source_cluster_id;
+        if (owner.empty() || owner == cluster_id) co_return Status{};
+        if (config_.is_of_pair() && co_await is_refilled_member()) co_return Status{};
+        co_return fail(
+            ErrorCode::kInconsistentClusterId,
+            concat(
+                "the store holds the backup of cluster ",
+                owner,
+                ", but ",
+                config_.cluster,
+                " has the id ",
+                cluster_id,
+                config_.is_of_pair() ? " and no copy of its topics yet; unless the pair refills it,"
+                                     : ";",
+                " give the link a new store"
+            )
+        );
+    }
+
+    // Whether another member of the pair has replicated a topic of the last point to this cluster.
+    // A pair that was lost as a whole has none, so its backup stays as it is.
+    Task<bool> is_refilled_member() {
+        const auto last = co_await backup::find_point(
+            *context_.archive, std::nullopt, backup::LostManifests::kAccept
+        );
+        const auto stored =
+            co_await context_.cluster.send_any(kafka::MirrorLinksRequest{}, world_.now() + 10s);
+        if (!last || !stored) co_return false;
+        backup::RestorePoint refilled;
+        for (const auto& link : stored->links)
+            if (link.kind == kafka::kReplicaLink &&
+                !link.name.starts_with(kafka::kRestoreLinkPrefix))
+                for (const kafka::MirrorLinkTopic& topic : link.topics)
+                    refilled.topics[topic.target_topic].id = topic.source_topic_id;
+        co_return backup::shares_topic(last->point, refilled);
     }
 
     Task<Status> open() {
@@ -385,7 +408,7 @@ class BackupLink::Impl {
         context_.source_error.note(reached, world_.now());
         SEALANE_CO_CHECK(reached);
         const std::string cluster_id = context_.cluster.metadata().cluster_id();
-        if (Status owned = check_ownership(*all, cluster_id); !owned) {
+        if (Status owned = co_await check_ownership(*all, cluster_id); !owned) {
             break_with(owned.error().detail());
             co_return owned;
         }
@@ -403,10 +426,14 @@ class BackupLink::Impl {
         const std::size_t first = all->size() - std::min(all->size(), continued);
         context_.newest_point = last_point;
         context_.newest_point_generation = 0;
-        for (std::size_t i = first; i < all->size(); ++i)
+        for (const backup::Generation& generation : std::span(*all).subspan(first)) {
+            // A member that was rebuilt has other logs, so it begins with a full copy.
+            const std::string& owner = generation.source_cluster_id;
+            if (!owner.empty() && owner != cluster_id) continue;
             SEALANE_CO_CHECK(co_await resume(
-                (*all)[i], has_lost_points && (*all)[i].earlier_point < remembered.time
+                generation, has_lost_points && generation.earlier_point < remembered.time
             ));
+        }
         // A generation that has lost all its manifests is not listed, but its number stays taken.
         // Readers take the oldest version of a manifest, so they would not see a second one.
         std::int64_t newest = std::max(

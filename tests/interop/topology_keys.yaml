@@ -111,6 +111,14 @@ asynchronous pair:
        on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms, schemas: import}
   mirrors: [{domain: east, host: m1}]
 
+far standby:
+  version: 1
+  name: shop
+  domains: [{name: east}]
+  clusters: [{name: east, domain: east, hosts: [e1]}, {name: west, domain: east, hosts: [w1]}, {name: far, domain: east, hosts: [f1]}]
+  pairs: [{name: main, clusters: [east, west], far_standby: far, topics: ["*"], clients: {tls: none}}]
+  mirrors: [{domain: east, host: m1}]
+
 links:
   version: 1
   name: shop

@@ -4,7 +4,9 @@
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/link/kafka_fence.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
+#include "common/link/many_partitions.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/drill/group_places.hpp"
 #include "topology/drill/rehearsal_judge.hpp"
@@ -160,6 +162,42 @@ RehearsalHost read_rehearsal_host(const Topology& topology, const Link& link) {
     return host;
 }
 
+Task<std::vector<FollowingLink>> read_following_links(
+    ClusterPool& pool, const Link& replica, Instant deadline
+) {
+    const auto has_both = [&replica](const std::vector<Text>& ends) {
+        return std::ranges::count(ends, replica.from.value, &Text::value) > 0 &&
+               std::ranges::count(ends, replica.to.value, &Text::value) > 0;
+    };
+    std::vector<const Link*> links;
+    for (const Link& link : pool.topology().links)
+        if (link.kind == LinkKind::kAggregate &&
+            (has_both(link.sources()) || has_both(link.targets())))
+            links.push_back(&link);
+    std::vector<FollowingLink> following;
+    if (links.empty()) co_return following;
+    for (LinkStatus& status : co_await ask_links(pool, links, deadline)) {
+        const bool leads_in = has_both(pool.topology().find_link(status.link)->targets());
+        following.push_back({std::move(status), leads_in});
+    }
+    const auto standby = pool.get(replica.to.value);
+    if (!standby || pool.silent(replica.to.value) != nullptr) co_return following;
+    const auto read_idle_side = [&](std::size_t i) -> Task<Status> {
+        FollowingLink& one = following[i];
+        if (!one.leads_into_standby) co_return Status{};
+        client::LinkNotebook notebook(**standby, one.status.link);
+        const Status listed =
+            co_await (*standby)->refresh({kafka::positions_topic_of(one.status.link)}, deadline);
+        if (listed && notebook.is_listed() && co_await notebook.read(deadline))
+            one.idle_side = notebook.notes().report;
+        co_return Status{};
+    };
+    (void)co_await client::for_each_index(
+        pool.world(), following.size(), client::kShortReadsAtOnce, read_idle_side
+    );
+    co_return following;
+}
+
 Task<RehearsalFacts> read_rehearsal_facts(
     ClusterPool& pool, const Link& link, PairLogin login, Instant deadline
 ) {
@@ -172,6 +210,7 @@ Task<RehearsalFacts> read_rehearsal_facts(
         facts.clusters.push_back(co_await read_rehearsed_cluster(pool, link, name, deadline));
     facts.application_certificates = read_application_certificates(topology, link);
     facts.link = co_await settled_link_status(pool, link, deadline);
+    facts.following = co_await read_following_links(pool, link, deadline);
     if (facts.link.lag() > 0) facts.mirror_lag = co_await ask_last_word(pool, link, deadline);
     if (!link.common_pair().empty())
         facts.pair = co_await read_pair_readiness(pool, link, login, deadline);

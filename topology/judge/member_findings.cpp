@@ -30,6 +30,7 @@ class MemberJudge {
             judge_brokers(far_, near_, far_writes_);
             if (inquiry_.responds(near_)) judge_brokers(near_, far_, !far_writes_);
             judge_listener();
+            if (expects_contact_) judge_near_standby();
         });
         if (inquiry_.responds(near_) && !status_.has(FindingKind::kBrokerNotReady))
             compare_settings();
@@ -93,6 +94,30 @@ class MemberJudge {
                 }
             );
         }
+    }
+
+    // It needs the far standby only after it has become the near primary.
+    void judge_near_standby() {
+        const std::string& standby = within_pair_.to.value;
+        if (!inquiry_.responds(standby)) return;
+        const auto& brokers = inquiry_.part(&PairSiteSurvey::brokers, within_pair_, standby);
+        const auto lacks_view = [](const PairBroker& broker) {
+            const std::int64_t age_ms = broker.pair ? broker.pair->far.view_age_ms : 0;
+            return age_ms < 0 || age_ms > to_ms(kRecentView);
+        };
+        if (brokers && std::ranges::any_of(*brokers, lacks_view))
+            add(
+                {FindingKind::kSecondTargetNotReady,
+                 standby,
+                 concat(
+                     standby,
+                     " has no recent view of ",
+                     far_,
+                     ", so it could not follow it; check the route from its mirror to the mirror "
+                     "of ",
+                     far_
+                 )}
+            );
     }
 
     void judge_far_broker(const kafka::DescribePairResponse& broker) {

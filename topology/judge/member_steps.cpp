@@ -11,7 +11,7 @@ Result<TakeoverStep> choose_takeover(
     if (now.is_leaving_for_far && request.kind == Takeover::kSwitchover) standby = kFarMember;
     const std::size_t to = request.new_primary.value_or(standby);
     if (to == kFarMember) return TakeoverStep{pair.far->link.value, to, true};
-    const TakeoverStep between_near_clusters{pair.links.at(1 - to).value, to};
+    TakeoverStep between_near_clusters{pair.links.at(1 - to).value, to};
     if (!leaves_far) return between_near_clusters;
     if (to == now.primary && !now.lacks_primary)
         return TakeoverStep{pair.far->failback_links.at(to).value, to, true};

@@ -1,5 +1,6 @@
 #include "topology/judge/role_findings.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/places.hpp"
 #include "topology/judge/primary.hpp"
@@ -107,6 +108,10 @@ void judge_stranded_groups(
     std::vector<StrandedGroup>& stranded = status.stranded.emplace();
     std::set<std::string> hidden;
     for (const StrandedGroup& group : groups) {
+        // The pair listener sends a member's clients to the primary, and their offsets follow.
+        if (!link.far_pair.empty() && (!group.has_members || config::PairKey::parse(group.name)) &&
+            !group.is_hidden)
+            continue;
         if (group.is_hidden) {
             hidden.insert(group.name);
         } else if (group.has_members || !link.has_kafka()) {

@@ -86,8 +86,13 @@ class RefetchSearch {
     )
         : pool_(pool), old_primary_(old_primary), new_primary_(new_primary), deadline_(deadline) {}
 
-    // `known` is the link as the old primary has it.
+    // `known` is the link as one of the two primaries has it.
     Task<void> add_link(const Link& link, kafka::MirrorLinksResponse::Link known) {
+        if (const auto added = std::ranges::find(links_, &link, &Following::declared);
+            added != links_.end()) {
+            links_.push_back({std::move(known), added->source, &link});
+            co_return;
+        }
         const Link active = co_await written_side(pool_, link, deadline_);
         const auto source = pool_.get(active.from.value);
         const bool answers = source && pool_.silent(active.from.value) == nullptr &&
@@ -261,13 +266,18 @@ Task<Result<std::map<TopicPartition, OffsetRanges>>> find_refetched(
     if (following.empty() || tails.empty()) co_return refetched;
     SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool.get(moved.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const new_primary, pool.get(moved.to.value));
-    SEALANE_CO_TRY(
-        const auto known, co_await old_primary->send_any(kafka::MirrorLinksRequest{}, deadline)
-    );
     RefetchSearch search(pool, *old_primary, *new_primary, deadline);
-    for (const Link* link : following)
-        for (const auto& one : known.links)
-            if (one.name == link->name.value) co_await search.add_link(*link, one);
+    // A near standby that has taken over while a far standby was the primary has never run the link
+    // itself.
+    for (client::ClusterClient* const target : {old_primary, new_primary}) {
+        if (target == new_primary && SEALANE_MUTANT("refetched-at-far-salvaged")) break;
+        SEALANE_CO_TRY(
+            const auto known, co_await target->send_any(kafka::MirrorLinksRequest{}, deadline)
+        );
+        for (const Link* link : following)
+            for (const auto& one : known.links)
+                if (one.name == link->name.value) co_await search.add_link(*link, one);
+    }
     constexpr Offset kLogEnd(INT64_MAX);
     const std::vector<std::pair<TopicPartition, Offset>> all(tails.begin(), tails.end());
     const auto search_tail = [&](std::size_t i) -> Task<Status> {

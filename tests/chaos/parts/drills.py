@@ -60,7 +60,7 @@ def rehearsed(report, pair):
     with report.case("drills", "both live", "drill run --rehearse") as saw:
         code, out = pair.drill("--rehearse")
         check(code == 0, f"exit {code}: {out}")
-        saw(line_with(out, "^ready"))
+        saw(line_with(out, "^unconfirmed: no check failed, but these checks are unknown: off site$"))
         check(pair.report()["late_write_to_primary"] == "refused", "two clusters take probes")
         pair.untouched()
 

@@ -232,6 +232,12 @@ std::string complaint_of_verify(Deployment& deployment) {
     return complaint;
 }
 
+// A stated limit: the aggregate keeps a transaction whose commit the pair's new primary never got.
+bool is_lost_commit(const Deployment& deployment, const std::string& complaint) {
+    return deployment.has_lossy_failover && deployment.layout.choices.has("transactions") &&
+           complaint.contains("a failover has aborted");
+}
+
 void check_verify(Deployment& deployment) {
     const bool differs = std::ranges::any_of(deployment.violations, [](const auto& one) {
         return one.kind == "not-carried" || one.kind == "doubled" || one.kind == "altered" ||
@@ -244,6 +250,7 @@ void check_verify(Deployment& deployment) {
         deployment.wait(kDeliveryTime);
         complaint = complaint_of_verify(deployment);
     }
+    if (!differs && is_lost_commit(deployment, complaint)) return;
     if (differs == complaint.empty())
         deployment.report("false-verify", differs ? "it finds no difference" : complaint);
 }

@@ -42,8 +42,9 @@ struct Deployment {
     bool has_deleted_topic = false;       // on purpose, since the last quiet moment
     bool has_lost_region = false;         // with its disks, or some of their contents
     bool loses_side_of_far_link = false;  // now, so that a failover is asynchronous
-    std::string exported_salvage;         // as `sealane salvage read` has printed it
-    std::string notes;                    // the costly remedies that the operator has needed
+    bool has_lossy_failover = false;
+    std::string exported_salvage;  // as `sealane salvage read` has printed it
+    std::string notes;             // the costly remedies that the operator has needed
     Violations violations;
 };
 

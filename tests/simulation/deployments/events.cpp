@@ -323,8 +323,8 @@ void switch_to_far_standby(Deployment& deployment, const std::string& name) {
 }
 
 // One side of the far link writes while the other is cut off, and then loses power. The operator
-// fails over as the status advises.
-void lose_side_of_far_link(
+// fails over as the status advises. Returns the records that the lost side had.
+std::set<RecordId> fail_over_far_link(
     Deployment& deployment, const Place& pair, const Subjects& lost, const Subjects& surviving
 ) {
     Machines& machines = deployment.machines;
@@ -333,7 +333,10 @@ void lose_side_of_far_link(
     deployment.applications.write();
     deployment.wait(3s);
     const auto stranded = deployment.applications.read(pair);
-    if (!stranded) return deployment.report("unreadable", pair.name);
+    if (!stranded) {
+        deployment.report("unreadable", pair.name);
+        return {};
+    }
     for (const std::string& cluster : lost) machines.switch_off(cluster);
     machines.reconnect_all();
     deployment.loses_side_of_far_link = true;
@@ -343,22 +346,58 @@ void lose_side_of_far_link(
     for (const std::string& site : deployment.applications.write())
         deployment.report("failed-write", site + " refuses records after the advised failover");
     check_during_fault(deployment);
-    for (const std::string& cluster : lost) machines.switch_on(cluster);
+    return ids_in(*stranded);
+}
+
+void end_loss(
+    Deployment& deployment,
+    const Place& pair,
+    const Subjects& lost,
+    const std::set<RecordId>& stranded
+) {
+    if (deployment.has_failed()) return;
+    for (const std::string& cluster : lost) deployment.machines.switch_on(cluster);
     deployment.apply();
     check_quiet_moment(deployment);
-    check_salvaged(deployment, pair, ids_in(*stranded));
+    check_salvaged(deployment, pair, stranded);
 }
 
 void lose_near_sites(Deployment& deployment, const std::string& name) {
     const Place& pair = deployment.layout.place_of(name);
-    lose_side_of_far_link(deployment, pair, {pair.clusters[0], pair.clusters[1]}, {"far"});
+    const Subjects near{pair.clusters[0], pair.clusters[1]};
+    end_loss(deployment, pair, near, fail_over_far_link(deployment, pair, near, {"far"}));
+}
+
+// If the second cluster was the standby, it may take over from the first before that returns.
+void lose_near_sites_for_unequal_times(Deployment& deployment, const std::string& name) {
+    const Place& pair = deployment.layout.place_of(name);
+    const auto stranded =
+        fail_over_far_link(deployment, pair, {pair.clusters[0], pair.clusters[1]}, {"far"});
+    deployment.bring_back(pair.clusters[1]);
+    deployment.wait(30s);
+    end_loss(deployment, pair, {pair.clusters[0]}, stranded);
+}
+
+// The far standby is lost when the near clusters have heard of its takeover, but have not rejoined.
+void abandon_far_standby(Deployment& deployment, const std::string& name) {
+    const Place& pair = deployment.layout.place_of(name);
+    const Subjects near{pair.clusters[0], pair.clusters[1]};
+    // No route is cut, because an aggregate repeats what the far standby lacked: a stated limit.
+    auto stranded = fail_over_far_link(deployment, pair, near, {});
+    if (deployment.has_failed()) return;
+    for (const std::string& cluster : near) deployment.machines.switch_on(cluster);
+    deployment.apply();
+    deployment.wait(20s);
+    stranded.merge(fail_over_far_link(deployment, pair, {"far"}, near));
+    end_loss(deployment, pair, {"far"}, stranded);
 }
 
 void lose_far_primary(Deployment& deployment, const std::string& name) {
     const Place& pair = deployment.layout.place_of(name);
     switch_to_far_standby(deployment, name);
     if (deployment.has_failed()) return;
-    lose_side_of_far_link(deployment, pair, {"far"}, {pair.clusters[0], pair.clusters[1]});
+    const Subjects near{pair.clusters[0], pair.clusters[1]};
+    end_loss(deployment, pair, {"far"}, fail_over_far_link(deployment, pair, {"far"}, near));
 }
 
 constexpr EventKind kEventKinds[] = {
@@ -382,6 +421,8 @@ constexpr EventKind kEventKinds[] = {
     {"switchover", 3, "pair", any_pair, switch_over},
     {"far-drill", 4, "far-standby=member", any_pair, switch_to_far_standby},
     {"far-takeover", 4, "far-standby=member", any_pair, lose_near_sites},
+    {"far-uneven-return", 3, "far-standby=member", any_pair, lose_near_sites_for_unequal_times},
+    {"far-abandoned", 3, "far-standby=member", any_pair, abandon_far_standby},
     {"far-loss", 3, "far-standby=member", any_pair, lose_far_primary},
     {"restore-in-failover",
      3,

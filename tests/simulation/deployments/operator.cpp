@@ -109,6 +109,7 @@ constexpr ManualRemedy kManualRemedies[] = {
 // An asynchronous failover warns that it loses the records which are not replicated yet.
 void accept_failover_loss(Deployment& deployment) {
     if (deployment.layout.choices.has("pair-mode") && !deployment.loses_side_of_far_link) return;
+    deployment.has_lossy_failover = true;
     for (const Place& place : deployment.layout.places)
         if (place.is_pair())
             deployment.applications.give_up(

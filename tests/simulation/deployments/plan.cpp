@@ -83,6 +83,13 @@ std::string Plan::text() const {
 Plan draw_plan(std::uint64_t seed) {
     Rng rng(seed ^ 0x3d8a41c6f07be925ULL);
     Plan plan{draw_choices(rng), {}};
+    // Events that need certain options would otherwise be rare beside the other options.
+    if (rng.chance(1, 2)) {
+        const EventKind& first = event_table()[rng.below(event_table().size())];
+        while (next_subjects(plan, first).empty()) plan.choices = draw_choices(rng);
+        const std::vector<std::string> subjects = next_subjects(plan, first);
+        plan.events.push_back({std::string(first.name), subjects[rng.below(subjects.size())]});
+    }
     for (const std::size_t count = 2 + rng.below(3); plan.events.size() < count;) {
         const EventKind& kind = event_table()[rng.below(event_table().size())];
         if (!rng.chance(kind.weight, kEventWeightMax)) continue;

@@ -139,6 +139,10 @@ TEST(SavedDeployments, ThePairContinuesAfterTheLossOfItsFarMemberAsThePrimary) {
     expect_promises_kept("pair=first-site; far-standby=member; transactions=yes; far-loss store1");
 }
 
+TEST(SavedDeployments, AnAbandonedFarStandbyRejoinsUnderThePairsName) {
+    expect_promises_kept("pair=first-site; far-standby=member; far-abandoned store1");
+}
+
 TEST(SavedDeployments, AFarStandbyFollowsARecreatedTopic) {
     expect_promises_kept("pair=first-site; far-standby=yes; recreate store1");
 }

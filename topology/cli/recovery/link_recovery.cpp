@@ -194,7 +194,7 @@ std::string failover_question(const LinkSession& session, const Link& link) {
             if (session.pool.silent(source.value) != nullptr &&
                 std::ranges::count(down, source.value) == 0)
                 unknown.push_back(source.value);
-    const std::string question = "Fail over to " + link.to.value + "?";
+    std::string question = "Fail over to " + link.to.value + "?";
     if (unknown.empty()) return question;
     return (unknown.size() == 1 ? "Is " + unknown[0] : "Are " + unknown[0] + " and " + unknown[1]) +
            " off, or cut off from all applications? " + question;
@@ -753,8 +753,10 @@ Task<RejoinNeed> rejoin_need_of(CommandContext context, Topology topology, std::
         const auto plan = co_await plan_rejoin(pool, link, *deadline);
         bool is_needed = !plan || plan->stage != RejoinPlan::Stage::kFollows;
         // It is also refused where nothing was taken over. The rejoin itself reports other errors.
+        // A failback link is broken while an abandoned far standby waits for the far link's rejoin.
         if (!plan && plan.error().code() == ErrorCode::kInvalidRequest)
             is_needed =
+                reversed_far_link(topology, link) == nullptr &&
                 (co_await link_status(pool, link, *deadline)).verdict == LinkHealth::kBroken;
         need = is_needed ? RejoinNeed::kNeeded : RejoinNeed::kNone;
     }

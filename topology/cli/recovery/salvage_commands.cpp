@@ -230,12 +230,22 @@ void warn_of_other_paths(const SalvageCall& call) {
     for (const SalvageTail& tail : call.catalog.tails) topics.insert(tail.part.partition.topic);
     for (const std::string& topic : topics) {
         const auto routes = routes_into(call.pool.topology(), cluster, topic);
-        if (!routes || std::ranges::none_of(*routes, is_aggregated)) continue;
-        note(
-            "Aggregate links fill " + topic + ". If a later tier has received these records, " +
-            "producing them duplicates them there. To see which clusters have them, run: " +
-            SuggestedCommand{"topic origins", {topic}, {{"cluster", cluster}}}.text()
-        );
+        if (routes && std::ranges::any_of(*routes, is_aggregated)) {
+            note(
+                "Aggregate links fill " + topic + ". If a later tier has received these records, " +
+                "producing them duplicates them there. To see which clusters have them, run: " +
+                SuggestedCommand{"topic origins", {topic}, {{"cluster", cluster}}}.text()
+            );
+            continue;
+        }
+        for (const Link& link : call.pool.topology().links)
+            if (link.kind == LinkKind::kAggregate && link.topics.selects(topic) &&
+                std::ranges::count(link.sources(), cluster, &Text::value) > 0)
+                note(
+                    "Link " + link.name.value + " may have replicated these records of " + topic +
+                    " before the failover. Producing them then duplicates them at " +
+                    link.to.value + "."
+                );
     }
 }
 
@@ -401,6 +411,8 @@ Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
         const Replay done,
         co_await run_replay(context.operation(), call.pool, call.catalog, options)
     );
+    if (context.invocation.enabled("yes") && done.total(&TailReplay::written) > 0)
+        warn_of_other_paths(call);
     const std::int64_t before = done.total(&TailReplay::produced_before);
     if (context.invocation.json()) {
         print_json(replay_json(done));

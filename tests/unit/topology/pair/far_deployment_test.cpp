@@ -228,6 +228,42 @@ TEST(FarBackup, FollowsThePairAfterTheFarStandbyWasLostAsThePrimaryAndRemoved) {
     });
 }
 
+TEST(FarBackup, ARebuiltMemberContinuesInItsPart) {
+    BackedUpSites b;
+    b.play([&](FarOperator& op) -> Task<void> {
+        must(co_await op.switch_over("korea->tokyo"));
+        Texts values{"a"};
+        std::vector<std::tuple<WallTime, std::size_t, Texts>> points{{b.now(), 1, values}};
+        for (const auto& [link, part] :
+             {std::pair("tokyo->korea", 0U), {"korea->tokyo", 1U}, {kOutward, 2U}}) {
+            const std::string member = b.sites.pair().member(part).value;
+            co_await rebuild_brokers(b.sites, member);
+            co_await b.sites.sleep(90s);
+            must(co_await op.switch_over(link));
+            values.push_back(member);
+            co_await op.write(member, member);
+            points.emplace_back(b.now(), part, values);
+        }
+        for (const auto& [time, part, then] : points) co_await b.expect_restore(time, part, then);
+    });
+}
+
+TEST(FarBackup, AnEmptyPairLeavesTheStoreAlone) {
+    BackedUpSites b;
+    b.play([&](FarOperator&) -> Task<void> {
+        co_await b.sites.apply("", &SiteProcess::crash);
+        const auto stored = b.bucket.keys("");
+        for (const std::string host : {"korea-1", "tokyo-1", "region-1"}) b.sites.disk(host).wipe();
+        co_await b.sites.apply("", &SiteProcess::start);
+        co_await b.sites.sleep(30s);
+        co_await reconnect(b.sites);
+        client::Admin admin(b.sites.cluster("korea"));
+        must(co_await admin.create_topic({"orders", 2, -1, {}}, b.sites.soon()));
+        co_await b.sites.sleep(90s);
+        EXPECT_EQ(b.bucket.keys(""), stored);
+    });
+}
+
 TEST(FarBackup, NeedsTheThirdPartOnlyForTimesAtWhichThePairHadAFarStandby) {
     BackedUpSites b;
     b.play([&](FarOperator& op) -> Task<void> {

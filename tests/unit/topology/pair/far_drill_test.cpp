@@ -195,6 +195,35 @@ Task<void> remove_far_pair_listener(ThreeSites& sites) {
     co_await sites.sleep(30s);
 }
 
+TEST(FarDrill, ARehearsalFindsTheAggregateLinksThatWouldNotFollow) {
+    const std::string links = R"(links:
+  - {name: out, from: shop, to: hub, kind: aggregate, topics: [clicks]}
+  - {name: in, from: hub, to: shop, kind: aggregate, topics: [orders.hub]}
+)";
+    ThreeSites(1, 1, links, "far_standby: region", {"hub"})
+        .play([](ThreeSites& sites) -> Task<void> {
+            FarOperator op{sites};
+            client::Admin admin(sites.cluster("hub"));
+            must(co_await admin.create_topic({"orders.hub", 1, -1, {}}, sites.soon()));
+            co_await sites.sleep(20s);
+            EXPECT_THAT(
+                co_await rehearsal_text(op, kFarLink), HasSubstr("would follow to region: out, in")
+            );
+            sites.cut("hub", "region");
+            co_await sites.sleep(120s);
+            for (const std::string link : {kFarLink, "korea->tokyo"}) {
+                const std::string text = co_await rehearsal_text(op, link);
+                for (const std::string name : {"in", "out"})
+                    EXPECT_THAT(
+                        text,
+                        ::testing::ContainsRegex(
+                            "FAILED.*link " + name + ": .*not follow a failover to region"
+                        )
+                    );
+            }
+        });
+}
+
 TEST(FarDrill, EveryRehearsalFindsWhatApplicationsWouldMissThere) {
     play_with_far_standby([](FarOperator& op) -> Task<void> {
         ThreeSites& sites = op.sites;

@@ -204,6 +204,52 @@ TEST(FarFollow, ALinkThatBeginsAtTheFarStandbyNamesTheFirstClusterAsTheOrigin) {
     });
 }
 
+TEST(FarFollow, ARejoinSkipsFetchedRecordsAfterTheNearStandbyHasTakenOver) {
+    play_hub([](ThreeSites& sites, HubStory& story) -> Task<void> {
+        FarOperator& op = story.op;
+        co_await story.expect_flow("korea");
+        for (const std::string site : {"korea", "tokyo"}) sites.cut(site, "region");
+        co_await op.write("hub", "fetched again", kInbound);
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        sites.heal();
+        must(co_await op.fail_over(kFarLinkName));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(60s);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(30s);
+        EXPECT_EQ((co_await op.open(kFarLinkName))->from.value, "tokyo");
+        EXPECT_EQ(co_await op.rejoin(kFarLinkName), 0);
+        co_await op.expect_everywhere({"korea0", "fetched again"}, kInbound);
+    });
+}
+
+TEST(FarRebuild, AnEarlierFailbackDoesNotFenceTheRebuiltFarStandby) {
+    play_hub([](ThreeSites& sites, HubStory& story) -> Task<void> {
+        FarOperator& op = story.op;
+        co_await story.expect_flow("korea");
+        for (const std::string link :
+             {"korea->tokyo", kFarLinkName, "region->tokyo", "tokyo->korea"})
+            must(co_await op.switch_over(link));
+        sites.cut("tokyo", "region-m");
+        co_await rebuild_member(sites, "region");
+        const LinkStatus far = co_await story.status_of(kFarLinkName);
+        EXPECT_NE(
+            first_finding(far.findings, FindingKind::kSecondTargetNotReady, "tokyo"), nullptr
+        );
+        sites.heal();
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        co_await sites.sleep(30s);
+        must(co_await op.fail_over(kFarLinkName, {.force = true}));
+        co_await op.rejoin(kFarLinkName);
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await sites.sleep(30s);
+        co_await story.expect_flow("region");
+        must(co_await op.switch_over("region->korea"));
+        co_await story.expect_flow("korea");
+        co_await story.expect_no_alarm();
+    });
+}
+
 TEST(FarRebuild, AllLinksContinueAfterEachMemberWasRebuilt) {
     play_hub([](ThreeSites& sites, HubStory& story) -> Task<void> {
         FarOperator& op = story.op;
