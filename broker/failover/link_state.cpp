@@ -104,14 +104,8 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         return refuse(ErrorCode::kInvalidRequest, "the link exists with the other kind", link);
     if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
         return adopt_origins(*link, request);
-    // The link has never taken over from that cluster, and must not fence it in a later turn.
-    if (meets_rebuilt_far_standby(image, *link, request)) {
-        LinkState idle =
-            SEALANE_MUTANT("failback-fences-rebuilt") ? *link : idle_failback_link(*link);
-        idle.source_cluster_id = request.source_cluster_id;
-        return accept(link, idle);
-    }
-    if (link->source_cluster_id != request.source_cluster_id &&
+    const bool has_new_far = meets_rebuilt_far_standby(image, *link, request);
+    if (link->source_cluster_id != request.source_cluster_id && !has_new_far &&
         !accepts_rebuilt_source(image, *link, request.source_cluster_id))
         return refuse(
             ErrorCode::kInconsistentClusterId,
@@ -129,6 +123,9 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
             link
         );
     LinkState changed = *link;
+    // The link has never taken over from that cluster, and must not fence it in a later turn.
+    if (has_new_far && !SEALANE_MUTANT("failback-fences-rebuilt"))
+        changed = idle_failback_link(*link);
     changed.source_cluster_id = request.source_cluster_id;
     if (kafka::follows_source(link->state) && !link->switching_over)
         changed.authority_epoch = std::max(link->authority_epoch, known_to_source(request));

@@ -4,9 +4,7 @@
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/link/kafka_fence.hpp"
-#include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
-#include "common/link/many_partitions.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/drill/group_places.hpp"
 #include "topology/drill/rehearsal_judge.hpp"
@@ -162,7 +160,7 @@ RehearsalHost read_rehearsal_host(const Topology& topology, const Link& link) {
     return host;
 }
 
-Task<std::vector<FollowingLink>> read_following_links(
+Task<std::vector<LinkStatus>> read_following_links(
     ClusterPool& pool, const Link& replica, Instant deadline
 ) {
     const auto has_both = [&replica](const std::vector<Text>& ends) {
@@ -174,28 +172,8 @@ Task<std::vector<FollowingLink>> read_following_links(
         if (link.kind == LinkKind::kAggregate &&
             (has_both(link.sources()) || has_both(link.targets())))
             links.push_back(&link);
-    std::vector<FollowingLink> following;
-    if (links.empty()) co_return following;
-    for (LinkStatus& status : co_await ask_links(pool, links, deadline)) {
-        const bool leads_in = has_both(pool.topology().find_link(status.link)->targets());
-        following.push_back({std::move(status), leads_in});
-    }
-    const auto standby = pool.get(replica.to.value);
-    if (!standby || pool.silent(replica.to.value) != nullptr) co_return following;
-    const auto read_idle_side = [&](std::size_t i) -> Task<Status> {
-        FollowingLink& one = following[i];
-        if (!one.leads_into_standby) co_return Status{};
-        client::LinkNotebook notebook(**standby, one.status.link);
-        const Status listed =
-            co_await (*standby)->refresh({kafka::positions_topic_of(one.status.link)}, deadline);
-        if (listed && notebook.is_listed() && co_await notebook.read(deadline))
-            one.idle_side = notebook.notes().report;
-        co_return Status{};
-    };
-    (void)co_await client::for_each_index(
-        pool.world(), following.size(), client::kShortReadsAtOnce, read_idle_side
-    );
-    co_return following;
+    if (links.empty()) co_return std::vector<LinkStatus>{};
+    co_return co_await ask_links(pool, std::move(links), deadline);
 }
 
 Task<RehearsalFacts> read_rehearsal_facts(

@@ -232,34 +232,19 @@ void check_far_member(const Link& link, const LinkStatus& status, Checks& checks
         );
 }
 
-// Returns why the link would not follow, an empty text if it would, or nothing if that is unknown.
-std::optional<std::string> obstacle_to_following(
-    const FollowingLink& link, const std::string& standby, WallTime now
-) {
-    using enum FindingKind;
-    for (const FindingKind kind : {kSecondSourceNotReady, kSecondTargetNotReady})
-        if (const StatusFinding* const found = first_finding(link.status.findings, kind, standby))
-            return found->text;
-    if (!link.status.runs()) return std::nullopt;
-    if (!link.leads_into_standby) return "";
-    if (!link.idle_side || now.ms - link.idle_side->at_ms > 3 * kafka::LinkReport::kRepeatMs)
-        return std::nullopt;
-    const std::string& verdict = link.idle_side->verdict;
-    if (verdict == name_of(LinkHealth::kStandby)) return "";
-    if (verdict == name_of(LinkHealth::kStarting)) return std::nullopt;
-    return "it would not follow a failover to " + standby + ": " + link.idle_side->cause;
-}
-
 void check_following_links(const Link& link, const RehearsalFacts& facts, Checks& checks) {
+    using enum FindingKind;
     const std::string& standby = link.to.value;
     std::vector<std::string> ready;
     std::vector<std::string> unknown;
-    for (const FollowingLink& one : facts.following) {
-        const auto obstacle = obstacle_to_following(one, standby, facts.at);
-        if (obstacle && !obstacle->empty())
-            checks.push_back(failed("aggregates", "link " + one.status.link + ": " + *obstacle));
+    for (const LinkStatus& one : facts.following) {
+        const StatusFinding* obstacle = first_finding(one.findings, kSecondSourceNotReady, standby);
+        if (obstacle == nullptr)
+            obstacle = first_finding(one.findings, kSecondTargetNotReady, standby);
+        if (obstacle != nullptr)
+            checks.push_back(failed("aggregates", "link " + one.link + ": " + obstacle->text));
         else
-            (obstacle ? ready : unknown).push_back(one.status.link);
+            (one.ready_standbys.contains(standby) ? ready : unknown).push_back(one.link);
     }
     if (!ready.empty())
         checks.push_back(
@@ -274,7 +259,8 @@ void check_following_links(const Link& link, const RehearsalFacts& facts, Checks
              Verdict::kUnknown,
              "it is unknown whether these links would follow to " + standby + ": " +
                  names_text(unknown),
-             "see: " + SuggestedCommand{"status"}.text()}
+             "they must run, and this host must reach the `admin` address of the mirror of " +
+                 standby}
         );
 }
 

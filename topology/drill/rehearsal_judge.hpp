@@ -2,7 +2,6 @@
 // What a rehearsal has read, as a plain value, and the checks that follow from it. The verdicts on
 // the link, the pair and the clusters are those of the status.
 
-#include "common/kafka/records/link_note.hpp"
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/client_readiness.hpp"
 #include "topology/drill/disk_reader.hpp"
@@ -31,19 +30,12 @@ struct RehearsedCluster {
     CheckedCluster checked;
 };
 
-// An aggregate link that would move to the standby.
-struct FollowingLink {
-    LinkStatus status;
-    bool leads_into_standby = false;
-    std::optional<kafka::LinkReport> idle_side = std::nullopt;  // as stored at that standby
-};
-
 struct RehearsalFacts {
     WallTime at;
     std::vector<RehearsedCluster> clusters;  // the primary and the standby
     std::vector<LocalCertificate> application_certificates;
     LinkStatus link;
-    std::vector<FollowingLink> following;
+    std::vector<LinkStatus> following;  // the aggregate links that would move to the standby
     DeploymentNotes notes;
     std::vector<PendingAtCluster> pending_at_standby;
     std::optional<LastWord> mirror_lag;

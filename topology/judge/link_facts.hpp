@@ -87,6 +87,8 @@ struct LinkStatus {
     std::vector<kafka::MirrorLinkTopic> bound;  // source topics and the ids the link holds on to
     kafka::TopicScope scope;                    // as a replica link's mirror has registered it
     std::string source_cluster_id;              // that the target expects; empty if it accepts any
+    // The standbys of a pair at either end whose mirrors report that they would take the link over.
+    std::set<std::string> ready_standbys;
     // What was carried, where the target keeps no links (Apache Kafka).
     std::optional<kafka::LinkPositions> kept;
     std::set<std::string> drilled;     // topics that a drill or a wave has taken out of the link

@@ -99,6 +99,9 @@ void judge_idle_target(Inquiry& inquiry, const std::string& standby, LinkStatus&
     const ServedSide side = served_side(inquiry, status, standby, "producer");
     // The replica link to the standby shows a mirror or a cluster that is down.
     if (!side.responds) return;
+    if (side.report && side.report->verdict == LinkHealth::kStandby &&
+        side.report->connected != false)
+        status.ready_standbys.insert(standby);
     if (side.report && side.report->verdict != LinkHealth::kBroken &&
         side.report->verdict != LinkHealth::kStalled)
         return;
@@ -117,8 +120,11 @@ void judge_idle_sources(Inquiry& inquiry, const SideReport& report, LinkStatus& 
     for (const auto& [text, about] : report.warnings) {
         if (about.code != kafka::report_code::kStandbyUnreadable) continue;
         const std::string& standby = about.topic;
-        if (inquiry.topology().find_cluster(standby) == nullptr || !inquiry.responds(standby))
+        if (inquiry.topology().find_cluster(standby) == nullptr) continue;
+        if (!inquiry.responds(standby)) {
+            if (is_remote_site(inquiry.topology(), standby)) status.warnings.push_back(text);
             continue;
+        }
         const ServedSide side = served_side(inquiry, status, standby, "consumer");
         if (side.responds || side.address.empty())
             status.add({FindingKind::kSecondSourceNotReady, standby, text});
@@ -136,6 +142,7 @@ bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) 
         if (side.report && !judge_remote_site(inquiry.topology(), site, *side.report, status))
             return true;
         judge_served_side(side, status);
+        if (side.report) judge_idle_sources(inquiry, *side.report, status);
         if (side.report) judge_mirror_start(link, *side.report, status);
         judge_rpo(link, status);
         return true;
@@ -233,6 +240,13 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
     if (link.or_to && status.runs())
         for (const Text& member : link.targets())
             if (member != status.to) judge_idle_target(inquiry, member.value, status);
+    // The target's mirror stays connected to the standbys, to learn when one of them takes over.
+    if (link.kind == LinkKind::kAggregate && link.or_from && status.runs())
+        for (const Text& member : link.sources()) {
+            if (member == status.from) continue;
+            const auto report = served_side(inquiry, status, member.value, "consumer").report;
+            if (report && report->connected == true) status.ready_standbys.insert(member.value);
+        }
     if (!target.report) return;
     judge_idle_sources(inquiry, *target.report, status);
     judge_mirror_start(link, *target.report, status);

@@ -29,6 +29,8 @@ struct PairStatus : PairProtection {
     PairService at_standby;
     std::optional<failover::RejoinPhase> rejoin;  // empty unless the standby is known to need one
     bool primary_is_silent = false;
+    std::string far_primary = {
+    };  // the far standby, while clients write there instead of at `primary`
 
     [[nodiscard]] bool is_ready() const {
         return problems.empty() && link && link->verdict == LinkHealth::kOk;

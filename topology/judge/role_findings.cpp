@@ -108,7 +108,8 @@ void judge_stranded_groups(
     std::vector<StrandedGroup>& stranded = status.stranded.emplace();
     std::set<std::string> hidden;
     for (const StrandedGroup& group : groups) {
-        // The pair listener sends a member's clients to the primary, and their offsets follow.
+        // The pair listener sends its clients to a far member. That keeps their groups under plain
+        // names too, whose offsets stand still once the group has joined there.
         if (!link.far_pair.empty() && (!group.has_members || config::PairKey::parse(group.name)) &&
             !group.is_hidden)
             continue;

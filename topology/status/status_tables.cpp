@@ -88,8 +88,8 @@ std::string pair_table_text(const std::vector<PairStatus>& pairs, StatusLayout l
     for (const PairStatus& one : pairs) {
         std::string primary = one.primary.empty() ? "-" : one.primary;
         std::string standby = one.standby.empty() ? "-" : one.standby;
-        if (const StatusFinding* const far = first_finding(one.findings, FindingKind::kFarPrimary))
-            standby = std::exchange(primary, far->subject) + "," + standby;
+        if (!one.far_primary.empty())
+            standby = std::exchange(primary, one.far_primary) + "," + standby;
         table.row({one.pair, primary, standby, std::string(pair_failover_text(one))});
         for (const std::string& problem : one.problems) notes += one.pair + ": " + problem + "\n";
         for (const std::string& risk : one.risks) notes += one.pair + ": " + risk + "\n";

@@ -207,7 +207,19 @@ TEST(FarDrill, ARehearsalFindsTheAggregateLinksThatWouldNotFollow) {
             must(co_await admin.create_topic({"orders.hub", 1, -1, {}}, sites.soon()));
             co_await sites.sleep(20s);
             EXPECT_THAT(
-                co_await rehearsal_text(op, kFarLink), HasSubstr("would follow to region: out, in")
+                co_await rehearsal_text(op, kFarLink),
+                HasSubstr("it is unknown whether these links would follow to region: out, in")
+            );
+            for (MirrorProcess& mirror : sites.topology.mirrors) {
+                mirror.admin = HostPort{mirror.address->host, 9744};
+                co_await sites.apply(mirror.address->host, &SiteProcess::crash);
+                co_await sites.apply(mirror.address->host, &SiteProcess::start);
+                co_await sites.sleep(5s);
+            }
+            co_await sites.sleep(20s);
+            EXPECT_THAT(
+                co_await rehearsal_text(op, kFarLink),
+                HasSubstr("ok       these links would follow to region: out, in")
             );
             sites.cut("hub", "region");
             co_await sites.sleep(120s);
