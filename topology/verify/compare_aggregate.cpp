@@ -317,9 +317,9 @@ class SideBySide {
         verdict_.differs(
             "target offset " + std::to_string(at.value) + " maps to source offset " +
             std::to_string(wanted.value) +
-            (sides_.rule_filter
-                 ? ", which the record rules withhold, or which does not exist"
-                 : ", which does not exist or was mapped before, or which a failover has aborted")
+            (sides_.rule_filter ? ", which the record rules withhold, or which does not exist"
+                                : ", which does not exist or was mapped before") +
+            ", or which a failover has aborted"
         );
     }
     void missing_at_target(Offset at) {

@@ -32,4 +32,5 @@ sealane_test(topology_far_drill_test
     SOURCES far_drill_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_broker_config_file
          sealane_mirror_config_file sealane_topology_plan sealane_topology_drill sealane_topology_console
+         sealane_simulation_scenario
     TIMEOUT 900)

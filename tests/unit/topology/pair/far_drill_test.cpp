@@ -1,5 +1,6 @@
 // Rehearsals, drills and the console of a pair that names its far standby.
 
+#include "tests/simulation/scenario/programs.hpp"
 #include "tests/unit/topology/pair/far_operator.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/console/pair_watch.hpp"
@@ -7,6 +8,7 @@
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"
+#include "topology/links/mirror_word.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -71,6 +73,8 @@ Task<std::string> abort_far_drill(FarOperator& op) {
 // Leaves out the checks of certificate files, which the simulated world does not have.
 Task<std::string> rehearsal_text(FarOperator& op, std::string name) {
     const Link& link = *co_await op.open(name);
+    for (const auto& [key, address] : mirror_addresses(op.sites.topology))
+        op.sites.pool->set_mirror(key, address);
     auto checks = co_await check_readiness(*op.sites.pool, link, op.sites.world().now() + 60s);
     std::erase_if(checks, [](const ReadinessCheck& one) { return one.what.contains("pki/"); });
     co_return checks_text(checks);
@@ -200,40 +204,43 @@ TEST(FarDrill, ARehearsalFindsTheAggregateLinksThatWouldNotFollow) {
   - {name: out, from: shop, to: hub, kind: aggregate, topics: [clicks]}
   - {name: in, from: hub, to: shop, kind: aggregate, topics: [orders.hub]}
 )";
-    ThreeSites(1, 1, links, "far_standby: region", {"hub"})
-        .play([](ThreeSites& sites) -> Task<void> {
-            FarOperator op{sites};
-            client::Admin admin(sites.cluster("hub"));
-            must(co_await admin.create_topic({"orders.hub", 1, -1, {}}, sites.soon()));
-            co_await sites.sleep(20s);
+    ThreeSites all(1, 1, links, "far_standby: region", {"hub"});
+    for (MirrorProcess& one : all.topology.mirrors) one.admin = HostPort{one.address->host, 9744};
+    all.mirror_program = simulation::mirror_program;
+    all.play([](ThreeSites& sites) -> Task<void> {
+        using ::testing::ContainsRegex;
+        for (const MirrorProcess& one : sites.topology.mirrors) {
+            co_await sites.apply(one.address->host, &SiteProcess::crash);
+            co_await sites.apply(one.address->host, &SiteProcess::start);
+            co_await sites.sleep(5s);
+        }
+        FarOperator op{sites};
+        client::Admin admin(sites.cluster("hub"));
+        must(co_await admin.create_topic({"orders.hub", 1, -1, {}}, sites.soon()));
+        co_await sites.sleep(20s);
+        for (const std::string link : {kFarLink, "korea->tokyo"})
             EXPECT_THAT(
-                co_await rehearsal_text(op, kFarLink),
-                HasSubstr("it is unknown whether these links would follow to region: out, in")
+                co_await rehearsal_text(op, link),
+                ContainsRegex("ok +these links would follow to [a-z]+: out, in")
             );
-            for (MirrorProcess& mirror : sites.topology.mirrors) {
-                mirror.admin = HostPort{mirror.address->host, 9744};
-                co_await sites.apply(mirror.address->host, &SiteProcess::crash);
-                co_await sites.apply(mirror.address->host, &SiteProcess::start);
-                co_await sites.sleep(5s);
-            }
-            co_await sites.sleep(20s);
-            EXPECT_THAT(
-                co_await rehearsal_text(op, kFarLink),
-                HasSubstr("ok       these links would follow to region: out, in")
-            );
-            sites.cut("hub", "region");
-            co_await sites.sleep(120s);
-            for (const std::string link : {kFarLink, "korea->tokyo"}) {
-                const std::string text = co_await rehearsal_text(op, link);
-                for (const std::string name : {"in", "out"})
-                    EXPECT_THAT(
-                        text,
-                        ::testing::ContainsRegex(
-                            "FAILED.*link " + name + ": .*not follow a failover to region"
-                        )
-                    );
-            }
-        });
+        sites.cut("hub", "region");
+        co_await sites.sleep(120s);
+        for (const std::string link : {kFarLink, "korea->tokyo"}) {
+            const std::string text = co_await rehearsal_text(op, link);
+            for (const std::string name : {"in", "out"})
+                EXPECT_THAT(
+                    text,
+                    ContainsRegex(
+                        "FAILED[a-z: ]+link " + name + ": .*not follow a failover to region"
+                    )
+                );
+        }
+        co_await sites.apply("hub", &SiteProcess::crash);
+        EXPECT_THAT(
+            co_await rehearsal_text(op, kFarLink),
+            HasSubstr("it is unknown whether these links would follow to region: out, in")
+        );
+    });
 }
 
 TEST(FarDrill, EveryRehearsalFindsWhatApplicationsWouldMissThere) {

@@ -191,6 +191,8 @@ class ThreeSites {
     std::optional<ClusterPool> pool;
     std::function<void(broker::BrokerConfig&)> change_broker;  // for the brokers that start later
     std::function<void(mirror::MirrorConfig&)> change_mirror;  // likewise
+    // Replaces the bare mirrors, for example with ones that serve their admin pages.
+    std::function<Process::Factory(mirror::MirrorConfig)> mirror_program;
 
  private:
     struct GaugeReader final : runtime::MetricSink {
@@ -246,7 +248,9 @@ pairs:
             simulator_,
             network_,
             host,
-            [config](simulation::SimWorld& at) {
+            [&, config](simulation::SimWorld& at) -> std::unique_ptr<simulation::Program> {
+                if constexpr (std::same_as<Server, mirror::Mirror>)
+                    if (mirror_program) return mirror_program(config())(at);
                 return std::make_unique<mirror::testing::Running<Server>>(at, config());
             }
         );
