@@ -211,7 +211,7 @@ TEST(SavedDeployments, ARegionThatIsRebuiltAfterASitesSwitchoverRepeatsNothing) 
     expect_promises_kept("regions=2; groups-links=yes; " + events + "west; move billing");
 }
 
-TEST(SavedDeployments, TheLagOfAPairCountsFromItsNewOrigin) {
+TEST(SavedDeployments, APairHasNoLagAfterItsFirstClusterWasRebuilt) {
     expect_promises_kept("pair=first-site; rebuild store1; switchover store1");
 }
 

@@ -638,7 +638,7 @@ constexpr Mutant kMutants[] = {
      "Sealane 0.4.0",
      "after a pair has got a new ID, the lag counts from the position of its old one",
      "topology/links/placed_copies.hpp: find_placed_copies",
-     "simulation_deployments_test --gtest_filter=SavedDeployments.TheLagOfAPair*"},
+     "topology_links_test --gtest_filter=PlacedCopies.*"},
 };
 
 std::vector<Mutant> chosen(const HuntOptions& options) {
