@@ -1,6 +1,7 @@
 #include "mirror/backup/point_coverage.hpp"
 
 #include "common/config/backup_settings.hpp"
+#include "common/config/drill_topic.hpp"
 #include "mirror/transport/frames.hpp"
 
 #include <algorithm>
@@ -51,7 +52,9 @@ void PointCoverage::advance_to(const backup::RestorePoint& point) {
             const std::pair key{topic.id, PartitionId(index++)};
             const auto known = before.find(key);
             has_survivor = has_survivor || known != before.end();
-            if (name.starts_with(config::kBackupDrillPrefix)) continue;
+            // A rehearsal's probes are the only topic of a standby's points, and are then deleted.
+            if (name.starts_with(config::kBackupDrillPrefix) || config::is_drill_topic(name))
+                continue;
             if (!saved.is_offline)
                 ends_[key] = saved.end;
             else if (known != before.end())

@@ -222,6 +222,9 @@ void check_far_member(const Link& link, const LinkStatus& status, Checks& checks
     for (const std::string& text : status.warnings)
         if (std::ranges::count(checks, text, &ReadinessCheck::what) == 0)
             checks.push_back(check_of_warning("member", text, status.findings));
+    for (const StatusFinding& one : status.findings)
+        if (one.kind == FindingKind::kSecondTargetNotReady)
+            checks.push_back({"member", Verdict::kWarning, one.text, ""});
     if (problems.empty() && status.verdict == LinkHealth::kOk &&
         std::ranges::none_of(status.findings, &StatusFinding::is_unchecked))
         checks.push_back(

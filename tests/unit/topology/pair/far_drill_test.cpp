@@ -223,6 +223,12 @@ TEST(FarDrill, ARehearsalFindsTheAggregateLinksThatWouldNotFollow) {
                 co_await rehearsal_text(op, link),
                 ContainsRegex("ok +these links would follow to [a-z]+: out, in")
             );
+        sites.cut("tokyo", "region-m");
+        co_await sites.sleep(20s);
+        EXPECT_THAT(
+            co_await rehearsal_text(op, kFarLink), HasSubstr("tokyo has no recent view of region")
+        );
+        sites.heal();
         sites.cut("hub", "region");
         co_await sites.sleep(120s);
         for (const std::string link : {kFarLink, "korea->tokyo"}) {
