@@ -78,6 +78,22 @@ bool accepts_rebuilt_source(const Image& image, const LinkState& link, const std
            });
 }
 
+LinkState new_link_of(const Request& request) {
+    LinkState made;
+    made.name = request.link_name;
+    made.kind = request.kind;
+    made.source_cluster_id = request.source_cluster_id;
+    made.source_reign = request.source_reign;
+    made.target_authority = std::min(request.target_authority, 1);
+    made.authority_epoch = known_to_source(request);
+    made.lease_ms = request.lease_ms;
+    made.witnessed = request.witnessed;
+    made.created_at_ms = request.asked_at_ms;
+    made.scope = request.scope;
+    made.follows_log_start = request.follows_log_start;
+    return made;
+}
+
 LinkDecision upsert(const Image& image, const LinkState* link, const Request& request) {
     const bool known_kind =
         request.kind == kafka::kReplicaLink || request.kind == kafka::kAggregateLink;
@@ -85,21 +101,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         return refuse(
             ErrorCode::kInvalidRequest, "a link needs a name, a kind and a source cluster id", link
         );
-    if (link == nullptr) {
-        LinkState made;
-        made.name = request.link_name;
-        made.kind = request.kind;
-        made.source_cluster_id = request.source_cluster_id;
-        made.source_reign = request.source_reign;
-        made.target_authority = std::min(request.target_authority, 1);
-        made.authority_epoch = known_to_source(request);
-        made.lease_ms = request.lease_ms;
-        made.witnessed = request.witnessed;
-        made.created_at_ms = request.asked_at_ms;
-        made.scope = request.scope;
-        made.follows_log_start = request.follows_log_start;
-        return accept(nullptr, made);
-    }
+    if (link == nullptr) return accept(nullptr, new_link_of(request));
     if (link->kind != request.kind)
         return refuse(ErrorCode::kInvalidRequest, "the link exists with the other kind", link);
     if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
