@@ -7,6 +7,7 @@ sealane_client_library(sealane_mirror_target
     SELDOM existing_records.cpp group_keeper.cpp kafka/foreign_link.cpp kafka/standby_guard.cpp link_seat.cpp local_records.cpp mapped_topic.cpp
            group_settings_keeper.cpp group_siblings.cpp sibling_commits.cpp
            other_sources.cpp topic_guarding.cpp kafka/earlier_records.cpp producer_seat.cpp restore_check.cpp rule_watch.cpp partition_spread.cpp progress_keeper.cpp
+           readable_positions.cpp
            link_worker.cpp share_keeper.cpp group_places.cpp journal_keeper.cpp schema_translator.cpp topic_configuring.cpp mirrormaker_positions.cpp
            producer_leases.cpp producer_moves.cpp producer_status.cpp producer_targets.cpp rights_keeper.cpp
            producer_report.cpp tombstone_watch.cpp copied_mark.cpp kafka/tail_guard.cpp kafka/repeat_guard.cpp key_translation.cpp schema_watch.cpp schema_hold.cpp schema_importer.cpp

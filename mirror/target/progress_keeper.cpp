@@ -1,5 +1,6 @@
 #include "mirror/target/progress_keeper.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/link/stored_progress.hpp"
 
 #include <algorithm>
@@ -18,6 +19,7 @@ ProgressKeeper::ProgressKeeper(LinkBoard& board, const GapLedger& ledger, const 
       ledger_(ledger),
       gaps_(gaps),
       filter_(board.context.half.topics_include, board.context.half.topics_exclude),
+      readable_(board),
       woken_(board.world().waits()) {}
 
 void ProgressKeeper::take(Watermark mark) {
@@ -68,7 +70,11 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
                               carried.origin.topic_id == target.source_id;
         if (copy.lacks_beginning()) target.began_late_ms = board_.world().wall().ms;
         target.positions.resize(static_cast<std::size_t>(key.second.value), kNoOffset);
-        target.positions.push_back(is_known ? copy.lag().position() : kNoOffset);
+        const Offset position = copy.lag().position();
+        const Offset readable = SEALANE_MUTANT("unreadable-is-complete")
+                                    ? position
+                                    : std::min(position, readable_.of(carried.origin));
+        target.positions.push_back(is_known ? readable : kNoOffset);
         if (is_known && copy.carried_end() > Offset(0))
             target.ends.push_back({carried.origin, carried.target().partition, copy.carried_end()});
     }
@@ -116,6 +122,7 @@ Task<void> ProgressKeeper::loop(runtime::TaskGroup& tasks, std::function<bool()>
         Status done = co_await restore();
         if (!is_due) continue;
         if (done) {
+            co_await readable_.update();
             tracker_.update([this](const std::string& topic) { return look_up(topic); });
             if (!producer) producer.emplace(board_.context.cluster, options);
             done = co_await client::write_progress(

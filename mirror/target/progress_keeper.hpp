@@ -8,6 +8,7 @@
 #include "mirror/link/progress_tracker.hpp"
 #include "mirror/target/gap_exchange.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/target/readable_positions.hpp"
 
 namespace sealane::mirror {
 
@@ -38,6 +39,7 @@ class ProgressKeeper {
     const GapExchange& gaps_;
     NameFilter filter_;
     ProgressTracker tracker_;
+    ReadablePositions readable_;
     std::function<bool()> is_active_;
     std::string restored_from_;  // the ID of the target whose stored progress the tracker has
     bool has_new_watermark_ = false;

@@ -52,6 +52,12 @@ Subjects any_pair(const Layout& layout) {
     return places_where(layout, [](const Place& one) { return one.is_pair(); });
 }
 
+// A stated limit: if compaction has removed the records that a renewal compares, the link from the
+// pair replicates whole partitions again.
+Subjects any_abandonable_pair(const Layout& layout) {
+    return layout.choices.meets("cleanup=compact") ? Subjects{} : any_pair(layout);
+}
+
 // Validation refuses a refill between regions that may have spread a site differently.
 Subjects any_replaceable_region(const Layout& layout) {
     if (layout.choices.meets("partitions=spread")) return {};
@@ -422,7 +428,7 @@ constexpr EventKind kEventKinds[] = {
     {"far-drill", 4, "far-standby=member", any_pair, switch_to_far_standby},
     {"far-takeover", 4, "far-standby=member", any_pair, lose_near_sites},
     {"far-uneven-return", 3, "far-standby=member", any_pair, lose_near_sites_for_unequal_times},
-    {"far-abandoned", 3, "far-standby=member", any_pair, abandon_far_standby},
+    {"far-abandoned", 3, "far-standby=member", any_abandonable_pair, abandon_far_standby},
     {"far-loss", 3, "far-standby=member", any_pair, lose_far_primary},
     {"restore-in-failover",
      3,

@@ -1,5 +1,6 @@
 // Aggregate links follow a pair to its far standby, and all links survive the rebuild of a member.
 
+#include "common/link/stored_progress.hpp"
 #include "tests/unit/topology/pair/far_operator.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/salvage_replay.hpp"
@@ -68,15 +69,17 @@ struct HubStory {
     }
 };
 
-void play_hub(const std::function<Task<void>(ThreeSites&, HubStory&)>& script) {
-    ThreeSites(1, 1, kHubLinks, kThirdMember, {"hub"})
-        .play([&script](ThreeSites& sites) -> Task<void> {
-            client::Admin admin(sites.cluster("hub"));
-            must(co_await admin.create_topic({kInbound.topic, 1, -1, {}}, sites.soon()));
-            co_await sites.sleep(8s);
-            HubStory story{sites};
-            co_await script(sites, story);
-        });
+void play_hub(
+    const std::function<Task<void>(ThreeSites&, HubStory&)>& script,
+    const std::string& of_pair = kThirdMember
+) {
+    ThreeSites(1, 1, kHubLinks, of_pair, {"hub"}).play([&script](ThreeSites& sites) -> Task<void> {
+        client::Admin admin(sites.cluster("hub"));
+        must(co_await admin.create_topic({kInbound.topic, 1, -1, {}}, sites.soon()));
+        co_await sites.sleep(8s);
+        HubStory story{sites};
+        co_await script(sites, story);
+    });
 }
 
 Task<void> rebuild_member(ThreeSites& sites, std::string member) {
@@ -221,6 +224,26 @@ TEST(FarFollow, ARejoinSkipsFetchedRecordsAfterTheNearStandbyHasTakenOver) {
         EXPECT_EQ(co_await op.rejoin(kFarLinkName), 0);
         co_await op.expect_everywhere({"korea0", "fetched again"}, kInbound);
     });
+}
+
+TEST(FarFollow, ALinkIsCompleteOnlyUpToWhatTheSynchronousPairShows) {
+    const auto script = [](ThreeSites& sites, HubStory& story) -> Task<void> {
+        const auto complete_until = [&sites]() -> Task<std::int64_t> {
+            const auto stored =
+                must(co_await client::read_progress(sites.cluster("korea"), {"in"}, sites.soon()));
+            co_return stored.at("in").routes.at(0).topics.at(0).until_ms;
+        };
+        co_await story.expect_flow("korea");
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await story.op.write("hub", "unconfirmed", kInbound);
+        const WallTime written = sites.world().wall();
+        co_await sites.sleep(60s);
+        EXPECT_LT(co_await complete_until(), written.ms);
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(60s);
+        EXPECT_GT(co_await complete_until(), written.ms);
+    };
+    play_hub(script, "degrade_after: never");
 }
 
 TEST(FarRebuild, AnEarlierFailbackDoesNotFenceTheRebuiltFarStandby) {
