@@ -75,8 +75,8 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
                                     ? position
                                     : std::min(position, readable_.of(carried.origin));
         target.positions.push_back(is_known ? readable : kNoOffset);
-        if (is_known && copy.carried_end() > Offset(0))
-            target.ends.push_back({carried.origin, carried.target().partition, copy.carried_end()});
+        if (const Offset end = std::min(copy.carried_end(), readable); is_known && end > Offset(0))
+            target.ends.push_back({carried.origin, carried.target().partition, end});
     }
     return target;
 }
@@ -121,8 +121,10 @@ Task<void> ProgressKeeper::loop(runtime::TaskGroup& tasks, std::function<bool()>
         }
         Status done = co_await restore();
         if (!is_due) continue;
+        if (done) co_await readable_.update(tasks);
+        // Another mirror may have taken the link over meanwhile.
+        if (tasks.stopping() || !is_active_()) continue;
         if (done) {
-            co_await readable_.update();
             tracker_.update([this](const std::string& topic) { return look_up(topic); });
             if (!producer) producer.emplace(board_.context.cluster, options);
             done = co_await client::write_progress(

@@ -131,6 +131,20 @@ void judge_idle_sources(Inquiry& inquiry, const SideReport& report, LinkStatus& 
     }
 }
 
+void judge_standbys(Inquiry& inquiry, const Link& link, LinkStatus& status) {
+    if (!status.runs()) return;
+    if (link.or_to)
+        for (const Text& member : link.targets())
+            if (member != status.to) judge_idle_target(inquiry, member.value, status);
+    // The target's mirror stays connected to the standbys, to learn when one of them takes over.
+    if (link.kind == LinkKind::kAggregate && link.or_from)
+        for (const Text& member : link.sources()) {
+            if (member == status.from) continue;
+            const auto report = served_side(inquiry, status, member.value, "consumer").report;
+            if (report && report->connected == true) status.ready_standbys.insert(member.value);
+        }
+}
+
 // Returns whether one end is a remote site, for which the mirror of the other end has answered.
 bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) {
     for (const bool is_source : {true, false}) {
@@ -145,6 +159,7 @@ bool judge_by_other_end(Inquiry& inquiry, const Link& link, LinkStatus& status) 
         if (side.report) judge_idle_sources(inquiry, *side.report, status);
         if (side.report) judge_mirror_start(link, *side.report, status);
         judge_rpo(link, status);
+        judge_standbys(inquiry, link, status);
         return true;
     }
     return false;
@@ -237,16 +252,7 @@ void judge_served_reports(Inquiry& inquiry, const Link& link, LinkStatus& status
         if (counts(source) && !is_remote && !is_named) judge_served_side(source, status);
     }
     judge_rpo(link, status);
-    if (link.or_to && status.runs())
-        for (const Text& member : link.targets())
-            if (member != status.to) judge_idle_target(inquiry, member.value, status);
-    // The target's mirror stays connected to the standbys, to learn when one of them takes over.
-    if (link.kind == LinkKind::kAggregate && link.or_from && status.runs())
-        for (const Text& member : link.sources()) {
-            if (member == status.from) continue;
-            const auto report = served_side(inquiry, status, member.value, "consumer").report;
-            if (report && report->connected == true) status.ready_standbys.insert(member.value);
-        }
+    judge_standbys(inquiry, link, status);
     if (!target.report) return;
     judge_idle_sources(inquiry, *target.report, status);
     judge_mirror_start(link, *target.report, status);
