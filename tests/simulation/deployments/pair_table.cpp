@@ -67,6 +67,8 @@ char PairTable::cell(std::size_t row, std::size_t column) const {
     const std::string_view condition =
         row < value_count_ ? labels_[row] : event_table()[row - value_count_].needs;
     if (labels_[row] == "replace" && labels_[column] == "partitions=spread") return '.';  // T057
+    // A stated limit, as in any_abandonable_pair().
+    if (labels_[row] == "far-abandoned" && labels_[column] == "cleanup=compact") return '.';
     return condition.empty() || can_meet({labels_[column], condition}, {}) ? '0' : '.';
 }
 
