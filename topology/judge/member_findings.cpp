@@ -10,6 +10,10 @@
 namespace sealane::topology {
 namespace {
 
+bool has_recent_far_view(const kafka::DescribePairResponse& broker) {
+    return broker.far.view_age_ms >= 0 && broker.far.view_age_ms <= to_ms(kRecentView);
+}
+
 class MemberJudge {
  public:
     MemberJudge(Inquiry& inquiry, const Link& link, LinkStatus& status)
@@ -72,7 +76,7 @@ class MemberJudge {
             );
         if (own == far_) judge_far_broker(broker);
         if (!expects_contact_) return;
-        if (broker.far.view_age_ms < 0 || broker.far.view_age_ms > to_ms(kRecentView)) {
+        if (!has_recent_far_view(broker)) {
             add(
                 {FindingKind::kNoContact,
                  "",
@@ -102,8 +106,7 @@ class MemberJudge {
         if (!inquiry_.responds(standby)) return;
         const auto& brokers = inquiry_.part(&PairSiteSurvey::brokers, within_pair_, standby);
         const auto lacks_view = [](const PairBroker& broker) {
-            const std::int64_t age_ms = broker.pair ? broker.pair->far.view_age_ms : 0;
-            return age_ms < 0 || age_ms > to_ms(kRecentView);
+            return broker.pair && !has_recent_far_view(*broker.pair);
         };
         if (brokers && std::ranges::any_of(*brokers, lacks_view))
             add(
