@@ -334,7 +334,8 @@ const std::vector<CatalogueRow> kRows{
      "Check the mirrors of {} and of the far standby, and finish the failback"},
     {kSiteOffline, "site-offline", LinkHealth::kUnreachable, kInfo, Writes::kYes, 8,
      "An intermittent site is offline."},
-    {kSalvageWaiting, "salvage-waiting", {}, kWarning, Writes::kYes, 7,
+    // Other warnings can last for good, and must not hide these records.
+    {kSalvageWaiting, "salvage-waiting", {}, kWarning, Writes::kYes, 6,
      "A failover has left records behind that were not produced again.",
      "Review the salvaged records, and produce or delete them"},
     {kGroupStranded, "group-stranded", {}, kWarning, Writes::kYes, 7,

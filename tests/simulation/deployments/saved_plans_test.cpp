@@ -267,7 +267,9 @@ TEST(SavedDeployments, AFormerPrimaryReportsNoExpiryForLinksThatHaveLeftIt) {
 }
 
 TEST(SavedDeployments, ARejoinSavesWhatARestoredSiteHasLost) {
-    // The declared count causes a lasting warning, which must not hide the salvage.
+    // Lasting warnings, of replication factors or of the declared count, must not hide the salvage.
+    const std::string small_far = "far-standby=yes; east-brokers=3; restore-in-failover store1";
+    EXPECT_EQ(expect_promises_kept("pair=first-region; " + small_far).notes, "salvaged");
     for (const std::string options : {"declared-partitions=4; ", "mask=hash; ", "filter=key; "})
         for (const std::string event : {"restore-in-failover", "rejoin-without-site"}) {
             const std::string plan = concat("pair=first-region; ", options, event, " store1");
