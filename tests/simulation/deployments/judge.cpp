@@ -81,7 +81,12 @@ Violations Judge::check_log(const Place& place) const {
                     .first->second;
             if (its_partition != partition)
                 return broken("moved-key", concat("is not in the partition of record ", its_id));
-            if (its_id > one.id) return broken("reordered", concat("follows record ", its_id));
+            // A restored site replicates what the aggregate has compacted away again, which is a
+            // stated limit. That may only replace a value that the site has lost.
+            const bool replaces_lost_value =
+                layout_.choices.has("cleanup") && ledger_[its_id].fate == Fate::kDestroyed;
+            if (its_id > one.id && !replaces_lost_value)
+                return broken("reordered", concat("follows record ", its_id));
             its_id = one.id;
         }
     return {};
