@@ -64,7 +64,8 @@ struct PairFacts {
 // Whether the latest turn belongs to the other side of the far link.
 [[nodiscard]] bool writer_is_across(const PairFacts& facts);
 [[nodiscard]] PairRoute route_of(const PairFacts& facts);
-// Leases and synchronous replication continue between the near clusters whoever the writer is.
+// Leases and synchronous replication continue between the near clusters, whichever member
+// is the writer.
 [[nodiscard]] PairRoute route_without_far_standby(PairFacts facts);
 // Whether a view that is not outdated has come from the partner, or at a far standby from the pair.
 [[nodiscard]] bool hears_other_cluster(const PairFacts& facts);

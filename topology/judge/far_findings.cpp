@@ -85,9 +85,6 @@ void judge_far_fences(Inquiry& inquiry, const Link& outward, PairStatus& status)
         if (pair == nullptr || pair->name != status.pair) continue;
         if (auto takeover = find_far_takeover(inquiry, link, status.primary)) {
             status.add(*std::move(takeover));
-            PairDirection direction;
-            if (!link.far_pair.empty()) add_far_turn(inquiry, *pair, direction);
-            if (direction.far_writes) status.far_primary = link.to.value;
         } else if (standby && !fence_of(*standby, link).topics.empty()) {
             status.add(
                 {FindingKind::kFarFenceLeft,

@@ -226,18 +226,10 @@ class FlowFinder {
         flows_.push_back(std::move(far));
     }
 
-    [[nodiscard]] const std::string& writer_of(const PairStatus& status) const {
-        const auto& far = topology_.find_pair(status.pair)->far;
-        if (!far) return status.primary;
-        const auto known = facts_.primaries.find(far->link.value);
-        const bool far_writes = known != facts_.primaries.end() && far->cluster == known->second;
-        return far_writes ? far->cluster.value : status.primary;
-    }
-
     // Of a pair's backup links, only that of the member that writes counts.
     void add_backup(const BackupLink& link, const LinkStatus& status) {
         const PairStatus* const pair = pair_named(link.pair);
-        const bool is_idle = pair != nullptr && link.from != writer_of(*pair);
+        const bool is_idle = pair != nullptr && link.from != pair->writer();
         const NameSet topics = NameSet::of(link.topics);
         flows_.push_back(
             {is_idle ? Flow::Kind::kIdle : Flow::Kind::kBackup,

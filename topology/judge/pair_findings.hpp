@@ -29,9 +29,12 @@ struct PairStatus : PairProtection {
     PairService at_standby;
     std::optional<failover::RejoinPhase> rejoin;  // empty unless the standby is known to need one
     bool primary_is_silent = false;
-    std::string far_primary = {
-    };  // the far standby, while clients write there instead of at `primary`
+    // The far standby, while clients write there instead of at `primary`.
+    std::string far_primary = {};
 
+    [[nodiscard]] const std::string& writer() const {
+        return far_primary.empty() ? primary : far_primary;
+    }
     [[nodiscard]] bool is_ready() const {
         return problems.empty() && link && link->verdict == LinkHealth::kOk;
     }
@@ -53,8 +56,8 @@ struct PairDirection {
     bool has_renamed_links = false;  // so the primary is unknown, and lacks_primary is set
     // The far standby has taken over from the pair. The rest is about the near clusters alone.
     bool far_writes = false;
-    bool is_leaving_for_far =
-        false;  // a switchover to it has fenced the primary, and has not ended
+    // A switchover to it has fenced the primary, and has not ended.
+    bool is_leaving_for_far = false;
     // The member that applications write to, as an index for Pair::member().
     [[nodiscard]] std::size_t writer() const { return far_writes ? kFarMember : primary; }
 };

@@ -440,7 +440,11 @@ class PairJudge {
 }  // namespace
 
 PairStatus judge_pair(Inquiry& inquiry, const Pair& pair) {
-    return PairJudge(inquiry, pair).run();
+    PairStatus status = PairJudge(inquiry, pair).run();
+    PairDirection direction;
+    if (pair.far) add_far_turn(inquiry, pair, direction);
+    if (direction.far_writes) status.far_primary = pair.far->cluster.value;
+    return status;
 }
 
 void take_witness_verdict(const Result<kafka::WitnessAnswer>& verdict, PairFacts& facts) {
