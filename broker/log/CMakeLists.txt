@@ -12,7 +12,7 @@ sealane_library(sealane_broker_log
             partition_log.cpp read_plan.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp log_history.cpp journal.cpp log_journal.cpp
     SELDOM disk_space.cpp log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_identity.cpp log_directory_open.cpp
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
-           log_purge.cpp twin_file.cpp cleaned_history.cpp history_file.cpp log_clean_history.cpp stored_history.cpp stored_history_rebuild.cpp
+           log_purge.cpp raised_offsets.cpp twin_file.cpp cleaned_history.cpp history_file.cpp log_clean_history.cpp stored_history.cpp stored_history_rebuild.cpp
            log_repair.cpp log_repair_segments.cpp upkeep.cpp log_repair_transactions.cpp log_survey.cpp segment_writer.cpp set_aside.cpp stored_batches.cpp
            log_copy.cpp log_directory_move.cpp log_store.cpp journal_files.cpp journal_marker.cpp journal_recovery.cpp journal_replay.cpp
     DEPS sealane_broker_log_core sealane_runtime)

@@ -105,6 +105,26 @@ std::string DiskSpace::describe() const {
     return text;
 }
 
+void DiskSpace::note_durable_change() {
+    ++durable_changes_;
+    const std::lock_guard guard(changed_mutex_);
+    changed_logs_.reset();
+}
+
+void DiskSpace::note_durable_change(const TopicPartition& log, std::uint64_t& listed_in) {
+    ++durable_changes_;
+    if (std::exchange(listed_in, list_number_) == list_number_) return;
+    const std::lock_guard guard(changed_mutex_);
+    if (changed_logs_) changed_logs_->push_back(log);
+}
+
+std::optional<std::vector<TopicPartition>> DiskSpace::take_changed_logs() {
+    SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
+    ++list_number_;
+    const std::lock_guard guard(changed_mutex_);
+    return std::exchange(changed_logs_, std::vector<TopicPartition>{});
+}
+
 void DiskSpace::collect(runtime::MetricSink& sink) const {
     const auto gauge = [&sink](std::string_view name, std::string_view help, auto value) {
         sink.gauge(name, help, static_cast<double>(value));

@@ -4,12 +4,15 @@
 // directory need not ask thousands of idle logs.
 
 #include "broker/log/disk_budget.hpp"
+#include "common/base/ids.hpp"
 #include "common/runtime/metrics.hpp"
 #include "common/runtime/world.hpp"
 
 #include <atomic>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace sealane::broker {
 
@@ -29,8 +32,12 @@ class DiskSpace {
     [[nodiscard]] runtime::Task<void> observe();
 
     void note_journal_bytes(std::uint64_t bytes) { journal_bytes_ = bytes; }
-    // A log has joined or left the directory, or its durable offset has moved.
-    void note_durable_change() { ++durable_changes_; }
+    // A log has joined or left the directory. All logs count as changed then.
+    void note_durable_change();
+    // The log's durable offset has moved. `listed_in` is its own variable, which starts at 0.
+    void note_durable_change(const TopicPartition& log, std::uint64_t& listed_in);
+    // The logs that have changed since the last call. Empty: all of them may have.
+    [[nodiscard]] std::optional<std::vector<TopicPartition>> take_changed_logs();
     [[nodiscard]] std::uint64_t durable_changes() const { return durable_changes_; }
 
     [[nodiscard]] const DiskBudget& budget() const { return budget_; }
@@ -44,6 +51,9 @@ class DiskSpace {
     DiskBudget budget_;  // process-wide, except for its allowance
     std::mutex allowance_mutex_;
     std::atomic<std::uint64_t> durable_changes_ = 0;
+    std::mutex changed_mutex_;
+    std::optional<std::vector<TopicPartition>> changed_logs_;
+    std::uint64_t list_number_ = 1;  // process-wide
     std::uint64_t journal_bytes_ = 0;
 };
 

@@ -32,6 +32,7 @@ Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
         SEALANE_CO_CHECK(co_await in.note_journal(true));
     SEALANE_CO_CHECK(co_await in.read_checkpoint());
     SEALANE_CO_CHECK(co_await in.open_all(std::move(settings_of)));
+    in.disk.note_durable_change();
     in.journal.start();
     if (in.config.checkpoint_interval > Duration::zero()) {
         in.tasks.spawn([&in] { return in.keep_checkpointing(); });
@@ -186,6 +187,9 @@ Task<Status> LogDirectory::close() {
         in.failed.clear();
         if (in.opened) (void)co_await in.journal.close();
         in.promise_file.close();
+        for (RaisedOffsets* raised :
+             {&in.raised_promises, &in.raised_points, &in.raised_high_watermarks})
+            raised->close();
         in.lock.reset();
         co_return Status{};
     }

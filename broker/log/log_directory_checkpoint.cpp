@@ -13,67 +13,107 @@ namespace sealane::broker {
 using runtime::Task;
 
 namespace {
-constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint";
 // Fewer bytes are read again sooner than snapshots are written and read.
 constexpr std::uint64_t kWorthSnapshots = 64U << 10U;
 constexpr std::ptrdiff_t kFewLogs = 64;
 }  // namespace
 
-Task<Status> LogDirectory::Inner::write_offsets(
-    std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known
+Task<void> LogDirectory::Inner::let_shards_run() {
+    if (logs.size() >= kManyLogs) co_await world.waits().give_way();
+}
+
+Task<Status> LogDirectory::Inner::add_raised(
+    const OffsetCheckpoint& entries, OffsetCheckpoint& known, RaisedOffsets& raised
 ) {
-    if (next == known) co_return Status{};
-    const auto write = [&] {
+    const auto add = [&] { return raised.add(entries); };
+    SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, add));
+    for (const auto& [partition, offset] : entries) known[partition] = offset;
+    co_return Status{};
+}
+
+Task<Status> LogDirectory::Inner::store_offsets(
+    OffsetCheckpoint next,
+    OffsetCheckpoint& known,
+    RaisedOffsets& raised,
+    RaisedOffsets::Write write_whole
+) {
+    const auto entries = raised_entries(known, next);
+    if (entries && entries->empty() && (!closed || raised.empty())) co_return Status{};
+    if (entries && !closed && raised.has_room_for(entries->size()))
+        co_return co_await add_raised(*entries, known, raised);
+    const auto replace = [&] { return raised.replace(next, std::move(write_whole)); };
+    SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, replace));
+    known = std::move(next);
+    co_return Status{};
+}
+
+Task<Status> LogDirectory::Inner::write_offsets(
+    std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known, RaisedOffsets* raised
+) {
+    const auto write_whole = [&](const std::string& text) {
         return runtime::write_file_atomically(
-            world.files(), path(name), BufferSlice::copy_of(encode_offset_checkpoint(next))
+            world.files(), path(name), BufferSlice::copy_of(text)
         );
     };
+    if (raised != nullptr)
+        co_return co_await store_offsets(std::move(next), known, *raised, write_whole);
+    if (next == known) co_return Status{};
+    const auto write = [&] { return write_whole(encode_offset_checkpoint(next)); };
     SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, write));
     known = std::move(next);
     co_return Status{};
 }
 
-Task<Status> LogDirectory::Inner::read_offsets(std::string_view name, OffsetCheckpoint& into) {
+Task<Status> LogDirectory::Inner::read_offsets(
+    std::string_view name, OffsetCheckpoint& into, RaisedOffsets* raised
+) {
     const std::string file = path(name);
     const auto text = co_await runtime::read_file(world.files(), file, kMaxTextFile);
-    if (!text) {
-        if (text.error().code() == ErrorCode::kNotFound) co_return Status{};
-        co_return fail(text.error());
-    }
-    auto decoded = decode_offset_checkpoint(text->text());
+    if (!text && text.error().code() != ErrorCode::kNotFound) co_return fail(text.error());
+    auto decoded = text ? decode_offset_checkpoint(text->text()) : fail(text.error());
+    const std::string_view intact = decoded ? text->text() : "";
     if (decoded) {
         into = *std::move(decoded);
-        co_return Status{};
+    } else if (text) {
+        log.warning("ignoring a damaged file", {{"file", file}, {"cause", decoded.error()}});
     }
-    log.warning("ignoring a damaged file", {{"file", file}, {"cause", decoded.error()}});
+    if (raised != nullptr) SEALANE_CO_CHECK(co_await raised->read(intact, into));
     co_return Status{};
 }
 
 Task<Status> LogDirectory::Inner::write_checkpoint(OffsetCheckpoint points) {
-    SEALANE_CO_CHECK(co_await write_offsets(kRecoveryPointsFile, std::move(points), recovery_points)
-    );
+    SEALANE_CO_CHECK(co_await write_offsets(
+        kRecoveryPointsFile, std::move(points), recovery_points, &raised_points
+    ));
+    co_await let_shards_run();
     co_return co_await write_identities();
 }
 
 Task<Status> LogDirectory::Inner::write_high_watermarks() {
     if (!current_high_watermarks) co_return Status{};
+    co_await let_shards_run();
     OffsetCheckpoint marks = current_high_watermarks();
-    if (marks == high_watermarks) co_return Status{};
     // A partition that is not loaded yet keeps what the file had. The offset -1 removes an entry.
-    marks.insert(high_watermarks.begin(), high_watermarks.end());
+    if (marks != high_watermarks) marks.insert(high_watermarks.begin(), high_watermarks.end());
     std::erase_if(marks, [](const auto& mark) { return mark.second == kNoOffset; });
-    co_return co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
+    co_return co_await store_high_watermarks(std::move(marks));
+}
+
+Task<Status> LogDirectory::Inner::store_high_watermarks(OffsetCheckpoint marks) {
+    return write_offsets(
+        kHighWatermarksFile, std::move(marks), high_watermarks, &raised_high_watermarks
+    );
 }
 
 Task<Status> LogDirectory::Inner::add_high_watermark(TopicPartition partition, Offset committed) {
     OffsetCheckpoint marks = high_watermarks;
     marks[std::move(partition)] = committed;
-    return write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
+    return store_high_watermarks(std::move(marks));
 }
 
 // A hint only: leaders find the high watermark again.
 Task<Status> LogDirectory::Inner::read_high_watermarks() {
-    return read_offsets(kHighWatermarksFile, high_watermarks);
+    return read_offsets(kHighWatermarksFile, high_watermarks, &raised_high_watermarks);
 }
 
 // The promise about their records goes: a log that is made again under such a name is empty.
@@ -87,8 +127,7 @@ Task<Status> LogDirectory::Inner::forget(std::vector<TopicPartition> partitions)
         identities.erase(partition);
         points.erase(partition);
     }
-    SEALANE_CO_CHECK(co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks)
-    );
+    SEALANE_CO_CHECK(co_await store_high_watermarks(std::move(marks)));
     SEALANE_CO_CHECK(co_await write_promises());
     co_return co_await write_checkpoint(std::move(points));
 }
@@ -109,6 +148,7 @@ std::vector<TopicPartition> LogDirectory::Inner::furthest_behind(
 }
 
 Task<void> LogDirectory::Inner::snapshot_slow_logs() {
+    co_await let_shards_run();
     const auto bytes_if_due = [this](const PartitionLog& one) -> std::uint64_t {
         const SnapshotFacts last = one.snapshot_facts();
         return snapshot_need(limits(), last) == SnapshotNeed::kNone ? 0 : last.bytes_above;
@@ -171,6 +211,7 @@ Task<Status> LogDirectory::Inner::checkpoint(Duration spread) {
         if (partition_log->needs_checkpoint()) due.push_back(partition);
     }
     SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due), spread));
+    co_await let_shards_run();
     co_return co_await write_points();
 }
 
@@ -189,6 +230,7 @@ Task<Status> LogDirectory::Inner::write_points() {
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(points)));
     prepared_points.clear();
     if (config.promise_interval > Duration::zero()) SEALANE_CO_CHECK(co_await write_promises());
+    co_await let_shards_run();
     if (tasks.stopping()) co_return Status{};  // not every point was prepared
     for (const auto& [partition, partition_log] : logs) {
         SEALANE_CO_CHECK(co_await partition_log->note_checkpointed());
@@ -250,6 +292,7 @@ Task<Status> LogDirectory::Inner::close_all() {
         emptied = co_await note_journal(false);
     if (closing.result) closing.result = emptied;
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(closing.points)));
+    (void)co_await store_promises(promises);  // after a failure, the recovery points hold as much
     if (const auto kept = co_await write_high_watermarks(); !kept && closing.result) {
         closing.result = kept;
     }

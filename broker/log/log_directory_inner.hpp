@@ -7,6 +7,7 @@
 #include "broker/log/journal.hpp"
 #include "broker/log/log_caches.hpp"
 #include "broker/log/log_directory.hpp"
+#include "broker/log/raised_offsets.hpp"
 #include "broker/log/twin_file.hpp"
 #include "common/runtime/turn_lock.hpp"
 
@@ -20,6 +21,8 @@ struct LogDirectory::Inner {
     // From so many on, what counts is the number of files and syncs, not their bytes.
     static constexpr std::size_t kManyLogs = 256;
     static constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
+    static constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint";
+    static constexpr std::string_view kDurableOffsetsFile = "durable-offset-checkpoint";
     static constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
     static constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 
@@ -55,12 +58,30 @@ struct LogDirectory::Inner {
     ) const;
     // Kafka's text files of offsets; `known`: what the file holds. A damaged one is left out.
     runtime::Task<Status> write_offsets(
-        std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known
+        std::string_view name,
+        OffsetCheckpoint next,
+        OffsetCheckpoint& known,
+        RaisedOffsets* raised = nullptr
     );
-    runtime::Task<Status> read_offsets(std::string_view name, OffsetCheckpoint& into);
+    runtime::Task<Status> read_offsets(
+        std::string_view name, OffsetCheckpoint& into, RaisedOffsets* raised = nullptr
+    );
+    // Stores only the raised entries if that is cheaper. A closed directory gets the whole file.
+    runtime::Task<Status> store_offsets(
+        OffsetCheckpoint next,
+        OffsetCheckpoint& known,
+        RaisedOffsets& raised,
+        RaisedOffsets::Write write_whole
+    );
+    runtime::Task<Status> add_raised(
+        const OffsetCheckpoint& entries, OffsetCheckpoint& known, RaisedOffsets& raised
+    );
+    // Ends the pause of all shards between two steps that each visit every log.
+    runtime::Task<void> let_shards_run();
     runtime::Task<Status> write_checkpoint(OffsetCheckpoint points);
     runtime::Task<void> keep_checkpointing();
     runtime::Task<Status> write_high_watermarks();
+    runtime::Task<Status> store_high_watermarks(OffsetCheckpoint marks);
     runtime::Task<Status> add_high_watermark(TopicPartition partition, Offset committed);
     runtime::Task<Status> read_high_watermarks();
     runtime::Task<Status> read_identities();
@@ -71,6 +92,12 @@ struct LogDirectory::Inner {
     );
     runtime::Task<Status> read_promises();
     runtime::Task<Status> write_promises();
+    runtime::Task<Status> store_promises(OffsetCheckpoint next);
+    [[nodiscard]] OffsetCheckpoint all_promises() const;
+    // Empty if the promise of one of these logs has not simply grown.
+    [[nodiscard]] std::optional<OffsetCheckpoint> raised_promises_of(
+        const std::vector<TopicPartition>& changed
+    ) const;
     runtime::Task<void> keep_promising();
     runtime::Task<Status> forget(std::vector<TopicPartition> partitions);
     // These two need the turn. The first works off `to_remove`.
@@ -117,6 +144,9 @@ struct LogDirectory::Inner {
     OffsetCheckpoint saved_identities;
     OffsetCheckpoint saved_purge_offsets;
     TwinFile promise_file;
+    RaisedOffsets raised_promises{world, path(kDurableOffsetsFile)};
+    RaisedOffsets raised_points{world, path(kRecoveryPointsFile)};
+    RaisedOffsets raised_high_watermarks{world, path(kHighWatermarksFile)};
     // DiskSpace::durable_changes() when that file, and when all of a checkpoint, was last right.
     std::optional<std::uint64_t> promised_changes;
     std::optional<std::uint64_t> checkpointed_changes;

@@ -16,7 +16,6 @@ using runtime::Task;
 
 namespace {
 constexpr std::string_view kLockFile = ".lock";
-constexpr std::string_view kDurableOffsetsFile = "durable-offset-checkpoint";
 constexpr std::string_view kJournalDirectory = "journal";
 
 Uuid fresh_id(runtime::World& world) {
@@ -170,6 +169,7 @@ Task<Status> LogDirectory::Inner::read_checkpoint() {
     } else if (text.error().code() != ErrorCode::kNotFound) {
         co_return fail(text.error());
     }
+    SEALANE_CO_CHECK(co_await raised_points.read(text ? text->text() : "", recovery_points));
     const auto note =
         co_await runtime::read_file(world.files(), path(kCleanStopFile), kMaxTextFile);
     std::optional<std::int64_t> epoch;

@@ -3,7 +3,6 @@
 // bytes that are missing are a loss, this file says nearly to the last record.
 
 #include "broker/log/log_directory_inner.hpp"
-#include "common/runtime/on_shard.hpp"
 
 namespace sealane::broker {
 
@@ -12,21 +11,19 @@ using runtime::Task;
 // Without it the recovery points still hold.
 Task<Status> LogDirectory::Inner::read_promises() {
     const auto text = co_await promise_file.read();
-    if (!text && text.error().code() == ErrorCode::kNotFound) co_return Status{};
     auto decoded = text ? decode_offset_checkpoint(*text) : fail(text.error());
+    const std::string_view intact = decoded ? std::string_view(*text) : "";
     if (decoded) {
         promises = *std::move(decoded);
     } else if (decoded.error().code() == ErrorCode::kCorrupt) {
         log.warning("ignoring a damaged file", {{"cause", decoded.error()}});
-    } else {
+    } else if (decoded.error().code() != ErrorCode::kNotFound) {
         co_return fail(decoded.error());
     }
-    co_return Status{};
+    co_return co_await raised_promises.read(intact, promises);
 }
 
-Task<Status> LogDirectory::Inner::write_promises() {
-    const auto turn = co_await promise_turns.take();
-    const std::uint64_t changes = disk.durable_changes();
+OffsetCheckpoint LogDirectory::Inner::all_promises() const {
     OffsetCheckpoint next;
     for (const auto& [partition, partition_log] : logs) {
         Offset durable = partition_log->durable_offset();
@@ -40,13 +37,43 @@ Task<Status> LogDirectory::Inner::write_promises() {
         const auto known = promises.find(partition);
         if (known != promises.end()) next.insert(*known);
     }
-    if (next != promises) {
-        const auto write = [&] { return promise_file.write(encode_offset_checkpoint(next)); };
-        SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, write));
-        promises = std::move(next);
+    return next;
+}
+
+std::optional<OffsetCheckpoint> LogDirectory::Inner::raised_promises_of(
+    const std::vector<TopicPartition>& changed
+) const {
+    OffsetCheckpoint raised;
+    for (const TopicPartition& partition : changed) {
+        const auto found = logs.find(partition);
+        const auto known = promises.find(partition);
+        if (found == logs.end() || known == promises.end()) return std::nullopt;
+        const Offset durable = found->second->durable_offset();
+        if (durable < known->second) return std::nullopt;
+        if (durable > known->second) raised.emplace(partition, durable);
     }
-    promised_changes = changes;
-    co_return Status{};
+    return raised;
+}
+
+Task<Status> LogDirectory::Inner::store_promises(OffsetCheckpoint next) {
+    const auto write = [this](std::string text) { return promise_file.write(std::move(text)); };
+    return store_offsets(std::move(next), promises, raised_promises, write);
+}
+
+Task<Status> LogDirectory::Inner::write_promises() {
+    const auto turn = co_await promise_turns.take();
+    const std::uint64_t changes = disk.durable_changes();
+    const auto changed = disk.take_changed_logs();
+    const auto raised = changed ? raised_promises_of(*changed) : std::nullopt;
+    Status written;
+    if (!raised || (!raised->empty() && !raised_promises.has_room_for(raised->size()))) {
+        written = co_await store_promises(all_promises());
+    } else if (!raised->empty()) {
+        written = co_await add_raised(*raised, promises, raised_promises);
+    }
+    if (written) promised_changes = changes;
+    if (!written) disk.note_durable_change();  // the list of changed logs is gone
+    co_return written;
 }
 
 Task<void> LogDirectory::Inner::keep_promising() {

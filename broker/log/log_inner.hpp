@@ -168,7 +168,8 @@ struct PartitionLog::Inner {
     void advance_durable();
     // After an opening or a truncation, when the log has no generation.
     void reset_durable(Offset synced);
-    void note_durable_change() const;
+    void note_durable_change();
+    std::uint64_t listed_as_changed = 0;  // for DiskSpace
     void go_offline(Error cause);
     void trust_to(Offset to) {
         trusted_to = std::max(trusted_to, to);

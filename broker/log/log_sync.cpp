@@ -91,6 +91,7 @@ Task<Status> PartitionLog::Inner::sync_pass() {
 void PartitionLog::Inner::reset_durable(Offset synced) {
     SEALANE_ASSERT(!generation && synced <= end);
     durable = segment_synced = synced;
+    note_durable_change();
     bypassed_end = end;
 }
 
@@ -105,8 +106,9 @@ void PartitionLog::Inner::advance_durable() {
     if (listener != nullptr) listener->on_durable(durable);
 }
 
-void PartitionLog::Inner::note_durable_change() const {
-    if (shared.disk != nullptr) shared.disk->note_durable_change();
+void PartitionLog::Inner::note_durable_change() {
+    if (shared.disk != nullptr)
+        shared.disk->note_durable_change(opening.topic_partition, listed_as_changed);
 }
 
 void PartitionLog::Inner::go_offline(Error cause) {

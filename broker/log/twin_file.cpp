@@ -6,6 +6,7 @@
 #include <bit>
 #include <charconv>
 #include <optional>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -19,7 +20,6 @@ constexpr std::size_t kLengthDigits = 10;
 constexpr std::size_t kChecksumDigits = 10;
 constexpr std::size_t kChecksumAt = kNumberDigits + 1 + kLengthDigits + 1;
 constexpr std::size_t kLine = kChecksumAt + kChecksumDigits + 1;
-constexpr std::size_t kLeastRoom = 4096;
 constexpr std::uint64_t kMostBytes = 128U << 20U;
 constexpr char kFiller = '\n';
 
@@ -85,7 +85,7 @@ Task<Status> TwinFile::write(std::string text) {
 
 Task<Status> TwinFile::write_new(std::string text) {
     file_.reset();
-    const std::size_t room = std::bit_ceil(std::max(kLeastRoom, 2 * (text.size() + kLine)));
+    const std::size_t room = std::bit_ceil(std::max(kPageBytes, 2 * (text.size() + kLine)));
     const std::uint64_t number = (number_ | 1U) + 2;  // stands first
     std::string whole = encode(number, text);
     whole.resize(2 * room, kFiller);
@@ -94,14 +94,17 @@ Task<Status> TwinFile::write_new(std::string text) {
     );
     SEALANE_CO_TRY(file_, co_await files_.open(path_, OpenMode::kReadWrite));
     room_ = room;
+    used_ = {kLine + text.size(), 0};
     number_ = number;
     co_return Status{};
 }
 
 Task<Status> TwinFile::write_over(std::string text) {
     std::string copy = encode(number_ + 1, text);
-    copy.resize(room_, kFiller);
-    const std::uint64_t at = number_ % 2 == 0 ? 0 : room_;
+    const std::size_t half = number_ % 2;
+    const std::size_t covered = std::max(copy.size(), std::exchange(used_.at(half), copy.size()));
+    copy.resize((covered + kPageBytes - 1) / kPageBytes * kPageBytes, kFiller);
+    const std::uint64_t at = half * room_;
     SEALANE_CO_CHECK(co_await file_->write_at(at, BufferSlice::copy_of(copy)));
     SEALANE_CO_CHECK(co_await file_->sync());
     ++number_;

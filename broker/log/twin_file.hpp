@@ -7,6 +7,7 @@
 
 #include "common/runtime/files.hpp"
 
+#include <array>
 #include <memory>
 #include <string>
 
@@ -14,6 +15,10 @@ namespace sealane::broker {
 
 class TwinFile {
  public:
+    // A write takes at least this much, and otherwise little more than its text or the one it
+    // replaces.
+    static constexpr std::size_t kPageBytes = 4096;
+
     TwinFile(runtime::FileSystem& files, std::string path)
         : files_(files), path_(std::move(path)) {}
 
@@ -33,6 +38,7 @@ class TwinFile {
     std::string path_;
     std::unique_ptr<runtime::File> file_;  // null: the next write makes a new one
     std::size_t room_ = 0;                 // of a copy with its line
+    std::array<std::size_t, 2> used_{};    // of each room
     std::uint64_t number_ = 0;             // of the newest copy; odd ones stand first
 };
 
