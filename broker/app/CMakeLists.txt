@@ -4,7 +4,7 @@ sealane_library(sealane_broker_config_file
     DEPS sealane_broker_config sealane_config)
 # The broker as an object, for its program, tests and the simulator.
 sealane_handler_library(sealane_broker
-    SOURCES address_check.cpp admission.cpp broker.cpp cluster_ports.cpp disk_watch.cpp exporter_figures.cpp housekeeping.cpp lifecycle.cpp live_config.cpp log_cleaner.cpp
+    SOURCES address_check.cpp admission.cpp broker.cpp cluster_ports.cpp disk_watch.cpp exporter_figures.cpp exporter_sample.cpp housekeeping.cpp lifecycle.cpp live_config.cpp log_cleaner.cpp
             late_transactions.cpp upkeep_report.cpp disk_usage_poll.cpp
             node_health.cpp readiness_window.cpp resource_plan.cpp restart_safety.cpp retrying_world.cpp sasl_mechanisms.cpp wiring.cpp
             load_figures.cpp metadata_repair.cpp metadata_loss.cpp quorum_recovery.cpp restored_volume.cpp stray_replicas.cpp

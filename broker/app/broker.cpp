@@ -202,27 +202,38 @@ class Broker::Impl {
     [[nodiscard]] bool serving() const { return serving_; }
     [[nodiscard]] NodeHealth& health() { return health_; }
 
-    void collect(runtime::MetricSink& sink) const {
+    // Each walk over all partitions is a part of its own, which keeps the pauses of a scrape short.
+    [[nodiscard]] std::vector<Metrics> metric_parts() const {
+        using runtime::MetricSink;
+        return {
+            Metrics([this](MetricSink& sink) { collect_totals(sink); }),
+            Metrics([this](MetricSink& sink) { health_.collect(sink); }),
+            Metrics([this](MetricSink& sink) { log_store_.collect(sink); }),
+            Metrics([this](MetricSink& sink) { replication_.collect(sink); }),
+            Metrics([this](MetricSink& sink) { hold_.collect(sink); }),
+            Metrics([this](MetricSink& sink) {
+                for (const runtime::MetricSource* one : services_.metric_sources)
+                    one->collect(sink);
+            })
+        };
+    }
+
+ private:
+    void collect_totals(runtime::MetricSink& sink) const {
         server_.collect(sink);
         clients_.collect(sink, world_.now(), world_.wall());
-        health_.collect(sink);
         step_down_.collect(sink);
         saturation_.collect(sink);
         certificates_.collect(sink);
         asio_runtime::collect_tls_problem(tls_files_.problem(), sink);
-        log_store_.collect(sink);
         disks_.collect(sink);
-        replication_.collect(sink);
         cleaner_.collect(sink);
         collect_upkeep(services_, sink);
-        hold_.collect(sink);
         ports_.collect(sink);
         access_.collect(sink);
         quotas_.collect(sink);
-        for (const runtime::MetricSource* source : services_.metric_sources) source->collect(sink);
     }
 
- private:
     [[nodiscard]] bool names_a_broker(const std::string& certificate_principal) const {
         const auto mapped = config_.principal_rules.principal(certificate_principal);
         return mapped && config_.may_act_as_broker(*mapped);
@@ -629,17 +640,10 @@ class Broker::Impl {
     bool stopped_ = false;
 };
 
-// Figures of everything in the broker, for one registry.
-struct Broker::Metrics final : runtime::MetricSource {
-    explicit Metrics(const Impl& impl) : impl_(impl) {}
-    void collect(runtime::MetricSink& sink) const override { impl_.collect(sink); }
-    const Impl& impl_;
-};
-
 Broker::Broker(runtime::World& world, BrokerConfig config)
     : world_(std::make_unique<RetryingWorld>(world)),
       impl_(std::make_unique<Impl>(*world_, std::move(config))),
-      metrics_(std::make_unique<Metrics>(*impl_)) {}
+      metrics_(impl_->metric_parts()) {}
 Broker::~Broker() = default;
 
 Task<Status> Broker::start() {
@@ -662,9 +666,6 @@ runtime::Endpoint Broker::endpoint(std::string_view listener) const {
 }
 std::string_view Broker::cluster_id() const {
     return impl_->cluster_id();
-}
-const runtime::MetricSource& Broker::metrics() const {
-    return *metrics_;
 }
 const runtime::MetricSource& Broker::topic_traffic() const {
     return impl_->topic_traffic();

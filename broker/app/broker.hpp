@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace sealane::broker {
 
@@ -20,6 +21,17 @@ struct Services;
 
 class Broker {
  public:
+    // A part of the broker's metrics.
+    class Metrics final : public runtime::MetricSource {
+     public:
+        explicit Metrics(std::function<void(runtime::MetricSink&)> collect)
+            : collect_(std::move(collect)) {}
+        void collect(runtime::MetricSink& sink) const override { collect_(sink); }
+
+     private:
+        std::function<void(runtime::MetricSink&)> collect_;
+    };
+
     Broker(runtime::World& world, BrokerConfig config);
     Broker(const Broker&) = delete;
     Broker& operator=(const Broker&) = delete;
@@ -46,7 +58,7 @@ class Broker {
     // The actual address of a listener after start(). The listener must exist.
     [[nodiscard]] runtime::Endpoint endpoint(std::string_view listener) const;
     [[nodiscard]] std::string_view cluster_id() const;
-    [[nodiscard]] const runtime::MetricSource& metrics() const;
+    [[nodiscard]] const std::vector<Metrics>& metrics() const { return metrics_; }
     [[nodiscard]] const runtime::MetricSource& topic_traffic() const;
     [[nodiscard]] ExporterFigures& exporter_figures();
     // Listening and ready for clients.
@@ -57,10 +69,9 @@ class Broker {
 
  private:
     class Impl;
-    struct Metrics;
     std::unique_ptr<RetryingWorld> world_;
     std::unique_ptr<Impl> impl_;
-    std::unique_ptr<Metrics> metrics_;
+    std::vector<Metrics> metrics_;
 };
 
 }  // namespace sealane::broker

@@ -1,17 +1,13 @@
 #pragma once
-// What people have on their dashboards of Kafka already, for /metrics/kafka: the names of
-// kafka_exporter, and those of the JMX exporter that are most in use. Each series comes from one
-// broker, so sums over all of them are right: a partition's from its leader, a group's from its
-// coordinator, and what there is once in a cluster from the active controller.
+// ExporterFigures: copies the numbers for /metrics/kafka on the shards that own them. No step holds
+// a shard for long, whatever the number of partitions and groups.
 
 #include "broker/api/services.hpp"
-
-#include <map>
-#include <vector>
+#include "broker/app/exporter_sample.hpp"
 
 namespace sealane::broker {
 
-class ExporterFigures final : public runtime::MetricSource {
+class ExporterFigures {
  public:
     using ConnectionCounts = std::function<std::map<std::string, std::size_t>()>;  // by listener
     // The services outlive it.
@@ -21,30 +17,14 @@ class ExporterFigures final : public runtime::MetricSource {
     // The broker that is elected counts the election.
     void count_unclean_elections(const Image& before, const Image& after);
 
-    // Looks at the groups, and asks other leaders how far the partitions go that they read. Who
-    // does not answer in time leaves lags out.
-    [[nodiscard]] runtime::Task<void> refresh();
-    void collect(runtime::MetricSink& sink) const override;
+    // It also asks other leaders how far the groups are behind. Those lags stay unknown if a leader
+    // does not respond in time.
+    [[nodiscard]] runtime::Task<ExporterSample> sample() const;
 
  private:
-    using Committed = std::map<TopicPartition, std::vector<Offset>>;
-    using Lags = std::map<std::pair<TopicPartition, Offset>, std::int64_t>;  // in records
-    [[nodiscard]] runtime::Task<void> ask(
-        BrokerId leader, const Committed& partitions, Instant deadline, Lags& lags
-    ) const;
-    void collect_cluster(const Image& image, runtime::MetricSink& sink) const;
-    void collect_topics(const Image& image, bool controller, runtime::MetricSink& sink) const;
-    void collect_offsets(runtime::MetricSink& sink) const;
-    void collect_replicas(runtime::MetricSink& sink) const;
-    void collect_requests(runtime::MetricSink& sink) const;
-    void collect_groups(runtime::MetricSink& sink) const;
-    void collect_group(const GroupStanding& group, runtime::MetricSink& sink) const;
-
     const Services& services_;
     ConnectionCounts connections_;
     std::uint64_t unclean_elections_ = 0;
-    std::vector<GroupStanding> groups_;
-    Lags lags_;
 };
 
 }  // namespace sealane::broker

@@ -13,6 +13,7 @@
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/allocator.hpp"
+#include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/stall_watchdog.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/runtime_asio/thread_shards.hpp"
@@ -219,23 +220,29 @@ void add_probes(telemetry::AdminServer& admin, broker::Broker& broker, const std
     );
 }
 
+// Sorting and formatting 100,000 series takes half a second, so a thread of its own does it.
 class KafkaMetricsPage {
  public:
     KafkaMetricsPage(runtime::World& world, broker::Broker& broker)
-        : cluster_(broker.exporter_figures()), load_(world) {
-        registry_.add(cluster_);
-        registry_.add(load_);
-    }
+        : cluster_(broker.exporter_figures()), load_(world), formatter_(world.waits(), 1) {}
     Task<telemetry::HttpResponse> get() {
-        co_await cluster_.refresh();
+        auto sample = co_await cluster_.sample();
         load_.refresh();
-        co_return telemetry::metrics_page(registry_);
+        // The work itself may be destroyed on a shard, so it takes the sample out.
+        const auto shared = std::make_shared<broker::ExporterSample>(std::move(sample));
+        co_return co_await formatter_.run([shared, load = load_] {
+            const broker::ExporterSample cluster = std::move(*shared);
+            telemetry::MetricRegistry registry;
+            registry.add(cluster);
+            registry.add(load);
+            return telemetry::metrics_page(registry);
+        });
     }
 
  private:
     broker::ExporterFigures& cluster_;
     broker::LoadFigures load_;
-    telemetry::MetricRegistry registry_;
+    asio_runtime::BlockingPool formatter_;
 };
 
 Task<int> serve(
@@ -251,7 +258,7 @@ Task<int> serve(
     metrics.add(process);
     if (!FLAGS_config.empty()) metrics.add(file);
     metrics.add(world.shards());
-    metrics.add(broker.metrics());
+    for (const auto& part : broker.metrics()) metrics.add(part);
     telemetry::AdminOptions options;
     if (config.admin_address) options.address = *config.admin_address;
     telemetry::AdminServer admin(world, metrics, options);

@@ -14,6 +14,11 @@ HttpResponse plain(int status, std::string_view body) {
     return {status, "text/plain; charset=utf-8", printable(body, Layout::kKept)};
 }
 
+runtime::Task<HttpResponse> scrape(const MetricRegistry& metrics, runtime::World& world) {
+    std::string text = co_await metrics.to_text_in_turns(world.waits());
+    co_return HttpResponse{200, MetricRegistry::kContentType, std::move(text)};
+}
+
 }  // namespace
 
 HttpResponse metrics_page(const MetricRegistry& metrics) {
@@ -26,7 +31,7 @@ AdminServer::AdminServer(runtime::World& world, const MetricRegistry& metrics, A
       options_(std::move(options)),
       log_(world.log("telemetry.admin")),
       tasks_(world) {
-    handle("/metrics", [this](const HttpRequest&) { return metrics_page(metrics_); });
+    handle_late("/metrics", [this](const HttpRequest&) { return scrape(metrics_, world_); });
     handle("/healthz", [this](const HttpRequest&) { return run_checks({&liveness_}); });
     handle("/readyz", [this](const HttpRequest&) { return run_checks({&liveness_, &readiness_}); });
     handle("/", [this](const HttpRequest&) {

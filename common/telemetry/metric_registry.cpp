@@ -105,4 +105,13 @@ std::string MetricRegistry::to_text() const {
     return prometheus::TextSerializer().Serialize(collector.take());
 }
 
+runtime::Task<std::string> MetricRegistry::to_text_in_turns(runtime::WaitQueue& waits) const {
+    Collector collector;
+    for (const runtime::MetricSource* source : std::vector(sources_)) {
+        source->collect(collector);
+        co_await waits.give_way();
+    }
+    co_return prometheus::TextSerializer().Serialize(collector.take());
+}
+
 }  // namespace sealane::telemetry

@@ -3,6 +3,7 @@
 // them in the Prometheus text format 0.0.4. Sources keep plain counters; nothing is counted here.
 
 #include "common/runtime/metrics.hpp"
+#include "common/runtime/wait_queue.hpp"
 
 #include <string>
 #include <vector>
@@ -19,6 +20,8 @@ class MetricRegistry {
     // sources may give series of one family; the first one's help and kind hold. A second value
     // for one name and set of labels replaces the first.
     [[nodiscard]] std::string to_text() const;
+    // The same text, but other tasks run between two sources. No source may be removed meanwhile.
+    [[nodiscard]] runtime::Task<std::string> to_text_in_turns(runtime::WaitQueue& waits) const;
     // The content type of to_text().
     static constexpr const char* kContentType = "text/plain; version=0.0.4; charset=utf-8";
 

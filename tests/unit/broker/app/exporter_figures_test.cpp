@@ -69,8 +69,7 @@ class ExporterFiguresTest : public BrokerCluster {
         run([&]() -> Task<void> {
             for (const auto& node : nodes_) {
                 if (!node->broker) continue;
-                co_await node->broker->exporter_figures().refresh();
-                node->broker->exporter_figures().collect(series);
+                (co_await node->broker->exporter_figures().sample()).collect(series);
             }
         });
         return series;

@@ -37,7 +37,7 @@ class UpkeepCluster : public OperatedCluster {
             }
             std::map<std::string, double> values;
         } sum;
-        nodes_[node]->broker->metrics().collect(sum);
+        for (const auto& part : nodes_[node]->broker->metrics()) part.collect(sum);
         return sum.values.at("sealane_" + std::string(wanted));
     }
     bool reports(std::size_t node, std::string_view kind) {

@@ -181,8 +181,8 @@ class ThreeSites {
         for (const auto& [host, process] : processes_) {
             auto* running =
                 dynamic_cast<mirror::testing::Running<broker::Broker>*>(process->program());
-            if (running != nullptr && host.starts_with(site))
-                running->server.metrics().collect(reader);
+            if (running == nullptr || !host.starts_with(site)) continue;
+            for (const auto& part : running->server.metrics()) part.collect(reader);
         }
         return reader.values;
     }
