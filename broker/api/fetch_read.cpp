@@ -307,6 +307,8 @@ Status FetchReader::take_position(Partition& partition, const FetchTarget& targe
 BrokerId FetchReader::preferred(const Partition& partition, Offset offset) const {
     if (!partition.leads() || partition.replica_count() < 2) return kNoBroker;
     if (partition.standby().policy().is_synchronous) return kNoBroker;
+    // The leader's cleaner must see how far a link has read, and a link must see its purges.
+    if (asker_.copies_log && partition.config().cleanup_compact) return kNoBroker;
     const ClusterConfig& cluster = services_.config.cluster;
     if (!cluster.selects_near_replicas || cluster.rack == asker_.rack) return kNoBroker;
     const Image& image = services_.metadata.current();

@@ -135,12 +135,17 @@ Task<Status> append_aggregate(const Target& target, const Request::Partition& as
 }
 
 Task<Status> append_by_roots(
-    const Target& target, const Request& request, const Request::Partition& asked
+    const Target& target,
+    const Request& request,
+    const Request::Partition& asked,
+    Response::Partition& answer
 ) {
     SEALANE_CO_CHECK(target.check());
     SEALANE_CO_TRY(
         const RootPlan plan, plan_aggregate_append(target.mirror, *target.partition, request, asked)
     );
+    answer.is_deferred = asked.may_defer && plan.only_passes_duplicates();
+    if (answer.is_deferred) co_return Status{};
     if (plan.rest || !plan.append.runs.empty())
         SEALANE_CO_CHECK(co_await append_aggregate(target, plan.append));
     co_return plan.rest;
@@ -324,7 +329,7 @@ Task<Appended> append_partition(
     if (link.kind == kafka::kReplicaLink) {
         done = co_await append_replica(target, asked);
     } else if (is_planned) {
-        done = co_await append_by_roots(target, request, asked);
+        done = co_await append_by_roots(target, request, asked, result.answer);
     } else {
         done = co_await append_aggregate(target, asked);
     }

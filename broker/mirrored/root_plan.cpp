@@ -392,6 +392,13 @@ class RootPlanner {
 
 }  // namespace
 
+bool RootPlan::only_passes_duplicates() const {
+    if (!rest || append.runs.size() != 1) return false;
+    const kafka::MirrorAppendRequest::Run& run = append.runs.front();
+    return run.records.empty() && run.root == RootRun::none() &&
+           run.hole_reason == kafka::kHoleControlBatches;
+}
+
 Result<RootPlan> plan_by_roots(
     const RootMap& roots,
     const kafka::MirrorAppendRequest::Partition& asked,

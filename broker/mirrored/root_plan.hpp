@@ -20,6 +20,9 @@ struct RootPlanRules {
 struct RootPlan {
     kafka::MirrorAppendRequest::Partition append;  // it may have no runs
     Status rest;                                   // the refusal of may_skip
+
+    // Whether the append would only move its link's position past records that are stored already.
+    [[nodiscard]] bool only_passes_duplicates() const;
 };
 
 // The runs must continue their source's position. Fails as aggregate_bytes does.

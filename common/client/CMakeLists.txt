@@ -2,7 +2,7 @@
 sealane_library(sealane_client_core
     SOURCES api_ranges.cpp batch_accumulator.cpp cluster_id_check.cpp connect_failures.cpp
             fetch_positions.cpp fetch_session.cpp fetched_records.cpp
-            group_membership.cpp metadata_cache.cpp partitioner.cpp read_ahead.cpp
+            group_membership.cpp metadata_cache.cpp partitioner.cpp read_ahead.cpp read_replicas.cpp
     DEPS sealane_kafka sealane_kafka_records sealane_runtime)
 # What records pass: connections, producers, consumers.
 sealane_client_library(sealane_client

@@ -40,6 +40,7 @@ void Consumer::go_on() {
 void Consumer::assign(const TopicPartition& partition, StartAt start) {
     drop_buffered(partition);
     positions_.assign(partition, start);
+    followers_.forget(partition);
     for (auto& [leader, reading] : leaders_) reading.quiet = false;
     if (!running_) tasks_.spawn([this] { return run(); });
     running_ = true;
@@ -49,6 +50,7 @@ void Consumer::assign(const TopicPartition& partition, StartAt start) {
 void Consumer::unassign(const TopicPartition& partition) {
     drop_buffered(partition);
     positions_.unassign(partition);
+    followers_.forget(partition);
     ahead_.erase(partition);
     high_watermarks_.erase(partition);
     readable_ends_.erase(partition);
@@ -59,6 +61,14 @@ void Consumer::unassign(const TopicPartition& partition) {
 void Consumer::resume(const TopicPartition& partition) {
     positions_.pause(partition, false);
     kick();
+}
+
+void Consumer::resize(std::int32_t fetch_bytes, bool may_read_ranges) {
+    const bool was_full = buffered_bytes_ >= options_.buffer_bytes;
+    options_.fetch_bytes = fetch_bytes;
+    options_.buffer_bytes = static_cast<std::size_t>(fetch_bytes) / 2;
+    may_read_ranges_ = may_read_ranges;
+    if (was_full && buffered_bytes_ < options_.buffer_bytes) kick();
 }
 
 void Consumer::drop_buffered(const TopicPartition& partition) {
@@ -113,13 +123,23 @@ std::optional<std::int64_t> Consumer::lag(const TopicPartition& partition) const
 }
 
 std::optional<Offset> Consumer::end(const TopicPartition& partition, Instant since) const {
-    const auto end = readable_ends_.find(partition);
+    if (followers_.of(partition) || !was_fetched(partition, since)) return std::nullopt;
+    return readable_ends_.at(partition);
+}
+
+bool Consumer::was_fetched(const TopicPartition& partition, Instant since) const {
     const auto leader = cluster_.metadata().leader(partition);
-    if (end == readable_ends_.end() || !leader) return std::nullopt;
-    const auto reading = leaders_.find(leader->broker);
-    const bool told = reading != leaders_.end() && reading->second.answered >= since &&
-                      reading->second.session.asked(partition) != nullptr;
-    return told ? std::optional(end->second) : std::nullopt;
+    if (!leader || (!readable_ends_.contains(partition) && !followers_.of(partition))) return false;
+    const auto reading = leaders_.find(followers_.of(partition).value_or(leader->broker));
+    return reading != leaders_.end() && reading->second.answered >= since &&
+           reading->second.session.asked(partition) != nullptr;
+}
+
+bool Consumer::has_failed_since(Instant time) const {
+    return std::ranges::any_of(leaders_, [time](const auto& one) {
+        const Reading& reading = one.second;
+        return reading.failing_since.value_or(time) < time && !reading.session.wanted().empty();
+    });
 }
 
 Task<void> Consumer::run() {
@@ -133,6 +153,7 @@ Task<void> Consumer::run() {
 }
 
 void Consumer::plan() {
+    if (followers_.drop_outdated(cluster_.metadata(), cluster_.world().now())) reviewed_ = false;
     if (!reviewed_) review();
     plan_fetches();
 }
@@ -173,7 +194,9 @@ void Consumer::assign_to_leaders(std::vector<Wanted> wanted) {
     for (const auto& [leader, reading] : leaders_) by_leader[leader];
     for (Wanted& one : wanted) {
         const auto leader = cluster_.metadata().leader(one.partition);
-        if (leader) by_leader[leader->broker].push_back({std::move(one), leader->topic_id});
+        if (!leader) continue;
+        const BrokerId broker = followers_.of(one.partition).value_or(leader->broker);
+        by_leader[broker].push_back({std::move(one), leader->topic_id});
     }
     for (auto& [leader, all] : by_leader) {
         Reading& reading = leaders_[leader];

@@ -9,6 +9,7 @@
 #include "common/client/fetch_session.hpp"
 #include "common/client/fetched_records.hpp"
 #include "common/client/read_ahead.hpp"
+#include "common/client/read_replicas.hpp"
 
 #include <deque>
 #include <memory>
@@ -39,6 +40,8 @@ struct ConsumerOptions {
     // The most answers of partition_fetch_bytes to ask a leader far away for at once, each on a
     // connection of its own: what they hold comes on top of buffer_bytes. 1: never more than one.
     std::size_t ranges = 16;
+    // As Kafka's client.rack: a leader may name a follower to read from. Such a consumer reads no
+    // ranges.
     std::string rack = {};
     bool copies_log = false;  // as in FetchRequest
 };
@@ -65,6 +68,8 @@ class Consumer {
         reviewed_ = false;
     }
     void resume(const TopicPartition& partition);
+    // Replaces `fetch_bytes`, with a buffer of half that size, from the next fetch on.
+    void resize(std::int32_t fetch_bytes, bool may_read_ranges);
     [[nodiscard]] std::vector<TopicPartition> assigned() const { return positions_.assigned(); }
 
     // What was fetched for the next partition, waiting until the deadline for something (an empty
@@ -83,6 +88,10 @@ class Consumer {
     [[nodiscard]] std::optional<std::int64_t> lag(const TopicPartition& partition) const;
     // The end of what can be read, where its leader has answered for it since `since`.
     [[nodiscard]] std::optional<Offset> end(const TopicPartition& partition, Instant since) const;
+    // The same for any replica that is read, whose end may be outdated.
+    [[nodiscard]] bool was_fetched(const TopicPartition& partition, Instant since) const;
+    // Whether every fetch from some broker has had an error since before this time.
+    [[nodiscard]] bool has_failed_since(Instant time) const;
     [[nodiscard]] std::size_t buffered_bytes() const { return buffered_bytes_; }
     // With `ranges` at 1, every fetch uses this lane.
     [[nodiscard]] Lane lane() const { return lane_; }
@@ -101,6 +110,8 @@ class Consumer {
         // brokers fill an answer in the order of the request, and busy partitions alone would
         // fill it.
         TopicPartition served;
+        std::optional<Instant> failing_since;  // for any of its partitions
+        void note_failure(Instant now) { failing_since = failing_since.value_or(now); }
     };
     // Something for plan(): anything may have changed, or only what a fetch left to do.
     void kick();
@@ -140,6 +151,12 @@ class Consumer {
         BrokerId leader, const kafka::FetchResponse& answer, Instant asked_at
     );
     [[nodiscard]] Instant fetch_failed(BrokerId leader, const Error& error);
+    // True: the partition is to be fetched from another broker, and the answer is not used.
+    [[nodiscard]] bool redirect(
+        BrokerId from,
+        const TopicPartition& partition,
+        const kafka::FetchResponse::PartitionData& answer
+    );
     void take_partition(const Wanted& asked, const kafka::FetchResponse::PartitionData& answer);
 
     // consumer_ranges.cpp. Forgets ranges of what is not wanted as it was any more.
@@ -163,9 +180,12 @@ class Consumer {
     std::size_t buffered_bytes_ = 0;
     std::map<TopicPartition, Offset> handed_out_;  // the offset after it
     std::map<TopicPartition, Offset> high_watermarks_;
-    std::map<TopicPartition, Offset> readable_ends_;  // the same, or the last stable offset
+    std::map<TopicPartition, Offset>
+        readable_ends_;  // the same or the last stable offset, of leaders
     std::map<TopicPartition, Instant> unknown_since_;
-    std::map<BrokerId, Reading> leaders_;
+    std::map<BrokerId, Reading> leaders_;  // and the followers that are read
+    ReadReplicas followers_;
+    bool may_read_ranges_ = true;
     std::map<TopicPartition, ReadAhead> ahead_;
     std::vector<Lane> range_lanes_;
     std::vector<Lane> free_lanes_;  // those of them without a fetch

@@ -55,7 +55,7 @@ kafka::FetchRequest Consumer::request_for(
     request.min_bytes = options_.min_bytes;
     request.max_bytes = options_.fetch_bytes;
     request.isolation_level = static_cast<std::int8_t>(options_.isolation);
-    request.rack_id = options_.rack;
+    if (followers_.are_welcome(cluster_.world().now())) request.rack_id = options_.rack;
     request.copies_log = options_.copies_log;
     for (const auto& [one, topic_id] : wanted) {
         if (request.topics.empty() || request.topics.back().topic != one.partition.topic) {
@@ -136,6 +136,8 @@ Instant Consumer::fetch_failed(BrokerId leader, const Error& error) {
     FetchSession& session = leaders_[leader].session;
     session.lost();
     reviewed_ = false;
+    leaders_[leader].note_failure(cluster_.world().now());
+    if (followers_.is_read(leader)) followers_.suspend(cluster_.world().now());
     for (const auto& [one, topic_id] : session.wanted()) {
         if (is_retriable(error.code()) || error.code() == ErrorCode::kNotFound)
             cluster_.leader_changed(one.partition);
@@ -154,6 +156,8 @@ Instant Consumer::take_answer(
     if (answer.error_code != ErrorCode::kNone) {
         // The leader has forgotten the session, or refuses all that was asked.
         const bool forgotten = session.is_known();
+        reading.note_failure(cluster_.world().now());
+        if (!forgotten && followers_.is_read(leader)) followers_.suspend(cluster_.world().now());
         session.lost();
         reviewed_ = false;
         return forgotten ? asked_at : after_trouble;
@@ -170,7 +174,7 @@ Instant Consumer::take_answer(
             const TopicPartition which{name, partition.partition_index};
             const Wanted* asked = session.asked(which);
             trouble |= asked == nullptr || partition.error_code != ErrorCode::kNone;
-            if (asked == nullptr) continue;
+            if (asked == nullptr || redirect(leader, which, partition)) continue;
             take_partition(*asked, partition);
             if (!partition.records || partition.records->empty()) continue;
             bytes += partition.records->size();
@@ -183,12 +187,41 @@ Instant Consumer::take_answer(
     if (last) reading.served = *std::move(last);
     reading.quiet = bytes == 0 && !trouble;
     if (trouble) {
+        reading.note_failure(cluster_.world().now());
         // It would be told again and again, whatever is known here by then.
         session.lost();
         reviewed_ = false;
         return after_trouble;
     }
-    return bytes < kLittle ? asked_at + options_.gather : asked_at;
+    reading.failing_since.reset();
+    const bool is_little =
+        bytes < std::min(kLittle, static_cast<std::size_t>(options_.fetch_bytes) / 2);
+    return is_little ? asked_at + options_.gather : asked_at;
+}
+
+// Only the leader's word counts for an error, and for what compaction has removed.
+bool Consumer::redirect(
+    BrokerId from,
+    const TopicPartition& partition,
+    const kafka::FetchResponse::PartitionData& answer
+) {
+    if (options_.rack.empty()) return false;
+    const auto leader = cluster_.metadata().leader(partition);
+    const Instant now = cluster_.world().now();
+    if (leader && leader->broker == from) {
+        if (answer.preferred_read_replica == kNoBroker) return false;
+        readable_ends_.erase(partition);
+        followers_.prefer(partition, *leader, answer.preferred_read_replica, now);
+    } else if (followers_.of(partition) == from) {
+        if (answer.error_code == ErrorCode::kNone && answer.purged_to == Offset(0) &&
+            answer.compacted_to == Offset(0))
+            return false;
+        // A follower learns of the high watermark a moment after its leader.
+        if (answer.error_code == ErrorCode::kOffsetNotAvailable) return true;
+        followers_.suspend(now);
+    }
+    reviewed_ = false;
+    return true;
 }
 
 void Consumer::take_partition(
@@ -199,8 +232,9 @@ void Consumer::take_partition(
     if (code == ErrorCode::kNone) {
         const bool committed = options_.isolation == Isolation::kReadCommitted;
         high_watermarks_[asked.partition] = answer.high_watermark;
-        readable_ends_[asked.partition] =
-            committed ? answer.last_stable_offset : answer.high_watermark;
+        if (!followers_.of(asked.partition))
+            readable_ends_[asked.partition] =
+                committed ? answer.last_stable_offset : answer.high_watermark;
     }
     if (code == ErrorCode::kOffsetOutOfRange && options_.out_of_range != OutOfRange::kFail) {
         const bool earliest = options_.out_of_range == OutOfRange::kEarliest;

@@ -27,7 +27,7 @@ void Consumer::forget_ranges(const std::vector<Wanted>& wanted) {
 }
 
 void Consumer::plan_ranges(std::vector<Wanted>& wanted) {
-    if (options_.ranges < 2) return;
+    if (options_.ranges < 2 || !options_.rack.empty()) return;
     const std::size_t share = options_.ranges / std::max<std::size_t>(wanted.size(), 1);
     std::erase_if(wanted, [this, share](const Wanted& one) {
         return ask_ranges(one, std::max<std::size_t>(share, 2));
@@ -37,7 +37,8 @@ void Consumer::plan_ranges(std::vector<Wanted>& wanted) {
 // How many answers the line holds in a round trip.
 std::size_t Consumer::ranges_to(BrokerId leader) const {
     const auto known = leaders_.find(leader);
-    if (known == leaders_.end() || cluster_.world().now() < no_ranges_before_) return 0;
+    if (!may_read_ranges_ || known == leaders_.end() || cluster_.world().now() < no_ranges_before_)
+        return 0;
     const double seconds = std::chrono::duration<double>(known->second.round_trip).count();
     return static_cast<std::size_t>(seconds * kFastLine / options_.partition_fetch_bytes);
 }

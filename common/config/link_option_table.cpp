@@ -34,6 +34,7 @@ constexpr auto kOptions = std::to_array<LinkOption>({
     {&Options::linger, "linger", "linger.ms", kLinksAndPairs, kSource, kUnlessDefault,
      millis(0, 1000)},
     {LinkOption::ByteRate{&Options::bandwidth}, "bandwidth", "bandwidth", kLinksAndPairs, kSource},
+    {&Options::compression, "compression", "compression", kLinksAndPairs, kSource},
     {&Options::acl_principals, "acl_principals", "acls.principals", kLinks, kTarget,
      kUnlessDefault, not_empty()},
     {&Options::queue_bytes, "queue_bytes", "queue.bytes", kLinksAndPairs, kTarget, kUnlessEmpty,

@@ -46,8 +46,9 @@ struct LinkOptions {
     PartitionPlacement partitions = PartitionPlacement::kSame;
     // The number of target partitions to spread over. 0: as many as there are when a topic begins.
     std::int32_t spread_over = 0;
-    // Record bytes per second; 0: no limit. If both sides set one, the lower applies. It can change
-    // while the link runs.
+    bool compression = true;  // of the frames between two hosts, unless either side turns it off
+    // Bytes per second of the frames with records, after compression; 0: no limit. If both sides
+    // set one, the lower applies. It can change while the link runs.
     std::int64_t bandwidth = 0;
     // The most bytes in flight between the fetch and the target's acknowledgement.
     std::uint64_t queue_bytes = 32ULL << 20U;

@@ -38,6 +38,8 @@ boost::json::object report_json(const LinkReport& report) {
             report.bandwidth_limit > 0 ? json::value(report.bandwidth_limit) : json::value();
         out["throttled"] = report.throttled;
     }
+    if (report.line_rate >= 0) out["line_bytes_per_second"] = report.line_rate;
+    if (report.catch_up_ms >= 0) out["catch_up_ms"] = report.catch_up_ms;
     if (!report.acl_trouble.empty()) out["acls"].emplace_object()["trouble"] = report.acl_trouble;
     return out;
 }

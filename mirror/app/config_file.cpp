@@ -335,6 +335,7 @@ MirrorConfig read_own_format(const config::Node& written, config::Problems& prob
     reader.optional("admin.address", config.admin_address);
     reader.optional("topic.interval.ms", config.topic_interval, config::millis(100));
     reader.optional("group.interval.ms", config.group_interval, config::millis(100));
+    reader.optional("rack", config.rack, config::not_empty());
     reader.optional("shards", config.shards, config::range(0, 256));
     reader.optional("stalled.after.ms", config.stalled_after, config::millis(1000));
     reader.optional("lagging.records", config.lagging_records, config::at_least(1));

@@ -95,6 +95,7 @@ LinkStatus to_link_status(
     }
     status.add(std::move(why));
     status.sent_bytes = half.sent_bytes;
+    status.line_bytes = half.line_bytes;
     status.credit_bytes = half.credit;
     return status;
 }
@@ -111,6 +112,7 @@ std::vector<std::string_view> changed_process_keys(
     compare("data.dir", &MirrorConfig::data_dir);
     compare("admin.address", &MirrorConfig::admin_address);
     compare("links", &MirrorConfig::links);
+    compare("rack", &MirrorConfig::rack);
     compare("shards", &MirrorConfig::shards);
     compare("topic.interval.ms", &MirrorConfig::topic_interval);
     compare("group.interval.ms", &MirrorConfig::group_interval);

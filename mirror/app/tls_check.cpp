@@ -14,7 +14,13 @@ namespace {
 
 constexpr Duration kTlsFilesPause = 1s;
 constexpr Duration kTlsTrialPause = 10s;
+constexpr Duration kRemoteTlsTrialPause = std::chrono::minutes(10);
 constexpr Duration kTlsTrialTimeout = 3s;
+
+// A trial takes 3 kB, and the line of such a site is often metered.
+bool has_remote_site(const HalfConfig& half) {
+    return half.has_intermittent_peer || half.dial == config::Dial::kSource;
+}
 
 }  // namespace
 
@@ -48,12 +54,16 @@ std::vector<identity::FileStamp> TlsCheck::stamps() const {
 Task<void> TlsCheck::run() {
     std::vector<identity::FileStamp> tried;
     Instant next_trial;
+    Instant next_remote_trial;
     std::string logged;
     while (co_await tasks_.sleep(kTlsFilesPause)) {
-        if (stamps() == tried && refusals_.empty() && world_.now() < next_trial) continue;
+        const bool is_urgent = stamps() != tried || !refusals_.empty();
+        if (!is_urgent && world_.now() < next_trial) continue;
         tried = stamps();
         next_trial = world_.now() + kTlsTrialPause;
-        co_await try_all();
+        const bool includes_remote = is_urgent || world_.now() >= next_remote_trial;
+        if (includes_remote) next_remote_trial = world_.now() + kRemoteTlsTrialPause;
+        co_await try_all(includes_remote);
         const std::string found = problem();
         if (std::exchange(logged, found) != found && !found.empty())
             world_.log("tls").warning(
@@ -62,7 +72,7 @@ Task<void> TlsCheck::run() {
     }
 }
 
-Task<void> TlsCheck::try_all() {
+Task<void> TlsCheck::try_all(bool includes_remote) {
     std::map<std::pair<std::string, runtime::Endpoint>, client::ClientOptions> brokers;
     co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
         for (const auto& [key, cluster] : clusters_) {
@@ -86,7 +96,7 @@ Task<void> TlsCheck::try_all() {
     }
     for (const HalfConfig& half : config_->halves)
         for (const CalledMirror& peer : called_mirrors(half))
-            if (peers.insert(peer.address).second)
+            if ((includes_remote || !has_remote_site(half)) && peers.insert(peer.address).second)
                 trials.spawn([this, peer] { return try_mirror(peer); });
     co_await trials.join();
     const std::lock_guard guard(mutex_);

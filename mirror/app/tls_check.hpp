@@ -1,7 +1,8 @@
 #pragma once
 // TlsCheck: whether this mirror could restart and reconnect with the present TLS files of both
 // ends. Open connections hide a bad renewal, and only a peer knows what it accepts, so the check
-// opens new connections: when a file has changed, and every 10 s.
+// opens new connections: when a file has changed, and every 10 s. To or from a site that dials or
+// is intermittent, that interval is 10 minutes.
 
 #include "common/client/cluster_client.hpp"
 #include "common/runtime_asio/tls_file_watch.hpp"
@@ -28,7 +29,7 @@ class TlsCheck {
  private:
     [[nodiscard]] std::vector<identity::FileStamp> stamps() const;
     [[nodiscard]] runtime::Task<void> run();
-    [[nodiscard]] runtime::Task<void> try_all();
+    [[nodiscard]] runtime::Task<void> try_all(bool includes_remote);
     [[nodiscard]] runtime::Task<void> try_broker(
         client::ClientOptions options, runtime::Endpoint address
     );

@@ -215,6 +215,7 @@ struct MirrorConfig {
     std::int64_t lagging_records = 10'000;              // verdict LAGGING from here on
     Duration lagging_age = std::chrono::seconds(10);    // or when the oldest is this old
     config::MirrorRoster roster = {};
+    std::string rack = {};  // as Kafka's client.rack
     // Null if the cluster has none.
     [[nodiscard]] const config::RegistryAccess* registry_of(const std::string& cluster) const;
     [[nodiscard]] std::set<std::string> all_peers() const;

@@ -59,6 +59,9 @@ void collect_lag(const LinkStatus& link, runtime::MetricSink& sink) {
     add("sealane_mirror_lag_seconds",
         "Age of the oldest unreplicated record, as far as the mirror knows it.",
         number(std::max(since, lag.last ? lag.last->ms : 0)) / 1000);
+    add("sealane_mirror_catch_up_seconds",
+        "Estimated time until the backlog is replicated; NaN: the lag is unknown or not falling.",
+        link.catch_up_time ? number(to_ms(*link.catch_up_time)) / 1000 : kUnknown);
     add("sealane_mirror_last_lag_records",
         "The lag in source offsets when it was known last.",
         lag.last ? number(lag.last->records) : kUnknown);
@@ -87,6 +90,13 @@ void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
         link.connected ? 1 : 0,
         {{"link", name}, {"role", link.role}}
     );
+    if (link.kind != "backup")
+        sink.counter(
+            "sealane_mirror_line_bytes_total",
+            "Bytes between the mirrors in both directions, after compression and without TLS.",
+            number(link.line_bytes),
+            {{"link", name}, {"role", link.role}}
+        );
     if (link.role == "consumer") return collect_consumer(link, sink);
     collect_verdict(link, sink);
     collect_lag(link, sink);

@@ -48,6 +48,7 @@ json::object head_of(const LinkStatus& link) {
     };
     for (const auto& [key, value] : kafka::report_json(report_of(link))) out[key] = value;
     if (!link.target.empty()) out["target"] = link.target;
+    if (link.kind != "backup") out["line_bytes"] = link.line_bytes;
     if (link.role == "consumer") {
         out["sent_bytes"] = link.sent_bytes;
         out["credit_bytes"] = link.credit_bytes;

@@ -90,6 +90,8 @@ kafka::LinkReport report_of(const LinkStatus& status) {
     report.connected = status.connected;
     if (status.role != "consumer") report.bandwidth_limit = status.bandwidth_limit;
     report.throttled = status.throttled;
+    report.line_rate = status.line_rate.value_or(-1);
+    if (status.catch_up_time) report.catch_up_ms = to_ms(*status.catch_up_time);
     if (status.rights.follow) report.acl_trouble = status.rights.trouble;
     return report;
 }

@@ -103,7 +103,10 @@ struct LinkStatus {
     Cause stopped_by = Cause::kNone;  // if `cause` is about a stopped topic or partition
     std::vector<LinkFinding> findings;
     Verdict verdict_of_cause = Verdict::kOk;
+    std::int64_t line_bytes = 0;  // as in Line, since this process started
     // Producer half only.
+    std::optional<std::int64_t> line_rate;  // these two are as in LinkTrend
+    std::optional<Duration> catch_up_time;  // 0: the link is OK
     std::string source_cluster_id;
     std::string target_cluster_id;
     std::int8_t link_state = kafka::kLinkAbsent;

@@ -12,6 +12,8 @@ constexpr Duration kLongestPause = 10s;
 constexpr Duration kNothingRefused = 5s;
 constexpr Duration kRestMayCome = 1s;  // of a transaction
 constexpr Duration kQuiet = 10s;       // before it is noted what was passed over
+// Deferred runs are sent again with each new one.
+constexpr std::size_t kMostDeferredBytes = 4U << 10U;
 
 // The records are intact, and the partition continues once a registry or a setting is corrected.
 bool waits_for_decoding(Cause cause) {
@@ -128,7 +130,9 @@ void PartitionCopy::on_position(std::int64_t assignment, TargetPosition position
 
 void PartitionCopy::on_started(Instant now, const Started& started) {
     if (state_ != State::kReading) return;
-    started_assignment_ = assignment_;
+    // A source side reports a fork once for each assignment, and each report is queued.
+    if (std::exchange(started_assignment_, assignment_) == assignment_ && started.forked)
+        return restart();
     record_rules_ = started.rules;
     if (started.forked && position_.next) go_back(started);
     if (!splitter_) {
@@ -265,6 +269,10 @@ bool PartitionCopy::has_passed() const {
 }
 
 bool PartitionCopy::is_ready(Instant now, std::size_t max_bytes) const {
+    // The next runs continue a position that the target may not store.
+    if (!in_flight_.empty() && !in_flight_.back().deferrable.empty()) return false;
+    if (deferral_ && !queue_.empty() && deferral_->runs == queue_.size())
+        return cause_ || now >= deferral_->ends;
     if (queue_.empty())
         return has_passed() && now - arrived_ >= (notes_soon_ ? kRestMayCome : kQuiet);
     const bool rest_may_come = !cause_ && now - arrived_ < kRestMayCome;
@@ -274,6 +282,30 @@ bool PartitionCopy::is_ready(Instant now, std::size_t max_bytes) const {
 bool PartitionCopy::at_rest() const {
     return (state_ != State::kAsking || is_remote_) && queue_.empty() && in_flight_.empty() &&
            released_ == 0 && !has_passed() && !gap_to_ledger();
+}
+
+bool PartitionCopy::allow_deferral(Instant now, std::size_t max_bytes, Duration longest) {
+    const auto has_records = [](const SourceRun& run) { return !run.records.empty(); };
+    next_is_deferrable_ =
+        !cause_ && in_flight_.empty() && !queue_.empty() && queued_bytes_ <= kMostDeferredBytes &&
+        (!deferral_ || now < deferral_->ends) && portion(max_bytes).whole == queue_.size() &&
+        std::ranges::all_of(queue_, has_records);
+    if (next_is_deferrable_ && !deferral_) deferral_ = {0, now + longest};
+    return next_is_deferrable_;
+}
+
+void PartitionCopy::take_back(Instant now, const InFlight& part) {
+    // The queue was dropped meanwhile, or the target has deferred what it must not.
+    if (state_ != State::kReading || !deferral_ || part.deferrable.empty()) {
+        released_ += part.bytes;
+        return restart();
+    }
+    deferral_->runs = part.deferrable.size();
+    queue_.insert(queue_.begin(), part.deferrable.begin(), part.deferrable.end());
+    queued_bytes_ += static_cast<std::size_t>(part.bytes);
+    moved_ = now;
+    pause_ = Duration(0);
+    trouble_.clear();
 }
 
 std::vector<SourceRun> PartitionCopy::take(std::size_t max_bytes) {
@@ -295,16 +327,23 @@ std::vector<SourceRun> PartitionCopy::take(std::size_t max_bytes) {
     SEALANE_ASSERT(queued_bytes_ >= bytes);
     queued_bytes_ -= bytes;
     part.bytes = static_cast<std::int64_t>(bytes);
-    in_flight_.push_back(part);
+    if (std::exchange(next_is_deferrable_, false)) {
+        part.deferrable = taken;
+    } else {
+        deferral_.reset();
+    }
+    in_flight_.push_back(std::move(part));
     return taken;
 }
 
 void PartitionCopy::on_answer(Instant now, const Answer& answer) {
     SEALANE_ASSERT(!in_flight_.empty());
-    const InFlight part = in_flight_.front();
+    const InFlight part = std::move(in_flight_.front());
     in_flight_.pop_front();
-    released_ += part.bytes;
     const Meaning meaning = meaning_of(answer.error);
+    if (meaning == Meaning::kDone && answer.is_deferred) return take_back(now, part);
+    deferral_.reset();
+    released_ += part.bytes;
     if (meaning == Meaning::kDone) {
         lag_.on_copied(part.end, {part.records, part.bytes});
         carried_end_ = part.end;
@@ -472,6 +511,7 @@ void PartitionCopy::drop_queue() {
     released_ += static_cast<std::int64_t>(queued_bytes_);
     queued_bytes_ = 0;
     queue_.clear();
+    deferral_.reset();
 }
 
 void PartitionCopy::trouble(Instant now, std::string words) {

@@ -79,10 +79,16 @@ class PartitionCopy {
     [[nodiscard]] std::size_t queued_bytes() const { return queued_bytes_; }
     [[nodiscard]] std::size_t parts_in_flight() const { return in_flight_.size(); }
     [[nodiscard]] std::vector<SourceRun> take(std::size_t max_bytes);
+    // Call it before take() on a link whose records may also arrive over another path. If it
+    // returns true, the next part has all queued runs, and the target may defer it. Those runs are
+    // then taken again with the next ones, so that one announcement at the target covers up to
+    // `longest`.
+    [[nodiscard]] bool allow_deferral(Instant now, std::size_t max_bytes, Duration longest);
     struct Answer {
         ErrorCode error = ErrorCode::kNone;
         std::string detail;
         Offset next = kNoOffset;  // where the target continues, -1: not said
+        bool is_deferred = false;
     };
     void on_answer(Instant now, const Answer& answer);
 
@@ -154,6 +160,8 @@ class PartitionCopy {
     // Whether lag() is of the target as it is now: its log may have been cut since the position was
     // asked last.
     [[nodiscard]] bool is_placed() const { return state_ == State::kReading && splitter_; }
+    // The same, or another mirror makes the copy and this one observes it.
+    [[nodiscard]] bool has_position() const { return is_placed() || is_remote_; }
     // Whether the source side has found its log to be the replicated one since the last restart.
     [[nodiscard]] bool is_source_confirmed() const;
     struct Limits {
@@ -168,7 +176,8 @@ class PartitionCopy {
         Offset end;
         std::int64_t records = 0;
         std::int64_t bytes = 0;
-        bool begins = false;  // and holds nothing
+        bool begins = false;                     // and holds nothing
+        std::vector<SourceRun> deferrable = {};  // its runs, if the target may defer them
     };
     // The first runs of the queue: as many as fit, and as many of those as end with their
     // transactions.
@@ -177,6 +186,7 @@ class PartitionCopy {
         std::size_t whole = 0;
     };
     [[nodiscard]] Portion portion(std::size_t max_bytes) const;
+    void take_back(Instant now, const InFlight& part);
     void begin_empty(Offset at);
     void go_back(const Started& started);
     void note_passed_over();
@@ -207,6 +217,13 @@ class PartitionCopy {
     std::optional<RunSplitter> splitter_;
     std::deque<SourceRun> queue_;
     std::size_t queued_bytes_ = 0;
+    // The first runs of the queue are duplicates that the target has deferred.
+    struct Deferral {
+        std::size_t runs = 0;
+        Instant ends;
+    };
+    std::optional<Deferral> deferral_;
+    bool next_is_deferrable_ = false;
     Instant arrived_;  // when data came last
     std::deque<InFlight> in_flight_;
     std::int64_t released_ = 0;

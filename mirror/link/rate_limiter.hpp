@@ -17,6 +17,7 @@ class RateLimiter {
 
     // When data that is waiting may be sent: `now` or later.
     [[nodiscard]] Instant ask(Instant now);
+    // Negative bytes correct an earlier call.
     void on_sent(Instant now, std::int64_t bytes);
     // Whether data is waiting for the limit, and the link has run at the limit for at least 1 s.
     [[nodiscard]] bool is_throttled(Instant now) const;

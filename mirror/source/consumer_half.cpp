@@ -151,11 +151,15 @@ void ConsumerHalf::begin(Meeting meeting) {
 
 Task<void> ConsumerHalf::serve(Meeting meeting) {
     runtime::TaskGroup connection(context_.world);
-    const auto stream = frames_over(context_.world, connection, std::move(meeting));
+    const auto stream = frames_over(context_.world, connection, std::move(meeting), line_);
     streams_.push_back(stream.get());
     if (tasks_.stopping()) stream->close();
     const auto first = co_await stream->read(context_.world.now() + kPatience);
     const Hello* const hello = first ? std::get_if<Hello>(&*first) : nullptr;
+    const bool crosses_hosts = !context_.half.peer.empty();
+    if (hello != nullptr && hello->accepts_compression && crosses_hosts &&
+        context_.half.compression)
+        stream->compress();
     if (hello == nullptr || tasks_.stopping()) {
         trouble_ = first ? "the first frame is no Hello" : first.error().to_string();
         log_.info("producer half gone", {{"link", context_.half.link}, {"why", trouble_}});
@@ -181,7 +185,7 @@ void ConsumerHalf::take_retired(std::unique_ptr<runtime::Stream> stream) {
 Task<void> ConsumerHalf::serve_retired(Meeting meeting) {
     runtime::World& world = context_.world;
     runtime::TaskGroup connection(world);
-    const auto stream = frames_over(world, connection, std::move(meeting));
+    const auto stream = frames_over(world, connection, std::move(meeting), line_);
     streams_.push_back(stream.get());
     if (!tasks_.stopping() && co_await stream->read(world.now() + kPatience)) {
         log_.warning("a mirror of a retired site was refused", {{"link", context_.half.link}});
@@ -236,6 +240,7 @@ ConsumerHalfStatus ConsumerHalf::status() const {
     status.source_trouble = source_.trouble();
     status.source_bad_address = source_.bad_address();
     status.sent_bytes = sent_before_;
+    status.line_bytes = line_.bytes;
     for (const auto& session : sessions_) session->add_to(status);
     return status;
 }

@@ -45,6 +45,7 @@ struct ConsumerHalfStatus {
     std::size_t assignments = 0;
     std::int64_t credit = 0;  // bytes that may be sent
     std::int64_t sent_bytes = 0;
+    std::int64_t line_bytes = 0;
 };
 
 inline constexpr const char* kRetiredSiteRefusal =
@@ -91,6 +92,7 @@ class ConsumerHalf {
     std::string trouble_;
     Instant apart_since_;
     std::int64_t sent_before_ = 0;  // by sessions that ended
+    Line line_;
     runtime::TaskGroup tasks_;
     std::unique_ptr<SourceLease> lease_;
     std::unique_ptr<SourceSync> sync_;

@@ -45,7 +45,14 @@ void RecordFeed::start() {
 
 Status RecordFeed::on_credit(const Credit& credit) {
     sendable_.notify_all();
+    SEALANE_CHECK(pace_.on_receipt(context_.world.now(), credit.received));
     return window_.on_credit(credit.route.broker, credit.bytes);
+}
+
+bool RecordFeed::is_congested() const {
+    const Instant now = context_.world.now();
+    return pace_.is_congested(now) &&
+           !consumer_->has_failed_since(now + -context_.config.stalled_after);
 }
 
 void RecordFeed::apply_pause(const TopicPartition& partition, const Assigned& assigned) {

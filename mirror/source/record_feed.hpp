@@ -12,6 +12,7 @@
 #include "common/masking/rule_warnings.hpp"
 #include "mirror/link/fair_queue.hpp"
 #include "mirror/link/leader_session.hpp"
+#include "mirror/link/line_pace.hpp"
 #include "mirror/link/rate_limiter.hpp"
 #include "mirror/link/send_window.hpp"
 #include "mirror/source/barrier_sender.hpp"
@@ -43,6 +44,7 @@ struct FeedSession {
     std::function<std::int64_t()> bandwidth_limit;
     std::function<void()> on_truncation;  // the source has lost records that were replicated
     bool is_worker = false;
+    LinePace::Receipts receipts = LinePace::Receipts::kNone;
 };
 
 class RecordFeed {
@@ -77,6 +79,8 @@ class RecordFeed {
         return consumer_->end(partition, since);
     }
     [[nodiscard]] bool is_throttled() const { return limiter_.is_throttled(context_.world.now()); }
+    // Whether a partition that gets nothing is only waiting for its turn.
+    [[nodiscard]] bool is_congested() const;
     [[nodiscard]] std::int64_t credit() const { return window_.credit(); }
     [[nodiscard]] std::int64_t sent_bytes() const { return sent_bytes_; }
     [[nodiscard]] std::set<std::string> missing_fields() const {
@@ -156,6 +160,11 @@ class RecordFeed {
     [[nodiscard]] std::unique_ptr<client::Consumer> make_consumer() const;
     [[nodiscard]] runtime::Task<void> poll_loop();
     [[nodiscard]] runtime::Task<void> change_limit();
+    // Applies the line's present pace to fetches, connections and the bandwidth limit.
+    void follow_pace();
+    void charge_limit(std::int64_t bytes);
+    // Takes everything that has been fetched, as far as the backlog has room.
+    [[nodiscard]] runtime::Task<void> fill_backlog();
     // False: nothing was added to the backlog.
     [[nodiscard]] runtime::Task<bool> fetch_until(Instant deadline);
     [[nodiscard]] runtime::Task<void> drop_backlog_unless_primary();
@@ -175,6 +184,7 @@ class RecordFeed {
     [[nodiscard]] runtime::Task<bool> wait_to_send(const Fetched& fetched, std::int64_t bytes);
     // The target broker of these records, if it has not been able to take them in time.
     [[nodiscard]] runtime::Task<std::optional<BrokerId>> slow_broker_of(const Fetched& fetched);
+    [[nodiscard]] runtime::Task<void> wait_for_receipt();
     [[nodiscard]] runtime::Task<void> serve_backlog();
     [[nodiscard]] runtime::Task<void> serve_parked(BrokerId broker);
     void apply_pause(const TopicPartition& partition, const Assigned& assigned);
@@ -217,6 +227,7 @@ class RecordFeed {
     RecordFeed* yielding_;
     runtime::Log log_;
     RateLimiter limiter_;
+    LinePace pace_{session_.receipts};
     std::unique_ptr<client::Consumer> consumer_;  // replaced when the limit changes
     FairQueue<Fetched> backlog_;                  // only poll_loop() changes it
     std::set<std::string> steered_topics_;        // they have exceeded their share of the backlog
@@ -233,6 +244,7 @@ class RecordFeed {
     std::optional<BarrierSender> barriers_;
     std::map<TopicPartition, std::deque<Withheld>> withheld_;  // only poll_loop() changes it
     std::int64_t sent_bytes_ = 0;
+    bool has_sent_ = false;  // since poll_loop() last waited for the bandwidth limit
     Instant next_recheck_;
     runtime::Event changed_;   // for assignments that have not started
     runtime::Event sendable_;  // for records that wait for credit or for a connection

@@ -97,7 +97,8 @@ void RecordFeed::recheck_idle_partitions() {
         if (!needs_recheck(partition, assigned)) continue;
         // The consumer finds the next leader sooner than a new start would.
         if (!assigned.leader_lost_at) assigned.leader_lost_at = now;
-        if (consumer_->end(partition, *assigned.leader_lost_at)) queue_recheck(partition, assigned);
+        if (consumer_->was_fetched(partition, *assigned.leader_lost_at))
+            queue_recheck(partition, assigned);
     }
 }
 

@@ -15,17 +15,12 @@ using runtime::Task;
 
 namespace {
 
-// What a frame holds is appended whole, also over a slow line.
-constexpr std::int64_t kDataFrameBytes = 512 << 10;
-constexpr std::int64_t kLimitedFramesPerSecond = 10;
-// Under a limit the backlog outlasts a fetch that waits at a quiet leader.
-constexpr std::int64_t kBacklogSeconds = 2;
-constexpr std::int64_t kMostBacklogBytes = 32 << 20;
-constexpr std::int64_t kSmallestFetchBytes = 16 << 10;
 constexpr Duration kLookAtLimit = 1s;
 // Records for other target brokers wait this long at most behind those for a slow one.
 constexpr Duration kSlowBrokerWait = 100ms;
 constexpr Duration kLookAtParked = 20ms;
+// A frame waits for less than this while a connection with room takes the one before.
+constexpr Duration kNoticeableWait = 5ms;
 
 // Records that wait while others pass them must not keep the whole response in memory.
 void detach_from_response(std::vector<kafka::RecordBatch>& batches) {
@@ -63,18 +58,22 @@ std::unique_ptr<client::Consumer> RecordFeed::make_consumer() const {
     options.gather = context_.half.linger;
     // Writers wait for these records, also in a partition that has just been assigned.
     if (context_.half.is_synchronous()) options.gather = options.quiet_wait = Duration(0);
-    options.buffer_bytes = 16U << 20U;
-    // The slow line may also lie between the source and this mirror, so fetches are small too.
-    // Pausing a topic would discard the ranges that are in flight.
-    if (limiter_.limit() > 0) {
-        const std::int64_t bytes =
-            std::clamp(limiter_.limit() / 2, kSmallestFetchBytes, kMostBacklogBytes / 2);
-        options.fetch_bytes = static_cast<std::int32_t>(bytes);
-        options.partition_fetch_bytes = options.fetch_bytes;
-        options.buffer_bytes = static_cast<std::size_t>(bytes);
-        options.ranges = 1;
-    }
+    // A follower lags behind its leader, which would add to what a pair's failover loses.
+    if (context_.half.common_pair().empty() && !session_.pair) options.rack = context_.config.rack;
     return std::make_unique<client::Consumer>(context_.cluster, options);
+}
+
+// A link that shares its line reads no ranges, because pausing a topic would discard them.
+void RecordFeed::follow_pace() {
+    const Instant now = context_.world.now();
+    consumer_->resize(pace_.fetch_bytes(now), !pace_.needs_fair_shares(now));
+    out_.set_frame_bytes(static_cast<std::size_t>(pace_.frame_bytes(now)));
+    charge_limit(out_.take_overhead());
+}
+
+void RecordFeed::charge_limit(std::int64_t bytes) {
+    limiter_.on_sent(context_.world.now(), bytes);
+    if (yielding_ != nullptr) yielding_->limiter_.on_sent(context_.world.now(), bytes);
 }
 
 Task<void> RecordFeed::poll_loop() {
@@ -84,6 +83,7 @@ Task<void> RecordFeed::poll_loop() {
             continue;
         }
         recheck_idle_partitions();
+        follow_pace();
         const Instant now = context_.world.now();
         const auto unparked = std::ranges::find_if(parked_, [this](const auto& entry) {
             return !window_.exceeds_share(entry.first);
@@ -91,21 +91,39 @@ Task<void> RecordFeed::poll_loop() {
         const auto released = find_released();
         const bool is_idle = backlog_.empty() && unparked == parked_.end() && !released;
         const Instant due = is_idle ? Instant::never() : limiter_.ask(now);
+        // The connections compress what was sent last, and only then is its cost known.
+        if (!is_idle && due > now && std::exchange(has_sent_, false)) {
+            co_await context_.world.waits().give_way();
+            continue;
+        }
         const bool has_waiting = !parked_.empty() || !withheld_.empty();
         const Instant wake = std::min(due, now + (has_waiting ? kLookAtParked : kLookAtLimit));
-        const bool has_room = limiter_.limit() > 0 && backlog_.bytes() < kMostBacklogBytes;
-        if (backlog_.empty() || has_room) {
+        const bool is_shared = pace_.needs_fair_shares(now);
+        if (backlog_.empty() || (is_shared && backlog_.bytes() < LinePace::kMostQueueBytes)) {
             const bool fetched = co_await fetch_until(wake);
+            if (fetched && is_shared) co_await fill_backlog();
             if (fetched && session_.pair && session_.has_pair_logs)
                 co_await drop_backlog_unless_primary();
         } else if (wake > now) {
             co_await tasks_.sleep(wake - now);
         }
         if (due > now) continue;
+        // The next frame is chosen after the wait, so that records which arrive meanwhile can pass.
+        if (pace_.is_window_full(context_.world.now())) {
+            co_await wait_for_receipt();
+            continue;
+        }
         if (released) co_await serve_released(*released);
         if (unparked != parked_.end()) co_await serve_parked(unparked->first);
         if (!backlog_.empty()) co_await serve_backlog();
     }
+}
+
+Task<void> RecordFeed::wait_for_receipt() {
+    const Instant began = context_.world.now();
+    if (tasks_.stopping() || !co_await sendable_.wait_until(began + kLookAtLimit)) co_return;
+    if (const Instant now = context_.world.now(); now - began >= kNoticeableWait)
+        pace_.on_wait_ended(now);
 }
 
 Task<void> RecordFeed::serve_backlog() {
@@ -151,6 +169,7 @@ Task<void> RecordFeed::serve_parked(BrokerId broker) {
 // What was fetched under the old limit is dropped: sending it first could take a long time.
 Task<void> RecordFeed::change_limit() {
     limiter_.set_limit(context_.world.now(), session_.bandwidth_limit());
+    pace_.set_limit(limiter_.limit());
     log_.info(
         "bandwidth limit applied",
         {{"link", context_.half.link}, {"bytes_per_second", limiter_.limit()}}
@@ -160,6 +179,7 @@ Task<void> RecordFeed::change_limit() {
     withheld_.clear();
     steered_topics_.clear();
     const auto old = std::exchange(consumer_, make_consumer());
+    follow_pace();
     for (auto& [partition, assigned] : assigned_) {
         assigned.paused = false;
         fetch_from_unsent(partition, assigned);
@@ -187,19 +207,24 @@ Task<bool> RecordFeed::fetch_until(Instant deadline) {
     Fetched fetched{**std::move(polled), found->second.what.assignment, {}, 0};
     if (!fetched.data.error) fetched.aborted = client::aborted_batches(fetched.data);
     const auto bytes = static_cast<std::int64_t>(fetched.data.bytes);
-    if (limiter_.limit() > 0) detach_from_response(fetched.data.batches);
+    const bool is_shared = pace_.needs_fair_shares(context_.world.now());
+    if (is_shared) detach_from_response(fetched.data.batches);
     backlog_.push(found->first.topic, std::move(fetched), bytes);
     found->second.had_turn = true;
-    if (limiter_.limit() > 0) steer_fetches(found->first.topic);
+    if (is_shared) steer_fetches(found->first.topic);
     co_return true;
+}
+
+Task<void> RecordFeed::fill_backlog() {
+    for (bool more = true; more && backlog_.bytes() < LinePace::kMostQueueBytes;)
+        more = co_await fetch_until(context_.world.now());
 }
 
 // A fenced primary shows the records that its synchronous standby never confirmed, for the salvage.
 // Their producers send them again at the new primary, so a link that follows the pair must not take
 // them. One request covers all that has been fetched so far.
 Task<void> RecordFeed::drop_backlog_unless_primary() {
-    for (bool more = true; more && backlog_.bytes() < kMostBacklogBytes;)
-        more = co_await fetch_until(context_.world.now());
+    co_await fill_backlog();
     const Status known = co_await session_.pair->look(context_.world.now() + kPatience);
     if (known && session_.pair->word().writes) co_return;
     backlog_ = {};
@@ -211,8 +236,7 @@ Task<void> RecordFeed::drop_backlog_unless_primary() {
 // records, and forgets its own rotation when they are paused. A topic without a backlog is always
 // fetched.
 void RecordFeed::steer_fetches(const std::string& topic) {
-    const std::int64_t whole =
-        std::min(limiter_.limit(), kMostBacklogBytes / kBacklogSeconds) * kBacklogSeconds;
+    const std::int64_t whole = pace_.queue_bytes(context_.world.now());
     const auto topics =
         std::max<std::int64_t>(1, static_cast<std::int64_t>(backlog_.waiting_topics()));
     const std::int64_t queued = backlog_.bytes_of(topic);
@@ -338,10 +362,7 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     const bool checks_purges =
         assigned->what.accepted_purges != kNoOffset && fetched.sent_batches == 0;
     if (checks_purges && !co_await accept_purges(fetched)) co_return 0;
-    const std::int64_t limit = limiter_.limit();
-    const auto most = static_cast<std::size_t>(
-        limit == 0 ? kDataFrameBytes : std::min(kDataFrameBytes, limit / kLimitedFramesPerSecond)
-    );
+    const auto most = static_cast<std::size_t>(pace_.frame_bytes(context_.world.now()));
     std::size_t& next = fetched.sent_batches;
     std::size_t end = next;
     for (std::size_t size = 0; end < source.batches.size(); ++end) {
@@ -363,8 +384,9 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     if (assigned == nullptr) co_return 0;
     window_.on_sent(assigned->what.route.broker, bytes);
     sent_bytes_ += bytes;
-    limiter_.on_sent(context_.world.now(), bytes);
-    if (yielding_ != nullptr) yielding_->limiter_.on_sent(context_.world.now(), bytes);
+    pace_.on_sent(context_.world.now(), bytes);
+    charge_limit(bytes);
+    has_sent_ = true;
     data.route = assigned->what.route;
     data.assignment = fetched.assignment;
     data.log_start = source.log_start_offset;
@@ -393,7 +415,11 @@ Task<bool> RecordFeed::wait_to_send(const Fetched& fetched, std::int64_t bytes) 
     while (!tasks_.stopping() && !out_.has_room()) co_await sendable_.wait_until(Instant::never());
     out_.adapt(context_.world.now() - began);
     while (!tasks_.stopping() && current(fetched) != nullptr) {
-        if (window_.has_credit(bytes)) co_return true;
+        const Instant now = context_.world.now();
+        if (window_.has_credit(bytes)) {
+            if (now - began >= kNoticeableWait) pace_.on_wait_ended(now);
+            co_return true;
+        }
         co_await sendable_.wait_until(Instant::never());
     }
     co_return false;

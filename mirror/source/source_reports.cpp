@@ -58,7 +58,16 @@ void merge_pair_group(
 Task<void> SourceSession::ping_loop() {
     // Says that this half lives even when the source does not, however long its work takes.
     const Duration usual = std::min(kReportEvery, context_.config.stalled_after / 4);
-    while (co_await tasks_.sleep(pings_quickly_ ? kQuickPingEvery : usual)) ping();
+    // A slow heartbeat must not delay the first report of the bandwidth limit and the permissions.
+    for (Duration pause = usual; co_await tasks_.sleep(pings_quickly_ ? kQuickPingEvery : pause);) {
+        ping();
+        if (slow_heartbeat_) pause = std::clamp(*slow_heartbeat_, usual, kSilence / 2);
+    }
+}
+
+void SourceSession::send_report(Frame report, bool has_news) {
+    if (has_news || !slow_heartbeat_) return stream_->send(std::move(report));
+    stream_->send_with_next(std::move(report));
 }
 
 void SourceSession::ping(Farewell farewell, LeaseWord lease) {
@@ -69,7 +78,11 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     if (pair_) ping.pair = pair_->word();
     ping.other_target = other_target();
     ping.sync = sync_.state();
-    ping.bandwidth = {bandwidth_limit(), std::ranges::any_of(feeds_, &RecordFeed::is_throttled)};
+    ping.bandwidth = {
+        bandwidth_limit(),
+        std::ranges::any_of(feeds_, &RecordFeed::is_throttled),
+        std::ranges::any_of(feeds_, &RecordFeed::is_congested)
+    };
     ping.unreadable = permissions_.unreadable();
     // The operator cannot ask a site behind NAT.
     if (context_.half.dials()) ping.expiring_certificate = certificates_.expiring();
@@ -280,7 +293,10 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         });
     for (const Topics::Topic& topic : topics.topics)
         told_topics_[topic.name] = is_idle && topic.is_copy ? 0 : topic.partition_count;
-    stream_->send(id_.is_zero() ? std::move(topics) : reports_.encode(std::move(topics)));
+    const bool is_first = !std::exchange(has_reported_topics_, true);
+    if (!id_.is_zero()) topics = reports_.encode(std::move(topics));
+    const bool has_news = is_first || !topics.topics.empty() || !topics.removed.empty();
+    send_report(std::move(topics), has_news);
     co_return Status{};
 }
 
@@ -353,8 +369,13 @@ Ends SourceSession::ends_of(const TopicPartition& partition, Offset start, Offse
 
 void SourceSession::send_ends(BrokerId group, std::vector<Ends> report) {
     if (report.empty()) return;
-    if (!id_.is_zero()) return stream_->send(reports_.encode(group, std::move(report)));
-    for (Ends& one : report) stream_->send(std::move(one));
+    if (id_.is_zero()) {
+        for (Ends& one : report) stream_->send(std::move(one));
+        return;
+    }
+    EndsChanges changes = reports_.encode(group, std::move(report));
+    const bool has_news = !changes.changed.empty() || !changes.removed.empty();
+    send_report(std::move(changes), has_news);
 }
 
 Task<void> SourceSession::group_loop() {

@@ -20,8 +20,6 @@ namespace {
 
 // Of a greeting, so that the other half hears in time that the source is lost.
 constexpr Duration kFirstPatience = 1s;
-// Keeps firewalls from dropping an idle data connection, and shows that it works.
-constexpr Duration kPingDataEvery = 5s;
 
 bool has_asynchronous_topics(const HalfConfig& half) {
     const auto is_synchronous = [&half](const std::string& glob) {
@@ -139,6 +137,7 @@ void SourceSession::start_leader_tasks() {
 
 void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
     const HalfConfig& half = context_.half;
+    welcome.wants_receipts = hello.sends_receipts && hello.opens_data_connections;
     const FeedSession shared{
         tasks_,
         hold_,
@@ -147,7 +146,8 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
         [this] { return check_source_id(); },
         [this] { return bandwidth_limit(); },
         [this] { sync_.on_lost_records(); },
-        is_worker_
+        is_worker_,
+        welcome.wants_receipts ? LinePace::Receipts::kExpected : LinePace::Receipts::kNone
     };
     RecordFeed& main = feeds_.emplace_back(context_, shared, nullptr);
     if (hello.knows_channels) welcome.session = id_ = context_.world.random_uuid();
@@ -177,7 +177,8 @@ Task<void> SourceSession::serve_data(FrameStream& stream, std::int8_t channel) {
     if (!feed || !(*feed)->add_connection(stream)) co_return;
     runtime::TaskGroup pings(context_.world);
     pings.spawn([&]() -> Task<void> {
-        while (co_await pings.sleep(kPingDataEvery)) stream.send(Ping{});
+        while (co_await pings.sleep(keepalive_interval(slow_heartbeat_.has_value())))
+            stream.send(Ping{});
     });
     // The target side sends nothing more, so any outcome is the end.
     (void)co_await stream.read(Instant::never());
@@ -216,6 +217,12 @@ Task<Status> SourceSession::greet(const Hello& hello) {
     welcome.begins_anywhere = true;
     welcome.record_rules = config::rules_checksum(context_.half.records);
     welcome.pings_quickly = pings_quickly_ = hello.wants_quick_pings;
+    const bool is_intermittent =
+        hello.has_intermittent_source || context_.half.has_intermittent_peer;
+    if (is_intermittent && !pings_quickly_ && hello.slow_heartbeat_ms > 0) {
+        welcome.slow_heartbeat_ms = hello.slow_heartbeat_ms;
+        slow_heartbeat_ = std::chrono::milliseconds(hello.slow_heartbeat_ms);
+    }
     welcome.tells_rights = context_.half.acls;
     tells_rights_ = context_.half.acls && hello.wants_rights;
     sends_views_ = !hello.views_of.empty() && hello.views_of == context_.half.common_pair();

@@ -92,6 +92,8 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> serve_fence_call();
     [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);
     [[nodiscard]] runtime::Task<void> read_settings(const Topics& topics, bool all);
+    // With a slow heartbeat, a report that brings no news waits for the next ping.
+    void send_report(Frame report, bool has_news);
     void tell_ends();
     [[nodiscard]] std::vector<TopicPartition> reported_partitions() const;
     [[nodiscard]] std::optional<Offset> fetched_end(const TopicPartition& partition) const;
@@ -144,6 +146,7 @@ class SourceSession {
     bool tells_rights_ = false;
     SourceRejoin rejoin_{context_, topics_, *stream_, tasks_};
     bool pings_quickly_ = false;
+    std::optional<Duration> slow_heartbeat_;  // as agreed in Welcome
     bool sends_views_ = false;
     SourceHold hold_;
     SourceLease& lease_;
@@ -174,6 +177,7 @@ class SourceSession {
     std::map<std::string, std::vector<Topics::Config>> retention_defaults_;
     std::set<std::string> forbidden_settings_;         // topics
     std::map<std::string, std::int32_t> told_topics_;  // with the number of reported ends
+    bool has_reported_topics_ = false;
     bool has_pair_logs_ = false;  // the source has, so its topics may be synchronous
     std::set<Uuid> listed_;       // in the last round
     std::map<std::string, std::int16_t> replication_factors_;  // likewise

@@ -246,7 +246,7 @@ Task<void> SourceSession::watermark_loop(Hello hello) {
         for (const Watermark::Topic& topic : mark->topics)
             pause += kWatermarkPausePerPartition * std::ssize(topic.ends);
         mark->has_same_patterns = has_same_patterns;
-        stream_->send(*std::move(mark));
+        send_report(*std::move(mark), false);  // it states its own time
     }
 }
 

@@ -24,6 +24,11 @@ constexpr std::size_t kSmallRequest = 256U << 10U;
 // Runs that follow each other become one, as long as that is cheaper than what each costs.
 constexpr std::size_t kSmallRun = 32U << 10U;
 
+// Deferred duplicates count as lag, which must not change the link's verdict.
+Duration longest_deferral(const MirrorConfig& config) {
+    return std::min({Duration(5s), config.lagging_age / 2, config.stalled_after / 2});
+}
+
 using Run = kafka::MirrorAppendRequest::Run;
 
 Run request_of(SourceRun run) {
@@ -142,6 +147,11 @@ Appender::Batch Appender::collect(Window& window, std::vector<LinkBoard::Copies:
         kafka::MirrorAppendRequest::Partition part;
         part.partition_index = carried.spread_to.value_or(key.second);
         part.origin = carried.origin;
+        part.may_defer =
+            !batch.request.other_paths.empty() &&
+            carried.copy.allow_deferral(
+                board_.world().now(), window.part_bytes(), longest_deferral(board_.context.config)
+            );
         std::vector<SourceRun> runs = carried.copy.take(window.part_bytes());
         batch.ends.push_back({runs.back().last_epoch, runs.back().end});
         part.runs = requests_of(std::move(runs), board_.context.half.kind);
@@ -300,7 +310,7 @@ void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendRes
             const client::EpochEnd& end = sent.ends[at];
             const auto carried = board_.copies.find(sent.parts[at++]);
             if (carried == board_.copies.end()) continue;
-            if (partition.error_code == ErrorCode::kNone)
+            if (partition.error_code == ErrorCode::kNone && !partition.is_deferred)
                 board_.confirm(carried->second, end.end, end.epoch);
             if (partition.error_code == ErrorCode::kNotLeaderOrFollower ||
                 partition.error_code == ErrorCode::kUnknownTopicOrPartition)
@@ -309,7 +319,8 @@ void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendRes
                 board_.world().now(),
                 {partition.error_code,
                  partition.error_message.value_or(""),
-                 partition.next_source_offset}
+                 partition.next_source_offset,
+                 partition.is_deferred}
             );
             board_.stir(carried->second);
         }

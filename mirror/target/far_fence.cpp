@@ -52,7 +52,7 @@ Task<Result<PairWord>> fence_pair_cluster(LinkBoard& board, SourceSide side, Aut
         Meeting met, co_await meet_any_at(board.context, side.socket, kFenceCallTimeout)
     );
     runtime::TaskGroup call(world);
-    const auto stream = frames_over(world, call, std::move(met));
+    const auto stream = frames_over(world, call, std::move(met), board.line);
     Hello hello = hello_of(board, side);
     hello.only_looks = true;
     hello.views_of.clear();

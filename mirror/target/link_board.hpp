@@ -106,6 +106,7 @@ struct LinkBoard {
     HalfContext context;
     // The halves' connection; null while there is none.
     FrameStream* stream = nullptr;
+    Line line;  // of all its connections
     // To the other members of a pair, to learn when clients write there.
     std::vector<FrameStream*> other_streams;
     std::map<std::string, LastingError> other_sources;  // by member: why its mirror is not met

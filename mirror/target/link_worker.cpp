@@ -86,7 +86,7 @@ Task<Status> LinkWorker::run_session(runtime::TaskGroup& tasks, std::size_t turn
         );
     }
     runtime::TaskGroup session(context.world);
-    const auto stream = frames_over(context.world, session, *std::move(met));
+    const auto stream = frames_over(context.world, session, *std::move(met), board_.line);
     RecordIntake intake(board_, session, context.half.socket, turn, [](const auto&, const auto&) {
     });
     Appender appender(board_, session);

@@ -22,6 +22,7 @@ class LinkWorker {
     void prepare_to_leave() { board_.is_leaving = true; }
     [[nodiscard]] runtime::Task<void> await_transaction(Instant deadline);
     // Adds what this mirror replicates, or why it cannot.
+    [[nodiscard]] std::int64_t line_bytes() const { return board_.line.bytes; }
     void add_to(LinkStatus& status) const;
 
  private:

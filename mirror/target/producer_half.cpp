@@ -189,7 +189,7 @@ Task<Status> ProducerHalf::run_session() {
     auto met = co_await meet(deadline);
     if (!met) co_return fail(met.error().in("consumer half"));
     runtime::TaskGroup session(board_.world());
-    const auto frames = frames_over(board_.world(), session, *std::move(met));
+    const auto frames = frames_over(board_.world(), session, *std::move(met), board_.line);
     FrameStream& stream = *frames;
     Appender appender(board_, session);
     ForeignAppender foreign_appender(board_, session);
@@ -240,6 +240,7 @@ Task<Status> ProducerHalf::run_session() {
         status = co_await read_loop();
     }
     bandwidth_.reset();
+    trend_ = {};
     unreadable_.clear();
     session.stop();
     co_await session.join();
@@ -347,6 +348,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     const auto* welcome = std::get_if<Welcome>(&frame);
     if (welcome == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Welcome");
     hear_of_source(welcome->source);
+    slow_heartbeat_ =
+        std::chrono::milliseconds(std::clamp(welcome->slow_heartbeat_ms, 0, hello.slow_heartbeat_ms)
+        );
     if (welcome->pings_quickly) stream.set_idle_timeout(kQuickSilence);
     // Either address may be the wrong one, and may have been corrected. The next session sees that.
     if (!welcome->cluster_id.empty() && welcome->cluster_id == board_.target_cluster_id)
@@ -585,7 +589,8 @@ Task<void> ProducerHalf::control_loop(runtime::TaskGroup& session) {
 Task<void> ProducerHalf::ping_loop(runtime::TaskGroup& session) {
     while (!session.stopping()) {
         ping();
-        co_await session.sleep(kPingEvery);
+        sample_trend();
+        co_await session.sleep(keepalive_interval(slow_heartbeat_ > Duration(0)));
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/cluster_watch.hpp"
+#include "mirror/link/link_trend.hpp"
 #include "mirror/link/link_verdict.hpp"
 #include "mirror/target/appender.hpp"
 #include "mirror/target/barrier_watch.hpp"
@@ -123,6 +124,8 @@ class ProducerHalf {
     void add_contacts(LinkStatus& status, const LinkFacts& facts, Instant now) const;
     void add_standby_role(LinkStatus& status) const;
     void add_bandwidth(LinkStatus& status) const;
+    void sample_trend();
+    void add_trend(LinkStatus& status) const;
     void add_omissions(LinkStatus& status, Instant now) const;
     void add_topics(LinkStatus& status) const;
     void add_partitions(LinkStatus& status, Instant now) const;
@@ -147,7 +150,9 @@ class ProducerHalf {
     BarrierWatch barriers_{board_};
     GapExchange gaps_{board_, ledger_};
     ProgressKeeper progress_{board_, ledger_, gaps_};
-    OfferedStreams offers_{board_.world(), tasks_};
+    OfferedStreams offers_{
+        board_.world(), tasks_, keepalive_interval(board_.context.half.has_intermittent_peer)
+    };
     UnattendedRejoin rejoin_{board_, failover_};
     ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};
     std::optional<SchemaImporter> importer_;  // with `schemas: import`
@@ -182,6 +187,8 @@ class ProducerHalf {
     LastingError fence_error_;                 // of a Kafka standby with fence: acls
     bool is_withheld_ = false;            // `notice_` is about something that this side asks for
     std::optional<Bandwidth> bandwidth_;  // as the source side reported it in this session
+    Duration slow_heartbeat_{0};          // as in the last Welcome
+    LinkTrend trend_;                     // of this session
     AuthorityWord authority_;             // as the target has it
     Farewell farewell_;                   // of the source
     Instant farewell_told_;

@@ -363,6 +363,7 @@ LinkStatus ProducerHalf::status() const {
     if (source_) status.source_heard_ms_ago = to_ms(source_->silence + (now - source_told_));
     if (!stands_by()) status.members = seat_ != nullptr ? seat_->members() : 1;
     status.gaps = board_.gaps;
+    status.line_bytes = board_.line.bytes + (worker_ ? worker_->line_bytes() : 0);
     status.groups = groups_.status();
     status.rights = rights_.status();
     status.verdict = verdict_of(known, now, board_.context.config.stalled_after);
@@ -408,6 +409,7 @@ LinkStatus ProducerHalf::status() const {
     );
     add_slowness(status);
     status.lag = lag_of(status, known, now);
+    add_trend(status);
     return status;
 }
 
@@ -420,6 +422,21 @@ void ProducerHalf::add_bandwidth(LinkStatus& status) const {
         );
     status.bandwidth_limit = std::max<std::int64_t>(0, bandwidth_->limit);
     status.throttled = bandwidth_->throttled;
+}
+
+void ProducerHalf::sample_trend() {
+    LinkTrend::Sample sample{board_.world().now(), board_.line.bytes};
+    for (const auto& [key, carried] : board_.copies)
+        sample.lag_records += carried.copy.lag().records();
+    trend_.add(sample);
+}
+
+void ProducerHalf::add_trend(LinkStatus& status) const {
+    // Two sides in one process have no line.
+    if (board_.line.bytes > 0) status.line_rate = trend_.line_rate();
+    if (status.verdict == Verdict::kLagging && status.lag.now)
+        status.catch_up_time = trend_.catch_up_time(status.lag.now->records);
+    if (status.verdict == Verdict::kOk && status.lag.now) status.catch_up_time = Duration(0);
 }
 
 // What the link should replicate besides records, and cannot.
@@ -528,6 +545,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
     };
     const bool settled = is_settled(status);
     const bool has_contact = !lacks_contact(status);
+    const bool is_line_full = bandwidth_ && (bandwidth_->throttled || bandwidth_->is_congested);
     for (const auto& [key, carried] : board_.copies) {
         const PartitionCopy& copy = carried.copy;
         // A rehearsal takes its probe topic out of the link, and deletes it.
@@ -547,9 +565,9 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.source_end = copy.lag().source_end();
         one.source_rate = copy.lag().source_rate();
         one.lag = mirror::lag_of(copy.lag(), began_, now, config.stalled_after);
-        // Under a low limit a partition may wait long for its turn, although nothing is wrong.
+        // On a full line a partition may wait long for its turn, although nothing is wrong.
         const bool awaits_turn =
-            status.throttled && one.lag.now && copy.is_placed() && one.trouble.empty();
+            is_line_full && one.lag.now && copy.is_placed() && one.trouble.empty();
         if (awaits_turn && one.verdict == Verdict::kStalled) one.verdict = Verdict::kLagging;
         barriers_.explain(one);
         one.copied_records = copy.lag().copied_records();
@@ -582,7 +600,8 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
 // that nobody can tell makes the sum unknown.
 LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)
     const {
-    const Duration limit = std::min(board_.context.config.stalled_after, kLagHoldsFor);
+    const Duration limit =
+        std::min(board_.context.config.stalled_after, kLagHoldsFor + slow_heartbeat_);
     const bool apart = facts.apart_since.has_value();
     const std::int64_t unheard_ms = status.source_heard_ms_ago.value_or(0);
     const bool silent = unheard_ms >= to_ms(limit);

@@ -65,8 +65,7 @@ TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {
     target.source_id = topic->second.id;
     for (const auto& [key, carried] : board_.copies_of(source_topic)) {
         const PartitionCopy& copy = carried.copy;
-        const bool is_known = (copy.is_placed() || copy.is_remote()) && !copy.cause() &&
-                              copy.is_source_confirmed() &&
+        const bool is_known = copy.has_position() && !copy.cause() && copy.is_source_confirmed() &&
                               carried.origin.topic_id == target.source_id;
         if (copy.lacks_beginning()) target.began_late_ms = board_.world().wall().ms;
         target.positions.resize(static_cast<std::size_t>(key.second.value), kNoOffset);

@@ -12,10 +12,6 @@ namespace {
 constexpr Duration kLookAtReadableEndsEvery = 250ms;
 constexpr int kLooksAtReadableEnds = 3;
 
-bool has_position(const CarriedPartition& carried) {
-    return carried.copy.is_placed() || carried.copy.is_remote();
-}
-
 }  // namespace
 
 Task<void> ReadablePositions::update(runtime::TaskGroup& tasks) {
@@ -32,7 +28,7 @@ Task<void> ReadablePositions::update(runtime::TaskGroup& tasks) {
 void ReadablePositions::forget_lost_positions() {
     Positions present;
     for (const auto& [key, carried] : board_.copies)
-        if (has_position(carried)) present[carried.origin] = carried.copy.lag().position();
+        if (carried.copy.has_position()) present[carried.origin] = carried.copy.lag().position();
     const auto is_lost = [&present](const auto& known) {
         const auto now = present.find(known.first);
         return now == present.end() || now->second < known.second;
@@ -49,7 +45,7 @@ Task<void> ReadablePositions::await_new_positions() {
     std::set<TopicPartition> asked;
     for (const auto& [key, carried] : board_.copies) {
         const Offset position = carried.copy.lag().position();
-        if (!has_position(carried) || position == of(carried.origin) ||
+        if (!carried.copy.has_position() || position == of(carried.origin) ||
             awaited_.contains(carried.target()))
             continue;
         moved[carried.target()][carried.origin] = position;

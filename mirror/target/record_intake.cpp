@@ -12,7 +12,9 @@ using runtime::Task;
 namespace {
 
 // A channel opens its other connections after this much, so that an idle link has few.
-constexpr std::size_t kBytesBeforeStriping = 256U << 10U;
+constexpr std::int64_t kBytesBeforeStriping = 256 << 10;
+// Far less than the smallest window of LinePace, so the source side never waits for the rest.
+constexpr std::int64_t kBytesBetweenReceipts = 64 << 10;
 constexpr Duration kRedialAfter = 5s;
 
 }  // namespace
@@ -29,7 +31,9 @@ Status RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;
     board_.source_lacks_hold = welcome.lacks_hold;
+    has_slow_heartbeat_ = welcome.slow_heartbeat_ms > 0;
     if (!board_.has_channels || !hello.opens_data_connections) return {};
+    sends_receipts_ = welcome.wants_receipts;
     data_hello_ = hello;
     data_hello_->known_topics.clear();
     data_hello_->session = welcome.session;
@@ -52,6 +56,7 @@ void RecordIntake::start() {
     const auto whole = static_cast<std::int64_t>(board_.context.half.queue_bytes);
     // The second channel of an asynchronous pair has only the coordinator logs.
     const std::int64_t second = count == 1 ? 0 : whole / (board_.confirms ? 2 : 8);
+    smallest_credit_ = count == 1 ? whole : second;
     for (std::int8_t number = 0; number < count; ++number) {
         const std::int64_t credit = number == kMainChannel ? whole - second : second;
         board_.stream->send(Credit{credit, {number}});
@@ -83,7 +88,7 @@ Task<void> RecordIntake::run_connection(Channel& channel, bool is_first) {
         met = co_await meet_at(board_.context, socket_, world.now() + kPatience, turn_);
     if (!met) co_return end_session(met.error());
     runtime::TaskGroup connection(world);
-    const auto stream = frames_over(world, connection, *std::move(met));
+    const auto stream = frames_over(world, connection, *std::move(met), board_.line);
     streams_.push_back(stream.get());
     const Status ended = co_await receive(channel, *stream);
     if (!ended) end_session(ended.error());
@@ -99,14 +104,24 @@ Task<Status> RecordIntake::receive(Channel& channel, FrameStream& stream) {
     while (!session_.stopping()) {
         SEALANE_CO_TRY(Frame frame, co_await stream.read(Instant::never()));
         if (std::holds_alternative<Ping>(frame)) continue;
-        if (const auto* data = std::get_if<Data>(&frame))
-            channel.received_bytes += data->records.size();
-        if (channel.received_bytes >= kBytesBeforeStriping && !socket_.is_unix())
-            open_connections(channel, board_.context.half.connections);
         SEALANE_CO_CHECK(channel.order.push(std::move(frame)));
-        while (const auto next = channel.order.pop()) take(*next);
+        while (const auto next = channel.order.pop()) {
+            if (const auto* data = std::get_if<Data>(&*next)) note_received(channel, *data);
+            take(*next);
+        }
     }
     co_return Status{};
+}
+
+// Frames count once they are in order, so that a slow connection holds the others back.
+void RecordIntake::note_received(Channel& channel, const Data& data) {
+    channel.received_bytes += static_cast<std::int64_t>(data.records.size());
+    if (channel.received_bytes >= kBytesBeforeStriping && !socket_.is_unix())
+        open_connections(channel, board_.context.half.connections);
+    if (!sends_receipts_ || channel.received_bytes - channel.receipt < kBytesBetweenReceipts)
+        return;
+    channel.receipt = channel.received_bytes;
+    board_.stream->send(Credit{0, {channel.number}, channel.receipt});
 }
 
 void RecordIntake::end_session(const Error& why) {
@@ -117,14 +132,17 @@ void RecordIntake::end_session(const Error& why) {
 Task<Result<Frame>> RecordIntake::read() {
     while (true) {
         auto frame = co_await board_.stream->read(board_.world().now() + kSilence);
-        if (!frame) co_return fail(failure_.value_or(frame.error()));
+        if (failure_) co_return fail(*failure_);
+        if (!frame) co_return fail(frame.error());
         if (auto* topics = std::get_if<Topics>(&*frame)) {
             SEALANE_CO_TRY(Topics whole, reports_.decode(std::move(*topics)));
             co_return Frame(std::move(whole));
         }
         if (const auto* changes = std::get_if<EndsChanges>(&*frame)) {
             SEALANE_CO_TRY(const auto* const all, reports_.decode(*changes));
-            for (const auto& [key, ends] : *all) take_ends(ends);
+            const bool has_waited =
+                has_slow_heartbeat_ && changes->changed.empty() && changes->removed.empty();
+            for (const auto& [key, ends] : *all) take_ends(ends, has_waited);
         } else if (!take(*frame)) {
             co_return frame;
         }
@@ -151,7 +169,8 @@ bool RecordIntake::defer(const Frame& frame) {
 
 void RecordIntake::enqueue(std::int64_t assignment, Frame frame) {
     const bool is_first = deferred_.empty();
-    if (auto* const data = std::get_if<Data>(&frame)) data->records = data->records.trimmed();
+    deferred_bytes_ += prepare_to_hold(frame);
+    check_memory();
     deferred_[assignment].push_back(std::move(frame));
     if (is_first) session_.spawn([this] { return deferred_loop(); });
 }
@@ -162,6 +181,14 @@ void RecordIntake::recheck_schemas(std::int64_t assignment) {
         enqueue(assignment, Ends{});
 }
 
+// Only deferred_loop() removes frames, so the pointers stay valid while it waits.
+std::vector<Started*> RecordIntake::starts_due_for_rules() {
+    std::vector<Started*> due;
+    for (auto& [assignment, frames] : deferred_)
+        if (rules_.is_due(frames.front())) due.push_back(&std::get<Started>(frames.front()));
+    return due;
+}
+
 Task<void> RecordIntake::deferred_loop() {
     std::int64_t last = 0;
     while (!deferred_.empty()) {
@@ -169,13 +196,15 @@ Task<void> RecordIntake::deferred_loop() {
         if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
         last = assignment;
-        if (rules_.is_due(frames.front())) co_await rules_.run(std::get<Started>(frames.front()));
+        if (rules_.is_due(frames.front())) co_await rules_.run(starts_due_for_rules());
         if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
         if (importer_ != nullptr)
             co_await importer_->await_import(awaited_ids(frames.front()), session_);
         if (session_.stopping()) co_return;
-        if (const auto* const started = std::get_if<Started>(&frames.front()))
+        if (const auto* const started = std::get_if<Started>(&frames.front())) {
+            rules_.forget(*started);
             take_started(*started);
+        }
         const auto* const data = std::get_if<Data>(&frames.front());
         if (const auto* const stopped = std::get_if<Stopped>(&frames.front())) {
             take_stopped(*stopped);
@@ -190,6 +219,8 @@ Task<void> RecordIntake::deferred_loop() {
             if (!ready) stop_untranslated(assignment, ready.error().detail());
         }
         if (data != nullptr) take_data(*data);
+        deferred_bytes_ =
+            std::max<std::int64_t>(0, deferred_bytes_ - prepare_to_hold(frames.front()));
         frames.pop_front();
         if (frames.empty()) deferred_.erase(first);
     }
@@ -227,14 +258,26 @@ void RecordIntake::stop_untranslated(std::int64_t assignment, std::string why) {
     take_stopped({assignment, static_cast<std::int8_t>(Cause::kSchema), std::move(why)});
 }
 
+// One frame may exceed the credit.
+void RecordIntake::check_memory() {
+    const auto most = static_cast<std::int64_t>(board_.context.half.queue_bytes + kMaxFrameBytes);
+    if (used_credit_ > most || deferred_bytes_ > 2 * most)
+        end_session({ErrorCode::kMalformed, "the source side has exceeded its credit"});
+}
+
 bool RecordIntake::take(const Frame& frame) {
+    if (const auto* data = std::get_if<Data>(&frame)) {
+        used_credit_ += static_cast<std::int64_t>(data->records.size());
+        check_memory();
+    }
+    if (failure_) return true;
     if (defer(frame)) return true;
     if (const auto* data = std::get_if<Data>(&frame)) {
         take_data(*data);
     } else if (const auto* started = std::get_if<Started>(&frame)) {
         take_started(*started);
     } else if (const auto* ends = std::get_if<Ends>(&frame)) {
-        take_ends(*ends);
+        take_ends(*ends, false);
     } else if (const auto* stopped = std::get_if<Stopped>(&frame)) {
         take_stopped(*stopped);
     } else {
@@ -306,7 +349,12 @@ void RecordIntake::take_data(const Data& data) {
     }
 }
 
-void RecordIntake::take_ends(const Ends& ends) {
+void RecordIntake::take_ends(const Ends& ends, bool has_waited) {
+    constexpr std::size_t kLongestTopicName = 249;
+    constexpr std::size_t kMostSourceEnds = 1'000'000;
+    if (ends.topic.size() > kLongestTopicName || board_.source_ends.size() > kMostSourceEnds)
+        return end_session({ErrorCode::kMalformed, "the source side reports impossible partitions"}
+        );
     if (board_.context.half.begin.heeds_beginning() && !board_.beginning)
         board_.source_ends[{ends.topic, ends.partition}] = ends.high_watermark;
     CarriedPartition* carried = board_.by_id(ends.assignment);
@@ -318,7 +366,9 @@ void RecordIntake::take_ends(const Ends& ends) {
     const auto& cause = carried->copy.cause();
     // The offsets of another topic of that name say nothing about this copy.
     if (cause && cause->cause == Cause::kTopicRecreated) return;
-    carried->copy.on_ends(board_.world().now(), ends.high_watermark);
+    // Records can overtake a report that has waited for the heartbeat.
+    const Offset known = has_waited ? carried->copy.lag().source_end() : ends.high_watermark;
+    carried->copy.on_ends(board_.world().now(), std::max(known, ends.high_watermark));
     if (carried == board_.by_id(ends.assignment)) carried->source_start = ends.log_start;
     recheck_schemas(ends.assignment);
 }
@@ -334,11 +384,22 @@ void RecordIntake::take_stopped(const Stopped& stopped) {
     board_.tell();
 }
 
+// Returning credit costs a packet, so small amounts wait for up to 1 s. A small queue may be needed
+// whole for a single batch.
+bool RecordIntake::has_much_credit() const {
+    constexpr std::int64_t kSmallQueueBytes = 4 << 20;
+    constexpr std::int64_t kMuchIsOneOf = 64;
+    std::int64_t freed = 0;
+    for (const auto& [route, bytes] : board_.freed_bytes) freed += std::max<std::int64_t>(bytes, 0);
+    return smallest_credit_ < kSmallQueueBytes || freed >= smallest_credit_ / kMuchIsOneOf;
+}
+
 Task<void> RecordIntake::credit_loop() {
     Instant next_look;
     while (!session_.stopping()) {
         const Instant now = board_.world().now();
-        if (now >= next_look) {
+        const bool is_due = now >= next_look;
+        if (is_due) {
             board_.look_at_all();
             next_look = now + 1s;
         }
@@ -349,11 +410,13 @@ Task<void> RecordIntake::credit_loop() {
             return found->second.copy.at_rest();
         });
         // Runs can be larger than the frames that they came from. Later credit pays that debt.
-        std::erase_if(board_.freed_bytes, [this](const auto& freed) {
-            if (freed.second > 0) board_.stream->send(Credit{freed.second, freed.first});
-            return freed.second >= 0;
-        });
-        co_await board_.flow.wait_until(now + 1s);
+        if (is_due || has_much_credit())
+            std::erase_if(board_.freed_bytes, [this](const auto& freed) {
+                if (freed.second > 0) board_.stream->send(Credit{freed.second, freed.first});
+                used_credit_ -= std::max<std::int64_t>(freed.second, 0);
+                return freed.second >= 0;
+            });
+        co_await board_.flow.wait_until(next_look);
     }
 }
 

@@ -55,13 +55,17 @@ class RecordIntake {
     struct Channel {
         std::int8_t number = kMainChannel;
         StripeReceiver order;
-        std::size_t received_bytes = 0;
+        std::int64_t received_bytes = 0;
+        std::int64_t receipt = 0;  // as sent last
         std::int32_t connections = 0;
     };
     void open_connections(Channel& channel, std::int32_t count);
     [[nodiscard]] runtime::Task<void> run_connection(Channel& channel, bool is_first);
     [[nodiscard]] runtime::Task<Status> receive(Channel& channel, FrameStream& stream);
+    void note_received(Channel& channel, const Data& data);
     void end_session(const Error& why);
+    // Ends the session if the source side has sent more than it may.
+    void check_memory();
     // False: the frame is of another kind.
     bool take(const Frame& frame);
     // Keeps the frame for deferred_loop() if it, or an earlier one of its assignment, needs the
@@ -70,6 +74,7 @@ class RecordIntake {
     void enqueue(std::int64_t assignment, Frame frame);
     // Has the registry checked for a partition that may get no records.
     void recheck_schemas(std::int64_t assignment);
+    [[nodiscard]] std::vector<Started*> starts_due_for_rules();
     [[nodiscard]] runtime::Task<void> deferred_loop();
     [[nodiscard]] runtime::Task<void> check_restore(std::int64_t assignment, const Frame& frame);
     [[nodiscard]] std::set<schemas::WireId> awaited_ids(const Frame& frame);
@@ -77,9 +82,10 @@ class RecordIntake {
     void stop_untranslated(std::int64_t assignment, std::string why);
     void take_started(const Started& started);
     void take_data(const Data& data);
-    void take_ends(const Ends& ends);
+    void take_ends(const Ends& ends, bool has_waited);
     void take_stopped(const Stopped& stopped);
     [[nodiscard]] runtime::Task<void> credit_loop();
+    [[nodiscard]] bool has_much_credit() const;
 
     LinkBoard& board_;
     runtime::TaskGroup& session_;
@@ -87,7 +93,10 @@ class RecordIntake {
     std::size_t turn_;
     OnRecreated on_recreated_;
     std::optional<Hello> data_hello_;  // empty: records arrive on the control connection
+    bool sends_receipts_ = false;      // these two are as in Welcome
+    bool has_slow_heartbeat_ = false;
     std::deque<Channel> channels_;
+    std::int64_t smallest_credit_ = 0;  // of a channel
     std::vector<FrameStream*> streams_;
     std::optional<Error> failure_;
     ReportDecoder reports_;
@@ -97,7 +106,9 @@ class RecordIntake {
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::optional<SchemaWatch> schema_watch_;             // if the target declares a registry
     SchemaImporter* importer_ = nullptr;                  // with `schemas: import`
-    std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them
+    std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment
+    std::int64_t deferred_bytes_ = 0;
+    std::int64_t used_credit_ = 0;  // of all channels
 };
 
 }  // namespace sealane::mirror

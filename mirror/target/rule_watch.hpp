@@ -15,18 +15,28 @@ class RuleWatch {
         : board_(board), notebook_(board.context.cluster, board.context.half.link) {}
 
     [[nodiscard]] bool is_due(const Frame& frame) const;
-    // Call only if is_due(). It may end the assignment, and removes a sample that is not
-    // comparable with the target's copy.
-    [[nodiscard]] runtime::Task<void> run(Started& started);
+    // Takes frames that are due, and reads and writes their notes together. It may end their
+    // assignments, and removes a sample that is not comparable with the target's copy.
+    [[nodiscard]] runtime::Task<void> run(std::vector<Started*> starts);
+    // A frame that run() has seen is not due until this call.
+    void forget(const Started& started) { seen_.erase(started.assignment); }
     // Compaction may also be enabled while the partition is being replicated.
     [[nodiscard]] std::optional<Stopped> check(const Data& data) const;
 
  private:
+    struct Round {
+        std::map<std::string, bool> compacts = {};  // by target topic
+        std::vector<kafka::Record> notes = {};
+    };
+    [[nodiscard]] runtime::Task<Status> read_notes(Instant deadline);
     // Returns why the partition must stop, or an empty text.
-    [[nodiscard]] runtime::Task<Result<std::string>> admit(Started& started);
+    [[nodiscard]] runtime::Task<Result<std::string>> admit(Started& started, Round& round);
+    // Does nothing if the obstacle is an empty text.
+    void end_assignment(const Started& started, const Result<std::string>& obstacle);
 
     LinkBoard& board_;
     client::LinkNotebook notebook_;
+    std::set<std::int64_t> seen_;  // assignments
 };
 
 }  // namespace sealane::mirror

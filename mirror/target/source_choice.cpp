@@ -12,6 +12,7 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kPingEvery = 5s;
+constexpr Duration kSlowHeartbeat = 5s;
 
 }  // namespace
 
@@ -52,6 +53,12 @@ Hello hello_of(const LinkBoard& board, const SourceSide& side) {
     hello.knows_channels = true;
     hello.knows_record_rules = true;
     hello.opens_data_connections = !board.context.near.contains(side.socket);
+    hello.accepts_compression = half.compression;
+    hello.sends_receipts = true;
+    hello.slow_heartbeat_ms = static_cast<std::int32_t>(
+        to_ms(std::min(kSlowHeartbeat, board.context.config.stalled_after / 6))
+    );
+    hello.has_intermittent_source = half.has_intermittent_peer;
     hello.views_of = half.common_pair();
     hello.confirms_changes = !half.pair.empty();
     hello.wants_quick_pings = half.second_mirrors.contains(side.socket);
@@ -104,7 +111,7 @@ Task<bool> later_writer(
         co_return false;
     }
     runtime::TaskGroup look(world);
-    const auto stream = frames_over(world, look, *std::move(met));
+    const auto stream = frames_over(world, look, *std::move(met), board.line);
     Hello hello = hello_of(board, side);
     hello.only_looks = true;
     hello.views_of.clear();

@@ -1,5 +1,7 @@
 #include "mirror/transport/frame_stream.hpp"
 
+#include "mirror/transport/frame_compression.hpp"
+
 #include <array>
 #include <optional>
 
@@ -10,35 +12,57 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kWritePatience = 60s;
+// A few compressed bytes can hold a million frames, which must not keep other links from their
+// shard.
+constexpr std::size_t kFramesInOneTurn = 1024;
 
 // Over a socket: send() queues, a task of the given group writes.
 class SocketFrames final : public FrameStream {
  public:
     SocketFrames(
-        runtime::World& world, runtime::TaskGroup& tasks, std::unique_ptr<runtime::Stream> stream
+        runtime::World& world,
+        runtime::TaskGroup& tasks,
+        std::unique_ptr<runtime::Stream> stream,
+        Line& line
     );
     [[nodiscard]] Task<Result<Frame>> read(Instant deadline) override;
     void set_idle_timeout(Duration timeout) override { idle_timeout_ = timeout; }
     void send(Frame frame) override;
+    void send_with_next(Frame frame) override;
+    void compress() override { compressor_.emplace(); }
+    [[nodiscard]] std::int64_t take_overhead() override { return std::exchange(overhead_, 0); }
     [[nodiscard]] Task<void> flush(Instant deadline) override;
-    [[nodiscard]] std::size_t waiting_bytes() const override { return queue_.size(); }
+    [[nodiscard]] std::size_t waiting_bytes() const override { return waiting_bytes_; }
     void notify_when_drained(runtime::Event* drained) override { drained_ = drained; }
     void close() override;
     [[nodiscard]] bool broken() const override { return broken_; }
 
  private:
+    // Consecutive frames that are compressed together, or not at all.
+    struct Run {
+        BufferChain frames;
+        std::size_t record_bytes = 0;
+        bool is_compressible = false;
+    };
+    [[nodiscard]] Task<Result<BufferSlice>> read_body(Instant deadline);
+    void release();
+    [[nodiscard]] Result<BufferChain> take_queue();
     [[nodiscard]] Task<void> write_loop();
-    [[nodiscard]] Task<Status> fill(MutableByteView into, Instant deadline) {
-        return idle_timeout_ ? fill_while_alive(into, deadline)
-                             : runtime::read_exactly(*stream_, into, deadline);
-    }
-    [[nodiscard]] Task<Status> fill_while_alive(MutableByteView into, Instant deadline);
+    [[nodiscard]] Task<Status> fill(MutableByteView into, Instant deadline);
 
     runtime::World& world_;
     runtime::TaskGroup& tasks_;
     std::unique_ptr<runtime::Stream> stream_;
-    BufferChain queue_;
+    Line& line_;
+    std::vector<Run> queue_;
+    bool is_due_ = false;  // the queue has a frame that must not wait
+    std::size_t waiting_bytes_ = 0;
     std::size_t queued_bytes_ = 0;  // with what is being written
+    std::int64_t overhead_ = 0;
+    std::optional<FrameCompressor> compressor_;
+    bool accepts_compression_ = false;               // as in the Hello that this side has sent
+    std::optional<FrameDecompressor> decompressor_;  // from the first compressed frame on
+    std::size_t decompressed_frames_ = 0;
     bool broken_ = false;
     std::optional<Duration> idle_timeout_;
     runtime::Event changed_;
@@ -46,24 +70,53 @@ class SocketFrames final : public FrameStream {
 };
 
 SocketFrames::SocketFrames(
-    runtime::World& world, runtime::TaskGroup& tasks, std::unique_ptr<runtime::Stream> stream
+    runtime::World& world,
+    runtime::TaskGroup& tasks,
+    std::unique_ptr<runtime::Stream> stream,
+    Line& line
 )
-    : world_(world), tasks_(tasks), stream_(std::move(stream)), changed_(world.waits()) {
+    : world_(world),
+      tasks_(tasks),
+      stream_(std::move(stream)),
+      line_(line),
+      changed_(world.waits()) {
     tasks_.on_stop([this] { close(); });
     tasks_.spawn([this] { return write_loop(); });
 }
 
-// A large frame on a slow line may take longer than the timeout, so each read has its own.
-Task<Status> SocketFrames::fill_while_alive(MutableByteView into, Instant deadline) {
-    while (!into.empty()) {
-        const Instant limit = std::min(deadline, world_.now() + *idle_timeout_);
-        SEALANE_CO_TRY(const std::size_t count, co_await stream_->read_some(into, limit));
-        into = into.subspan(count);
+// A large frame can take minutes on a slow line, so each read has its own timeout and counts at
+// once.
+Task<Status> SocketFrames::fill(MutableByteView into, Instant deadline) {
+    for (std::size_t got = 0; got < into.size();) {
+        const Instant limit =
+            idle_timeout_ ? std::min(deadline, world_.now() + *idle_timeout_) : deadline;
+        auto count = co_await stream_->read_some(into.subspan(got), limit);
+        if (!count && got > 0 && count.error().code() == ErrorCode::kEndOfStream)
+            co_return fail(ErrorCode::kConnectionReset, "the peer closed in the middle of a frame");
+        if (!count) co_return fail(std::move(count).error());
+        line_.bytes += static_cast<std::int64_t>(*count);
+        got += *count;
     }
     co_return Status{};
 }
 
 Task<Result<Frame>> SocketFrames::read(Instant deadline) {
+    while (true) {
+        if (decompressor_) {
+            SEALANE_CO_TRY(auto next, decompressor_->pop());
+            if (next && ++decompressed_frames_ % kFramesInOneTurn == 0)
+                co_await world_.waits().give_way();
+            if (next) co_return decode_frame(*std::move(next));
+        }
+        SEALANE_CO_TRY(BufferSlice body, co_await read_body(deadline));
+        if (!accepts_compression_ || !is_compressed_frame(body))
+            co_return decode_frame(std::move(body));
+        if (!decompressor_) decompressor_.emplace();
+        SEALANE_CO_CHECK(decompressor_->push(body));
+    }
+}
+
+Task<Result<BufferSlice>> SocketFrames::read_body(Instant deadline) {
     std::array<std::byte, kFrameLengthBytes> head;
     SEALANE_CO_CHECK(co_await fill(head, deadline));
     SEALANE_CO_TRY(const std::uint32_t size, announced_frame_size(head));
@@ -73,7 +126,7 @@ Task<Result<Frame>> SocketFrames::read(Instant deadline) {
     if (size <= kStep) {
         MutableBuffer body(size);
         SEALANE_CO_CHECK(co_await fill(body.view(), deadline));
-        co_return decode_frame(std::move(body).freeze());
+        co_return std::move(body).freeze();
     }
     BufferChain parts;
     for (std::size_t left = size; left > 0;) {
@@ -82,22 +135,60 @@ Task<Result<Frame>> SocketFrames::read(Instant deadline) {
         left -= part.size();
         parts.append(std::move(part).freeze());
     }
-    co_return decode_frame(parts.joined());
+    co_return parts.joined();
 }
 
 void SocketFrames::send(Frame frame) {
+    send_with_next(std::move(frame));
+    release();
+}
+
+void SocketFrames::release() {
+    is_due_ = !queue_.empty();
+    changed_.notify_all();
+}
+
+void SocketFrames::send_with_next(Frame frame) {
     if (broken_) return;
+    if (const auto* hello = std::get_if<Hello>(&frame))
+        accepts_compression_ = hello->accepts_compression;
     auto encoded = encode_frame(frame);
     if (!encoded || queued_bytes_ + encoded->size() > kMaxQueuedBytes) {
         close();
         return;
     }
     queued_bytes_ += encoded->size();
-    queue_.append(*encoded);
-    changed_.notify_all();
+    waiting_bytes_ += encoded->size();
+    const bool is_compressible =
+        compressor_ && encoded->size() <= kMostDecompressedBytes && !has_compressed_batches(frame);
+    if (queue_.empty() || queue_.back().is_compressible != is_compressible ||
+        queue_.back().frames.size() + encoded->size() > kMostDecompressedBytes)
+        queue_.emplace_back().is_compressible = is_compressible;
+    queue_.back().frames.append(*encoded);
+    if (const auto* data = std::get_if<Data>(&frame))
+        queue_.back().record_bytes += data->records.size();
+}
+
+Result<BufferChain> SocketFrames::take_queue() {
+    is_due_ = false;
+    waiting_bytes_ = 0;
+    BufferChain bytes;
+    for (Run& run : std::exchange(queue_, {})) {
+        if (run.is_compressible && line_.compression.compresses(world_.now(), run.frames.size())) {
+            SEALANE_TRY(BufferSlice compressed, compressor_->compress(run.frames));
+            line_.compression.on_compressed(run.frames.size(), compressed.size());
+            run.frames = std::move(compressed);
+        }
+        bytes.append(run.frames);
+        overhead_ -= static_cast<std::int64_t>(run.record_bytes);
+    }
+    overhead_ += static_cast<std::int64_t>(bytes.size());
+    line_.bytes += static_cast<std::int64_t>(bytes.size());
+    return bytes;
 }
 
 Task<void> SocketFrames::flush(Instant deadline) {
+    release();
     while (!broken_ && queued_bytes_ > 0 && world_.now() < deadline)
         co_await changed_.wait_until(deadline);
 }
@@ -110,15 +201,16 @@ void SocketFrames::close() {
 
 Task<void> SocketFrames::write_loop() {
     while (!tasks_.stopping() && !broken_) {
-        if (queue_.empty()) {
+        if (!is_due_) {
             co_await changed_.wait_until(Instant::never());
             continue;
         }
-        BufferChain now = std::exchange(queue_, {});
-        const std::size_t size = now.size();
+        const std::size_t size = waiting_bytes_;
+        auto now = take_queue();
+        if (!now) co_return close();
         if (drained_ != nullptr) drained_->notify_all();
         const Status written =
-            co_await stream_->write(std::move(now), world_.now() + kWritePatience);
+            co_await stream_->write(*std::move(now), world_.now() + kWritePatience);
         queued_bytes_ -= size;
         if (!written) close();
         changed_.notify_all();
@@ -174,12 +266,12 @@ std::pair<NearEnd, NearEnd> join_near(runtime::WaitQueue& waits) {
 }
 
 std::unique_ptr<FrameStream> frames_over(
-    runtime::World& world, runtime::TaskGroup& tasks, Meeting meeting
+    runtime::World& world, runtime::TaskGroup& tasks, Meeting meeting, Line& line
 ) {
     if (auto* near = std::get_if<NearEnd>(&meeting))
         return std::make_unique<NearFrames>(tasks, std::move(*near));
     auto& stream = std::get<std::unique_ptr<runtime::Stream>>(meeting);
-    return std::make_unique<SocketFrames>(world, tasks, std::move(stream));
+    return std::make_unique<SocketFrames>(world, tasks, std::move(stream), line);
 }
 
 }  // namespace sealane::mirror

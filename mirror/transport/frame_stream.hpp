@@ -7,6 +7,7 @@
 #include "common/runtime/event.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
+#include "mirror/transport/compression_choice.hpp"
 #include "mirror/transport/frames.hpp"
 
 #include <deque>
@@ -25,6 +26,18 @@ inline constexpr Duration kSilence = std::chrono::seconds(20);
 inline constexpr Duration kQuickPingEvery = std::chrono::milliseconds(250);
 inline constexpr Duration kQuickSilence = std::chrono::milliseconds(1250);
 
+// How often a connection without other traffic is pinged. That keeps firewalls and NAT gateways
+// from dropping it, and shows that it works. The line of an intermittent site is often metered.
+[[nodiscard]] constexpr Duration keepalive_interval(bool is_intermittent) {
+    return std::chrono::seconds(is_intermittent ? 10 : 5);
+}
+
+// What the connections of one side of a link share.
+struct Line {
+    std::int64_t bytes = 0;  // of frames in both directions, after compression
+    CompressionChoice compression;
+};
+
 class FrameStream {
  public:
     virtual ~FrameStream() = default;
@@ -34,6 +47,13 @@ class FrameStream {
     virtual void set_idle_timeout(Duration /*timeout*/) {}
     // After a failure does nothing: read() then tells.
     virtual void send(Frame frame) = 0;
+    // The same, but the frame may wait for the next send(), and share its packet.
+    virtual void send_with_next(Frame frame) { send(std::move(frame)); }
+    // Compresses what is sent from now on. The peer's Hello must have accepted that.
+    virtual void compress() {}
+    // The bytes written since the last call, less the record bytes in them. With compression the
+    // result can be negative.
+    [[nodiscard]] virtual std::int64_t take_overhead() { return 0; }
     // Waits until what is queued has been handed over, or the stream broke.
     [[nodiscard]] virtual runtime::Task<void> flush(Instant deadline) = 0;
     // What is queued behind the write in progress. `drained` is notified when that shrinks; null
@@ -62,9 +82,10 @@ struct NearEnd {
 // How two halves have met.
 using Meeting = std::variant<std::unique_ptr<runtime::Stream>, NearEnd>;
 
-// `tasks` is stopped and joined before the stream is destroyed; its stop closes the stream.
+// `tasks` is stopped and joined before the stream is destroyed; its stop closes the stream. `line`
+// outlives it.
 [[nodiscard]] std::unique_ptr<FrameStream> frames_over(
-    runtime::World& world, runtime::TaskGroup& tasks, Meeting meeting
+    runtime::World& world, runtime::TaskGroup& tasks, Meeting meeting, Line& line
 );
 
 }  // namespace sealane::mirror

@@ -24,6 +24,7 @@
 // Barrier and BarrierReached serve Kafka Connect's offset topics, if Hello says that it knows them.
 // Changes and ChangesApplied serve a synchronous pair, when asked for in Hello.
 // Offer precedes Hello if the source side dials. Watermark is sent when asked for in Hello.
+// Type 61 holds other frames in compressed form (frame_compression.hpp), if Hello accepts that.
 // Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
 // Types 73 and 74 open a site call (common/link/site_frames.hpp) instead of a session.
 //
@@ -61,9 +62,12 @@ struct Credit {
     static constexpr auto kSchema = frame_schema("Credit", 3);
     std::int64_t bytes = 0;
     Route route = {};
+    // A receipt: all record bytes that have arrived on the channel's data connections. 0: none.
+    std::int64_t received = 0;
     static void fields(auto& io, auto& m) {
         io.field("Bytes", m.bytes, kafka::Since{0});
         io.field("Route", m.route, kafka::Since{0}, kafka::Tagged{80});
+        io.field("Received", m.received, kafka::Since{0}, kafka::Tagged{100});
     }
     friend bool operator==(const Credit&, const Credit&) = default;
 };
@@ -487,11 +491,13 @@ struct StoredTo {
 // The target side sends its own limit. The source side enforces the lower of the two limits, and
 // reports that one.
 struct Bandwidth {
-    std::int64_t limit = -1;  // bytes per second; 0: none; -1: not stated
-    bool throttled = false;   // records are waiting because of the limit
+    std::int64_t limit = -1;    // bytes per second; 0: none; -1: not stated
+    bool throttled = false;     // records are waiting because of the limit
+    bool is_congested = false;  // as in RecordFeed
     static void fields(auto& io, auto& m) {
         io.field("Limit", m.limit, kafka::Since{0});
         io.field("Throttled", m.throttled, kafka::Since{0});
+        io.field("IsCongested", m.is_congested, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const Bandwidth&, const Bandwidth&) = default;
 };

@@ -84,6 +84,11 @@ struct Hello {
     // If the pair of `pair_links` has a far standby: its links, and whether it is the one called.
     std::vector<std::string> far_links = {};
     bool calls_far_standby = false;
+    bool accepts_compression = false;  // of the frames that the source side sends
+    bool sends_receipts = false;       // as in Credit
+    // The longest pause between pings that the target side accepts, if either site is intermittent.
+    std::int32_t slow_heartbeat_ms = 0;
+    bool has_intermittent_source = false;
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -118,6 +123,12 @@ struct Hello {
         io.field("KnowsBarriers", m.knows_barriers, kafka::Since{0}, kafka::Tagged{964});
         io.field("FarLinks", m.far_links, kafka::Since{0}, kafka::Tagged{990});
         io.field("CallsFarStandby", m.calls_far_standby, kafka::Since{0}, kafka::Tagged{991});
+        io.field("AcceptsCompression", m.accepts_compression, kafka::Since{0}, kafka::Tagged{1000});
+        io.field("SendsReceipts", m.sends_receipts, kafka::Since{0}, kafka::Tagged{1001});
+        io.field("SlowHeartbeatMs", m.slow_heartbeat_ms, kafka::Since{0}, kafka::Tagged{1002});
+        io.field(
+            "HasIntermittentSource", m.has_intermittent_source, kafka::Since{0}, kafka::Tagged{1003}
+        );
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -192,6 +203,8 @@ struct Welcome {
     std::vector<Uuid> source_topic_ids = {};
     // From a far standby with another ID than its failback link knows: what its far link has bound.
     std::vector<kafka::MirrorLinkTopic> copied_topics = {};
+    bool wants_receipts = false;
+    std::int32_t slow_heartbeat_ms = 0;  // as in Hello; 0: both sides ping as usual
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -220,6 +233,8 @@ struct Welcome {
         io.field("StaysOpen", m.stays_open, kafka::Since{0}, kafka::Tagged{568});
         io.field("SourceTopicIds", m.source_topic_ids, kafka::Since{0}, kafka::Tagged{990});
         io.field("CopiedTopics", m.copied_topics, kafka::Since{0}, kafka::Tagged{991});
+        io.field("WantsReceipts", m.wants_receipts, kafka::Since{0}, kafka::Tagged{1001});
+        io.field("SlowHeartbeatMs", m.slow_heartbeat_ms, kafka::Since{0}, kafka::Tagged{1002});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };

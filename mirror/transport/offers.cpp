@@ -11,8 +11,6 @@ namespace sealane::mirror {
 using runtime::Task;
 
 namespace {
-// It keeps the entry of a NAT gateway alive, and lets the source side notice a dead connection.
-constexpr Duration kPingSpareEvery = 5s;
 constexpr std::size_t kMostSpares = 16;  // a domain has no more mirrors
 // A site that is online dials again within 5 s.
 constexpr Duration kSiteDialsWithin = 6s;
@@ -58,8 +56,8 @@ void OfferCall::stop() {
     if (stream_) stream_->close();
 }
 
-OfferedStreams::OfferedStreams(runtime::World& world, runtime::TaskGroup& tasks)
-    : world_(world), tasks_(tasks), changed_(world.waits()) {
+OfferedStreams::OfferedStreams(runtime::World& world, runtime::TaskGroup& tasks, Duration keepalive)
+    : world_(world), tasks_(tasks), keepalive_(keepalive), changed_(world.waits()) {
     tasks_.on_stop([this] {
         for (const auto& spare : spares_) spare->stream->close();
         for (const auto& relay : relays_) relay->close();
@@ -84,7 +82,7 @@ void OfferedStreams::add(const Offer& offer, std::unique_ptr<runtime::Stream> st
 }
 
 Task<void> OfferedStreams::keep_alive(std::shared_ptr<Spare> spare) {
-    while (co_await tasks_.sleep(kPingSpareEvery) && spare->stream) {
+    while (co_await tasks_.sleep(keepalive_) && spare->stream) {
         spare->is_pinging = true;
         const Status sent =
             co_await write_greeting(*spare->stream, Ping{}, world_.now() + kPatience);

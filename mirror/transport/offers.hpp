@@ -39,7 +39,8 @@ class OfferCall {
 // For the target side: the spare connections that the link port has admitted.
 class OfferedStreams {
  public:
-    OfferedStreams(runtime::World& world, runtime::TaskGroup& tasks);
+    // A spare connection is pinged every `keepalive`.
+    OfferedStreams(runtime::World& world, runtime::TaskGroup& tasks, Duration keepalive);
     void add(const Offer& offer, std::unique_ptr<runtime::Stream> stream);
     // The connections of one turn lead to the same mirror. A new turn prefers another mirror.
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> take(
@@ -69,6 +70,7 @@ class OfferedStreams {
 
     runtime::World& world_;
     runtime::TaskGroup& tasks_;
+    Duration keepalive_;
     runtime::Event changed_;
     std::vector<std::shared_ptr<Spare>> spares_;  // the oldest first
     std::vector<std::shared_ptr<Relay>> relays_;  // also those that are being refused

@@ -8,7 +8,6 @@ namespace {
 
 constexpr std::size_t kStripeQueueBytes = 128U << 10U;
 constexpr Duration kSlowStripe = 4s;
-constexpr std::size_t kLeastFrameCost = 60;  // less than the header of a batch
 
 std::int64_t sequence_of(const Frame& frame) {
     if (const auto* data = std::get_if<Data>(&frame)) return data->sequence;
@@ -17,14 +16,14 @@ std::int64_t sequence_of(const Frame& frame) {
     return -1;
 }
 
-std::int64_t cost_of(const Frame& frame) {
-    std::size_t bytes = 0;
-    if (const auto* data = std::get_if<Data>(&frame)) bytes = data->records.size();
-    if (const auto* stopped = std::get_if<Stopped>(&frame)) bytes = stopped->detail.size();
-    return static_cast<std::int64_t>(std::max(bytes, kLeastFrameCost));
-}
-
 }  // namespace
+
+// Compression makes any field cheap to send, so all of them count.
+std::int64_t prepare_to_hold(Frame& frame) {
+    if (auto* const data = std::get_if<Data>(&frame)) data->records = data->records.trimmed();
+    const auto encoded = encode_frame(frame);
+    return static_cast<std::int64_t>(sizeof(frame) + (encoded ? encoded->size() : kMaxFrameBytes));
+}
 
 bool StripeSender::add(FrameStream& stream) {
     if (is_closed_ || streams_.size() == kMostDataConnections) return false;
@@ -46,8 +45,18 @@ void StripeSender::close() {
 
 FrameStream* StripeSender::with_room() const {
     for (std::size_t i = 0; i < std::min(usable_, streams_.size()); ++i)
-        if (streams_[i]->waiting_bytes() < kStripeQueueBytes) return streams_[i];
+        if (streams_[i]->waiting_bytes() < queue_bytes_) return streams_[i];
     return nullptr;
+}
+
+void StripeSender::set_frame_bytes(std::size_t bytes) {
+    queue_bytes_ = std::clamp<std::size_t>(bytes, 1, kStripeQueueBytes);
+}
+
+std::int64_t StripeSender::take_overhead() {
+    std::int64_t bytes = 0;
+    for (FrameStream* stream : streams_) bytes += stream->take_overhead();
+    return bytes;
 }
 
 void StripeSender::adapt(Duration waited) {
@@ -64,10 +73,11 @@ void StripeSender::send_numbered(Frame frame) {
 
 Status StripeReceiver::push(Frame frame) {
     const std::int64_t sequence = sequence_of(frame);
-    held_bytes_ += cost_of(frame);
+    const std::int64_t cost = sequence > next_ ? prepare_to_hold(frame) : 0;
+    held_bytes_ += cost;
     if (held_bytes_ - kMaxFrameBytes > credit_)
         return fail(ErrorCode::kMalformed, "the source side has exceeded its credit");
-    if (sequence < next_ || !held_.emplace(sequence, std::move(frame)).second)
+    if (sequence < next_ || !held_.emplace(sequence, Held{std::move(frame), cost}).second)
         return fail(ErrorCode::kMalformed, "an unexpected frame on a data connection");
     return {};
 }
@@ -76,8 +86,8 @@ std::optional<Frame> StripeReceiver::pop() {
     auto next = held_.extract(next_);
     if (next.empty()) return std::nullopt;
     ++next_;
-    held_bytes_ -= cost_of(next.mapped());
-    return std::move(next.mapped());
+    held_bytes_ -= next.mapped().cost;
+    return std::move(next.mapped().frame);
 }
 
 }  // namespace sealane::mirror

@@ -12,6 +12,9 @@ namespace sealane::mirror {
 
 inline constexpr std::size_t kMostDataConnections = 64;  // of one channel
 
+// Releases what a received frame does not need of its buffer, and returns the memory that it takes.
+[[nodiscard]] std::int64_t prepare_to_hold(Frame& frame);
+
 // Prefers the earliest connections, so that a light load keeps one congestion window open.
 class StripeSender {
  public:
@@ -25,6 +28,10 @@ class StripeSender {
 
     // Records wait for this in their fair queue, and not in a connection.
     [[nodiscard]] bool has_room() const { return with_room() != nullptr; }
+    // A connection has room while less than a frame of this size waits in it.
+    void set_frame_bytes(std::size_t bytes);
+    // As in FrameStream, of all connections.
+    [[nodiscard]] std::int64_t take_overhead();
     // Call with the time that each Data frame has waited for room. On a very slow line, parallel
     // frames would only delay each other, so fewer connections are used.
     void adapt(Duration waited);
@@ -41,7 +48,8 @@ class StripeSender {
     runtime::Event& drained_;
     std::vector<FrameStream*> streams_;
     std::size_t usable_ = 1;
-    std::vector<Frame> early_;  // sent before the first connection has arrived
+    std::size_t queue_bytes_ = 1;  // of one connection
+    std::vector<Frame> early_;     // sent before the first connection has arrived
     std::int64_t next_ = 0;
     bool is_closed_ = false;
 };
@@ -58,8 +66,13 @@ class StripeReceiver {
     [[nodiscard]] std::optional<Frame> pop();
 
  private:
+    struct Held {
+        Frame frame;
+        std::int64_t cost = 0;
+    };
+
     std::int64_t credit_;
-    std::map<std::int64_t, Frame> held_;
+    std::map<std::int64_t, Held> held_;
     std::int64_t held_bytes_ = 0;
     std::int64_t next_ = 0;
 };

@@ -11,7 +11,7 @@
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/link_shares.hpp"
 #include "mirror/link/run_splitter.hpp"
-#include "mirror/transport/frames.hpp"
+#include "mirror/transport/frame_compression.hpp"
 
 #include <cstdint>
 
@@ -30,6 +30,33 @@ void frame(const BufferSlice& bytes) {
     SEALANE_ASSERT(again.has_value());
     const auto repeated = mirror::encode_frame(*again);
     SEALANE_ASSERT(repeated.has_value() && repeated->joined().text() == encoded->joined().text());
+}
+
+// Returns the types and bodies of the frames that the decompressor yields.
+BufferChain decompressed(mirror::FrameDecompressor& decompressor, const BufferSlice& bytes) {
+    BufferChain bodies;
+    if (!decompressor.push(bytes)) return bodies;
+    for (auto next = decompressor.pop(); next && *next; next = decompressor.pop()) {
+        frame(**next);
+        bodies.append(**next);
+    }
+    SEALANE_ASSERT(bodies.size() < mirror::kMostDecompressedBytes);
+    return bodies;
+}
+
+// The bytes as the first part of a stream, as a later part, and as what a sender compresses.
+void compressed_frames(const BufferSlice& bytes) {
+    mirror::FrameDecompressor first;
+    (void)decompressed(first, bytes);
+    mirror::Data data;
+    data.records = bytes;
+    const BufferSlice plain = mirror::encode_frame(data).value().joined();
+    if (plain.size() > mirror::kMostDecompressedBytes) return;
+    const auto part = mirror::FrameCompressor().compress(plain);
+    mirror::FrameDecompressor later;
+    const BufferChain again = decompressed(later, part.value().from(mirror::kFrameLengthBytes));
+    SEALANE_ASSERT(again.joined() == plain.from(mirror::kFrameLengthBytes));
+    (void)decompressed(later, bytes);
 }
 
 void site_frame(const BufferSlice& bytes, auto decode) {
@@ -80,6 +107,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     const std::string_view text(reinterpret_cast<const char*>(bytes), size);
     const BufferSlice all = BufferSlice::copy_of(text);
     frame(all);
+    compressed_frames(all);
     site_frame(all, client::site_call_in);
     site_frame(all, client::site_reply_in);
     if (const auto offer = mirror::offer_in(all))

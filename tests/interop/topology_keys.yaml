@@ -93,6 +93,7 @@ pair:
       lease: 20s
       queue_bytes: 8MiB
       connections: 3
+      compression: false
       replication_factor: 1
       bandwidth: 5MiB/s
       topic_config: {override: {retention.ms: 5000}}
@@ -109,7 +110,7 @@ asynchronous pair:
   pairs:
     - {name: main, clusters: [east, west], topics: ["*"], clients: {tls: none, advertised: "k{id}.{cluster}.example"},
        on_isolation: stop, on_gap: ledger, standby: true, linger: 5ms, schemas: import}
-  mirrors: [{domain: east, host: m1}]
+  mirrors: [{domain: east, host: m1, rack: a}]
 
 far standby:
   version: 1
@@ -136,7 +137,7 @@ links:
   crossings:
     - {from: east, to: west, topics: [orders], why: standby, acls: true}
     - {from: east, to: hub, topics: ["logs*", users, people, table], why: reports, schemas: true}
-    - {from: west, to: hub, topics: [secret], why: reports, records: [{key: drop}]}
+    - {from: west, to: hub, topics: [secret], why: reports, records: [{key: drop}], compression: false}
   links:
     - name: standby
       from: east
@@ -156,6 +157,7 @@ links:
       linger: 5ms
       queue_bytes: 8MiB
       connections: 3
+      compression: false
       topic_config: {override: {retention.ms: 5000}, exclude: [segment.ms], follow_retention: true}
       replication_factor: 1
       bandwidth: 5MiB/s

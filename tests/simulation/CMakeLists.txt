@@ -29,7 +29,7 @@ sealane_test(simulation_plan_test
     SOURCES pair_face_test.cpp plan_test.cpp record_checks_test.cpp reference_model_test.cpp replica_watch_test.cpp
             transaction_ledger_test.cpp accidents_test.cpp
     DEPS sealane_simulation_scenario)
-sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
+sealane_test(simulation_scale_test SOURCES scale_test.cpp line_test.cpp mirror_hosts_test.cpp
     DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
 sealane_test_library(sealane_simulation_accidents
     SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp

@@ -16,12 +16,16 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <cstring>
+
 namespace sealane::simulation {
 
 struct ScalePlan {
     std::string flows;  // the topology's `links` or `pairs`
     int brokers = 1;    // of each site: alpha1, alpha2, ...
     int mirrors = 1;    // likewise: m-alpha1, m-alpha2, ...
+    // Texts of the file, each with its replacement.
+    std::vector<std::pair<std::string, std::string>> edits = {};
 
     static std::string link(const std::string& settings = "kind: replica") {
         return "links: [{from: alpha, to: beta, topics: [shop.*], " + settings + "}]\n";
@@ -47,7 +51,9 @@ struct ScalePlan {
                     fmt::format("m-{}{}", site, i)
                 );
         }
-        return text + domains + clusters + hosts + flows;
+        text += domains + clusters + hosts + flows;
+        for (const auto& [from, to] : edits) text.replace(text.find(from), from.size(), to);
+        return text;
     }
 };
 
@@ -122,18 +128,31 @@ class ScaleSites {
         return all;
     }
 
+    // A link compresses its frames, so only random bytes fill a line. Small records have none.
+    enum class Content : std::uint8_t { kRandom, kQuarterRandom };
     [[nodiscard]] Step write(
-        std::string cluster, Partitions partitions, int records = 1, std::size_t size = 10
+        std::string cluster,
+        Partitions partitions,
+        int records = 1,
+        std::size_t size = 10,
+        Content content = Content::kRandom
     ) {
         return [=, this](Pool& pool) -> runtime::Task<Status> {
             client::ClusterClient& client = **pool.get(cluster);
             client::Producer producer(client, {});
-            const auto record =
-                kafka::text_record(std::nullopt, std::string(size, 'x'), pool.world().wall());
+            const auto record = [&] {
+                std::string value(size, 'x');
+                const std::size_t random = content == Content::kRandom ? size : size / 4;
+                for (std::size_t at = 0; size >= 1000 && at + 8 <= random; at += 8) {
+                    const std::uint64_t bits = values_.next();
+                    std::memcpy(&value[at], &bits, sizeof(bits));
+                }
+                return kafka::text_record(std::nullopt, value, pool.world().wall());
+            };
             for (int i = 0; i < records; ++i)
                 for (const TopicPartition& to : partitions)
                     EXPECT_TRUE(
-                        co_await producer.enqueue(to.topic, to.partition, record, now() + 60s)
+                        co_await producer.enqueue(to.topic, to.partition, record(), now() + 60s)
                     );
             const Status done = co_await producer.flush(now() + 60s);
             co_await producer.stop();
@@ -228,6 +247,7 @@ class ScaleSites {
     }
 
     int jobs_ = 0;
+    Rng values_{1};
 };
 
 }  // namespace sealane::simulation

@@ -118,6 +118,8 @@ struct LinkStatus {
     // As the mirror of the target reports them.
     std::optional<std::int64_t> bandwidth_limit;  // bytes per second
     std::optional<bool> throttled;
+    std::optional<std::int64_t> line_rate;    // bytes per second between the mirrors
+    std::optional<std::int64_t> catch_up_ms;  // until the backlog is replicated; 0: the link is OK
     std::vector<std::string> warnings;
     std::vector<std::string> tls_warnings;  // those of them about the TLS files of a mirror
     // Topics that were deleted at the source while the link replicates others. Their copies remain,

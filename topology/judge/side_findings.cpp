@@ -27,7 +27,9 @@ void take_lag(const SideReport& report, LinkStatus& status) {
     status.last_lag_age_ms = age;
 }
 
-void take_bandwidth_limit(const SideReport& report, LinkStatus& status) {
+void take_line(const SideReport& report, LinkStatus& status) {
+    status.line_rate = report.line_rate;
+    status.catch_up_ms = report.catch_up_ms;
     if (!report.throttled) return;
     status.bandwidth_limit = report.bandwidth_limit;
     status.throttled = report.throttled;
@@ -37,6 +39,13 @@ void take_bandwidth_limit(const SideReport& report, LinkStatus& status) {
              "",
              "throttled to " + config::format_bytes(*status.bandwidth_limit) + "/s"}
         );
+}
+
+// The clusters show how many records wait, but only the mirror knows for how long.
+void take_lagging_verdict(const SideReport& report, LinkStatus& status) {
+    if (status.verdict == LinkHealth::kOk && report.verdict == LinkHealth::kLagging &&
+        report.lag_ms > 0 && status.lag() > 0)
+        status.add({FindingKind::kLagging});
 }
 
 // A mirror cannot tell a deleted topic from one that ACLs hide from it. The operator, who still
@@ -119,7 +128,10 @@ void judge_side_report(const SideReport& report, LinkStatus& status) {
     if (!should_move(status) && known != LinkHealth::kStalled && !is_stopped) return;
     if (!is_stopped) {
         take_lag(report, status);
-        if (report.role == "producer") take_bandwidth_limit(report, status);
+        if (report.role == "producer") {
+            take_line(report, status);
+            take_lagging_verdict(report, status);
+        }
         add_mirror_warnings(report, status);
     }
     // One remedy, such as on_gap: ledger, can accept the losses of several causes at once.

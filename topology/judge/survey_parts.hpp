@@ -46,6 +46,8 @@ struct SideReport {
     std::optional<bool> connected;
     std::optional<bool> throttled;
     std::optional<std::int64_t> bandwidth_limit;
+    std::optional<std::int64_t> line_rate;
+    std::optional<std::int64_t> catch_up_ms;
     std::optional<std::int64_t> lag_ms;
     bool lag_may_be_older = false;
     std::optional<std::int64_t> last_lag_ms;

@@ -123,6 +123,8 @@ BOOST_DESCRIBE_STRUCT(
      connected,
      throttled,
      bandwidth_limit,
+     line_rate,
+     catch_up_ms,
      lag_ms,
      lag_may_be_older,
      last_lag_ms,

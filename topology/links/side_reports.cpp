@@ -51,6 +51,8 @@ SideReport side_report_of(const boost::json::object& entry) {
     report.connected = reported_flag(entry, "connected");
     report.throttled = reported_flag(entry, "throttled");
     report.bandwidth_limit = number_of(entry, "bandwidth_limit");
+    report.line_rate = number_of(entry, "line_bytes_per_second");
+    report.catch_up_ms = number_of(entry, "catch_up_ms");
     report.lag_ms = number_of(entry, "lag_ms");
     report.last_lag_ms = number_of(entry, "last_lag_ms");
     report.last_lag_records = number_of(entry, "last_lag_records");

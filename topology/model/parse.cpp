@@ -262,6 +262,7 @@ Crossing read_crossing(ObjectReader& r) {
     r.optional("acls", crossing.acls);
     r.optional("users", crossing.users);
     r.optional("schemas", crossing.schemas);
+    r.optional("compression", crossing.compression);
     const NameSet scope = NameSet::of(crossing.topics);
     crossing.records = config::read_record_rules(r, '_', {scope.include, scope.exclude});
     r.required("why", crossing.why, config::not_empty());
@@ -620,6 +621,7 @@ MirrorProcess read_mirror(ObjectReader& r) {
     mirror.admin_mark = r.mark_of("admin");
     r.optional("admin", mirror.admin);
     read_host(r, mirror.host);
+    r.optional("rack", mirror.rack, config::not_empty());
     r.optional("address", mirror.address);
     r.optional("advertised", mirror.advertised);
     r.each("volumes", [&mirror](ObjectReader& item) {

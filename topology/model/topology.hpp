@@ -189,6 +189,7 @@ struct Crossing {
     std::string why;
     Mark mark;
     config::RecordRules records = {};
+    bool compression = true;  // false: no link between the two domains compresses its frames
 };
 
 // A link of kind kBackup is a BackupLink, never a Link.
@@ -351,6 +352,7 @@ struct MirrorProcess {
     std::optional<HostPort> address;
     std::optional<HostPort> advertised;
     std::map<std::string, std::string> volumes = {};  // on Kubernetes: volume claims by mount path
+    std::string rack = {};  // it reads from a replica in this rack, where it can
     [[nodiscard]] std::optional<HostPort> reach() const;
 };
 

@@ -171,6 +171,14 @@ std::string source_dial_block(const Topology& topology, const Link& flow, LinkSi
            "\n    peer: " + quoted_peer(topology, flow.to) + "\n";
 }
 
+// A link's topics share one stream, so one crossing decides for all of them.
+bool forbids_compression(const Topology& topology, const Link& link) {
+    return std::ranges::any_of(topology.crossings, [&](const Crossing& one) {
+        return !one.compression && one.from.value == topology.domain_of(link.from.value) &&
+               one.to.value == topology.domain_of(link.to.value);
+    });
+}
+
 config::LinkOptionLines half_options(
     const Topology& topology, const Link& link, LinkSide role, bool has_two_mirrors
 ) {
@@ -178,6 +186,7 @@ config::LinkOptionLines half_options(
     auto options = static_cast<const config::DeclaredLinkOptions&>(link);
     if (!is_dialed_by_source(topology, link)) options.dial = config::Dial::kTarget;
     options.standby = has_two_mirrors || (producer && link.standby);
+    if (!producer && forbids_compression(topology, link)) options.compression = false;
     if (link.synchronous.include.empty()) options.degrade_after.reset();
     if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
     if (producer) options.topic_policy = policy_at_target(topology, link);
@@ -455,6 +464,7 @@ Result<std::string> render_mirror(
     out += "domain: " + yaml_quote(owner->name.value) + "\n";
     out += "data.dir: " + yaml_quote(resolved(data, options)) + "\n";
     out += "admin.address: " + yaml_quote(admin.to_string()) + "\n";
+    if (described && !process->rack.empty()) out += "rack: " + yaml_quote(process->rack) + "\n";
     if (!peer_domains(topology, domain).empty()) {
         out += "links:\n";
         if (described && process->address)

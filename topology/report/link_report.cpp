@@ -25,6 +25,10 @@ std::string lag_text(const LinkStatus& link) {
 
 namespace {
 
+boost::json::value number_json(const std::optional<std::int64_t>& number) {
+    return number ? boost::json::value(*number) : boost::json::value();
+}
+
 boost::json::value lease_json(const std::optional<LeaseStatus>& lease) {
     if (!lease) return nullptr;
     return boost::json::object{
@@ -52,8 +56,23 @@ std::string stranded_text(const StrandedGroup& group, const std::string& old_pri
            " than at the primary: check where its consumers connect";
 }
 
-std::string notes_on(const LinkStatus& link) {
+std::string backlog_note(const LinkStatus& link) {
+    if (link.verdict != LinkHealth::kLagging) return "";
     std::string text;
+    if (link.line_rate)
+        text = bytes_text(static_cast<double>(*link.line_rate)) + "/s on the line in the last 30 s";
+    if (link.catch_up_ms > 0) {
+        const auto left =
+            std::chrono::ceil<std::chrono::seconds>(std::chrono::milliseconds(*link.catch_up_ms));
+        text += text.empty() ? "" : "; ";
+        text += "the backlog will be replicated in about ";
+        text += left < 2min ? std::to_string(left.count()) + " s" : duration_text(left);
+    }
+    return text.empty() ? text : link.link + ": " + text + "\n";
+}
+
+std::string notes_on(const LinkStatus& link) {
+    std::string text = backlog_note(link);
     if (link.mirrors) text += link.link + ": " + mirrors_text(*link.mirrors) + "\n";
     if (link.lease && (!link.lease->fault || !link.has(*link.lease->fault)))
         text += link.link + ": " + link.lease->words + "\n";
@@ -144,9 +163,9 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"changed_by", link.changed_by},
             {"changed_at_ms", link.changed_at.ms},
             {"lag", link.lag_is_known ? boost::json::value(link.lag()) : boost::json::value()},
-            {"last_lag", link.last_lag ? boost::json::value(*link.last_lag) : boost::json::value()},
+            {"last_lag", number_json(link.last_lag)},
             {"last_lag_age_ms", link.last_lag_age_ms},
-            {"lag_ms", link.lag_ms ? boost::json::value(*link.lag_ms) : boost::json::value()},
+            {"lag_ms", number_json(link.lag_ms)},
             {"cause", link.cause},
             {"findings", status_findings_json(with_warnings(link.findings, link.warnings))},
             {"records_expired", link.expired},
@@ -157,11 +176,11 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"mirrors", std::move(mirrors)},
             {"acls", link.rights ? boost::json::value(*link.rights) : boost::json::value()},
             {"acls_trouble", link.rights_trouble},
-            {"bandwidth_limit",
-             link.bandwidth_limit ? boost::json::value(*link.bandwidth_limit) : boost::json::value()
-            },
+            {"bandwidth_limit", number_json(link.bandwidth_limit)},
             {"throttled",
              link.throttled ? boost::json::value(*link.throttled) : boost::json::value()},
+            {"line_bytes_per_second", number_json(link.line_rate)},
+            {"catch_up_ms", number_json(link.catch_up_ms)},
             {"deleted_topics", boost::json::array(link.deleted.begin(), link.deleted.end())},
             {"warnings", boost::json::array(link.warnings.begin(), link.warnings.end())},
             {"partitions", std::move(partitions)}

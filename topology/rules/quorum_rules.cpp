@@ -95,7 +95,34 @@ void judge_nameless_brokers(Judgement& judgement) {
     }
 }
 
+namespace {
+
+// The file does not say in which racks the brokers of an Apache Kafka cluster are.
+bool may_have_rack(const Cluster& cluster, const std::string& rack) {
+    return cluster.kind == ClusterKind::kKafka ||
+           std::ranges::count(cluster.brokers, rack, &Broker::rack) > 0;
+}
+
+void judge_mirror_racks(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const MirrorProcess& mirror : topology.mirrors) {
+        const auto is_near = [&mirror](const Cluster& cluster) {
+            return cluster.domain == mirror.domain.value && may_have_rack(cluster, mirror.rack);
+        };
+        if (mirror.rack.empty() || std::ranges::any_of(topology.clusters, is_near)) continue;
+        judgement.find(
+            mirror.domain.mark,
+            "mirror " + mirror.domain.value,
+            "no broker of its domain is in its rack " + mirror.rack + ", so it reads from leaders",
+            "name the rack of a broker, or remove the key"
+        );
+    }
+}
+
+}  // namespace
+
 void judge_racks(Judgement& judgement) {
+    judge_mirror_racks(judgement);
     for (const Cluster* cluster : clusters_of_several(judgement.topology())) {
         const bool any = std::ranges::any_of(cluster->brokers, [](const Broker& broker) {
             return !broker.rack.empty();

@@ -257,11 +257,11 @@ constexpr std::array kRules{
     Rule{
         "T028",
         kWarning,
-        "racks for some brokers only",
+        "racks that do not match",
         "Replicas are spread over racks. A broker without a rack counts as a rack of its own, "
-        "which "
-        "it may not be.",
-        "Name a rack for each broker of the cluster, or for none.",
+        "which it may not be. A mirror's rack has no effect unless a broker is in it.",
+        "Name a rack for each broker of the cluster, or for none, and use the same names for "
+        "mirrors.",
         judge_racks
     },
     Rule{

@@ -158,10 +158,14 @@ struct MirrorAppendRequest {
         PartitionId partition_index{};
         MirrorOrigin origin;
         std::vector<Run> runs;
+        // If another path has delivered all of these records, the target may store nothing, not
+        // even the new position. The mirror then sends them again.
+        bool may_defer = false;
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("Origin", m.origin, Since{0});
             io.field("Runs", m.runs, Since{0});
+            io.field("MayDefer", m.may_defer, Since{0}, Tagged{100});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };
@@ -209,12 +213,14 @@ struct MirrorAppendResponse {
         std::optional<std::string> error_message;
         Offset next_source_offset = kNoOffset;  // continue from here, whatever the error
         Offset high_watermark = kNoOffset;
+        bool is_deferred = false;  // as MayDefer allows
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("ErrorCode", m.error_code, Since{0});
             io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
             io.field("NextSourceOffset", m.next_source_offset, Since{0});
             io.field("HighWatermark", m.high_watermark, Since{0});
+            io.field("IsDeferred", m.is_deferred, Since{0}, Tagged{100});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };

@@ -150,6 +150,8 @@ struct LinkReport {
     std::int64_t bandwidth_limit = -1;  // bytes per second; 0 is no limit, and -1 is unknown
     bool throttled = false;
     std::string acl_trouble = {};
+    std::int64_t line_rate = -1;    // bytes per second between the mirrors; -1 is unknown
+    std::int64_t catch_up_ms = -1;  // until the backlog is replicated; -1 is unknown
     static void fields(auto& io, auto& m) {
         io.field("AtMs", m.at_ms, Since{0});
         io.field("Verdict", m.verdict, Since{0});
@@ -164,6 +166,8 @@ struct LinkReport {
         io.field("BandwidthLimit", m.bandwidth_limit, Since{0}, Tagged{5});
         io.field("Throttled", m.throttled, Since{0}, Tagged{6});
         io.field("AclTrouble", m.acl_trouble, Since{0}, Tagged{7});
+        io.field("LineRate", m.line_rate, Since{0}, Tagged{8});
+        io.field("CatchUpMs", m.catch_up_ms, Since{0}, Tagged{9});
     }
 };
 

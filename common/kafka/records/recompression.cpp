@@ -67,14 +67,20 @@ class Recompression::Encoder {
         return {};
     }
 
+    // Entropy coding saves a few dozen bytes of a small batch, and keeps a link from compressing it
+    // against other batches, which saves far more. Negative levels leave it out.
+    [[nodiscard]] int zstd_level() const {
+        constexpr std::size_t kSmallestEntropyCoded = 512;
+        const int level = how_.level.value_or(ZSTD_CLEVEL_DEFAULT);
+        return level == ZSTD_CLEVEL_DEFAULT && total_ < kSmallestEntropyCoded ? -1 : level;
+    }
+
     Status add_zstd(ByteView piece, bool is_first, bool is_last) {
         if (is_first) {
             constexpr int kWindowLog = 21;  // 2 MiB, which bounds the memory of the highest levels
             zstd_ = ZSTD_createCCtx();
             if (zstd_ == nullptr) return codec::broken("zstd", "no memory for the writer");
-            (void)ZSTD_CCtx_setParameter(
-                zstd_, ZSTD_c_compressionLevel, how_.level.value_or(ZSTD_CLEVEL_DEFAULT)
-            );
+            (void)ZSTD_CCtx_setParameter(zstd_, ZSTD_c_compressionLevel, zstd_level());
             (void)ZSTD_CCtx_setParameter(zstd_, ZSTD_c_windowLog, kWindowLog);
             (void)ZSTD_CCtx_setPledgedSrcSize(zstd_, total_);
         }

@@ -52,7 +52,7 @@ std::span<const Option> option_table() {
                           {"follow", "topic_config: {follow_retention: true}, alter_shared_topics: true"}}},
         {"line", {{"default"},
                   {"narrow", "bandwidth: 4KiB/s, connections: 1, queue_bytes: 1MiB"},
-                  {"lingering", "linger: 500ms"}}, "", kEditable},
+                  {"lingering", "linger: 500ms, compression: false"}}, "", kEditable},
         {"standby", {{"no"}, {"yes", "standby: true"}}, "", kEditable},
     };
     // clang-format on

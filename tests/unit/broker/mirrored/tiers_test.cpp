@@ -55,6 +55,7 @@ struct Tier {
             return waits ? fail(ErrorCode::kBusy) : Status{};
         };
         const RootPlan plan = plan_by_roots(index.roots(), asked, {is_compacted, may_skip}).value();
+        if (defers && plan.only_passes_duplicates()) return true;
         if (plan.append.runs.empty()) return plan.rest.has_value();
         const auto batches = assigned(append_bytes_of(asked.origin, plan.append.runs), end());
         std::vector<kafka::RecordBatchView> views;
@@ -119,6 +120,7 @@ struct Tier {
     std::vector<kafka::RecordBatch> log;
     Offset start{0};
     LeaderEpoch epoch{0};
+    bool defers = false;
     bool waits = false;
     bool is_compacted = false;
 };
@@ -166,6 +168,24 @@ TEST_F(Tiers, EachRecordArrivesOnceWhateverThePathAndTheRuns) {
     EXPECT_EQ(global.text(), "abX12cde");
     EXPECT_EQ(archive.text(), global.text());
     EXPECT_EQ(archive.root(seoul).arrived, 5);
+}
+
+TEST_F(Tiers, OnlyMereDuplicatesMayBeDeferred) {
+    global.defers = true;
+    const auto announcements_for = [this](const char* letter, Tier& first, Tier& second) {
+        seoul.produce(letter);
+        const Offset before = global.end();
+        for (Tier* region : {&first, &second}) {
+            region->pull(seoul);
+            global.pull(*region);
+        }
+        return global.end() - before - 1;
+    };
+    EXPECT_GT(announcements_for("a", east, west), 1) << "the second path must become known";
+    EXPECT_EQ(announcements_for("b", east, west), 1);
+    EXPECT_EQ(announcements_for("c", east, west), 1);
+    EXPECT_EQ(announcements_for("d", west, east), 1);
+    EXPECT_EQ(global.text(), "abcd");
 }
 
 TEST_F(Tiers, APathThatLacksRecordsWaitsForTheOther) {

@@ -56,6 +56,46 @@ TEST(PartitionCopy, MovesWhenTheTargetSaysSo) {
     EXPECT_EQ(copy.verdict(Instant{2}, {}), Verdict::kOk);
 }
 
+TEST(PartitionCopy, DeferredDuplicatesGoAgainWithEachNewRecordAndAtLastAlone) {
+    constexpr std::size_t kPart = 1U << 20U;
+    const PartitionCopy::Answer deferred{ErrorCode::kNone, "", Offset(0), true};
+    const Instant start = Instant{} + 1s;
+    PartitionCopy copy = reading();
+    ASSERT_TRUE(copy.allow_deferral(start, kPart, 5s));
+    ASSERT_EQ(copy.take(kPart).size(), 1U);
+    copy.on_data(start, data_of(1, {data_batch(10, 1)}, Offset(11)));
+    EXPECT_FALSE(copy.is_ready(start, kPart)) << "it would not continue the target's position";
+    copy.on_answer(start, deferred);
+    ASSERT_TRUE(copy.is_ready(start, kPart));
+    ASSERT_TRUE(copy.allow_deferral(start, kPart, 5s));
+    const auto again = copy.take(kPart);
+    ASSERT_EQ(again.size(), 2U);
+    EXPECT_EQ(again.front().base, Offset(0));
+    copy.on_answer(start + 1s, deferred);
+    EXPECT_EQ(copy.lag().records(), 11);
+    EXPECT_EQ(copy.release(), 0);
+    EXPECT_FALSE(copy.is_ready(start + 4s, kPart));
+    ASSERT_TRUE(copy.is_ready(start + 5s, kPart));
+    EXPECT_FALSE(copy.allow_deferral(start + 5s, kPart, 5s));
+    ASSERT_EQ(copy.take(kPart).size(), 2U);
+    copy.on_answer(start + 5s, {ErrorCode::kNone, "", Offset(11)});
+    EXPECT_EQ(copy.lag().records(), 0);
+    EXPECT_EQ(
+        copy.release(), static_cast<std::int64_t>(again[0].records.size() + again[1].records.size())
+    );
+}
+
+TEST(PartitionCopy, RunsThatAreDeferredAfterARestartAreDropped) {
+    PartitionCopy copy = reading();
+    ASSERT_TRUE(copy.allow_deferral(Instant{1}, 1U << 20U, 5s));
+    const auto runs = copy.take(1U << 20U);
+    copy.restart();
+    copy.on_answer(Instant{2}, {ErrorCode::kNone, "", Offset(0), true});
+    EXPECT_EQ(copy.queued_bytes(), 0U);
+    EXPECT_EQ(copy.release(), static_cast<std::int64_t>(runs[0].records.size()));
+    EXPECT_TRUE(copy.wants_position(Instant{2}));
+}
+
 TEST(PartitionCopy, AQueuedRunDoesNotKeepTheWholeFetchResponseAlive) {
     PartitionCopy copy = reading();
     const std::size_t before = buffer_bytes_in_use();

@@ -29,7 +29,8 @@ TEST(StripeReceiver, HoldsNoMoreThanTheCreditAndOneFrame) {
     StripeReceiver receiver(2 << 20);
     std::int64_t held = 0;
     while (held < 1000 && receiver.push(numbered(held + 1, records))) ++held;
-    EXPECT_EQ(held, 2 + (kMaxFrameBytes >> 20U));
+    EXPECT_EQ(held, 1 + (kMaxFrameBytes >> 20U))
+        << "each frame takes a little more than its records";
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "topology/report/link_report.hpp"
 
+#include "topology/judge/side_findings.hpp"
 #include "topology/links/mirror_word.hpp"
 
 #include <boost/json/parse.hpp>
@@ -66,6 +67,28 @@ TEST(LinkReport, ShowsTheLimitTheWarningsAndTheStartThatTheMirrorReports) {
     status.to = "b";
     add_mirror_word(topology, {{"b", "127.0.0.1:1"}}, starting, status);
     EXPECT_EQ(status.verdict, LinkHealth::kStarting);
+}
+
+TEST(LinkReport, FewRecordsThatWaitLongAreLagging) {
+    SideReport report;
+    report.role = "producer";
+    report.verdict = LinkHealth::kLagging;
+    report.lag_ms = 76'000;
+    report.line_rate = 200 << 10;
+    report.catch_up_ms = 86'200;
+    LinkStatus link = some_link();
+    link.partitions.push_back({{"logs", PartitionId(0)}, Offset(9000), Offset(9000)});
+    judge_side_report(report, link);
+    EXPECT_EQ(link.verdict, LinkHealth::kOk) << "the clusters show that it has caught up since";
+
+    link.partitions[0].next = Offset(8000);
+    judge_side_report(report, link);
+    EXPECT_EQ(link.verdict, LinkHealth::kLagging);
+    EXPECT_THAT(
+        link_status_text({link}),
+        HasSubstr("KiB/s on the line in the last 30 s; the backlog will be replicated in about 87 s"
+        )
+    );
 }
 
 }  // namespace

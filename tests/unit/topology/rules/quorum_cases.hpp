@@ -41,6 +41,16 @@ inline std::vector<Case> quorum_cases() {
          ),
          at + "75: warning[T028]: broker e1-2: names no rack, and others of its cluster do; name a "
               "rack for each broker, or for none\n"},
+        {"MirrorInTheRackOfNoBroker",
+         healthy_with("brokers: [{id: 1}]}", "brokers: [{id: 1, rack: z1}]}") +
+             "mirrors: [{domain: east, rack: zl}]\n",
+         "t.yaml:18:20: warning[T028]: mirror east: no broker of its domain is in its rack zl, so "
+         "it "
+         "reads from leaders; name the rack of a broker, or remove the key\n"},
+        {"MirrorInTheRackOfABroker",
+         healthy_with("brokers: [{id: 1}]}", "brokers: [{id: 1, rack: z1}]}") +
+             "mirrors: [{domain: east, rack: z1}]\n",
+         ""},
         {"BrokersWithoutCertificates",
          "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n  - name: c\n    domain: d\n"
          "    brokers:\n"
