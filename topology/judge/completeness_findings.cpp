@@ -42,6 +42,7 @@ std::optional<StatusFinding> judge_held_topic(
     }
     // A new topic is not complete for any time until the next report.
     if (topic.until_ms == kafka::kNeverComplete) return std::nullopt;
+    if (link.verdict == LinkHealth::kLagging && link.throttled != true) return std::nullopt;
     return StatusFinding{
         FindingKind::kCompletenessStalled,
         link.from,
@@ -75,7 +76,7 @@ StatusFindings judge_completeness(const LinkStatus& link, const Result<Completen
         };
     const CompletenessFacts& facts = *read;
     const kafka::RouteProgress& route = facts.route;
-    if (link.verdict != LinkHealth::kOk || route.heard_ms < 0) return {};
+    if (!link.runs() || route.heard_ms < 0) return {};
     const std::int64_t limit = standstill_ms(link, route);
     const std::string subject = "\"complete until\" of " + link.from;
     if (route.heard_ms < facts.read_at.ms - limit)

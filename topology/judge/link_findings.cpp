@@ -14,6 +14,7 @@ namespace sealane::topology {
 namespace {
 
 constexpr std::int64_t kLaggingRecords = 10'000;
+constexpr Duration kLaggingAge = std::chrono::seconds(10);
 
 std::string left_text(std::int32_t left_ms, const std::string& voter) {
     return (left_ms == 0 ? "none" : std::to_string((left_ms + 999) / 1000) + " s") + " from " +
@@ -245,6 +246,14 @@ void judge_skipped_records(LinkStatus& status) {
          count_text(status.expired) + " records expired in " + status.from +
              " before they were replicated"}
     );
+}
+
+void judge_age_of_lag(const Link& link, LinkStatus& status) {
+    const Duration age = std::chrono::milliseconds(status.lag_ms.value_or(0));
+    if (link.objectives.rpo || status.verdict != LinkHealth::kOk || status.lag() == 0 ||
+        age < kLaggingAge)
+        return;
+    status.add({FindingKind::kLagging, "", "the oldest record has waited " + duration_text(age)});
 }
 
 void judge_rpo(const Link& link, LinkStatus& status) {

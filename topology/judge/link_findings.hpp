@@ -21,6 +21,8 @@ void judge_link_topics(const Link& link, const LinkTopicFacts& facts, LinkStatus
 void judge_link_offsets(const Link& link, LinkStatus& status);
 void judge_link_state(LinkStatus& status);
 void judge_skipped_records(LinkStatus& status);
+// A link without an RPO objective becomes LAGGING if records wait for long, however few they are.
+void judge_age_of_lag(const Link& link, LinkStatus& status);
 // A running link becomes LAGGING if `lag_ms` exceeds the objective.
 void judge_rpo(const Link& link, LinkStatus& status);
 

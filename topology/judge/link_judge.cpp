@@ -250,6 +250,8 @@ class LinkJudge {
         judge_stored_report(inquiry_, link_, status_);
         if (const Link* const listed = topology_.find_link(status_.link))
             inquiry_.together([&] { judge_served_reports(inquiry_, *listed, status_); });
+        // Operations wait for the records themselves.
+        if (inquiry_.survey().depth >= SurveyDepth::kStatus) judge_age_of_lag(link_, status_);
         if (status_.verdict == LinkHealth::kOk && status_.lag() > 0 &&
             lacks_age_of_lag(inquiry_, status_)) {
             estimate_age_of_lag();
@@ -266,7 +268,7 @@ class LinkJudge {
             });
         };
         const Cluster* const source = topology_.find_cluster(status_.from);
-        if (status_.verdict != LinkHealth::kOk || status_.rests || source == nullptr ||
+        if (!status_.runs() || status_.rests || source == nullptr ||
             source->kind != ClusterKind::kKafka ||
             !(has_glob(link_.topics) || has_glob(link_.groups)))
             return;

@@ -41,13 +41,6 @@ void take_line(const SideReport& report, LinkStatus& status) {
         );
 }
 
-// The clusters show how many records wait, but only the mirror knows for how long.
-void take_lagging_verdict(const SideReport& report, LinkStatus& status) {
-    if (status.verdict == LinkHealth::kOk && report.verdict == LinkHealth::kLagging &&
-        report.lag_ms > 0 && status.lag() > 0)
-        status.add({FindingKind::kLagging});
-}
-
 // A mirror cannot tell a deleted topic from one that ACLs hide from it. The operator, who still
 // sees the topic, can.
 void judge_hidden_topics(const SideReport& report, LinkStatus& status) {
@@ -128,10 +121,7 @@ void judge_side_report(const SideReport& report, LinkStatus& status) {
     if (!should_move(status) && known != LinkHealth::kStalled && !is_stopped) return;
     if (!is_stopped) {
         take_lag(report, status);
-        if (report.role == "producer") {
-            take_line(report, status);
-            take_lagging_verdict(report, status);
-        }
+        if (report.role == "producer") take_line(report, status);
         add_mirror_warnings(report, status);
     }
     // One remedy, such as on_gap: ledger, can accept the losses of several causes at once.

@@ -43,8 +43,7 @@ Task<CompletenessByLink> read_completeness(
 ) {
     std::map<std::string, std::set<std::string>> by_target;
     for (const LinkStatus& link : links)
-        if (link.kind == LinkKind::kAggregate && link.verdict == LinkHealth::kOk &&
-            pool.silent(link.to) == nullptr &&
+        if (link.kind == LinkKind::kAggregate && link.runs() && pool.silent(link.to) == nullptr &&
             pool.topology().find_cluster(link.to)->kind == ClusterKind::kSealane)
             by_target[link.to].insert(link.link);
     CompletenessByLink all;

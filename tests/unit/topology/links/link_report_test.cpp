@@ -1,6 +1,6 @@
 #include "topology/report/link_report.hpp"
 
-#include "topology/judge/side_findings.hpp"
+#include "topology/judge/link_findings.hpp"
 #include "topology/links/mirror_word.hpp"
 
 #include <boost/json/parse.hpp>
@@ -70,19 +70,21 @@ TEST(LinkReport, ShowsTheLimitTheWarningsAndTheStartThatTheMirrorReports) {
 }
 
 TEST(LinkReport, FewRecordsThatWaitLongAreLagging) {
-    SideReport report;
-    report.role = "producer";
-    report.verdict = LinkHealth::kLagging;
-    report.lag_ms = 76'000;
-    report.line_rate = 200 << 10;
-    report.catch_up_ms = 86'200;
     LinkStatus link = some_link();
+    link.lag_ms = 76'000;
+    link.line_rate = 200 << 10;
+    link.catch_up_ms = 86'200;
     link.partitions.push_back({{"logs", PartitionId(0)}, Offset(9000), Offset(9000)});
-    judge_side_report(report, link);
+    judge_age_of_lag({}, link);
     EXPECT_EQ(link.verdict, LinkHealth::kOk) << "the clusters show that it has caught up since";
 
     link.partitions[0].next = Offset(8000);
-    judge_side_report(report, link);
+    Link patient;
+    patient.objectives.rpo = std::chrono::minutes(5);
+    judge_age_of_lag(patient, link);
+    EXPECT_EQ(link.verdict, LinkHealth::kOk);
+
+    judge_age_of_lag({}, link);
     EXPECT_EQ(link.verdict, LinkHealth::kLagging);
     EXPECT_THAT(
         link_status_text({link}),
