@@ -82,7 +82,7 @@ void collect_members(const LinkStatus& link, runtime::MetricSink& sink) {
 
 }  // namespace
 
-void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
+void collect_connection(const LinkStatus& link, runtime::MetricSink& sink) {
     const std::string name = label_of(link);
     sink.gauge(
         "sealane_mirror_link_connected",
@@ -97,6 +97,11 @@ void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
             number(link.line_bytes),
             {{"link", name}, {"role", link.role}}
         );
+}
+
+void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
+    const std::string name = label_of(link);
+    collect_connection(link, sink);
     if (link.role == "consumer") return collect_consumer(link, sink);
     collect_verdict(link, sink);
     collect_lag(link, sink);

@@ -284,6 +284,11 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     SEALANE_CO_CHECK(co_await local_settings_.add_to(topics, context_.world.now() + kPatience));
     SEALANE_CO_CHECK(co_await changes_.check_not_restored());
     if (pair_ && !pair_->word().writes) co_return Status{};
+    send_topics(std::move(topics));
+    co_return Status{};
+}
+
+void SourceSession::send_topics(Topics topics) {
     std::ranges::sort(topics.topics, {}, &Topics::Topic::name);
     told_topics_.clear();
     // A pair's standby only holds copies, whose ends the idle link to the primary has no use for.
@@ -297,7 +302,6 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     if (!id_.is_zero()) topics = reports_.encode(std::move(topics));
     const bool has_news = is_first || !topics.topics.empty() || !topics.removed.empty();
     send_report(std::move(topics), has_news);
-    co_return Status{};
 }
 
 // Also of partitions that are not read: a link that is paused or stopped falls behind as well. A

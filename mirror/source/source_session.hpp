@@ -88,6 +88,7 @@ class SourceSession {
     // Ends the session if what was just read may be from another cluster than the session's source.
     [[nodiscard]] Status check_source_id();
     [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);
+    void send_topics(Topics topics);
     // Stores a far standby's authority epoch, and responds with this cluster's role since then.
     [[nodiscard]] runtime::Task<void> serve_fence_call();
     [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);

@@ -181,6 +181,12 @@ Task<void> ProducerHalf::run() {
     }
 }
 
+void ProducerHalf::forget_session_reports() {
+    bandwidth_.reset();
+    trend_ = {};
+    unreadable_.clear();
+}
+
 Task<Status> ProducerHalf::run_session() {
     SEALANE_CO_CHECK(co_await register_target());
     if (board_.context.half.standby_is_quick && stands_by()) co_return co_await stand_by_apart();
@@ -239,9 +245,7 @@ Task<Status> ProducerHalf::run_session() {
             session.spawn([this, &session] { return rejoin_.loop(session); });
         status = co_await read_loop();
     }
-    bandwidth_.reset();
-    trend_ = {};
-    unreadable_.clear();
+    forget_session_reports();
     session.stop();
     co_await session.join();
     appender.abandon();

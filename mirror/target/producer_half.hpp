@@ -57,6 +57,7 @@ class ProducerHalf {
     // Connects again and again, each time with a new session.
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<Status> run_session();
+    void forget_session_reports();
     void on_joined();
     // Registers an aggregate link, which may have been renewed since the last session.
     [[nodiscard]] runtime::Task<Status> register_aggregate();
@@ -127,6 +128,7 @@ class ProducerHalf {
     void sample_trend();
     void add_trend(LinkStatus& status) const;
     void add_omissions(LinkStatus& status, Instant now) const;
+    void add_notices(LinkStatus& status, Instant now) const;
     void add_topics(LinkStatus& status) const;
     void add_partitions(LinkStatus& status, Instant now) const;
     [[nodiscard]] LagStatus lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)

@@ -341,6 +341,23 @@ void ProducerHalf::add_standby_role(LinkStatus& status) const {
     status.add({trouble ? Verdict::kStalled : Verdict::kStandby, std::move(role)});
 }
 
+void ProducerHalf::add_notices(LinkStatus& status, Instant now) const {
+    if (board_.link_state == kafka::kLinkRunning) {
+        add_omissions(status, now);
+        if (intake_ && intake_->schema_watch())
+            add_schema_findings(status, *intake_->schema_watch());
+        const std::string& notice = board_.direction.notice;
+        status.add(
+            board_.direction.awaits_rejoin
+                ? LinkFinding{Verdict::kStalled, notice, report_code::kAwaitsRejoin}
+                : LinkFinding{Verdict::kOk, notice}
+        );
+    }
+    status.add(
+        {Verdict::kOk, notice_, is_withheld_ ? report_code::kSourceWithholds : report_code::kOther}
+    );
+}
+
 LinkStatus ProducerHalf::status() const {
     const HalfConfig& half = board_.context.half;
     const Instant now = board_.world().now();
@@ -393,20 +410,7 @@ LinkStatus ProducerHalf::status() const {
         if (finding->verdict == Verdict::kStalled && finding->text != status.cause)
             status.warnings.push_back(finding->text);
     }
-    if (board_.link_state == kafka::kLinkRunning) {
-        add_omissions(status, now);
-        if (intake_ && intake_->schema_watch())
-            add_schema_findings(status, *intake_->schema_watch());
-        const std::string& notice = board_.direction.notice;
-        status.add(
-            board_.direction.awaits_rejoin
-                ? LinkFinding{Verdict::kStalled, notice, report_code::kAwaitsRejoin}
-                : LinkFinding{Verdict::kOk, notice}
-        );
-    }
-    status.add(
-        {Verdict::kOk, notice_, is_withheld_ ? report_code::kSourceWithholds : report_code::kOther}
-    );
+    add_notices(status, now);
     add_slowness(status);
     status.lag = lag_of(status, known, now);
     add_trend(status);

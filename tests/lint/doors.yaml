@@ -67,7 +67,7 @@ folders:
   broker/audit: {allow: [common/audit, common/base, common/identity, common/kafka, common/runtime, broker/api, broker/config, broker/peers]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime]}
-  mirror/transport: {allow: [common/schemas, common/base, common/identity, common/kafka, common/failover, common/link, common/runtime, mirror/config], external: [boost]}
+  mirror/transport: {allow: [common/schemas, common/base, common/identity, common/kafka, common/failover, common/link, common/runtime, mirror/config], external: [boost, codecs]}
   mirror/link: {allow: [common/audit, common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/offsets, mirror/transport], external: [boost, re2]}
   mirror/witness: {allow: [common/base, common/kafka, common/runtime, common/failover, common/link, mirror/link, mirror/transport], external: [boost]}
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.
