@@ -282,7 +282,9 @@ class RootPlanner {
         }
         const RootStretch stretch = stretch_at(root, run.base);
         const bool is_late = run.base < root.next && !stretch.has_arrived;
-        if (is_of_new_branch(root, place) || (is_late && rules_.is_compacted)) {
+        // A batch that compaction has emptied replaces no value, so nothing must follow it again.
+        const bool replaces_values = rules_.is_compacted && batch->record_count() > 0;
+        if (is_of_new_branch(root, place) || (is_late && replaces_values)) {
             const std::int8_t reason = is_late ? kafka::kRewound : kafka::kForked;
             const RootRun back{run.origin, kNoOffset, run.base, reason};
             announce(batch->base_offset(), batch->leader_epoch(), root, back);
