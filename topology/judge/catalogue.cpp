@@ -329,7 +329,8 @@ const std::vector<CatalogueRow> kRows{
     {kFarPrimary, "far-primary", {}, kProblem, Writes::kNo, 1,
      "The far standby has taken over from the pair.",
      "Point the applications to {}, or fail back"},
-    {kFarFenceLeft, "far-fence-left", {}, kProblem, Writes::kYes, 4,
+    // It ranks below the far standby's rejoin, after which that cluster's mirror lifts the fence.
+    {kFarFenceLeft, "far-fence-left", {}, kProblem, Writes::kYes, 5,
      "The far standby has fenced only the pair's standby.",
      "Check the mirrors of {} and of the far standby, and finish the failback"},
     {kSiteOffline, "site-offline", LinkHealth::kUnreachable, kInfo, Writes::kYes, 8,

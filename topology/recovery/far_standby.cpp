@@ -285,7 +285,13 @@ Task<void> release_pair_standby(ClusterPool& pool, const Link& link, Instant dea
     const Link* const far = reversed != nullptr ? reversed : &link;
     const auto other = from_other_cluster(pool.topology(), *far);
     if (!other) co_return;
-    const auto at_primary = co_await read_far_fence(pool, *far, far->from.value, deadline);
+    // The broker that answers may not have heard yet that the primary has just lifted its fence.
+    const Instant heard_by = std::min(deadline, pool.world().now() + 2s);
+    auto at_primary = co_await read_far_fence(pool, *far, far->from.value, deadline);
+    while (at_primary && !at_primary->topics.empty() && pool.world().now() < heard_by) {
+        co_await pool.world().sleep(100ms);
+        at_primary = co_await read_far_fence(pool, *far, far->from.value, deadline);
+    }
     const auto at_standby = co_await read_far_fence(pool, *far, other->from.value, deadline);
     if (at_primary && at_standby && at_primary->topics.empty() &&
         at_primary->authority_epoch >= at_standby->authority_epoch)
