@@ -35,7 +35,10 @@ bool add_current_link(
 boost::json::array warning_rows(const TopologyAnswer& answer, const OfferedCommands& commands) {
     boost::json::array rows;
     for (const auto& [name, cause] : answer.causes) {
-        if (cause.finding.row().urgency != kNeedsNoAction - 1) continue;
+        // A salvage ranks just above the other warnings.
+        if (cause.finding.row().urgency != kNeedsNoAction - 1 &&
+            cause.finding.kind != FindingKind::kSalvageWaiting)
+            continue;
         boost::json::object row{
             {"name", name}, {"code", cause.finding.row().code}, {"cause", cause.finding.text}
         };
