@@ -169,9 +169,9 @@ TEST(Scale, OnePartitionUsesAllConnections) {
     ScaleSites s({ScalePlan::link("kind: aggregate, connections: 4")});
     const auto one = s.stock("shop.bulk", 1, 1);
     s.sites.network().bytes_per_second["m-beta1"] = 400'000;
-    const double took = s.run("alpha", s.write("alpha", one, 160, kBulkRecord)) + s.catch_up(one);
-    EXPECT_GT(shown("times one connection", 160 * kBulkRecord / took / 400'000), 3.5);
-    s.verify(161);
+    const double took = s.run("alpha", s.write("alpha", one, 320, kBulkRecord)) + s.catch_up(one);
+    EXPECT_GT(shown("times one connection", 320 * kBulkRecord / took / 400'000), 3.5);
+    s.verify(321);
 }
 
 TEST(Scale, RecordsWaitAtTheSourceAndNotInALargeQueue) {
