@@ -302,7 +302,12 @@ void check_quiet_moment(Deployment& deployment) {
         deployment.report("failed-write", site + " refuses records, although the status is OK");
     std::map<std::string, Admissions> admitted = await_completeness(deployment);
     if (deployment.has_failed()) return;
-    const ShownStatus healthy = recover(deployment);
+    ShownStatus healthy = recover(deployment);
+    // A link stores that it has passed a gap with its next record, or after 10 s without one.
+    if (healthy.findings.contains("[records-skipped]")) {
+        deployment.wait(kLagLimit);
+        healthy = recover(deployment);
+    }
     for (const auto& [name, answer] : healthy.answers)
         if (answer != ShownStatus::Answer{"yes", "yes"})
             deployment.report(
