@@ -52,6 +52,7 @@ void Deployment::note_loss(const Place& place, RecordId first) {
     applications.give_up(cluster, SentRecord::Fate::kDestroyed, first);
     std::erase_if(held[cluster], [first](RecordId id) { return id >= first; });
     if (applications.group_place() != cluster) return;
+    applications.group().forget_unsettled();
     // A running consumer would keep its position in the lost log, also with Kafka.
     applications.start_group(cluster);
     if (first == 0 && !layout.choices.has("groups-links")) applications.group() = {};

@@ -177,7 +177,7 @@ Violations Judge::check_placed_alike(const Place& one, const Place& other) const
 }
 
 void GroupHistory::note_commits(const Ledger& ledger) {
-    for (const RecordId id : read_)
+    for (const RecordId id : std::exchange(unsettled_, {}))
         if (id < ledger.size() && ledger[id].fate != Fate::kUnacknowledged)
             owed_after_.try_emplace({ledger[id].site, ledger[id].partition}, ledger.size() - 1);
 }

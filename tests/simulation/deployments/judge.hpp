@@ -112,7 +112,10 @@ class GroupHistory {
  public:
     void add(RecordId id) {
         if (!read_.insert(id).second) reread_.insert(id);
+        unsettled_.insert(id);
     }
+    // The group's cluster has lost its recent commits.
+    void forget_unsettled() { unsettled_.clear(); }
     // The records that the group has read again since the last call.
     std::set<RecordId> take_reread() { return std::exchange(reread_, {}); }
     [[nodiscard]] bool has_read(const std::set<RecordId>& ids) const {
@@ -129,6 +132,7 @@ class GroupHistory {
  private:
     std::set<RecordId> read_;
     std::set<RecordId> reread_;
+    std::set<RecordId> unsettled_;  // read since the last note_commits()
     std::map<std::pair<std::string, std::int32_t>, RecordId> owed_after_;  // by site and partition
 };
 
