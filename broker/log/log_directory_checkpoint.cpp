@@ -39,7 +39,7 @@ Task<Status> LogDirectory::Inner::store_offsets(
 ) {
     const auto entries = raised_entries(known, next);
     if (entries && entries->empty() && (!closed || raised.empty())) co_return Status{};
-    if (entries && !closed && raised.has_room_for(entries->size()))
+    if (entries && can_add(raised, *entries))
         co_return co_await add_raised(*entries, known, raised);
     const auto replace = [&] { return raised.replace(next, std::move(write_whole)); };
     SEALANE_CO_CHECK(co_await runtime::on_shard(world, runtime::kFirstShard, replace));
@@ -67,15 +67,27 @@ Task<Status> LogDirectory::Inner::write_offsets(
 Task<Status> LogDirectory::Inner::read_offsets(
     std::string_view name, OffsetCheckpoint& into, RaisedOffsets* raised
 ) {
-    const std::string file = path(name);
-    const auto text = co_await runtime::read_file(world.files(), file, kMaxTextFile);
-    if (!text && text.error().code() != ErrorCode::kNotFound) co_return fail(text.error());
-    auto decoded = text ? decode_offset_checkpoint(text->text()) : fail(text.error());
-    const std::string_view intact = decoded ? text->text() : "";
+    const auto bytes = co_await runtime::read_file(world.files(), path(name), kMaxTextFile);
+    const Result<std::string> text =
+        bytes ? Result<std::string>(bytes->text()) : fail(bytes.error());
+    co_return co_await adopt_offsets(name, text, into, raised);
+}
+
+Task<Status> LogDirectory::Inner::adopt_offsets(
+    std::string_view name,
+    const Result<std::string>& text,
+    OffsetCheckpoint& into,
+    RaisedOffsets* raised
+) {
+    const bool is_absent = !text && text.error().code() == ErrorCode::kNotFound;
+    if (!text && !is_absent && text.error().code() != ErrorCode::kCorrupt)
+        co_return fail(text.error());
+    auto decoded = text ? decode_offset_checkpoint(*text) : fail(text.error());
+    const std::string_view intact = decoded ? std::string_view(*text) : "";
     if (decoded) {
         into = *std::move(decoded);
-    } else if (text) {
-        log.warning("ignoring a damaged file", {{"file", file}, {"cause", decoded.error()}});
+    } else if (!is_absent) {
+        log.warning("ignoring a damaged file", {{"file", path(name)}, {"cause", decoded.error()}});
     }
     if (raised != nullptr) SEALANE_CO_CHECK(co_await raised->read(intact, into));
     co_return Status{};

@@ -63,6 +63,17 @@ struct LogDirectory::Inner {
         OffsetCheckpoint& known,
         RaisedOffsets* raised = nullptr
     );
+    // A text that is missing or damaged counts as empty.
+    runtime::Task<Status> adopt_offsets(
+        std::string_view name,
+        const Result<std::string>& text,
+        OffsetCheckpoint& into,
+        RaisedOffsets* raised
+    );
+    // A closed directory leaves whole checkpoints, which older versions can read.
+    [[nodiscard]] bool can_add(const RaisedOffsets& raised, const OffsetCheckpoint& entries) const {
+        return !closed && raised.has_room_for(entries.size());
+    }
     runtime::Task<Status> read_offsets(
         std::string_view name, OffsetCheckpoint& into, RaisedOffsets* raised = nullptr
     );

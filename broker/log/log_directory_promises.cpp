@@ -11,16 +11,7 @@ using runtime::Task;
 // Without it the recovery points still hold.
 Task<Status> LogDirectory::Inner::read_promises() {
     const auto text = co_await promise_file.read();
-    auto decoded = text ? decode_offset_checkpoint(*text) : fail(text.error());
-    const std::string_view intact = decoded ? std::string_view(*text) : "";
-    if (decoded) {
-        promises = *std::move(decoded);
-    } else if (decoded.error().code() == ErrorCode::kCorrupt) {
-        log.warning("ignoring a damaged file", {{"cause", decoded.error()}});
-    } else if (decoded.error().code() != ErrorCode::kNotFound) {
-        co_return fail(decoded.error());
-    }
-    co_return co_await raised_promises.read(intact, promises);
+    co_return co_await adopt_offsets(kDurableOffsetsFile, text, promises, &raised_promises);
 }
 
 OffsetCheckpoint LogDirectory::Inner::all_promises() const {
@@ -66,7 +57,7 @@ Task<Status> LogDirectory::Inner::write_promises() {
     const auto changed = disk.take_changed_logs();
     const auto raised = changed ? raised_promises_of(*changed) : std::nullopt;
     Status written;
-    if (!raised || (!raised->empty() && !raised_promises.has_room_for(raised->size()))) {
+    if (!raised || (!raised->empty() && !can_add(raised_promises, *raised))) {
         written = co_await store_promises(all_promises());
     } else if (!raised->empty()) {
         written = co_await add_raised(*raised, promises, raised_promises);

@@ -7,6 +7,7 @@
 #include "broker/metadata/replica_sets.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "common/base/own_topics.hpp"
+#include "common/base/topic_name.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/placement/placement.hpp"
 
@@ -16,7 +17,6 @@ namespace sealane::broker {
 
 namespace {
 
-constexpr std::size_t kMaxNameLength = 249;
 constexpr std::int32_t kMaxNewPartitions = 10'000;
 
 bool legal(char c) {
@@ -197,12 +197,13 @@ Status check_topic_name(std::string_view name) {
     const auto refuse = [&name](std::string_view why) {
         return fail(
             ErrorCode::kInvalidTopicException,
-            "topic name '" + std::string(name.substr(0, kMaxNameLength)) + "' " + std::string(why)
+            "topic name '" + std::string(name.substr(0, kLongestTopicName)) + "' " +
+                std::string(why)
         );
     };
     if (name.empty()) return refuse("is empty");
     if (name == "." || name == "..") return refuse("is a directory name");
-    if (name.size() > kMaxNameLength) return refuse("is longer than 249 characters");
+    if (name.size() > kLongestTopicName) return refuse("is longer than 249 characters");
     if (!std::ranges::all_of(name, legal)) {
         return refuse("has characters other than letters, digits, '.', '_' and '-'");
     }

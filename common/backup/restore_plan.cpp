@@ -1,6 +1,7 @@
 #include "common/backup/restore_plan.hpp"
 
 #include "common/base/text.hpp"
+#include "common/base/topic_name.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/relay_topics.hpp"
@@ -71,7 +72,7 @@ Result<std::string> restored_name(std::string rename, const std::string& topic) 
     if (const std::size_t at = rename.find(kPlaceholder); at != std::string::npos)
         rename.replace(at, kPlaceholder.size(), topic);
     const bool is_legal =
-        !rename.empty() && rename.size() <= 249 &&
+        !rename.empty() && rename.size() <= kLongestTopicName &&
         (!rename.starts_with("__") || rename.starts_with(config::kBackupDrillPrefix)) &&
         rename.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
         ) == std::string::npos;

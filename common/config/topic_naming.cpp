@@ -1,5 +1,7 @@
 #include "common/config/topic_naming.hpp"
 
+#include "common/base/topic_name.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -58,7 +60,6 @@ bool TopicNaming::merges() const {
 }
 
 bool is_client_topic_name(std::string_view name) {
-    constexpr std::size_t kLongestTopicName = 249;
     constexpr std::string_view kLegal =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
     return !name.empty() && name.size() <= kLongestTopicName && name != "." && name != ".." &&

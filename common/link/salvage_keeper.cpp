@@ -2,6 +2,7 @@
 
 #include "common/base/crc32c.hpp"
 #include "common/base/mutants.hpp"
+#include "common/base/topic_name.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
@@ -122,9 +123,8 @@ bool SalvagePart::holds(const ConsumerRecord& record) const {
 
 // A topic that the link has replicated holds what an earlier rejoin has kept, and is fenced now.
 std::string SalvagedFailover::salvage_topic_of(const std::string& topic) const {
-    constexpr std::size_t kLongestName = 249;
     std::string usual = "salvage." + topic;
-    if (usual.size() > kLongestName) usual = numbered_salvage_topic(usual, topic);
+    if (usual.size() > kLongestTopicName) usual = numbered_salvage_topic(usual, topic);
     const bool is_fenced =
         std::ranges::find(topics, usual, &kafka::MirrorLinkTopic::source_topic) != topics.end();
     return is_fenced ? usual + "." + std::to_string(authority_epoch) : usual;

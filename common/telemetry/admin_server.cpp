@@ -14,15 +14,18 @@ HttpResponse plain(int status, std::string_view body) {
     return {status, "text/plain; charset=utf-8", printable(body, Layout::kKept)};
 }
 
+HttpResponse page_of_metrics(std::string text) {
+    return {200, MetricRegistry::kContentType, std::move(text)};
+}
+
 runtime::Task<HttpResponse> scrape(const MetricRegistry& metrics, runtime::World& world) {
-    std::string text = co_await metrics.to_text_in_turns(world.waits());
-    co_return HttpResponse{200, MetricRegistry::kContentType, std::move(text)};
+    co_return page_of_metrics(co_await metrics.to_text_in_turns(world.waits()));
 }
 
 }  // namespace
 
 HttpResponse metrics_page(const MetricRegistry& metrics) {
-    return {200, MetricRegistry::kContentType, metrics.to_text()};
+    return page_of_metrics(metrics.to_text());
 }
 
 AdminServer::AdminServer(runtime::World& world, const MetricRegistry& metrics, AdminOptions options)

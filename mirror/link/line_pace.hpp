@@ -23,8 +23,10 @@ class LinePace {
     void on_sent(Instant now, std::int64_t bytes);
     // `total` is as in Credit::received. kMalformed: it exceeds what was sent.
     [[nodiscard]] Status on_receipt(Instant now, std::int64_t total);
-    // A frame that had to wait for the line or for credit is being sent.
-    void on_wait_ended(Instant now) { queues_until_ = now + kHorizon; }
+    // A frame that has waited for the line or for credit since `began` is being sent.
+    void on_wait_ended(Instant began, Instant now) {
+        if (now - began >= kNoticeableWait) queues_until_ = now + kHorizon;
+    }
 
     // Record bytes per second. An idle line counts as a slow one.
     [[nodiscard]] std::int64_t rate(Instant now) const;
@@ -45,6 +47,8 @@ class LinePace {
  private:
     // The line holds as much as has arrived in this time, which bounds another topic's delay.
     static constexpr Duration kHorizon = std::chrono::seconds(3);
+    // A frame waits for less than this while a connection with room takes the one before.
+    static constexpr Duration kNoticeableWait = std::chrono::milliseconds(5);
     struct Arrival {
         Instant at;
         std::int64_t total_before = 0;

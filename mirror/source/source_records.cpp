@@ -19,8 +19,6 @@ constexpr Duration kLookAtLimit = 1s;
 // Records for other target brokers wait this long at most behind those for a slow one.
 constexpr Duration kSlowBrokerWait = 100ms;
 constexpr Duration kLookAtParked = 20ms;
-// A frame waits for less than this while a connection with room takes the one before.
-constexpr Duration kNoticeableWait = 5ms;
 
 // Records that wait while others pass them must not keep the whole response in memory.
 void detach_from_response(std::vector<kafka::RecordBatch>& batches) {
@@ -122,8 +120,7 @@ Task<void> RecordFeed::poll_loop() {
 Task<void> RecordFeed::wait_for_receipt() {
     const Instant began = context_.world.now();
     if (tasks_.stopping() || !co_await sendable_.wait_until(began + kLookAtLimit)) co_return;
-    if (const Instant now = context_.world.now(); now - began >= kNoticeableWait)
-        pace_.on_wait_ended(now);
+    pace_.on_wait_ended(began, context_.world.now());
 }
 
 Task<void> RecordFeed::serve_backlog() {
@@ -415,9 +412,8 @@ Task<bool> RecordFeed::wait_to_send(const Fetched& fetched, std::int64_t bytes) 
     while (!tasks_.stopping() && !out_.has_room()) co_await sendable_.wait_until(Instant::never());
     out_.adapt(context_.world.now() - began);
     while (!tasks_.stopping() && current(fetched) != nullptr) {
-        const Instant now = context_.world.now();
         if (window_.has_credit(bytes)) {
-            if (now - began >= kNoticeableWait) pace_.on_wait_ended(now);
+            pace_.on_wait_ended(began, context_.world.now());
             co_return true;
         }
         co_await sendable_.wait_until(Instant::never());

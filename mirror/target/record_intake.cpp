@@ -1,5 +1,6 @@
 #include "mirror/target/record_intake.hpp"
 
+#include "common/base/topic_name.hpp"
 #include "common/config/name_scope.hpp"
 #include "mirror/target/source_choice.hpp"
 
@@ -169,9 +170,10 @@ bool RecordIntake::defer(const Frame& frame) {
 
 void RecordIntake::enqueue(std::int64_t assignment, Frame frame) {
     const bool is_first = deferred_.empty();
-    deferred_bytes_ += prepare_to_hold(frame);
+    const std::int64_t bytes = prepare_to_hold(frame);
+    deferred_bytes_ += bytes;
     check_memory();
-    deferred_[assignment].push_back(std::move(frame));
+    deferred_[assignment].push_back({std::move(frame), bytes});
     if (is_first) session_.spawn([this] { return deferred_loop(); });
 }
 
@@ -185,7 +187,8 @@ void RecordIntake::recheck_schemas(std::int64_t assignment) {
 std::vector<Started*> RecordIntake::starts_due_for_rules() {
     std::vector<Started*> due;
     for (auto& [assignment, frames] : deferred_)
-        if (rules_.is_due(frames.front())) due.push_back(&std::get<Started>(frames.front()));
+        if (Frame& next = frames.front().frame; rules_.is_due(next))
+            due.push_back(&std::get<Started>(next));
     return due;
 }
 
@@ -196,17 +199,17 @@ Task<void> RecordIntake::deferred_loop() {
         if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
         last = assignment;
-        if (rules_.is_due(frames.front())) co_await rules_.run(starts_due_for_rules());
-        if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
-        if (importer_ != nullptr)
-            co_await importer_->await_import(awaited_ids(frames.front()), session_);
+        const Frame& frame = frames.front().frame;
+        if (rules_.is_due(frame)) co_await rules_.run(starts_due_for_rules());
+        if (restores_.is_due(frame)) co_await check_restore(assignment, frame);
+        if (importer_ != nullptr) co_await importer_->await_import(awaited_ids(frame), session_);
         if (session_.stopping()) co_return;
-        if (const auto* const started = std::get_if<Started>(&frames.front())) {
+        if (const auto* const started = std::get_if<Started>(&frame)) {
             rules_.forget(*started);
             take_started(*started);
         }
-        const auto* const data = std::get_if<Data>(&frames.front());
-        if (const auto* const stopped = std::get_if<Stopped>(&frames.front())) {
+        const auto* const data = std::get_if<Data>(&frame);
+        if (const auto* const stopped = std::get_if<Stopped>(&frame)) {
             take_stopped(*stopped);
         } else if (framing_of(assignment).has_ids()) {
             std::vector<schemas::Schema> sent;
@@ -219,8 +222,8 @@ Task<void> RecordIntake::deferred_loop() {
             if (!ready) stop_untranslated(assignment, ready.error().detail());
         }
         if (data != nullptr) take_data(*data);
-        deferred_bytes_ =
-            std::max<std::int64_t>(0, deferred_bytes_ - prepare_to_hold(frames.front()));
+        deferred_bytes_ -= frames.front().bytes;
+        SEALANE_ASSERT(deferred_bytes_ >= 0);
         frames.pop_front();
         if (frames.empty()) deferred_.erase(first);
     }
@@ -350,7 +353,6 @@ void RecordIntake::take_data(const Data& data) {
 }
 
 void RecordIntake::take_ends(const Ends& ends, bool has_waited) {
-    constexpr std::size_t kLongestTopicName = 249;
     constexpr std::size_t kMostSourceEnds = 1'000'000;
     if (ends.topic.size() > kLongestTopicName || board_.source_ends.size() > kMostSourceEnds)
         return end_session({ErrorCode::kMalformed, "the source side reports impossible partitions"}

@@ -102,11 +102,15 @@ class RecordIntake {
     ReportDecoder reports_;
     RestoreCheck restores_{board_};
     RuleWatch rules_{board_};
-    std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
-    std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
-    std::optional<SchemaWatch> schema_watch_;             // if the target declares a registry
-    SchemaImporter* importer_ = nullptr;                  // with `schemas: import`
-    std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment
+    std::optional<TombstoneWatch> tombstones_;    // if the source lacks a hold
+    std::optional<SchemaTranslator> translator_;  // if the link translates schema IDs
+    std::optional<SchemaWatch> schema_watch_;     // if the target declares a registry
+    SchemaImporter* importer_ = nullptr;          // with `schemas: import`
+    struct Deferred {
+        Frame frame;
+        std::int64_t bytes = 0;
+    };
+    std::map<std::int64_t, std::deque<Deferred>> deferred_;  // by assignment
     std::int64_t deferred_bytes_ = 0;
     std::int64_t used_credit_ = 0;  // of all channels
 };

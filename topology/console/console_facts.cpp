@@ -35,10 +35,7 @@ bool add_current_link(
 boost::json::array warning_rows(const TopologyAnswer& answer, const OfferedCommands& commands) {
     boost::json::array rows;
     for (const auto& [name, cause] : answer.causes) {
-        // A salvage ranks just above the other warnings.
-        if (cause.finding.row().urgency != kNeedsNoAction - 1 &&
-            cause.finding.kind != FindingKind::kSalvageWaiting)
-            continue;
+        if (!cause.finding.row().is_standing_warning()) continue;
         boost::json::object row{
             {"name", name}, {"code", cause.finding.row().code}, {"cause", cause.finding.text}
         };

@@ -174,6 +174,7 @@ enum class FindingLevel : std::uint8_t { kProblem, kRisk, kWarning, kInfo };
 // Whether applications can write, from the best answer to the worst. kBoth is a split brain.
 enum class Writes : std::uint8_t { kYes, kUnknown, kPartly, kNo, kBoth };
 
+inline constexpr int kCanWait = 6;
 inline constexpr int kNeedsNoAction = 8;
 
 struct CatalogueRow {
@@ -187,6 +188,11 @@ struct CatalogueRow {
     std::string_view advice = {};  // "{}" stands for the finding's subject
     // Beside one of these, the finding is a symptom, and its remedy is withheld.
     std::vector<FindingKind> explained_by = {};
+
+    // It asks for an action, but changes no verdict of a pair, link or cluster.
+    [[nodiscard]] bool is_standing_warning() const {
+        return level == FindingLevel::kWarning && urgency >= kCanWait && urgency < kNeedsNoAction;
+    }
 };
 
 [[nodiscard]] std::span<const CatalogueRow> finding_catalogue();

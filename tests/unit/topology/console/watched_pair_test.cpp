@@ -44,8 +44,7 @@ class WatchedPair : public PairBench {
         const std::string command = step.command ? state->commands().line(*step.command) : "";
         const boost::json::value all = state->board().changes_since(0);
         // A warning has a row of its own.
-        const int salvage = StatusFinding{FindingKind::kSalvageWaiting}.row().urgency;
-        const Texts rows = step.urgency == kNeedsNoAction - 1 || step.urgency == salvage
+        const Texts rows = step.urgency >= kCanWait && step.urgency < kNeedsNoAction
                                ? Texts{"/answer", "/answer/warnings/0"}
                                : Texts{"/answer", "/pairs/0", "/links/0", "/links/1"};
         for (const std::string& path : rows) {
