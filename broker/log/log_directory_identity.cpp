@@ -31,13 +31,17 @@ Task<Status> LogDirectory::Inner::write_identities() {
     std::erase_if(purges, [this](const auto& entry) {
         return logs.contains(entry.first) || !identities.contains(entry.first);
     });
+    auto known = identities.begin();
     for (const auto& [partition, one] : logs) {
-        identities.try_emplace(partition, fingerprint_of(*one));
+        while (known != identities.end() && known->first < partition) ++known;
+        if (known == identities.end() || known->first != partition)
+            known = identities.emplace_hint(known, partition, fingerprint_of(*one));
         if (one->purged_to() > Offset(0)) purges.emplace(partition, one->purged_to());
     }
     SEALANE_CO_CHECK(
         co_await write_offsets(kPurgeOffsetsFile, std::move(purges), saved_purge_offsets)
     );
+    if (identities == saved_identities) co_return Status{};
     co_return co_await write_offsets(kIdentitiesFile, identities, saved_identities);
 }
 

@@ -13,7 +13,10 @@ class HealthWatch {
     [[nodiscard]] const BlockedPartitions& blocked() {
         NodeFaults faults = services_.node_faults();
         if (image_ == services_.metadata.image() && faults == faults_) return blocked_;
-        image_ = services_.metadata.image();
+        const auto before = std::exchange(image_, services_.metadata.image());
+        // A synchronous pair has a new image each second.
+        if (before != nullptr && faults == faults_ && has_same_partitions(*before, *image_))
+            return blocked_;
         faults_ = std::move(faults);
         return blocked_ = blocked_partitions_of(
                    pair_, *image_, services_.controller_duties.policy(*image_), faults_
@@ -21,6 +24,11 @@ class HealthWatch {
     }
 
  private:
+    [[nodiscard]] static bool has_same_partitions(const Image& one, const Image& other) {
+        return one.topics() == other.topics() && one.brokers() == other.brokers() &&
+               one.broker_configs(kNoBroker) == other.broker_configs(kNoBroker);
+    }
+
     Services& services_;
     const PairConfig& pair_;
     MetadataStore::ImagePtr image_;

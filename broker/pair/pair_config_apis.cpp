@@ -165,6 +165,7 @@ void add_pair_config_apis(const PairApis& apis) {
     apis.add_waiting<kafka::AlterConfigsRequest>(pair_alter_configs<kafka::AlterConfigsRequest>);
     apis.add_waiting<Incremental>(pair_alter_configs<Incremental>);
     apis.add_waiting<kafka::DescribeConfigsRequest>(pair_describe_configs);
+    apis.registry.run_on(kafka::ApiKey::kDescribeConfigs, RunsOn::kFirstShard);
     apis.add_waiting<kafka::ListConfigResourcesRequest>(pair_list_config_resources);
 }
 

@@ -31,14 +31,25 @@ bool is_confirmed_to_its_end(const Partition& partition, Instant now) {
 void PairSync::read_new_image() {
     image_ = services_.metadata.image();
     const std::int64_t number = state_.number;
+    const bool was_in_sync = state_.is_in_sync();
     link_.clear();
     for (const std::string& link : config_.links)
         if (image_->extensions(kSyncFamily).contains(link)) link_ = link;
     state_ = stored_sync_state(*image_, kSyncFamily, link_);
     if (state_.number != number) caught_up_since_ = services_.world.now();
-    topics_.clear();
-    for (const Image::TopicPtr& topic : SyncTable::of(*image_).topics_of(*image_, link_))
-        topics_.emplace(topic->id, Topic{topic, std::vector<Settled>(topic->partitions.size())});
+    auto before = std::exchange(topics_, {});
+    if (state_.number != number || state_.is_in_sync() != was_in_sync) before.clear();
+    // The mark changes the image each second, and most partitions stay settled meanwhile.
+    for (const Image::TopicPtr& topic : SyncTable::of(*image_).topics_of(*image_, link_)) {
+        auto known = before.extract(topic->id);
+        if (known && known.mapped().state == topic) {
+            topics_.insert(std::move(known));
+        } else {
+            topics_.emplace(
+                topic->id, Topic{topic, std::vector<Settled>(topic->partitions.size())}
+            );
+        }
+    }
 }
 
 runtime::Task<void> PairSync::confirm(const kafka::Confirmations& confirmations) {

@@ -16,6 +16,11 @@ constexpr Duration kRoundPause = 2s;
 // A new controller has no reports, and an election that waits looks again with each report.
 constexpr Duration kReportInterval = 500ms;
 constexpr std::size_t kParallelRepairs = 4;
+
+// Nearly all replicas are, and this is far cheaper than their facts.
+bool is_serving(const Replica& replica) {
+    return replica.condition(nullptr) == ReplicaCondition::kServing;
+}
 }  // namespace
 
 Task<void> ReplicaKeeper::Lane::enter() {
@@ -62,7 +67,7 @@ Task<void> ReplicaKeeper::stop() {
 std::size_t ReplicaKeeper::damaged() const {
     std::size_t count = 0;
     for (const auto& [id, replica] : table_.replicas()) {
-        if (awaits_recovery(table_.facts(id))) ++count;
+        if (!is_serving(replica) && awaits_recovery(table_.facts(id))) ++count;
     }
     return count;
 }
@@ -75,7 +80,7 @@ ReplicaAction ReplicaKeeper::next_action(const TopicPartition& id, ReplicaAttemp
 Task<void> ReplicaKeeper::watch_replicas() {
     while (!tasks_.stopping()) {
         for (const auto& [id, replica] : table_.replicas()) {
-            const ReplicaAction action = next_action(id);
+            const auto action = is_serving(replica) ? ReplicaAction::kNone : next_action(id);
             if (const auto found = pauses_.find(id); found != pauses_.end()) {
                 Pause& pause = found->second;
                 if (pause.action != action || pause.image.lock() != table_.image())

@@ -118,6 +118,7 @@ void add_describe_configs(ApiRegistry& registry, Services& services) {
             RequestContext, DescribeConfigsRequest request
         ) -> Task<Reply<DescribeConfigsResponse>> { co_return describe_all(services, request); }
     );
+    registry.run_on(kafka::ApiKey::kDescribeConfigs, RunsOn::kFirstShard);
 }
 
 }  // namespace sealane::broker
