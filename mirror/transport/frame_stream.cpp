@@ -27,6 +27,7 @@ class SocketFrames final : public FrameStream {
     );
     [[nodiscard]] Task<Result<Frame>> read(Instant deadline) override;
     void set_idle_timeout(Duration timeout) override { idle_timeout_ = timeout; }
+    void set_largest_frame(std::size_t bytes) override { largest_frame_ = bytes; }
     void send(Frame frame) override;
     void send_with_next(Frame frame) override;
     void compress() override { compressor_.emplace(); }
@@ -65,6 +66,7 @@ class SocketFrames final : public FrameStream {
     std::size_t decompressed_frames_ = 0;
     bool broken_ = false;
     std::optional<Duration> idle_timeout_;
+    std::size_t largest_frame_ = kMaxFrameBytes;
     runtime::Event changed_;
     runtime::Event* drained_ = nullptr;
 };
@@ -120,6 +122,12 @@ Task<Result<BufferSlice>> SocketFrames::read_body(Instant deadline) {
     std::array<std::byte, kFrameLengthBytes> head;
     SEALANE_CO_CHECK(co_await fill(head, deadline));
     SEALANE_CO_TRY(const std::uint32_t size, announced_frame_size(head));
+    if (size > largest_frame_)
+        co_return fail(
+            ErrorCode::kMalformed,
+            "a frame of " + std::to_string(size) + " bytes, where at most " +
+                std::to_string(largest_frame_) + " are allowed"
+        );
     // Grown as bytes arrive, so that an announced length alone costs no memory. An ordinary Data
     // frame fits the first step and is not put together from parts.
     constexpr std::size_t kStep = 5U << 20U;

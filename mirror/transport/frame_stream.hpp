@@ -26,6 +26,9 @@ inline constexpr Duration kSilence = std::chrono::seconds(20);
 inline constexpr Duration kQuickPingEvery = std::chrono::milliseconds(250);
 inline constexpr Duration kQuickSilence = std::chrono::milliseconds(1250);
 
+// The size limit of the first frame on a connection.
+inline constexpr std::size_t kLargestGreeting = 4U << 20U;
+
 // How often a connection without other traffic is pinged. That keeps firewalls and NAT gateways
 // from dropping it, and shows that it works. The line of an intermittent site is often metered.
 [[nodiscard]] constexpr Duration keepalive_interval(bool is_intermittent) {
@@ -45,6 +48,8 @@ class FrameStream {
     [[nodiscard]] virtual runtime::Task<Result<Frame>> read(Instant deadline) = 0;
     // From now on read() also fails when no byte has arrived for this long.
     virtual void set_idle_timeout(Duration /*timeout*/) {}
+    // From now on read() refuses a larger frame before it buffers any of it.
+    virtual void set_largest_frame(std::size_t /*bytes*/) {}
     // After a failure does nothing: read() then tells.
     virtual void send(Frame frame) = 0;
     // The same, but the frame may wait for the next send(), and share its packet.

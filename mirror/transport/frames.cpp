@@ -1,7 +1,9 @@
 #include "mirror/transport/frames.hpp"
 
 #include "common/base/endian.hpp"
+#include "common/kafka/codec/decoder.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <array>
 
@@ -50,7 +52,14 @@ Result<Frame> decode_as(std::int16_t type, BufferSlice body) {
     } else {
         using Message = std::variant_alternative_t<kAt, Frame>;
         if (Message::kSchema.number != type) return decode_as<kAt + 1>(type, std::move(body));
-        SEALANE_TRY(Message message, kafka::decode<Message>(std::move(body), kBodyVersion));
+        Message message;
+        SEALANE_CHECK(kafka::decode_within(
+            &message,
+            kafka::MessageView::of(message),
+            std::move(body),
+            kBodyVersion,
+            kMostFrameMemory
+        ));
         return Frame(std::move(message));
     }
 }

@@ -1,5 +1,7 @@
 #include "mirror/transport/greeting.hpp"
 
+#include "mirror/transport/frame_stream.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -8,7 +10,6 @@ namespace sealane::mirror {
 using runtime::Task;
 
 namespace {
-constexpr std::size_t kLargestGreeting = 4U << 20U;
 
 // What was read already, then the rest.
 class HeardStream final : public runtime::Stream {

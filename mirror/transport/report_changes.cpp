@@ -8,15 +8,14 @@ namespace sealane::mirror {
 namespace {
 
 std::size_t remembered_size(const Ends& ends) {
-    return 2 * (sizeof(Ends) + ends.topic.size());
+    return 2 * memory_of(ends);
 }
 
+// A topic is kept here, in the result, and in the reconciler, which also loops over its partitions.
 std::size_t remembered_size(const Topics::Topic& topic) {
-    std::size_t bytes = sizeof(topic) + topic.name.size();
-    for (const auto* configs : {&topic.configs, &topic.local_configs})
-        for (const Topics::Config& one : *configs)
-            bytes += sizeof(one) + one.name.size() + one.value.size();
-    return bytes;
+    constexpr std::size_t kPartitionBytes = 512;
+    const auto partitions = static_cast<std::size_t>(std::max(topic.partition_count, 0));
+    return 3 * memory_of(topic) + partitions * kPartitionBytes;
 }
 
 bool precedes(const Ends& one, const Ends& other) {
@@ -56,16 +55,16 @@ EndsChanges ReportEncoder::encode(BrokerId group, std::vector<Ends> report) {
 }
 
 Result<Topics> ReportDecoder::decode(Topics frame) {
-    if (!std::exchange(frame.is_change, false)) return frame;
-    for (const std::string& name : std::exchange(frame.removed, {})) topics_.erase(name);
-    for (const Topics::Topic& topic : std::exchange(frame.topics, {}))
-        topics_.insert_or_assign(topic.name, topic);
+    if (std::exchange(frame.is_change, false)) {
+        for (const std::string& name : std::exchange(frame.removed, {})) topics_.erase(name);
+        for (const Topics::Topic& topic : std::exchange(frame.topics, {}))
+            topics_.insert_or_assign(topic.name, topic);
+        for (const auto& [name, topic] : topics_) frame.topics.push_back(topic);
+    }
     std::size_t bytes = 0;
-    for (const auto& [name, topic] : topics_) {
+    for (const Topics::Topic& topic : frame.topics) {
         bytes += remembered_size(topic);
-        if (bytes > kMostBytes)
-            return fail(ErrorCode::kOutOfBounds, "the source side reports too many topics");
-        frame.topics.push_back(topic);
+        SEALANE_CHECK(check_peer_memory("topics", bytes, most_bytes_));
     }
     return frame;
 }
@@ -78,8 +77,7 @@ Result<const ReportDecoder::GroupEnds*> ReportDecoder::decode(const EndsChanges&
     for (const Ends& one : frame.changed) {
         if (group.insert_or_assign({one.topic, one.partition}, one).second)
             ends_bytes_ += remembered_size(one);
-        if (ends_bytes_ > kMostBytes)
-            return fail(ErrorCode::kOutOfBounds, "the source side reports too many partitions");
+        SEALANE_CHECK(check_peer_memory("log ends", ends_bytes_, most_bytes_));
     }
     return &group;
 }

@@ -4,6 +4,7 @@
 // each whole report. Both classes live as long as one connection. A core.
 
 #include "mirror/transport/frames.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <map>
 
@@ -24,14 +25,15 @@ class ReportDecoder {
  public:
     using GroupEnds = std::map<std::pair<std::string, PartitionId>, Ends>;
 
-    // kOutOfBounds: the other side has reported more than kMostBytes.
+    explicit ReportDecoder(std::size_t most_bytes = kMostKeptBytes) : most_bytes_(most_bytes) {}
+
+    // kMalformed: the topics, or the log ends, need more than `most_bytes` of memory.
     [[nodiscard]] Result<Topics> decode(Topics frame);
     // The result is valid until the next call.
     [[nodiscard]] Result<const GroupEnds*> decode(const EndsChanges& frame);
 
-    static constexpr std::size_t kMostBytes = 256U << 20U;
-
  private:
+    std::size_t most_bytes_;
     std::map<std::string, Topics::Topic> topics_;
     std::map<BrokerId, GroupEnds> ends_;
     std::size_t ends_bytes_ = 0;

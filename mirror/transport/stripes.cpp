@@ -20,9 +20,14 @@ std::int64_t sequence_of(const Frame& frame) {
 
 // Compression makes any field cheap to send, so all of them count.
 std::int64_t prepare_to_hold(Frame& frame) {
-    if (auto* const data = std::get_if<Data>(&frame)) data->records = data->records.trimmed();
-    const auto encoded = encode_frame(frame);
-    return static_cast<std::int64_t>(sizeof(frame) + (encoded ? encoded->size() : kMaxFrameBytes));
+    ValueWalker trimmer{[]<class Value>(Value& value) {
+        if constexpr (std::same_as<Value, BufferSlice>) value = value.trimmed();
+    }};
+    const auto prepare = [&trimmer](auto& message) {
+        trimmer.walk(message);
+        return memory_of(message) - sizeof(message);
+    };
+    return static_cast<std::int64_t>(sizeof(frame) + std::visit(prepare, frame));
 }
 
 bool StripeSender::add(FrameStream& stream) {
@@ -41,6 +46,12 @@ void StripeSender::close() {
         stream->close();
     }
     drained_.notify_all();
+}
+
+Status StripeSender::check_memory() const {
+    return check_peer_memory(
+        "assignments without a data connection", early_bytes_, most_early_bytes_
+    );
 }
 
 FrameStream* StripeSender::with_room() const {
@@ -66,7 +77,12 @@ void StripeSender::adapt(Duration waited) {
 
 void StripeSender::send_numbered(Frame frame) {
     if (is_closed_) return;
-    if (streams_.empty()) return early_.push_back(std::move(frame));
+    if (streams_.empty()) {
+        early_bytes_ += static_cast<std::size_t>(prepare_to_hold(frame));
+        early_.push_back(std::move(frame));
+        if (!check_memory()) close();
+        return;
+    }
     FrameStream* const stream = with_room();
     (stream != nullptr ? stream : streams_.front())->send(std::move(frame));
 }

@@ -4,6 +4,7 @@
 // regardless of their partition, so even one partition can use all connections.
 
 #include "mirror/transport/frame_stream.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <map>
 #include <vector>
@@ -19,12 +20,15 @@ inline constexpr std::size_t kMostDataConnections = 64;  // of one channel
 class StripeSender {
  public:
     // `drained` is notified when has_room() may have become true.
-    explicit StripeSender(runtime::Event& drained) : drained_(drained) {}
+    explicit StripeSender(runtime::Event& drained, std::size_t most_early_bytes = kMostKeptBytes)
+        : drained_(drained), most_early_bytes_(most_early_bytes) {}
 
     // The stream must live until close(). False: it is closed, or has too many connections.
     [[nodiscard]] bool add(FrameStream& stream);
     // Closes all connections, because the sequence cannot continue without one of them.
     void close();
+    // kMalformed: too many frames have waited for the first connection, and the sender has closed.
+    [[nodiscard]] Status check_memory() const;
 
     // Records wait for this in their fair queue, and not in a connection.
     [[nodiscard]] bool has_room() const { return with_room() != nullptr; }
@@ -50,6 +54,8 @@ class StripeSender {
     std::size_t usable_ = 1;
     std::size_t queue_bytes_ = 1;  // of one connection
     std::vector<Frame> early_;     // sent before the first connection has arrived
+    std::size_t early_bytes_ = 0;
+    std::size_t most_early_bytes_;
     std::int64_t next_ = 0;
     bool is_closed_ = false;
 };

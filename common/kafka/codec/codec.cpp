@@ -31,14 +31,17 @@ Status write(
     return {};
 }
 
-}  // namespace
-
-Status decode_message(
-    void* message, const MessageView& form, BufferSlice& bytes, std::int16_t version, Extent extent
+Status read_message(
+    void* message,
+    const MessageView& form,
+    BufferSlice& bytes,
+    std::int16_t version,
+    Extent extent,
+    std::size_t most_memory
 ) {
     const MessageSchema& schema = form.schema;
     SEALANE_CHECK(check_version(schema, version));
-    Decoder decoder(bytes, version, schema.flexible(version));
+    Decoder decoder(bytes, version, schema.flexible(version), most_memory);
     decoder.body(message, form.table);
     ByteSource& source = decoder.source();
     if (source.failed()) return fail(source.failure().error(schema, version));
@@ -52,6 +55,24 @@ Status decode_message(
     }
     bytes = bytes.from(end);
     return {};
+}
+
+}  // namespace
+
+Status decode_message(
+    void* message, const MessageView& form, BufferSlice& bytes, std::int16_t version, Extent extent
+) {
+    return read_message(message, form, bytes, version, extent, SIZE_MAX);
+}
+
+Status decode_within(
+    void* message,
+    const MessageView& form,
+    BufferSlice bytes,
+    std::int16_t version,
+    std::size_t most_memory
+) {
+    return read_message(message, form, bytes, version, Extent::kAll, most_memory);
 }
 
 Status decode_prefix_into(

@@ -173,6 +173,15 @@ bool Decoder::array(const char* name, std::byte* out, const ValueType& type, boo
     const auto elements = count(name, least_bytes(inner), nullable);
     type.resize(out, 0);
     if (!elements) return source_.failed();
+    if (*elements * inner.size > memory_left_) [[unlikely]] {
+        source_.fail(
+            ErrorCode::kMalformed,
+            name,
+            std::to_string(*elements) + " elements need too much memory"
+        );
+        return true;
+    }
+    memory_left_ -= *elements * inner.size;
     // Makes no more at a time than about four times what the bytes that are left could justify.
     std::size_t made = 0;
     std::byte* first = nullptr;

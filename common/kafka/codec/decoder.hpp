@@ -3,6 +3,7 @@
 // their default. Unknown tagged fields are skipped.
 
 #include "common/kafka/codec/byte_source.hpp"
+#include "common/kafka/codec/codec.hpp"
 #include "common/kafka/codec/field_table.hpp"
 
 #include <optional>
@@ -10,10 +11,20 @@
 
 namespace sealane::kafka {
 
+// As decode(), into a default-initialised message that `form` describes. kMalformed also if its
+// arrays would take more than `most_memory` bytes.
+[[nodiscard]] Status decode_within(
+    void* message,
+    const MessageView& form,
+    BufferSlice bytes,
+    std::int16_t version,
+    std::size_t most_memory
+);
+
 class Decoder {
  public:
-    Decoder(const BufferSlice& bytes, std::int16_t version, bool flexible)
-        : source_(bytes), version_(version), flexible_(flexible) {}
+    Decoder(const BufferSlice& bytes, std::int16_t version, bool flexible, std::size_t most_memory)
+        : source_(bytes), version_(version), flexible_(flexible), memory_left_(most_memory) {}
 
     void body(void* object, const FieldTable& table);
     [[nodiscard]] ByteSource& source() { return source_; }
@@ -41,6 +52,7 @@ class Decoder {
     ByteSource source_;
     std::int16_t version_;
     bool flexible_;
+    std::size_t memory_left_;  // for the elements of arrays
 };
 
 }  // namespace sealane::kafka
