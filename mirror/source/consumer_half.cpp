@@ -15,6 +15,8 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kMostSourceSessions = 64;
+// Each of them may buffer kLargestGreeting. The limit holds separately for retired sites.
+constexpr std::size_t kMostSessionlessConnections = 256;
 constexpr Duration kRetiredConnectionLife = 30s;
 
 std::unique_ptr<client::ClusterClient> pair_link_client(const SourceContext& context) {
@@ -150,11 +152,18 @@ void ConsumerHalf::begin(Meeting meeting) {
 }
 
 Task<void> ConsumerHalf::serve(Meeting meeting) {
+    if (ungreeted_ >= kMostSessionlessConnections) {
+        trouble_ = "too many connections have not sent a Hello; new ones are closed";
+        co_return;
+    }
     runtime::TaskGroup connection(context_.world);
     const auto stream = frames_over(context_.world, connection, std::move(meeting), line_);
     streams_.push_back(stream.get());
     if (tasks_.stopping()) stream->close();
-    const auto first = co_await stream->read(context_.world.now() + kPatience);
+    stream->set_largest_frame(kLargestGreeting);
+    ++ungreeted_;
+    auto first = co_await stream->read(context_.world.now() + kPatience);
+    --ungreeted_;
     const Hello* const hello = first ? std::get_if<Hello>(&*first) : nullptr;
     const bool crosses_hosts = !context_.half.peer.empty();
     if (hello != nullptr && hello->accepts_compression && crosses_hosts &&
@@ -164,13 +173,18 @@ Task<void> ConsumerHalf::serve(Meeting meeting) {
         trouble_ = first ? "the first frame is no Hello" : first.error().to_string();
         log_.info("producer half gone", {{"link", context_.half.link}, {"why", trouble_}});
     } else if (hello->session.is_zero()) {
+        stream->set_largest_frame(kMaxFrameBytes);
         co_await serve_session(*stream, *hello);
     } else if (const auto found = std::ranges::find(sessions_, hello->session, &SourceSession::id);
                found != sessions_.end()) {
         // The copy keeps the session alive if it leaves the list meanwhile.
         // NOLINTNEXTLINE(performance-unnecessary-copy-initialization)
         const std::shared_ptr<SourceSession> session = *found;
-        co_await session->serve_data(*stream, hello->channel);
+        const std::int8_t channel = hello->channel;
+        // A data connection needs its Hello no longer, and receives nothing else.
+        first = Frame(Unassign{});
+        stream->set_largest_frame(0);
+        co_await session->serve_data(*stream, channel);
     }
     std::erase(streams_, stream.get());
     co_await connection.stop_and_join();
@@ -183,9 +197,12 @@ void ConsumerHalf::take_retired(std::unique_ptr<runtime::Stream> stream) {
 
 // The pair's views keep a retired primary that needs no lease from serving clients.
 Task<void> ConsumerHalf::serve_retired(Meeting meeting) {
+    if (retired_ >= kMostSessionlessConnections) co_return;
+    ++retired_;
     runtime::World& world = context_.world;
     runtime::TaskGroup connection(world);
     const auto stream = frames_over(world, connection, std::move(meeting), line_);
+    stream->set_largest_frame(kLargestGreeting);
     streams_.push_back(stream.get());
     if (!tasks_.stopping() && co_await stream->read(world.now() + kPatience)) {
         log_.warning("a mirror of a retired site was refused", {{"link", context_.half.link}});
@@ -196,6 +213,7 @@ Task<void> ConsumerHalf::serve_retired(Meeting meeting) {
             connection.spawn([&] { return send_pair_views(context_, *stream, connection); });
         (void)co_await stream->read(world.now() + kRetiredConnectionLife);
     }
+    --retired_;
     std::erase(streams_, stream.get());
     co_await connection.stop_and_join();
 }
@@ -204,6 +222,8 @@ Task<void> ConsumerHalf::serve_session(FrameStream& stream, const Hello& hello) 
     const bool is_worker = hello.protocol_version == kWorkerProtocolVersion;
     if (is_worker && (!hello.knows_channels || sessions_.size() >= kMostSourceSessions)) co_return;
     if (is_fence_call(hello) && sessions_.size() >= kMostSourceSessions) co_return;
+    // A leading session that a newer one has replaced can take several seconds to end.
+    if (sessions_.size() >= 2 * kMostSourceSessions) co_return;
     const bool leads = !is_worker && !is_fence_call(hello);
     const auto session =
         std::make_shared<SourceSession>(context_, source_, *lease_, *sync_, stream);

@@ -89,6 +89,8 @@ class ConsumerHalf {
     std::shared_ptr<SourceSession> session_;                // of the leading mirror
     std::vector<std::shared_ptr<SourceSession>> sessions_;  // all that have not ended
     std::vector<FrameStream*> streams_;                     // all open connections
+    std::size_t ungreeted_ = 0;  // those of them whose first frame has not arrived
+    std::size_t retired_ = 0;    // those of retired sites
     std::string trouble_;
     Instant apart_since_;
     std::int64_t sent_before_ = 0;  // by sessions that ended

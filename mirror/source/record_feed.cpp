@@ -71,14 +71,21 @@ void RecordFeed::fetch_from_unsent(const TopicPartition& partition, Assigned& as
     apply_pause(partition, assigned);
 }
 
-void RecordFeed::assign(const Assign& what) {
+// The topic's name is also in two maps, and in the requests that find the partition.
+std::size_t RecordFeed::memory_for(const Assign& what) {
+    return sizeof(Assigned) + 2 * (memory_of(what) + what.topic.size());
+}
+
+Status RecordFeed::assign(const Assign& what) {
     const TopicPartition partition{what.topic, what.partition};
     unassign(what.assignment);
     drop(partition);
+    SEALANE_CHECK(budget_.charge(what.assignment, memory_for(what)));
     assigned_.emplace(partition, Assigned{what});
     by_assignment_.emplace(what.assignment, partition);
     if (transforms_) attach_rules(assigned_.at(partition));
     changed_.notify_all();
+    return {};
 }
 
 void RecordFeed::unassign(std::int64_t assignment) {
@@ -90,6 +97,7 @@ void RecordFeed::drop(const TopicPartition& partition) {
     const auto gone = assigned_.extract(partition);
     if (gone.empty()) return;
     by_assignment_.erase(gone.mapped().what.assignment);
+    budget_.release(gone.mapped().what.assignment);
     consumer_->unassign(partition);
     sendable_.notify_all();
 }

@@ -45,6 +45,7 @@ struct FeedSession {
     std::function<void()> on_truncation;  // the source has lost records that were replicated
     bool is_worker = false;
     LinePace::Receipts receipts = LinePace::Receipts::kNone;
+    std::size_t most_kept_bytes = kMostKeptBytes;
 };
 
 class RecordFeed {
@@ -66,7 +67,10 @@ class RecordFeed {
     void on_barrier_reached(std::int64_t number) {
         if (barriers_) barriers_->on_reached(number);
     }
-    void assign(const Assign& what);
+    // kMalformed: the assignments need too much memory.
+    [[nodiscard]] Status assign(const Assign& what);
+    [[nodiscard]] static std::size_t memory_for(const Assign& what);
+    [[nodiscard]] Status check_memory() const { return out_.check_memory(); }
     void unassign(std::int64_t assignment);
     void note_carried(const std::vector<CarriedTo>& carried);
 
@@ -233,6 +237,7 @@ class RecordFeed {
     std::set<std::string> steered_topics_;        // they have exceeded their share of the backlog
     std::map<TopicPartition, Assigned> assigned_;
     std::map<std::int64_t, TopicPartition> by_assignment_;
+    MemoryBudget<std::int64_t> budget_{"assignments", session_.most_kept_bytes};
     SendWindow window_;
     std::optional<SchemaSender> schemas_;                // if the link translates schema IDs
     std::optional<masking::LinkTransforms> transforms_;  // if it has record rules

@@ -359,6 +359,7 @@ Task<Status> SourceSession::read_loop() {
 }
 
 Status SourceSession::take(const Frame& frame) {
+    for (const RecordFeed& feed : feeds_) SEALANE_CHECK(feed.check_memory());
     if (const auto* credit = std::get_if<Credit>(&frame)) {
         SEALANE_TRY(RecordFeed* const feed, feed_of(credit->route.channel));
         SEALANE_CHECK(feed->on_credit(*credit));
@@ -367,7 +368,7 @@ Status SourceSession::take(const Frame& frame) {
             context_.half.kind == LinkKind::kGroups)
             return fail(ErrorCode::kMalformed, "assignment of a topic that may not leave");
         SEALANE_TRY(RecordFeed* const feed, feed_of(what->route.channel));
-        feed->assign(*what);
+        SEALANE_CHECK(feed->assign(*what));
     } else if (const auto* gone = std::get_if<Unassign>(&frame)) {
         for (RecordFeed& feed : feeds_) feed.unassign(gone->assignment);
     } else if (const auto* reached = std::get_if<BarrierReached>(&frame)) {
