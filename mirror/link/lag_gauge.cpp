@@ -5,6 +5,12 @@
 
 namespace sealane::mirror {
 
+namespace {
+std::int64_t clamped_count(__int128 count) {
+    return static_cast<std::int64_t>(std::clamp<__int128>(count, 0, INT64_MAX));
+}
+}  // namespace
+
 void LagGauge::on_source(Instant now, Offset offset) {
     const bool was_unobserved = !told_at_ || now - *told_at_ > kUnobservedAfter;
     if (was_unobserved && position_ >= backlog_.end) backlog_ = {told_at_};
@@ -52,19 +58,20 @@ void LagGauge::restart(Offset position) {
 }
 
 std::int64_t LagGauge::records() const {
-    return std::max<std::int64_t>(0, source_end_ - position_);
+    return clamped_count(static_cast<__int128>(source_end_.value) - position_.value);
 }
 
 std::int64_t LagGauge::bytes() const {
     if (copied_records_ == 0) return 0;
     const auto wide = static_cast<__int128>(copied_bytes_) * records();
-    return static_cast<std::int64_t>(wide / copied_records_);
+    return clamped_count(wide / copied_records_);
 }
 
 std::optional<double> LagGauge::source_rate() const {
     if (!rate_from_ || *told_at_ - rate_from_->at < std::chrono::seconds(1)) return std::nullopt;
     const std::chrono::duration<double> span = *told_at_ - rate_from_->at;
-    return static_cast<double>(source_end_ - rate_from_->end) / span.count();
+    const auto grown = static_cast<__int128>(source_end_.value) - rate_from_->end.value;
+    return static_cast<double>(grown) / span.count();
 }
 
 Duration LagGauge::age(Instant now) const {

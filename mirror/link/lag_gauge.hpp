@@ -6,11 +6,18 @@
 #include "common/base/ids.hpp"
 #include "common/base/time.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
 
 namespace sealane::mirror {
+
+// For counts that derive from another domain's offsets. `sum` is not negative, and ends at
+// INT64_MAX.
+inline void add_saturating(std::int64_t& sum, std::int64_t count) {
+    sum += std::clamp<std::int64_t>(count, 0, INT64_MAX - sum);
+}
 
 class LagGauge {
  public:

@@ -30,8 +30,8 @@ LagStatus lag_of(const LagGauge& gauge, Instant began, Instant now, Duration kno
 
 void add(std::optional<Lag>& sum, const Lag& one) {
     if (!sum) sum.emplace();
-    sum->records += one.records;
-    sum->bytes += one.bytes;
+    add_saturating(sum->records, one.records);
+    add_saturating(sum->bytes, one.bytes);
     sum->ms = std::max(sum->ms, one.ms);
     sum->is_dated = sum->is_dated && one.is_dated;
 }
@@ -431,7 +431,7 @@ void ProducerHalf::add_bandwidth(LinkStatus& status) const {
 void ProducerHalf::sample_trend() {
     LinkTrend::Sample sample{board_.world().now(), board_.line.bytes};
     for (const auto& [key, carried] : board_.copies)
-        sample.lag_records += carried.copy.lag().records();
+        add_saturating(sample.lag_records, carried.copy.lag().records());
     trend_.add(sample);
 }
 
