@@ -15,6 +15,16 @@ constexpr Duration kQuiet = 10s;       // before it is noted what was passed ove
 // Deferred runs are sent again with each new one.
 constexpr std::size_t kMostDeferredBytes = 4U << 10U;
 
+// The credit that a queued run holds back. An ordinary run holds that of its records only.
+std::size_t credit_held_by(const SourceRun& run) {
+    constexpr std::size_t kOrdinaryOverhead = 2048;
+    // The source side cannot cause more than a few such runs for one assignment.
+    if (run.records.empty() && !run.root.is_set()) return 0;
+    const std::size_t overhead = run.overhead();
+    return run.records.size() +
+           (run.records.empty() || overhead > kOrdinaryOverhead ? overhead : 0);
+}
+
 // The records are intact, and the partition continues once a registry or a setting is corrected.
 bool waits_for_decoding(Cause cause) {
     return cause == Cause::kSchema || cause == Cause::kUndecodable || cause == Cause::kRules;
@@ -215,7 +225,7 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
         if (run.expected == kNoOffset && run.base < data.log_start) trimmed_start_ = data.log_start;
         run.purged_to = data.purged_to;
         run.records = run.records.trimmed();
-        kept += static_cast<std::int64_t>(run.records.size());
+        kept += static_cast<std::int64_t>(credit_held_by(run));
         queue_.push_back(std::move(run));
     }
     queued_bytes_ += static_cast<std::size_t>(kept);
@@ -315,7 +325,8 @@ std::vector<SourceRun> PartitionCopy::take(std::size_t max_bytes) {
     if (has_passed()) queue_.push_back(splitter_->pass());
     const Portion next = portion(max_bytes);
     for (std::size_t left = next.whole > 0 ? next.whole : next.runs; left > 0; --left) {
-        bytes += queue_.front().records.size();
+        bytes += credit_held_by(queue_.front());
+        part.record_bytes += static_cast<std::int64_t>(queue_.front().records.size());
         part.end = queue_.front().end;
         part.records += queue_.front().record_count;
         taken.push_back(std::move(queue_.front()));
@@ -345,7 +356,7 @@ void PartitionCopy::on_answer(Instant now, const Answer& answer) {
     deferral_.reset();
     released_ += part.bytes;
     if (meaning == Meaning::kDone) {
-        lag_.on_copied(part.end, {part.records, part.bytes});
+        lag_.on_copied(part.end, {part.records, part.record_bytes});
         carried_end_ = part.end;
         if (state_ == State::kReading) note_passed_over();
         moved_ = now;

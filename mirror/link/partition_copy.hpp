@@ -175,7 +175,8 @@ class PartitionCopy {
     struct InFlight {
         Offset end;
         std::int64_t records = 0;
-        std::int64_t bytes = 0;
+        std::int64_t record_bytes = 0;
+        std::int64_t bytes = 0;                  // of credit
         bool begins = false;                     // and holds nothing
         std::vector<SourceRun> deferrable = {};  // its runs, if the target may defer them
     };

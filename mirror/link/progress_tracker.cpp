@@ -1,5 +1,7 @@
 #include "mirror/link/progress_tracker.hpp"
 
+#include "mirror/link/lag_gauge.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -11,7 +13,7 @@ constexpr std::size_t kMostPendingWatermarks = 16;
 // The offsets come from another domain, so their sum must not overflow.
 std::int64_t sum_of_offsets(const std::vector<Offset>& offsets) {
     std::int64_t sum = 0;
-    for (const Offset one : offsets) sum += std::clamp<std::int64_t>(one.value, 0, INT64_MAX - sum);
+    for (const Offset one : offsets) add_saturating(sum, one.value);
     return sum;
 }
 
@@ -40,6 +42,14 @@ std::set<std::string> take_relay_topics(std::vector<kafka::RouteProgress>& route
     return names;
 }
 
+// Each topic of a route has a claim, whose key repeats the route's links.
+std::size_t memory_of_routes(const std::vector<kafka::RouteProgress>& routes) {
+    std::size_t bytes = memory_of(routes);
+    for (const kafka::RouteProgress& route : routes)
+        bytes += route.topics.size() * memory_of(route.links());
+    return bytes;
+}
+
 }  // namespace
 
 void ProgressTracker::forget_watermarks() {
@@ -47,7 +57,14 @@ void ProgressTracker::forget_watermarks() {
     pending_.clear();
 }
 
-void ProgressTracker::add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now) {
+Status ProgressTracker::add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now) {
+    SEALANE_CHECK(check_peer_memory("routes", memory_of_routes(mark.upstream), most_bytes_));
+    // Topics that have disappeared stay in the progress, which outlives the session.
+    if (Status kept = check_peer_memory("earlier routes", memory_of(progress_.routes), most_bytes_);
+        !kept) {
+        progress_.routes.clear();
+        return kept;
+    }
     const std::int64_t at_ms = std::min(mark.at_ms, now.ms);
     kafka::RouteProgress own{{}, now.ms, mark.may_lack_topics ? kafka::kNeverComplete : at_ms};
     std::map<std::string, Pending> added;
@@ -56,23 +73,37 @@ void ProgressTracker::add(Watermark mark, const kafka::RouteProgress::Hop& hop, 
         const std::int64_t until_ms = relays.contains(topic.name) ? kafka::kAlwaysComplete : at_ms;
         own.topics.push_back({topic.name, "", topic.name, {}, until_ms, sum_of_offsets(topic.ends)}
         );
-        added.emplace(topic.name, Pending{topic});
+        added.emplace(topic.name, Pending{topic, {}, sizeof(Pending) + memory_of(topic)});
     }
     at_source_ = std::move(mark.upstream);
     at_source_.insert(at_source_.begin(), std::move(own));
     for (kafka::RouteProgress& route : at_source_) {
         route.hops.push_back(hop);
+        const std::vector<std::string> links = route.links();
+        const std::size_t claim_bytes = sizeof(Claim) + memory_of(links);
         for (kafka::TopicProgress& topic : route.topics) {
             topic.source_topic = topic.target_topic;
             const std::int64_t passed =
                 topic.hops.empty() ? topic.written : topic.hops.back().passed;
-            if (const auto found = added.find(topic.source_topic); found != added.end())
-                found->second.claims[{route.links(), topic.site_topic}] = {topic.until_ms, passed};
+            const auto found = added.find(topic.source_topic);
+            if (found == added.end()) continue;
+            found->second.claims[{links, topic.site_topic}] = {topic.until_ms, passed};
+            found->second.bytes += claim_bytes + memory_of(topic.site_topic);
         }
     }
+    enqueue(std::move(added));
+    return {};
+}
+
+// Leaving a watermark out only delays the progress, so a full queue is no error.
+void ProgressTracker::enqueue(std::map<std::string, Pending> added) {
     std::erase_if(pending_, [&added](const auto& one) { return !added.contains(one.first); });
+    std::size_t bytes = 0;
+    for (const auto& [name, queue] : pending_)
+        for (const Pending& one : queue) bytes += one.bytes;
     for (auto& [name, one] : added) {
-        if (one.topic.ends.empty()) continue;
+        if (one.topic.ends.empty() || bytes + one.bytes > most_bytes_) continue;
+        bytes += one.bytes;
         std::deque<Pending>& queue = pending_[name];
         // The oldest ones stay, so that a link that always lags still advances.
         if (queue.size() == kMostPendingWatermarks) queue.pop_back();

@@ -3,6 +3,7 @@
 // positions. A site is complete until a watermark's time once the target has reached its ends.
 
 #include "common/base/time.hpp"
+#include "mirror/transport/peer_memory.hpp"
 #include "mirror/transport/watermark_frame.hpp"
 
 #include <deque>
@@ -29,12 +30,16 @@ struct TopicAtTarget {
 
 class ProgressTracker {
  public:
+    explicit ProgressTracker(std::size_t most_bytes) : most_bytes_(most_bytes) {}
+    ProgressTracker() = default;
+
     // Continues from what a mirror has stored.
     void restore(kafka::LinkProgress stored) { progress_ = std::move(stored); }
     // The offsets of an earlier session may be those of another log.
     void forget_watermarks();
     // `hop` is this link. The target's clock bounds that of the source.
-    void add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now);
+    // kMalformed: the routes need too much memory.
+    [[nodiscard]] Status add(Watermark mark, const kafka::RouteProgress::Hop& hop, WallTime now);
     void update(const std::function<TopicAtTarget(const std::string&)>& look_up);
     [[nodiscard]] const kafka::LinkProgress& progress() const { return progress_; }
 
@@ -49,6 +54,7 @@ class ProgressTracker {
     struct Pending {
         Watermark::Topic topic;
         std::map<Key, Claim> claims = {};
+        std::size_t bytes = 0;  // of memory
     };
     struct Arrival {
         TopicAtTarget target;
@@ -63,6 +69,9 @@ class ProgressTracker {
         kafka::TopicProgress& topic
     );
 
+    void enqueue(std::map<std::string, Pending> added);
+
+    std::size_t most_bytes_ = kMostKeptBytes;  // for the routes, and again for `pending_`
     kafka::LinkProgress progress_;
     std::vector<kafka::RouteProgress> at_source_;         // as of the newest watermark
     std::map<std::string, std::deque<Pending>> pending_;  // by source topic, the oldest first

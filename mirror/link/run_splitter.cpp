@@ -6,6 +6,7 @@
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <algorithm>
 
@@ -57,7 +58,27 @@ Result<std::optional<kafka::RecordBatch>> records_from(
     return std::optional(std::move(built));
 }
 
+// Each run has its own copy of the origin chain, which a frame states only once.
+class RunMeter {
+ public:
+    [[nodiscard]] std::optional<StopCause> check(
+        const std::vector<SourceRun>& runs, Offset position
+    ) {
+        for (; counted_ < runs.size(); ++counted_) bytes_ += runs[counted_].overhead();
+        const Status fits = check_peer_memory("runs of one frame", bytes_, kMostFrameMemory);
+        return fits ? std::nullopt : std::optional(corrupt(fits.error(), position));
+    }
+
+ private:
+    std::size_t counted_ = 0;
+    std::size_t bytes_ = 0;
+};
+
 }  // namespace
+
+std::size_t SourceRun::overhead() const {
+    return sizeof(SourceRun) + memory_of(origin_chain) + memory_of(root) + memory_of(mark);
+}
 
 RunSplitter::RunSplitter(Rules rules, std::optional<Offset> position, Offset read_from)
     : rules_(std::move(rules)), expected_(position), began_(read_from), read_position_(read_from) {
@@ -74,6 +95,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
     kafka::BatchCursor cursor(records, kafka::Truncation::kIsError);
     std::size_t run_begin = 0;  // in bytes, of the newest run
     bool run_open = false;
+    RunMeter meter;
     while (true) {
         const std::size_t begin = cursor.position();
         auto next = cursor.next();
@@ -84,7 +106,8 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
         if (!*next) return outcome;
         const kafka::RecordBatchView batch = (*next)->view();
         if (batch.next_offset() <= read_position_) continue;
-        outcome.stop = check_position(**next);
+        outcome.stop = meter.check(outcome.runs, read_position_);
+        if (!outcome.stop) outcome.stop = check_position(**next);
         if (outcome.stop) return outcome;
         if (std::ranges::binary_search(transactions.unannounced, batch.base_offset()))
             announced_ = {};

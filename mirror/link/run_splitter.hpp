@@ -30,6 +30,8 @@ struct SourceRun {
     Offset purged_to{0};                      // as in the fetch of the records
     kafka::RootRun root = {};                 // set if the source has got the run over a link
     bool has_transactions = false;  // some records were written in transactions at the source
+    // The memory that it takes besides its records.
+    [[nodiscard]] std::size_t overhead() const;
     friend bool operator==(const SourceRun&, const SourceRun&) = default;
 };
 

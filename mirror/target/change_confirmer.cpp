@@ -60,11 +60,17 @@ Task<Result<failover::LinkEnds>> check_joining_logs(LinkBoard& board, const Chan
 
 }  // namespace
 
-void ChangeConfirmer::take(const Changes& frame) {
+Status ChangeConfirmer::take(const Changes& frame) {
     if (session_ == nullptr || board_.context.half.pair.empty() ||
         session_->running() > kMostSessionTasks)
-        return;
-    session_->spawn([this, frame] { return respond(frame); });
+        return {};
+    const std::int64_t number = ++frames_;
+    SEALANE_CHECK(budget_.charge(number, 2 * memory_of(frame)));
+    session_->spawn([this, frame, number]() -> Task<void> {
+        co_await respond(frame);
+        budget_.release(number);
+    });
+    return {};
 }
 
 Task<void> ChangeConfirmer::respond(Changes frame) {

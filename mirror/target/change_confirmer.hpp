@@ -11,13 +11,25 @@ namespace sealane::mirror {
 class ChangeConfirmer {
  public:
     ChangeConfirmer(
-        LinkBoard& board, TopicKeeper& topics, GroupKeeper& groups, const Confirmer& confirmer
+        LinkBoard& board,
+        TopicKeeper& topics,
+        GroupKeeper& groups,
+        const Confirmer& confirmer,
+        std::size_t most_bytes = kMostKeptBytes
     )
-        : board_(board), topics_(topics), groups_(groups), confirmer_(confirmer) {}
+        : board_(board),
+          topics_(topics),
+          groups_(groups),
+          confirmer_(confirmer),
+          budget_("unconfirmed changes", most_bytes) {}
 
     void start(runtime::TaskGroup& session) { session_ = &session; }
-    void end() { session_ = nullptr; }
-    void take(const Changes& frame);
+    void end() {
+        session_ = nullptr;
+        budget_.clear();
+    }
+    // kMalformed: the frames that await a response need too much memory.
+    [[nodiscard]] Status take(const Changes& frame);
 
  private:
     [[nodiscard]] runtime::Task<void> respond(Changes frame);
@@ -29,6 +41,8 @@ class ChangeConfirmer {
     GroupKeeper& groups_;
     const Confirmer& confirmer_;
     runtime::TaskGroup* session_ = nullptr;
+    MemoryBudget<std::int64_t> budget_;  // by the number of the frame
+    std::int64_t frames_ = 0;
 };
 
 }  // namespace sealane::mirror

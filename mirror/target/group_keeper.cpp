@@ -86,7 +86,15 @@ void GroupKeeper::forget_source() {
     awaits_report_ = true;
 }
 
-void GroupKeeper::on_groups(const Groups& groups) {
+// Several maps have the group's name as their key, and each commit has it twice.
+std::size_t GroupKeeper::memory_for(const Groups::Group& group) {
+    const std::size_t commits =
+        group.offsets.size() + group.start_offsets.size() + group.upstream.size();
+    return sizeof(GroupStatus) + 8 * group.name.size() + 2 * memory_of(group) +
+           commits * (sizeof(GroupSync::Committed) + 2 * group.name.size());
+}
+
+Status GroupKeeper::on_groups(const Groups& groups) {
     if (std::exchange(awaits_report_, false)) at_source_.clear();
     settings_.on_report(groups.settings);
     for (const Groups::Group& group : groups.groups) {
@@ -95,6 +103,8 @@ void GroupKeeper::on_groups(const Groups& groups) {
         const auto key = config::PairKey::parse(group.name);
         if (key && key->pair == board_.context.half.pair) continue;
         if (!filter_.takes(group.name)) continue;
+        const std::size_t bytes = memory_for(group);
+        SEALANE_CHECK(budget_.charge(group.name, bytes));
         GroupStatus& status = status_[group.name];
         status.group = group.name;
         status.target_group = target_group(group.name);
@@ -115,7 +125,8 @@ void GroupKeeper::on_groups(const Groups& groups) {
         }
         std::vector<GroupSync::Committed> commits = commits_of(group);
         if (is_sibling()) {
-            sibling_commits_.on_report(group.name, std::move(commits));
+            const std::size_t earlier = sibling_commits_.on_report(group.name, std::move(commits));
+            SEALANE_CHECK(budget_.charge(group.name, bytes + 2 * earlier));
             commits = sibling_commits_.at_target(group.name);
         } else if (!group.has_members) {
             // Otherwise the two links would restore an abandoned or deleted group forever.
@@ -123,6 +134,7 @@ void GroupKeeper::on_groups(const Groups& groups) {
         }
         sync_.on_source(group.name, commits);
     }
+    return {};
 }
 
 std::vector<GroupSync::Committed> GroupKeeper::commits_of(const Groups::Group& group) const {
@@ -189,6 +201,8 @@ Task<void> GroupKeeper::follow() {
         const std::string group = target_group(entry.first);
         if (at_source_.contains(group)) return false;
         board_.context.cluster.forget_coordinator(group);
+        types_.erase(entry.first);
+        budget_.release(entry.first);
         return true;
     });
     if (!board_.running() || filter_.takes_nothing()) co_return;

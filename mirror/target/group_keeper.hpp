@@ -12,6 +12,7 @@
 #include "mirror/target/kafka/earlier_records.hpp"
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/sibling_commits.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 namespace sealane::mirror {
 
@@ -19,7 +20,9 @@ class GroupKeeper {
  public:
     explicit GroupKeeper(LinkBoard& board);
 
-    void on_groups(const Groups& groups);
+    // kMalformed: the groups need too much memory.
+    [[nodiscard]] Status on_groups(const Groups& groups);
+    [[nodiscard]] static std::size_t memory_for(const Groups::Group& group);
     // A groups link replicates no topics. This returns the report without them.
     [[nodiscard]] Topics on_sibling_topics(const Topics& report);
     // A new session reports all groups again.
@@ -123,6 +126,7 @@ class GroupKeeper {
     std::map<std::string, std::vector<Compared>> compared_;  // in this round, by group
     std::set<std::string> at_source_;  // the groups that have offsets there, by target name
     std::map<std::string, GroupStatus> status_;
+    MemoryBudget<std::string> budget_{"groups"};  // a group is charged while it has a status
     // By group. A translated offset is committed only over a connection that is older than the
     // round's reads, because a target that was restored since has other records at that offset.
     std::map<std::string, std::shared_ptr<client::Connection>> coordinators_;

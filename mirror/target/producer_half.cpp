@@ -504,15 +504,15 @@ Status ProducerHalf::take(const Frame& frame) {
         const bool is_sibling = board_.context.half.kind == LinkKind::kGroups;
         topics_.on_topics(is_sibling ? groups_.on_sibling_topics(*topics) : *topics);
     } else if (const auto* groups = std::get_if<Groups>(&frame)) {
-        groups_.on_groups(*groups);
+        return groups_.on_groups(*groups);
     } else if (const auto* rights = std::get_if<Rights>(&frame)) {
         rights_.on_rights(*rights);
     } else if (const auto* response = std::get_if<RejoinResponse>(&frame)) {
         rejoin_.take(*response);
     } else if (const auto* changes = std::get_if<Changes>(&frame)) {
-        changes_.take(*changes);
+        return changes_.take(*changes);
     } else if (const auto* watermark = std::get_if<Watermark>(&frame)) {
-        progress_.take(*watermark);
+        return progress_.take(*watermark);
     } else if (const auto* barrier = std::get_if<Barrier>(&frame)) {
         return barriers_.take(*barrier);
     } else if (const auto* view = std::get_if<View>(&frame)) {
@@ -523,8 +523,8 @@ Status ProducerHalf::take(const Frame& frame) {
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
         expiring_certificate_ = ping->expiring_certificate;
-        intake_->take_schema_ids(ping->schema_ids);
-        if (importer_) importer_->take(ping->registry);
+        SEALANE_CHECK(intake_->take_schema_ids(ping->schema_ids));
+        if (importer_) SEALANE_CHECK(importer_->take(ping->registry));
         missing_fields_ = ping->missing_fields;
         rule_warnings_ = ping->rule_warnings;
         confirmer_.on_primary_state(ping->sync);

@@ -22,8 +22,8 @@ ProgressKeeper::ProgressKeeper(LinkBoard& board, const GapLedger& ledger, const 
       readable_(board),
       woken_(board.world().waits()) {}
 
-void ProgressKeeper::take(Watermark mark) {
-    if (!is_supported() || mark.upstream.size() > kMostRelayedRoutes) return;
+Status ProgressKeeper::take(Watermark mark) {
+    if (!is_supported() || mark.upstream.size() > kMostRelayedRoutes) return {};
     const HalfConfig& half = board_.context.half;
     // No record returns to a cluster that it has passed.
     std::erase_if(mark.upstream, [&](const kafka::RouteProgress& route) {
@@ -35,9 +35,10 @@ void ProgressKeeper::take(Watermark mark) {
     if (mark.has_same_patterns)
         hop.selection =
             client::selection_digest(half.topics_include, half.topics_exclude, half.naming());
-    tracker_.add(std::move(mark), hop, board_.world().wall());
+    SEALANE_CHECK(tracker_.add(std::move(mark), hop, board_.world().wall()));
     has_new_watermark_ = true;
     woken_.notify_all();
+    return {};
 }
 
 TopicAtTarget ProgressKeeper::look_up(const std::string& source_topic) {

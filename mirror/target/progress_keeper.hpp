@@ -23,7 +23,7 @@ class ProgressKeeper {
         hello.wants_watermarks = is_supported();
         tracker_.forget_watermarks();
     }
-    void take(Watermark mark);
+    [[nodiscard]] Status take(Watermark mark);
     // `is_active` is false while another mirror, or the other cluster of a pair, has the link.
     [[nodiscard]] runtime::Task<void> loop(
         runtime::TaskGroup& tasks, std::function<bool()> is_active

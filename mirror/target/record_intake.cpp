@@ -29,6 +29,8 @@ Status RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
             "give it the same `records` with sealane topology apply or render, and version 0.4.0 "
             "or later"
         );
+    // The session reports all ends again. The last one may have ended because it had too many.
+    board_.source_ends.clear();
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;
     board_.source_lacks_hold = welcome.lacks_hold;
@@ -266,6 +268,15 @@ void RecordIntake::check_memory() {
     const auto most = static_cast<std::int64_t>(board_.context.half.queue_bytes + kMaxFrameBytes);
     if (used_credit_ > most || deferred_bytes_ > 2 * most)
         end_session({ErrorCode::kMalformed, "the source side has exceeded its credit"});
+    // Runs that are larger than their frames show as negative credit.
+    std::int64_t debt = 0;
+    for (const auto& [route, bytes] : board_.freed_bytes) debt -= std::min<std::int64_t>(bytes, 0);
+    const Status kept = check_peer_memory(
+        "queued runs",
+        static_cast<std::size_t>(debt),
+        kMostKeptBytes + board_.context.half.queue_bytes
+    );
+    if (!kept) end_session(kept.error());
 }
 
 bool RecordIntake::take(const Frame& frame) {
@@ -343,6 +354,8 @@ void RecordIntake::take_data(const Data& data) {
         carried->copy.on_data(board_.world().now(), data, translate);
         carried->copy.date_backlog(board_.world().now(), board_.world().wall(), data);
         board_.stir(*carried);
+        board_.collect_credit(*carried);
+        check_memory();
         if (carried->copy.assignment() != data.assignment)  // it stopped itself over this data
             board_.stream->send(Unassign{data.assignment});
     } else {
@@ -353,7 +366,7 @@ void RecordIntake::take_data(const Data& data) {
 }
 
 void RecordIntake::take_ends(const Ends& ends, bool has_waited) {
-    constexpr std::size_t kMostSourceEnds = 1'000'000;
+    constexpr std::size_t kMostSourceEnds = 4'000'000;
     if (ends.topic.size() > kLongestTopicName || board_.source_ends.size() > kMostSourceEnds)
         return end_session({ErrorCode::kMalformed, "the source side reports impossible partitions"}
         );

@@ -46,8 +46,8 @@ class RecordIntake {
     // The next frame of the control connection that is not about records or log ends. A Topics
     // frame is returned whole. It also fails when a data connection does.
     [[nodiscard]] runtime::Task<Result<Frame>> read();
-    void take_schema_ids(const std::vector<schemas::IdMeaning>& changes) {
-        if (schema_watch_) schema_watch_->take(changes);
+    [[nodiscard]] Status take_schema_ids(const std::vector<schemas::IdMeaning>& changes) {
+        return schema_watch_ ? schema_watch_->take(changes) : Status{};
     }
     [[nodiscard]] const std::optional<SchemaWatch>& schema_watch() const { return schema_watch_; }
 

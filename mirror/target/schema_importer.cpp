@@ -20,7 +20,7 @@ constexpr Duration kLevelImportTurn = 200ms;
 constexpr Duration kLastLevelImportTime = 5s;
 
 std::size_t stored_bytes(const schemas::SubjectVersion& one) {
-    return one.subject.size() + one.request.size();
+    return memory_of(one) + memory_of(one.subject);  // the subject is also in the key
 }
 
 // An old primary's registry has versions in common with the new primary's. One that has only
@@ -55,10 +55,11 @@ std::vector<schemas::SubjectVersion> withdrawn_versions(
 
 }  // namespace
 
-SchemaImporter::SchemaImporter(LinkBoard& board, std::function<void()> ping)
+SchemaImporter::SchemaImporter(LinkBoard& board, std::function<void()> ping, std::size_t most_bytes)
     : board_(board),
       ping_(std::move(ping)),
       registry_(board.world(), *board.context.config.registry_of(board.context.half.cluster)),
+      level_budget_("compatibility levels", most_bytes),
       woken_(board.world().waits()),
       imported_(board.world().waits()) {}
 
@@ -98,7 +99,7 @@ void SchemaImporter::ask_for_listing() {
     ping_();
 }
 
-void SchemaImporter::take(const schemas::RegistryUpdate& update) {
+Status SchemaImporter::take(const schemas::RegistryUpdate& update) {
     source_error_ = printable(update.error);
     for (const schemas::SubjectVersion& one : update.changes) {
         if (const auto before = wanted_.extract({one.subject, one.version}))
@@ -109,26 +110,51 @@ void SchemaImporter::take(const schemas::RegistryUpdate& update) {
     }
     if (wanted_bytes_ > schemas::kLargestRegistryBytes) source_error_ = "it has too many schemas";
     if (!update.changes.empty()) asked_at_ = board_.world().now();
-    take_levels(update);
+    for (const schemas::SubjectVersion& one : update.changes)
+        if (!one.subject.empty() && !schemas::has_subject(wanted_, one.subject))
+            forget_level(one.subject);
+    SEALANE_CHECK(take_levels(update));
     if (update.changes.empty() && update.levels.empty() &&
         (update.round == 0 || update.round == listed_round_))
-        return;
+        return {};
     if (update.round != 0) listed_round_ = update.round;
     has_news_ = true;
     woken_.notify_all();
+    return {};
 }
 
-void SchemaImporter::take_levels(const schemas::RegistryUpdate& update) {
+void SchemaImporter::forget_level(const std::string& subject) {
+    levels_.erase(subject);
+    due_levels_.erase(subject);
+    level_budget_.release(subject);
+}
+
+void SchemaImporter::forget_levels() {
+    levels_.clear();
+    due_levels_.clear();
+    level_budget_.clear();
+}
+
+Status SchemaImporter::take_levels(const schemas::RegistryUpdate& update) {
     level_error_ = printable(update.level_error);
     has_all_levels_ = update.has_all_levels;
     if (!has_all_levels_) has_imported_levels_ = false;
     for (const auto& [subject, level] : update.levels) {
         if (!subject.empty() && !schemas::has_subject(wanted_, subject)) continue;
+        const Status charged =
+            level_budget_.charge(subject, 3 * memory_of(subject) + memory_of(level));
+        if (!charged) {
+            // The levels outlive the session, and the next one reports those that still exist.
+            forget_levels();
+            has_all_levels_ = has_imported_levels_ = false;
+            return charged;
+        }
         const bool is_known = levels_.contains(subject) && levels_.at(subject) == level;
         // Checking a known level again would keep the new primary's registry closed for longer.
         if (!is_known || phase_ != Phase::kLastRound) due_levels_.insert(subject);
         levels_[subject] = level;
     }
+    return {};
 }
 
 Task<Status> SchemaImporter::step() {
@@ -215,8 +241,7 @@ Task<Status> SchemaImporter::open() {
         );
     phase_ = Phase::kOpen;
     round_ = 0;
-    levels_.clear();
-    due_levels_.clear();
+    forget_levels();
     largest_imported_id_ = 0;
     co_return Status{};
 }
@@ -288,7 +313,7 @@ Task<Status> SchemaImporter::import_levels(Duration time) {
         const std::string subject = due_levels_.extract(due_levels_.begin()).value();
         const schemas::CompatibilityLevel wanted{subject, levels_.at(subject)};
         const Status done = co_await registry_.import_level(wanted);
-        if (done) continue;
+        if (done || !levels_.contains(subject)) continue;
         due_levels_.insert(subject);
         co_return fail(done.error().code(), "a compatibility level: " + done.error().detail());
     }

@@ -7,6 +7,7 @@
 #include "common/runtime/task_group.hpp"
 #include "common/schemas/registry.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <set>
 
@@ -15,13 +16,16 @@ namespace sealane::mirror {
 class SchemaImporter {
  public:
     // `ping` sends request() to the source side at once.
-    SchemaImporter(LinkBoard& board, std::function<void()> ping);
+    SchemaImporter(
+        LinkBoard& board, std::function<void()> ping, std::size_t most_bytes = kMostKeptBytes
+    );
 
     [[nodiscard]] runtime::Task<void> loop(
         runtime::TaskGroup& tasks, std::function<bool()> is_active
     );
     void begin_session();
-    void take(const schemas::RegistryUpdate& update);
+    // kMalformed: the compatibility levels need too much memory.
+    [[nodiscard]] Status take(const schemas::RegistryUpdate& update);
     [[nodiscard]] schemas::RegistryUpdate request() const {
         return {.round = round_, .is_last_round = phase_ == Phase::kLastRound};
     }
@@ -54,7 +58,9 @@ class SchemaImporter {
     [[nodiscard]] runtime::Task<Status> reserve_ids();
     // Leaves the levels that it has no time for, or that the registry refuses, for the next call.
     [[nodiscard]] runtime::Task<Status> import_levels(Duration time);
-    void take_levels(const schemas::RegistryUpdate& update);
+    [[nodiscard]] Status take_levels(const schemas::RegistryUpdate& update);
+    void forget_level(const std::string& subject);
+    void forget_levels();
     void ask_for_listing();
     [[nodiscard]] bool is_following() const;
     void note_imported_ids();
@@ -77,7 +83,8 @@ class SchemaImporter {
     std::string target_error_;
     std::map<std::string, std::string> levels_;  // by subject, as the source last reported them
     std::set<std::string> due_levels_;           // their subjects
-    std::string level_error_;                    // of the source
+    MemoryBudget<std::string> level_budget_;
+    std::string level_error_;  // of the source
     bool has_all_levels_ = false;
     bool has_imported_levels_ = false;  // all of them, at least once
     // Records do not wait for these IDs.

@@ -33,12 +33,16 @@ std::string remedy_for_wrong_id(const HalfConfig& half, const schemas::IdVerdict
 
 }  // namespace
 
-void SchemaWatch::take(const std::vector<schemas::IdMeaning>& changes) {
-    if (changes.empty()) return;
+Status SchemaWatch::take(const std::vector<schemas::IdMeaning>& changes) {
+    if (changes.empty()) return {};
     for (const schemas::IdMeaning& meaning : changes) {
         if (meaning.digest.empty() && meaning.doubt.empty()) {
             watched_.erase(meaning.used);
+            budget_.release(meaning.used);
         } else if (watched_.size() < kMostWatchedIds || watched_.contains(meaning.used)) {
+            // The keys and the verdict repeat parts of the meaning.
+            const std::size_t bytes = memory_of(meaning) + 3 * memory_of(meaning.used);
+            SEALANE_CHECK(budget_.charge(meaning.used, sizeof(Watched) + bytes));
             Watched& one = watched_[meaning.used];
             one.meaning = meaning;
             one.next_check = {};
@@ -46,6 +50,7 @@ void SchemaWatch::take(const std::vector<schemas::IdMeaning>& changes) {
     }
     has_changes_ = true;
     woken_.notify_all();
+    return {};
 }
 
 runtime::Task<void> SchemaWatch::loop(runtime::TaskGroup& session) {

@@ -6,21 +6,24 @@
 #include "common/runtime/task_group.hpp"
 #include "common/schemas/id_check.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 namespace sealane::mirror {
 
 class SchemaWatch {
  public:
     // The target's cluster must declare a registry.
-    explicit SchemaWatch(LinkBoard& board)
+    explicit SchemaWatch(LinkBoard& board, std::size_t most_bytes = kMostKeptBytes)
         : board_(board),
           registry_(board.world(), *board.context.config.registry_of(board.context.half.cluster)),
+          budget_("schemas in use", most_bytes),
           woken_(board.world().waits()) {}
 
     void start(runtime::TaskGroup& session) {
         session.spawn([this, &session] { return loop(session); });
     }
-    void take(const std::vector<schemas::IdMeaning>& changes);
+    // kMalformed: the watched IDs need too much memory.
+    [[nodiscard]] Status take(const std::vector<schemas::IdMeaning>& changes);
 
     // The first fault of each source topic.
     [[nodiscard]] std::map<std::string, std::string> faults() const;
@@ -45,6 +48,7 @@ class SchemaWatch {
     LinkBoard& board_;
     schemas::Registry registry_;
     std::map<schemas::UsedId, Watched> watched_;
+    MemoryBudget<schemas::UsedId> budget_;
     bool has_changes_ = false;
     runtime::Event woken_;
 };

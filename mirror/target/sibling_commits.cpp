@@ -1,6 +1,7 @@
 #include "mirror/target/sibling_commits.hpp"
 
 #include "common/runtime/at_once.hpp"
+#include "mirror/transport/peer_memory.hpp"
 
 #include <algorithm>
 
@@ -61,7 +62,8 @@ CommitsByPartition restated_commits(
 
 }  // namespace
 
-void SiblingCommits::on_report(const std::string& group, Commits commits) {
+std::size_t SiblingCommits::on_report(const std::string& group, Commits commits) {
+    std::size_t kept_bytes = 0;
     auto before = std::exchange(reported_[group], {});
     if (commits.empty()) reported_.erase(group);
     for (GroupSync::Committed& commit : commits) {
@@ -69,10 +71,13 @@ void SiblingCommits::on_report(const std::string& group, Commits commits) {
         // Without its positions, a commit would look like a reset in the partitions of its roots.
         if (const auto earlier = before[source.topic].find(source.partition);
             !commit.roots && earlier != before[source.topic].end() && earlier->second.roots &&
-            earlier->second.offset <= commit.offset)
+            earlier->second.offset <= commit.offset) {
             commit = std::move(earlier->second);
+            kept_bytes += memory_of(commit.roots) + commit.metadata.size();
+        }
         reported_[group][source.topic].insert_or_assign(source.partition, std::move(commit));
     }
+    return kept_bytes;
 }
 
 // A root that has not arrived may land in a partition in which the group has no offset yet.

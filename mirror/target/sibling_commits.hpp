@@ -12,8 +12,9 @@ class SiblingCommits {
  public:
     using Commits = std::vector<GroupSync::Committed>;
 
-    // Takes all commits of the group.
-    void on_report(const std::string& group, Commits commits);
+    // Takes all commits of the group. Returns the memory of the earlier commits that it keeps
+    // instead.
+    std::size_t on_report(const std::string& group, Commits commits);
     void forget_source() { reported_.clear(); }
     // Reads where the target has its roots: in all topics, or only in those in which a group may
     // lack an offset. Returns the groups whose commits at the target may have changed.

@@ -97,11 +97,11 @@ class TwoRegions : public ::testing::Test {
         if (link.to == "all") mark.upstream = stored_["s0->" + link.from.value].routes;
         if (what.is_relay) mark.upstream.emplace_back().topics.push_back({"sales"});
         mirror::ProgressTracker& tracker = trackers_[name];
-        tracker.add(
+        EXPECT_TRUE(tracker.add(
             mark,
             {name, link.from.value, "id", client::selection_digest({"s*"}, {}, link.naming())},
             {1000}
-        );
+        ));
         tracker.update([&what](const std::string& topic) {
             const Offset at(what.position);
             return mirror::TopicAtTarget{
