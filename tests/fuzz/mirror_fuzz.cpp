@@ -12,6 +12,7 @@
 #include "mirror/link/link_shares.hpp"
 #include "mirror/link/run_splitter.hpp"
 #include "mirror/transport/frame_compression.hpp"
+#include "mirror/transport/report_changes.hpp"
 
 #include <cstdint>
 
@@ -19,11 +20,26 @@ namespace {
 
 using namespace sealane;
 
+// A repeated change leaves the rebuilt report as it is. The limit is low, so that inputs reach it.
+void reports(const mirror::Frame& decoded) {
+    mirror::ReportDecoder decoder(16U << 10U);
+    if (const auto* topics = std::get_if<mirror::Topics>(&decoded)) {
+        if (const auto whole = decoder.decode(*topics))
+            SEALANE_ASSERT(decoder.decode(*topics).value() == *whole);
+    } else if (const auto* changes = std::get_if<mirror::EndsChanges>(&decoded)) {
+        const auto all = decoder.decode(*changes);
+        if (!all) return;
+        const mirror::ReportDecoder::GroupEnds before = **all;
+        SEALANE_ASSERT(*decoder.decode(*changes).value() == before);
+    }
+}
+
 // The checks of frames compare encodings, because an error code that is not for the wire is encoded
 // as another one.
 void frame(const BufferSlice& bytes) {
     const auto decoded = mirror::decode_frame(bytes);
     if (!decoded) return;
+    reports(*decoded);
     const auto encoded = mirror::encode_frame(*decoded);
     SEALANE_ASSERT(encoded.has_value());
     const auto again = mirror::decode_frame(encoded->joined().from(mirror::kFrameLengthBytes));
