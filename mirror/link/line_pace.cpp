@@ -54,6 +54,10 @@ bool LinePace::is_window_full(Instant now) const {
     return sent_ - arrived_ >= std::max(kSmallestLineWindow, recent_bytes(now));
 }
 
+bool LinePace::awaits_large_frame(Instant now) const {
+    return sent_ - arrived_ >= kBytesBetweenReceipts && recent_bytes(now) == 0;
+}
+
 std::int64_t LinePace::frame_bytes(Instant now) const {
     return std::min(kLargestDataFrame, rate(now) / kFramesPerSecond);
 }

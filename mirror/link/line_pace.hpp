@@ -12,6 +12,9 @@
 
 namespace sealane::mirror {
 
+// Far less than the smallest window of LinePace, so the source side never waits for the rest.
+inline constexpr std::int64_t kBytesBetweenReceipts = 64 << 10;
+
 class LinePace {
  public:
     // Without receipts, records count as arrived when they are sent.
@@ -39,6 +42,8 @@ class LinePace {
     [[nodiscard]] bool is_congested(Instant now) const {
         return now < queues_until_ || is_window_full(now);
     }
+    // Whether one large frame occupies a slow line, with nothing waiting behind it.
+    [[nodiscard]] bool awaits_large_frame(Instant now) const;
     // Whether fetched records would wait long enough for their order to matter.
     [[nodiscard]] bool needs_fair_shares(Instant now) const;
 

@@ -51,7 +51,7 @@ Status RecordFeed::on_credit(const Credit& credit) {
 
 bool RecordFeed::is_congested() const {
     const Instant now = context_.world.now();
-    return pace_.is_congested(now) &&
+    return (pace_.is_congested(now) || pace_.awaits_large_frame(now)) &&
            !consumer_->has_failed_since(now + -context_.config.stalled_after);
 }
 

@@ -174,6 +174,13 @@ void add_lack_of_topics(
     }
 }
 
+std::int64_t lag_of_running_copies(const LinkBoard& board) {
+    std::int64_t records = 0;
+    for (const auto& [key, carried] : board.copies)
+        if (!carried.copy.cause()) add_saturating(records, carried.copy.lag().records());
+    return records;
+}
+
 // Names a partition that has stalled for no reason that another finding gives.
 void add_slowness(LinkStatus& status) {
     if (status.throttled)
@@ -550,6 +557,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
     const bool settled = is_settled(status);
     const bool has_contact = !lacks_contact(status);
     const bool is_line_full = bandwidth_ && (bandwidth_->throttled || bandwidth_->is_congested);
+    const bool is_link_behind = lag_of_running_copies(board_) >= config.lagging_records;
     for (const auto& [key, carried] : board_.copies) {
         const PartitionCopy& copy = carried.copy;
         // A rehearsal takes its probe topic out of the link, and deletes it.
@@ -559,8 +567,10 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.target_topic = carried.target_topic;
         one.partition = key.second;
         one.verdict = copy.verdict(now, limits);
-        // Such a backlog may be of any age.
-        if (one.verdict == Verdict::kOk && !copy.lag().is_dated()) one.verdict = Verdict::kLagging;
+        // An undated backlog may be of any age.
+        const bool is_behind =
+            !copy.lag().is_dated() || (is_link_behind && copy.lag().records() > 0);
+        if (one.verdict == Verdict::kOk && is_behind) one.verdict = Verdict::kLagging;
         one.cause = with_advice(copy.cause().value_or(StopCause{}), board_.context.half);
         if (one.cause.cause == Cause::kUndecodable)
             one.cause.detail += undecodable_advice(board_.context.half.link, one);

@@ -2,6 +2,7 @@
 
 #include "common/base/topic_name.hpp"
 #include "common/config/name_scope.hpp"
+#include "mirror/link/line_pace.hpp"
 #include "mirror/target/source_choice.hpp"
 
 #include <utility>
@@ -14,8 +15,6 @@ namespace {
 
 // A channel opens its other connections after this much, so that an idle link has few.
 constexpr std::int64_t kBytesBeforeStriping = 256 << 10;
-// Far less than the smallest window of LinePace, so the source side never waits for the rest.
-constexpr std::int64_t kBytesBetweenReceipts = 64 << 10;
 constexpr Duration kRedialAfter = 5s;
 
 }  // namespace

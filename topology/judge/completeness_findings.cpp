@@ -48,8 +48,9 @@ std::optional<StatusFinding> judge_held_topic(
         link.from,
         held + (link.throttled == true
                     ? "records wait for the bandwidth limit"
-                    : "the link has not reached the end of the topic; look there for an open "
-                      "transaction or a partition without a leader")
+                    : "the link has not reached the end of the topic. After a backlog, this ends "
+                      "with the next report; if it lasts, look there for an open transaction or a "
+                      "partition without a leader")
     };
 }
 

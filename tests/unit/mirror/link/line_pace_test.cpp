@@ -36,6 +36,17 @@ TEST(LinePace, AnEarlierVersionThatSendsNoReceiptsIsNeverWaitedFor) {
     EXPECT_FALSE(pace.is_window_full(Instant{} + 10s));
 }
 
+TEST(LinePace, TheLastLargeFrameOfABacklogStillOccupiesTheLine) {
+    LinePace pace(LinePace::Receipts::kExpected);
+    const Instant start;
+    pace.on_sent(start, 300 << 10);
+    EXPECT_FALSE(pace.is_congested(start + 10s));
+    EXPECT_TRUE(pace.awaits_large_frame(start + 10s));
+    ASSERT_TRUE(pace.on_receipt(start + 11s, 300 << 10));
+    pace.on_sent(start + 11s, 1000);
+    EXPECT_FALSE(pace.awaits_large_frame(start + 60s));
+}
+
 TEST(LinkTrend, EstimatesOnlyWhileTheLagFalls) {
     LinkTrend trend;
     const Instant start;
