@@ -5,7 +5,7 @@
 #include "broker/api/request_context.hpp"
 #include "broker/api/services.hpp"
 #include "broker/api/topic_name.hpp"
-#include "broker/log/log_owner.hpp"
+#include "broker/log/directory/log_owner.hpp"
 
 #include <optional>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/app/disk_watch.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 #include "broker/app/housekeeping.hpp"
 
-#include "broker/log/disk_space.hpp"
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/disk_space.hpp"
+#include "broker/log/directory/upkeep.hpp"
 
 #include <algorithm>
 #include <utility>

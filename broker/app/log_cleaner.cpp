@@ -1,6 +1,6 @@
 #include "broker/app/log_cleaner.hpp"
 
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/upkeep.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "common/runtime/damaged_file.hpp"
 

@@ -2,7 +2,7 @@
 // Prepares the metadata log of a starting node. A log or snapshot that is damaged, gone or in
 // conflict with the leader's is set aside, and the quorum then fetches it from the other voters.
 
-#include "broker/log/log_directory.hpp"
+#include "broker/log/directory/log_directory.hpp"
 #include "broker/quorum/quorum.hpp"
 
 namespace sealane::broker {

@@ -2,7 +2,7 @@
 
 #include "broker/api/controller_channel.hpp"
 #include "broker/app/restart_safety.hpp"
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/quorum/generation.hpp"

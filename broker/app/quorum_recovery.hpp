@@ -2,7 +2,7 @@
 // sealane-broker --recover_quorum: makes a stopped node the only voter of a new generation of the
 // metadata quorum (broker/quorum/generation.hpp), with the metadata that this node holds.
 
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/quorum/quorum.hpp"
 

@@ -1,6 +1,6 @@
 #include "broker/app/upkeep_report.hpp"
 
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/upkeep.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 

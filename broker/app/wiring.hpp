@@ -2,7 +2,7 @@
 // From the configuration to the settings of the broker's parts. Plain translation.
 
 #include "broker/config/broker_config.hpp"
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 #include "broker/metadata/controller.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/quorum/quorum.hpp"

@@ -1,7 +1,7 @@
 #include "broker/disks/directory_survey.hpp"
 
-#include "broker/log/log_directory.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/directory/log_directory.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "common/base/text.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Reads what a data directory is, without changing it.
 
-#include "broker/log/directory_plan.hpp"
+#include "broker/log/directory/directory_plan.hpp"
 #include "common/runtime/files.hpp"
 
 namespace sealane::broker {

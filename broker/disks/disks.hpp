@@ -5,7 +5,7 @@
 #include "broker/api/services.hpp"
 #include "broker/disks/disk_guard.hpp"
 #include "broker/disks/new_disk.hpp"
-#include "broker/log/directory_plan.hpp"
+#include "broker/log/directory/directory_plan.hpp"
 #include "broker/replication/replica_moves.hpp"
 #include "broker/stepdown/node_view.hpp"
 

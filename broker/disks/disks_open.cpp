@@ -2,7 +2,7 @@
 
 #include "broker/disks/directory_survey.hpp"
 #include "broker/disks/disks.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/stepdown/step_down_rule.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/separate_disks.hpp"

@@ -1,7 +1,7 @@
 #include "broker/disks/log_dir_apis.hpp"
 
 #include "broker/api/registry.hpp"
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/log_dirs.hpp"
 

@@ -1,6 +1,6 @@
 #include "broker/disks/new_disk.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "common/base/text.hpp"
 
 namespace sealane::broker {

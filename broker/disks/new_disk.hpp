@@ -1,7 +1,7 @@
 #pragma once
 // Checks the disk that is to replace a lost one.
 
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 
 namespace sealane::broker {
 

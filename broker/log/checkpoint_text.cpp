@@ -1,6 +1,6 @@
 #include "broker/log/checkpoint_text.hpp"
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 

@@ -1,9 +1,9 @@
 // Appending: admission, offsets, one write, then everything that is derived.
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/roll_policy.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/runtime/resources.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The caches of a broker's logs. Each shard has its own, with an equal share of the limits.
 
-#include "broker/log/file_cache.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/runtime/per_shard.hpp"
 

@@ -7,7 +7,7 @@
 // share of the bytes that are read in the ordinary way.
 
 #include "broker/log/log_inner.hpp"
-#include "broker/log/read_plan.hpp"
+#include "broker/log/segment/read_plan.hpp"
 
 namespace sealane::broker {
 

@@ -2,10 +2,10 @@
 // kernel keeps accepting writes to an open file that has lost its name, and drops them at its
 // close.
 
-#include "broker/log/copy_bytes.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
-#include "broker/log/set_aside.hpp"
+#include "broker/log/repair/set_aside.hpp"
+#include "broker/log/segment/copy_bytes.hpp"
+#include "broker/log/segment/segment_name.hpp"
 
 #include <algorithm>
 

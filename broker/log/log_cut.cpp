@@ -3,11 +3,11 @@
 // Segments at the end go newest first and at the start oldest first after the log start is durable,
 // so that a crash at any moment leaves one run of offsets without a hole.
 
-#include "broker/log/batch_stream.hpp"
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/retention_plan.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/batch_stream.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/mutants.hpp"
 #include "common/runtime/resources.hpp"
 

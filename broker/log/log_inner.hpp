@@ -12,9 +12,9 @@
 // F  end_generation() precedes every truncation or replacement of a segment.
 
 #include "broker/log/checkpoint_text.hpp"
-#include "broker/log/cleaning_plan.hpp"
+#include "broker/log/cleaning/cleaning_plan.hpp"
 #include "broker/log/partition_log.hpp"
-#include "broker/log/segment.hpp"
+#include "broker/log/segment/segment.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/record_batch.hpp"
 #include "common/runtime/on_shard.hpp"

@@ -1,13 +1,13 @@
 // Opening and closing: what is in the directory, which of it is trusted, and the files beside the
 // segments.
 
-#include "broker/log/checked_stream.hpp"
-#include "broker/log/journal.hpp"
-#include "broker/log/journal_marker.hpp"
+#include "broker/log/history/stored_history.hpp"
+#include "broker/log/journal/journal.hpp"
+#include "broker/log/journal/journal_marker.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
-#include "broker/log/stored_batches.hpp"
-#include "broker/log/stored_history.hpp"
+#include "broker/log/repair/stored_batches.hpp"
+#include "broker/log/segment/checked_stream.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 

@@ -2,8 +2,8 @@
 // come from a file are checked: headers always, checksums until they were right once.
 
 #include "broker/log/log_inner.hpp"
-#include "broker/log/read_plan.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/read_plan.hpp"
+#include "broker/log/segment/segment_name.hpp"
 
 #include <algorithm>
 

@@ -1,13 +1,13 @@
 // Recovery: from the segment that holds the recovery point on, every batch is checked; indexes and
 // digest are rebuilt; the torn end is cut; damage to durable records is kept and reported.
 
-#include "broker/log/batch_stream.hpp"
-#include "broker/log/batch_time.hpp"
-#include "broker/log/copy_bytes.hpp"
 #include "broker/log/damage.hpp"
-#include "broker/log/digest_reader.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/batch_stream.hpp"
+#include "broker/log/segment/batch_time.hpp"
+#include "broker/log/segment/copy_bytes.hpp"
+#include "broker/log/segment/digest_reader.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/coverage_marks.hpp"
 #include "common/base/mutants.hpp"
 

@@ -1,9 +1,9 @@
 // Re-reading what nobody reads: all segments, their checksums, and that every batch is the one
 // that its digest entry was made for.
 
-#include "broker/log/checked_stream.hpp"
-#include "broker/log/copy_bytes.hpp"
 #include "broker/log/log_inner.hpp"
+#include "broker/log/segment/checked_stream.hpp"
+#include "broker/log/segment/copy_bytes.hpp"
 #include "common/base/coverage_marks.hpp"
 #include "common/base/mutants.hpp"
 #include "common/runtime/page_cache.hpp"

@@ -1,9 +1,9 @@
 // Finding records by time, and digests of ranges.
 
-#include "broker/log/batch_stream.hpp"
-#include "broker/log/batch_time.hpp"
-#include "broker/log/checked_stream.hpp"
 #include "broker/log/log_inner.hpp"
+#include "broker/log/segment/batch_stream.hpp"
+#include "broker/log/segment/batch_time.hpp"
+#include "broker/log/segment/checked_stream.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
 namespace sealane::broker {

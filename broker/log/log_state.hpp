@@ -4,7 +4,7 @@
 // snapshot file at every roll and clean stop and after much growth, and at recovery load() of the
 // newest snapshot followed by apply() of every batch after it.
 
-#include "broker/log/history.hpp"
+#include "broker/log/history/history.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"

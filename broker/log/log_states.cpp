@@ -1,9 +1,9 @@
 // Derived states: snapshot files, and replaying the log above them.
 
-#include "broker/log/batch_stream.hpp"
+#include "broker/log/history/stored_history.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
-#include "broker/log/stored_history.hpp"
+#include "broker/log/segment/batch_stream.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/mutants.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // Syncs of segments: one is in flight, covering every append that ended before it began.
 
-#include "broker/log/disk_space.hpp"
-#include "broker/log/journal.hpp"
+#include "broker/log/directory/disk_space.hpp"
+#include "broker/log/journal/journal.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/base/mutants.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 

@@ -13,10 +13,10 @@
 // append answers kNoSpace, and the next one tries again. Deleting records works on a disk without
 // space.
 
-#include "broker/log/checkpoint_plan.hpp"
 #include "broker/log/checkpoint_text.hpp"
-#include "broker/log/cleaning.hpp"
-#include "broker/log/disk_budget.hpp"
+#include "broker/log/cleaning/cleaning.hpp"
+#include "broker/log/directory/checkpoint_plan.hpp"
+#include "broker/log/directory/disk_budget.hpp"
 #include "broker/log/epoch_cache.hpp"
 #include "broker/log/log_config.hpp"
 #include "broker/log/log_state.hpp"

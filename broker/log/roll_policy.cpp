@@ -1,7 +1,7 @@
 #include "broker/log/roll_policy.hpp"
 
-#include "broker/log/offset_index.hpp"
-#include "broker/log/time_index.hpp"
+#include "broker/log/segment/offset_index.hpp"
+#include "broker/log/segment/time_index.hpp"
 
 namespace sealane::broker {
 

@@ -10,7 +10,7 @@
 // forks, the runs of one origin are disjoint and ordered at the source, as they are at the target;
 // (C) an origin's position survives the deletion of its runs.
 
-#include "broker/log/history.hpp"
+#include "broker/log/history/history.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"

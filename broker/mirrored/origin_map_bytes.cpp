@@ -4,7 +4,7 @@
 //   the index of the open run's origin, or -1; for an open run, its epoch and the run
 //   where the map begins, where local records end, and where the history's files begin
 //   the recent entries as one block of a history file, which begins where the files end
-#include "broker/log/history_block.hpp"
+#include "broker/log/history/history_block.hpp"
 #include "broker/mirrored/origin_map_reader.hpp"
 #include "common/base/varint.hpp"
 

@@ -1,7 +1,7 @@
 // Raft assumes that a disk keeps what it has synced. These steps protect committed metadata from a
 // node whose directory was damaged, emptied or restored from an old copy.
 
-#include "broker/log/set_aside.hpp"
+#include "broker/log/repair/set_aside.hpp"
 #include "broker/quorum/quorum_inner.hpp"
 #include "common/base/coverage_marks.hpp"
 #include "common/base/mutants.hpp"

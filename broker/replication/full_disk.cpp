@@ -1,6 +1,6 @@
 #include "broker/replication/full_disk.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/metadata/alter_partition.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "broker/replication/partition.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/log/epoch_turns.hpp"
 #include "common/base/mutants.hpp"
 #include "common/runtime/damaged_file.hpp"

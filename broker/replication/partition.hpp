@@ -19,7 +19,7 @@
 // process-wide: any shard may read them, because only kEveryShard changes them.
 
 #include "broker/config/topic_config.hpp"
-#include "broker/log/log_directory.hpp"
+#include "broker/log/directory/log_directory.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/replication/change_feed.hpp"
 #include "broker/replication/cluster_clock.hpp"

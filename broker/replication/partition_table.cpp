@@ -1,7 +1,7 @@
 #include "broker/replication/partition_table.hpp"
 
-#include "broker/log/segment_name.hpp"
-#include "broker/log/stored_batches.hpp"
+#include "broker/log/repair/stored_batches.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/replication/replica_condition_reasons.hpp"

@@ -3,7 +3,7 @@
 // replicas, gives each its role (leader, follower), applies topic configs, removes what was deleted
 // or moved away. ReplicaKeeper acts on the facts() of replicas whose logs are damaged.
 
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/replication/replica.hpp"

@@ -1,7 +1,7 @@
 // Which data directory has a replica: placement, offline disks, and the end of a move.
 
-#include "broker/log/disk_space.hpp"
-#include "broker/log/log_copy.hpp"
+#include "broker/log/directory/disk_space.hpp"
+#include "broker/log/directory/log_copy.hpp"
 #include "broker/replication/partition_table.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // has no leader to copy from. The replica can then be elected again. With a leader, it restores
 // damaged segments, so that the whole log need not be copied.
 
-#include "broker/log/log_repair.hpp"
+#include "broker/log/repair/log_repair.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/replication_config.hpp"

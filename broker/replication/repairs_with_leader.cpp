@@ -1,8 +1,8 @@
 // What precedes the rebuild of a damaged replica: restoring its segments, and checking for space.
 
-#include "broker/log/disk_space.hpp"
-#include "broker/log/segment_name.hpp"
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/disk_space.hpp"
+#include "broker/log/directory/upkeep.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/replication/repairs.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/damaged_file.hpp"

@@ -2,7 +2,7 @@
 // Replica: the entry that PartitionTable has for each replica on this broker, whether or not its
 // log is open.
 
-#include "broker/log/log_survey.hpp"
+#include "broker/log/repair/log_survey.hpp"
 #include "broker/replication/partition.hpp"
 
 #include <memory>

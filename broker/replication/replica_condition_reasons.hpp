@@ -1,7 +1,7 @@
 #pragma once
 // The kind and the note of everything that a replica sets aside. These functions do no I/O.
 
-#include "broker/log/set_aside.hpp"
+#include "broker/log/repair/set_aside.hpp"
 #include "broker/replication/replica_condition.hpp"
 
 namespace sealane::broker {

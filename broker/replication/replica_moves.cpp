@@ -1,8 +1,8 @@
 #include "broker/replication/replica_moves.hpp"
 
-#include "broker/log/disk_space.hpp"
-#include "broker/log/log_copy.hpp"
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/disk_space.hpp"
+#include "broker/log/directory/log_copy.hpp"
+#include "broker/log/directory/upkeep.hpp"
 #include "broker/metadata/alter_partition.hpp"
 #include "common/base/text.hpp"
 

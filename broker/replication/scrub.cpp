@@ -1,6 +1,6 @@
 #include "broker/replication/scrub.hpp"
 
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/upkeep.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/replication/set_aside_records.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/replication/replica_condition_reasons.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 

@@ -16,7 +16,7 @@
 // D  Without an entry, no batch is the oldest. So a restart, a new leader or an eviction costs the
 //    producer one more retry, and never a record.
 
-#include "broker/log/digest_chain.hpp"
+#include "broker/log/segment/digest_chain.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/rng.hpp"
 

@@ -1,7 +1,7 @@
 // ReadStoredBatches: intact batches for another broker's damaged replica.
 
 #include "broker/api/cluster/cluster_handlers.hpp"
-#include "broker/log/stored_batches.hpp"
+#include "broker/log/repair/stored_batches.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
 
 namespace sealane::broker {

@@ -1,8 +1,8 @@
 // Appends to the log of one partition, in memory (tmpfs): what the log itself costs beside the file
 // system.
 
-#include "broker/log/file_cache.hpp"
 #include "broker/log/partition_log.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/runtime_asio/asio_world.hpp"

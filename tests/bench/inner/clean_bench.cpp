@@ -3,8 +3,8 @@
 //
 //     clean_bench DIRECTORY MEGABYTES KEYS [lz4]      prints one line of JSON
 
-#include "broker/log/file_cache.hpp"
 #include "broker/log/partition_log.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/runtime/task_group.hpp"

@@ -1,6 +1,6 @@
 #include "tests/simulation/accidents/data_directory.hpp"
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
 namespace sealane::simulation {

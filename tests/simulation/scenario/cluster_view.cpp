@@ -2,7 +2,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/app/broker.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/quorum/quorum.hpp"
 #include "common/kafka/records/batch_cursor.hpp"

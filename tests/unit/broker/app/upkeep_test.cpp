@@ -1,8 +1,8 @@
 // Background tasks finish under load and across restarts, and a repair costs what the damage costs.
 
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/upkeep.hpp"
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "tests/unit/broker/app/operated_cluster.hpp"
 
 namespace sealane::broker {

@@ -1,5 +1,6 @@
 #pragma once
-// What compaction makes of a coordinator's log (broker/log/batch_cleaner.hpp), for deciders' tests.
+// What compaction makes of a coordinator's log (broker/log/cleaning/batch_cleaner.hpp), for
+// deciders' tests.
 
 #include "broker/groups/coordinator_core.hpp"
 

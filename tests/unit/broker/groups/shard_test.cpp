@@ -1,6 +1,6 @@
 // The coordinator's shell over a log that takes time, fails, crashes and grows, in virtual time.
 
-#include "broker/log/batch_cleaner.hpp"
+#include "broker/log/cleaning/batch_cleaner.hpp"
 #include "tests/unit/broker/groups/group_shell.hpp"
 
 namespace sealane::broker::groups {

@@ -1,4 +1,4 @@
-#include "broker/log/checkpoint_plan.hpp"
+#include "broker/log/directory/checkpoint_plan.hpp"
 
 #include <gtest/gtest.h>
 

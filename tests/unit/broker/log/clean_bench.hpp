@@ -2,7 +2,7 @@
 // A compacted log under test: keyed records in, everything out again, and a model of what has to be
 // there.
 
-#include "broker/log/key_map.hpp"
+#include "broker/log/cleaning/key_map.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 #include <map>

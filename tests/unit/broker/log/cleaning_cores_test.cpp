@@ -1,7 +1,7 @@
 // Compaction's deciders: what is due, which keys are latest, what becomes of a batch.
 
-#include "broker/log/batch_cleaner.hpp"
-#include "broker/log/cleaning_plan.hpp"
+#include "broker/log/cleaning/batch_cleaner.hpp"
+#include "broker/log/cleaning/cleaning_plan.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // A data directory under test, with its world.
 
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {

@@ -1,4 +1,4 @@
-#include "broker/log/disk_budget.hpp"
+#include "broker/log/directory/disk_budget.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#include "broker/log/journal_block.hpp"
-#include "broker/log/journal_plan.hpp"
+#include "broker/log/journal/journal_block.hpp"
+#include "broker/log/journal/journal_plan.hpp"
 #include "common/base/text.hpp"
 #include "tests/unit/broker/log/held_syncs.hpp"
 #include "tests/unit/broker/log/journal_bench.hpp"

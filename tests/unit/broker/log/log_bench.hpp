@@ -1,8 +1,8 @@
 #pragma once
 // A log under test with its world: opens it, makes batches, reads everything back.
 
-#include "broker/log/file_cache.hpp"
 #include "broker/log/partition_log.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"

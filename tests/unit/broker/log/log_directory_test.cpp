@@ -1,4 +1,4 @@
-#include "broker/log/log_directory.hpp"
+#include "broker/log/directory/log_directory.hpp"
 
 #include "tests/unit/broker/log/directory_bench.hpp"
 

@@ -2,13 +2,13 @@
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/damage.hpp"
-#include "broker/log/digest_chain.hpp"
 #include "broker/log/epoch_turns.hpp"
-#include "broker/log/offset_index.hpp"
 #include "broker/log/retention_plan.hpp"
 #include "broker/log/roll_policy.hpp"
-#include "broker/log/segment_name.hpp"
-#include "broker/log/time_index.hpp"
+#include "broker/log/segment/digest_chain.hpp"
+#include "broker/log/segment/offset_index.hpp"
+#include "broker/log/segment/segment_name.hpp"
+#include "broker/log/segment/time_index.hpp"
 #include "common/base/rng.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Deleting records and partitions on a disk where no write succeeds.
 
-#include "broker/log/log_store.hpp"
+#include "broker/log/directory/log_store.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {

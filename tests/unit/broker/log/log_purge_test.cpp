@@ -1,7 +1,7 @@
 // What depends on the tombstones and transaction markers that compaction removes.
 
 #include "broker/log/checkpoint_text.hpp"
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/transactions/producer_snapshot.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "tests/unit/broker/log/clean_bench.hpp"

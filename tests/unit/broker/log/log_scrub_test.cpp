@@ -1,6 +1,6 @@
 // Rot in segments that nobody reads.
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {

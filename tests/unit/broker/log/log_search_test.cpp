@@ -1,8 +1,8 @@
 // Times, digests, batches that keep their offsets, derived states.
 
-#include "broker/log/digest_chain.hpp"
-#include "broker/log/offset_index.hpp"
-#include "broker/log/time_index.hpp"
+#include "broker/log/segment/digest_chain.hpp"
+#include "broker/log/segment/offset_index.hpp"
+#include "broker/log/segment/time_index.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 

@@ -1,8 +1,8 @@
 // With real files and sockets: a response that is still queued when the log is truncated and
 // appended to never delivers a valid batch other than the ones that were read.
 
-#include "broker/log/file_cache.hpp"
 #include "broker/log/partition_log.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "tests/unit/common/runtime_asio/world_fixture.hpp"

@@ -1,6 +1,6 @@
 // What a crash leaves to be read again is bounded, however large the active segment is.
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 #include <string>

@@ -1,6 +1,6 @@
 // The checkpoints of a data directory with a few busy logs among many idle ones.
 
-#include "broker/log/raised_offsets.hpp"
+#include "broker/log/directory/raised_offsets.hpp"
 
 #include "tests/unit/broker/log/directory_bench.hpp"
 

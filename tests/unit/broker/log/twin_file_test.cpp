@@ -1,4 +1,4 @@
-#include "broker/log/twin_file.hpp"
+#include "broker/log/directory/twin_file.hpp"
 
 #include "tests/unit/broker/log/fake_world.hpp"
 

@@ -1,4 +1,4 @@
-#include "broker/log/verified_runs.hpp"
+#include "broker/log/segment/verified_runs.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 // An aggregate's log on a fake disk, and a model that remembers the origin of every record.
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/segment/segment_name.hpp"
 #include "broker/mirrored/origin_index.hpp"
 #include "tests/unit/broker/log/clean_bench.hpp"
 #include "tests/unit/broker/mirrored/origin_lookups.hpp"

@@ -2,7 +2,7 @@
 // A quorum of real shells in the simulated World: every node has a disk, a host, a metadata log,
 // Peers, a Quorum and a small server that hands it the requests of the others.
 
-#include "broker/log/file_cache.hpp"
+#include "broker/log/segment/file_cache.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "broker/quorum/quorum.hpp"
 #include "common/base/endian.hpp"

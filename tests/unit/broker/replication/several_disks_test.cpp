@@ -1,6 +1,6 @@
 // Brokers with three disks. The first one also has the metadata.
 
-#include "broker/log/upkeep.hpp"
+#include "broker/log/directory/upkeep.hpp"
 #include "common/kafka/messages/log_dirs.hpp"
 #include "tests/unit/broker/replication/one_topic_cluster.hpp"
 

@@ -3,7 +3,7 @@
 #include "broker/api/fetch_session.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/request_quotas.hpp"
-#include "broker/log/log_owner.hpp"
+#include "broker/log/directory/log_owner.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/quotas.hpp"
