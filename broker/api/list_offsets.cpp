@@ -62,8 +62,10 @@ Task<Status> look_up_offset(
             at_offset(*answer, *partition, end);
             co_return Status{};
         case kafka::kEarliestTimestamp:
-        case kEarliestLocal:
             at_offset(*answer, *partition, partition->log_start());
+            co_return Status{};
+        case kEarliestLocal:
+            at_offset(*answer, *partition, partition->local_start().offset);
             co_return Status{};
         case kLatestTiered:  // nothing is tiered: -1, -1
             co_return Status{};

@@ -25,7 +25,7 @@ DescribeLogDirsResponse::DescribeLogDirsPartition future_row(
     const std::uint64_t copied = std::min(size, move.copied_bytes);
     const double left =
         size == 0 ? 0 : static_cast<double>(size - copied) / static_cast<double>(size);
-    const auto offsets = static_cast<double>(partition.log_end() - partition.log_start());
+    const auto offsets = static_cast<double>(partition.log_end() - partition.local_start().offset);
     return {
         partition.id().partition,
         static_cast<std::int64_t>(copied),

@@ -1,6 +1,7 @@
 #include "broker/log/checkpoint_text.hpp"
 
 #include "broker/log/segment/segment_name.hpp"
+#include "common/base/base64.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 
@@ -63,6 +64,30 @@ std::optional<std::string_view> value_of(
 std::string checksum_line(std::string_view lines, const BoundsOwner& owner) {
     const std::string covered = concat(lines, owner.topic_id.to_string(), owner.partition.value);
     return "checksum: " + hex32(crc32c(as_bytes(covered))) + "\n";
+}
+
+std::optional<TierBounds> decode_tier_bounds(std::string_view& text) {
+    const auto start_text = value_of(next_line(text), "tier_start: ");
+    const auto commit_text = value_of(next_line(text), "tier_commit: ");
+    if (!start_text || !commit_text) return std::nullopt;
+    const auto start = parse_decimal(*start_text);
+    auto commit = decode_base64(*commit_text);
+    if (!start || !commit) return std::nullopt;
+    return TierBounds{Offset(*start), *std::move(commit)};
+}
+
+std::string version_lines(const DirectoryIdentity& identity) {
+    if (identity.has_tier)
+        return std::string(
+                   "# Do not edit: version=3 means that some records may be only in the "
+                   "tier.\nversion=3\njournal="
+               ) +
+               (identity.has_journal ? "true" : "false");
+    if (!identity.has_journal) return "version=1";
+    return "# Do not edit: version=2 means that some records may be only in journal/, or in other "
+           "data directories.\n"
+           "# A clean stop of Sealane 0.4.0 or later with one data directory restores "
+           "version=1.\nversion=2";
 }
 
 }  // namespace
@@ -134,29 +159,34 @@ Result<PartitionMetadata> decode_partition_metadata(std::string_view text) {
 }
 
 std::string encode_log_bounds(const LogBounds& bounds, const BoundsOwner& owner) {
-    const std::string lines =
-        "version: 0\nlog_start: " + std::to_string(bounds.log_start.value) +
-        "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
-        "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
-        "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
-        "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
+    std::string lines = bounds.tier ? "version: 1" : "version: 0";
+    lines += "\nlog_start: " + std::to_string(bounds.local_start.value) +
+             "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
+             "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
+             "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
+             "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
+    if (bounds.tier)
+        lines += "tier_start: " + std::to_string(bounds.tier->log_start.value) +
+                 "\ntier_commit: " + base64(bounds.tier->commit) + "\n";
     return lines + checksum_line(lines, owner);
 }
 
 Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& owner) {
     const std::string_view whole = text;
-    if (next_line(text) != "version: 0") return damaged("log-bounds", 1);
+    const auto version = next_line(text);
+    const bool has_tier = version == "version: 1";
+    if (version != "version: 0" && !has_tier) return damaged("log-bounds", 1);
     const auto start_text = value_of(next_line(text), "log_start: ");
     const auto start = start_text ? parse_decimal(*start_text) : std::nullopt;
     if (!start) return damaged("log-bounds", 2);
-    LogBounds bounds{.log_start = Offset(*start)};
+    LogBounds bounds{.local_start = Offset(*start)};
     const auto limit_text = value_of(next_line(text), "recovery_point_limit: ");
     if (limit_text != "-1") {
         const auto limit = limit_text ? parse_decimal(*limit_text) : std::nullopt;
         if (!limit) return damaged("log-bounds", 3);
         bounds.recovery_point_limit = Offset(*limit);
     }
-    if (text.empty()) return bounds;  // as it was before there was compaction
+    if (text.empty() && !has_tier) return bounds;  // as it was before there was compaction
     const auto dirty_text = value_of(next_line(text), "first_dirty: ");
     const auto dirty = dirty_text ? parse_decimal(*dirty_text) : std::nullopt;
     if (!dirty) return damaged("log-bounds", 4);
@@ -165,26 +195,25 @@ Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& ow
     if (!rewritten) return damaged("log-bounds", 5);
     bounds.first_dirty = Offset(*dirty);
     bounds.rewritten_to = Offset(*rewritten);
-    if (text.empty()) return bounds;
+    if (text.empty() && !has_tier) return bounds;
     const auto purged_text = value_of(next_line(text), "purged_to: ");
     const auto purged = purged_text ? parse_decimal(*purged_text) : std::nullopt;
     if (!purged) return damaged("log-bounds", 6);
     bounds.purged_to = Offset(*purged);
+    if (has_tier) {
+        bounds.tier = decode_tier_bounds(text);
+        if (!bounds.tier || bounds.tier->log_start > bounds.local_start)
+            return damaged("log-bounds", 7);
+    }
     // A flipped digit in the log start would make every replica delete records.
-    if (!text.empty() &&
+    if ((!text.empty() || has_tier) &&
         !text.starts_with(checksum_line(whole.substr(0, whole.size() - text.size()), owner)))
-        return damaged("log-bounds", 7);
+        return damaged("log-bounds", has_tier ? 9 : 7);
     return bounds;
 }
 
 std::string encode_directory_identity(const DirectoryIdentity& identity) {
-    const std::string version = identity.has_journal
-                                    ? "# Do not edit: version=2 means that some records may be "
-                                      "only in journal/, or in other data directories.\n"
-                                      "# A clean stop of Sealane 0.4.0 or later with one data "
-                                      "directory restores version=1.\nversion=2"
-                                    : "version=1";
-    return version + "\ncluster.id=" + identity.cluster_id.to_string() +
+    return version_lines(identity) + "\ncluster.id=" + identity.cluster_id.to_string() +
            "\nnode.id=" + std::to_string(identity.node_id.value) +
            "\ndirectory.id=" + identity.directory_id.to_string() + "\n";
 }
@@ -197,9 +226,10 @@ Result<DirectoryIdentity> decode_directory_identity(std::string_view text) {
         if (equals == std::string_view::npos) continue;
         values[line->substr(0, equals)] = line->substr(equals + 1);
     }
-    const bool has_journal = values["version"] == "2";
-    if (values["version"] != "1" && !has_journal) {
-        return fail(ErrorCode::kCorrupt, "meta.properties has no version=1 or version=2");
+    const bool has_tier = values["version"] == "3";
+    const bool has_journal = has_tier ? values["journal"] != "false" : values["version"] == "2";
+    if (values["version"] != "1" && !has_journal && !has_tier) {
+        return fail(ErrorCode::kCorrupt, "meta.properties has no version=1, 2 or 3");
     }
     const auto cluster = Uuid::parse(values["cluster.id"]);
     const auto node = parse_decimal(values["node.id"]);
@@ -210,7 +240,7 @@ Result<DirectoryIdentity> decode_directory_identity(std::string_view text) {
         );
     }
     return DirectoryIdentity{
-        *cluster, BrokerId(static_cast<std::int32_t>(*node)), *directory, has_journal
+        *cluster, BrokerId(static_cast<std::int32_t>(*node)), *directory, has_journal, has_tier
     };
 }
 

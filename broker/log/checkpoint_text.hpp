@@ -8,6 +8,7 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -41,9 +42,15 @@ struct PartitionMetadata {
 // log-bounds, ours, beside the segments: `version: 0`, `log_start: <offset>`,
 // `recovery_point_limit: <offset or -1>`, `first_dirty: <offset>`, `rewritten_to: <offset>` and
 // `purged_to: <offset>`; the last three may be missing. Absent: log start is the first segment's
-// base offset.
-struct LogBounds {
+// base offset. A log with a tier has `version: 1`. Its `log_start` line is the local start, and
+// `tier_start: <offset>` and `tier_commit: <base64>` follow the others.
+struct TierBounds {
     Offset log_start{0};
+    std::string commit;  // names the catalogue that has the records below the local start
+    friend bool operator==(const TierBounds&, const TierBounds&) = default;
+};
+struct LogBounds {
+    Offset local_start{0};
     // Written before a truncation: the recovery point in the data directory's checkpoint counts
     // only up to here, until that checkpoint is written again. -1: no limit.
     Offset recovery_point_limit = kNoOffset;
@@ -53,6 +60,14 @@ struct LogBounds {
     Offset rewritten_to{0};
     // Tombstones and transaction markers below may be missing. Written before they are.
     Offset purged_to{0};
+    std::optional<TierBounds> tier = {};
+
+    [[nodiscard]] Offset log_start() const { return tier ? tier->log_start : local_start; }
+    // Raises the local start with it where that is necessary.
+    void set_log_start(Offset start) {
+        local_start = std::max(local_start, start);
+        if (tier) tier->log_start = start;
+    }
     friend bool operator==(const LogBounds&, const LogBounds&) = default;
 };
 // The checksum covers the log's identity, so a file that was copied from another log is damaged.
@@ -70,6 +85,9 @@ struct DirectoryIdentity {
     Uuid directory_id;
     // Stored as version=2, which the versions that cannot replay a journal refuse.
     bool has_journal = false;
+    // Stored as version=3, for good: a version without tiers would take the local start for the
+    // log start.
+    bool has_tier = false;
     friend bool operator==(const DirectoryIdentity&, const DirectoryIdentity&) = default;
 };
 [[nodiscard]] std::string encode_directory_identity(const DirectoryIdentity& identity);

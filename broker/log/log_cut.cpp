@@ -51,11 +51,11 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
     if (to >= end) co_return Status{};
-    if (to < log_start) {
+    if (to < local_start) {
         co_return fail(
             ErrorCode::kOffsetOutOfRange,
             "cannot truncate to " + std::to_string(to.value) + ", the log starts at " +
-                std::to_string(log_start.value)
+                std::to_string(local_start.value)
         );
     }
     SEALANE_CO_CHECK(co_await end_generation());
@@ -97,8 +97,8 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
 // The log start may lie within the first batch that a truncation removes, or in a hole before it.
 Task<Result<bool>> PartitionLog::Inner::would_end_below_start(Offset to) {
     const SegmentPtr segment = segments[segment_index(to)];
-    if (segment->base >= log_start) co_return false;
-    SEALANE_CO_TRY(const auto position, co_await files.floor_position(*segment, log_start - 1));
+    if (segment->base >= local_start) co_return false;
+    SEALANE_CO_TRY(const auto position, co_await files.floor_position(*segment, local_start - 1));
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     BatchStream stream(file, position, segment->size, CrcCheck::kNo);
     for (;;) {
@@ -107,7 +107,7 @@ Task<Result<bool>> PartitionLog::Inner::would_end_below_start(Offset to) {
         if (!next && next.error().code() != ErrorCode::kCorrupt) co_return fail(next.error());
         if (!next || !*next) co_return false;
         const Offset batch_end = (*next)->view().next_offset();
-        if (batch_end >= log_start) co_return batch_end > to;
+        if (batch_end >= local_start) co_return batch_end > to;
     }
 }
 
@@ -182,7 +182,7 @@ Task<Status> PartitionLog::Inner::restart_in_turn(Offset start) {
     const auto history_turn = co_await history_turns.take();
     begin_cut();
     auto done = co_await drop_last_segments(0);
-    end = log_start = start;
+    end = log_start = local_start = start;
     reset_durable(start);
     note_durable_change();
     rewritten_to = written_point = start;
@@ -197,7 +197,8 @@ Task<Status> PartitionLog::Inner::restart_in_turn(Offset start) {
             done = co_await remove_deleted_files(Instant::never());
     }
     if (done) {
-        next.log_start = next.first_dirty = next.rewritten_to = start;
+        next.local_start = next.first_dirty = next.rewritten_to = start;
+        next.set_log_start(start);
         next.purged_to = Offset(0);
         done = co_await save_bounds(next);
     }
@@ -221,16 +222,21 @@ Task<Status> PartitionLog::Inner::raise_log_start(Offset start) {
     // A log that ends below its start has lost durable records, as far as an opening can tell.
     SEALANE_CO_CHECK(co_await wait_synced(start, Instant::never()));
     LogBounds next = bounds;
-    next.log_start = start;
+    next.set_log_start(start);
     SEALANE_CO_CHECK(co_await save_bounds(next));
     note_log_start(start);
     co_return Status{};
 }
 
 void PartitionLog::Inner::note_log_start(Offset start) {
-    log_start = start;
+    log_start = std::max(log_start, start);
+    epochs_dirty |= epochs.truncate_from_start(log_start);
+    if (start > local_start) note_local_start(start);
+}
+
+void PartitionLog::Inner::note_local_start(Offset start) {
+    local_start = start;
     trust_to(start);
-    epochs_dirty |= epochs.truncate_from_start(start);
     for (LogState* state : opening.states) state->log_starts_at(start);
 }
 
@@ -258,7 +264,7 @@ Task<Status> PartitionLog::Inner::delete_below(Offset start) {
     }
     SEALANE_CO_CHECK(raised);
     if (defers_deletions()) co_return Status{};
-    co_return co_await drop_first_segments(sealed_below(log_start));
+    co_return co_await drop_first_segments(sealed_below(local_start));
 }
 
 // The log start cannot be saved, but a log never starts below its first segment. Each deletion is
@@ -268,7 +274,7 @@ Task<Status> PartitionLog::Inner::delete_without_space(Offset start) {
     auto& fs = shared.world.files();
     SEALANE_CO_CHECK(co_await fs.sync_directory(files.directory()));
     for (std::size_t left = sealed_below(start); left > 0; --left) {
-        note_log_start(std::max(log_start, segments[1]->base));
+        note_log_start(std::max(local_start, segments[1]->base));
         Status dropped = co_await drop_first_segments(1);
         if (dropped) dropped = co_await fs.sync_directory(files.directory());
         if (!dropped) {
@@ -315,19 +321,19 @@ Task<Result<RetentionPlan>> PartitionLog::Inner::retention_plan(
         if (!ages || segment->size == 0) continue;
         SEALANE_CO_TRY(fact.newest, co_await files.newest_time(*segment, end_of(i)));
         // Once DeleteRecords has removed that record, it no longer keeps the rest of its segment.
-        if (has_future_record(*segment, now) && segment->max_timestamp_offset < log_start) {
+        if (has_future_record(*segment, now) && segment->max_timestamp_offset < local_start) {
             SEALANE_CO_TRY(fact.newest, co_await files.last_written(*segment));
         }
         ages = is_too_old(opening.config, fact, now);
         if (!ages) oldest_kept = segment;
     }
     note_oldest_kept(oldest_kept.get(), now);
-    co_return plan_retention(opening.config, facts, log_start, high_watermark, now, hold);
+    co_return plan_retention(opening.config, facts, local_start, high_watermark, now, hold);
 }
 
 void PartitionLog::Inner::note_oldest_kept(const Segment* segment, WallTime now) {
     if (segment == nullptr || !has_future_record(*segment, now) ||
-        segment->max_timestamp_offset < log_start) {
+        segment->max_timestamp_offset < local_start) {
         future_record.reset();
         return;
     }
@@ -350,7 +356,7 @@ Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
     SEALANE_CO_TRY(const RetentionPlan plan, co_await retention_plan(now, high_watermark, hold));
-    const std::size_t waiting = defers_deletions() ? sealed_below(log_start) : 0;
+    const std::size_t waiting = defers_deletions() ? sealed_below(local_start) : 0;
     if (plan.segments <= waiting) co_return std::size_t{0};
     const Offset start = end_of(plan.segments - 1);
     if (plan.roll_first) {

@@ -4,10 +4,10 @@
 // log_cut, log_clean). Only they include this.
 //
 // A  segments are in base offset order, the last one is active; `end` is the active one's end.
-// B  log_start <= end, segment_synced <= durable <= end; only a truncation moves them back.
-// C  only the holder of the turn changes segments, end, log_start or epochs.
-// D  after an await, readers compare `cuts`: when it changed, what they read may be gone.
-// E  whatever removes or replaces segments also holds the history turn. It takes that after the
+// B  log_start <= local_start <= end, segment_synced <= durable <= end; only a truncation moves
+// them back. C  only the holder of the turn changes segments, end, local_start or epochs. D  after
+// an await, readers compare `cuts`: when it changed, what they read may be gone. E  whatever
+// removes or replaces segments also holds the history turn. It takes that after the
 //    turn, and does not call wait_sync_idle() while it holds it.
 // F  end_generation() precedes every truncation or replacement of a segment.
 
@@ -324,6 +324,7 @@ struct PartitionLog::Inner {
     runtime::Task<Status> drop_last_segments(std::size_t keep);
     runtime::Task<Status> raise_log_start(Offset start);
     void note_log_start(Offset start);
+    void note_local_start(Offset start);
     // Raises the log start and deletes the sealed segments below it, also on a disk without space.
     runtime::Task<Status> delete_below(Offset start);
     // Deleting a segment would end the cleaning, so the files wait for it unless space is short.
@@ -385,6 +386,9 @@ struct PartitionLog::Inner {
     bool epochs_deferred = false;
     LogBounds bounds;  // as in the file
     Offset log_start{0};
+    // The segments and the states begin here. It is above log_start only with a tier, and then at
+    // the first segment's base.
+    Offset local_start{0};
     Offset end{0};
     Offset durable{0};
     Offset segment_synced{0};  // durable without the journal

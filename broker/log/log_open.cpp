@@ -69,7 +69,7 @@ Task<Status> PartitionLog::Inner::open() {
         opening.promised = std::min(opening.promised, bounds.recovery_point_limit);
     }
     if (!segments.empty()) {
-        lacks_first_segments = segments.front()->base > bounds.log_start;
+        lacks_first_segments = segments.front()->base > bounds.local_start;
         // The file is saved before the recovery point passes a batch, so it has been deleted.
         if (!was_found(kEpochsFile) && opening.recovery_point > segments.front()->base)
             rebuild_epochs();
@@ -77,14 +77,17 @@ Task<Status> PartitionLog::Inner::open() {
     }
     if (segments.empty()) {
         const Offset held = std::max(opening.recovery_point, opening.promised);
-        if (held > bounds.log_start) {
+        if (held > bounds.local_start) {
             co_return fail(
                 ErrorCode::kCorrupt,
                 files.directory() + " has no segments, but held durable records up to offset " +
                     std::to_string(held.value) + "." + kDamageAdvice
             );
         }
-        end = log_start = bounds.log_start;
+        end = local_start = bounds.local_start;
+        log_start = bounds.log_start();
+        // A crash may have interrupted a restart from the tier.
+        if (bounds.tier) epochs_deferred = epochs.truncate_from_end(end);
         reset_durable(end);
         SEALANE_CO_CHECK(co_await add_segment(end));
         SEALANE_CO_CHECK(co_await restore_states());
@@ -194,7 +197,7 @@ Task<Status> PartitionLog::Inner::read_epochs() {
 // checksum, and knows the epoch of the last batch below the recovery point.
 Task<bool> PartitionLog::Inner::epochs_fit_digest() {
     const Offset last = opening.recovery_point - 1;
-    if (last < std::max(bounds.log_start, segments.front()->base)) co_return true;
+    if (last < std::max(bounds.local_start, segments.front()->base)) co_return true;
     auto digest =
         co_await digest_from(files, *segments[segment_index(last)], opening.topic_id, last);
     if (!digest) co_return true;
@@ -318,9 +321,9 @@ Task<Status> PartitionLog::Inner::save_bounds(LogBounds next) {
 // For a log start that a full disk kept from being saved. Without it, the next opening would take
 // the deleted segments for lost ones.
 Task<void> PartitionLog::Inner::try_to_save_log_start() {
-    if (lacks_first_segments || log_start <= bounds.log_start) co_return;
+    if (lacks_first_segments || log_start <= bounds.log_start()) co_return;
     LogBounds next = bounds;
-    next.log_start = log_start;
+    next.set_log_start(log_start);
     (void)co_await save_bounds(next);
 }
 

@@ -95,11 +95,11 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read(LogRead request) {
     for (;;) {
         if (swapping) co_await wait_swapped();
         if (closed) co_return fail(Error::stopped());
-        if (request.from < log_start || request.from > end) {
+        if (request.from < local_start || request.from > end) {
             co_return fail(
                 ErrorCode::kOffsetOutOfRange,
                 "offset " + std::to_string(request.from.value) + " is not in [" +
-                    std::to_string(log_start.value) + ", " + std::to_string(end.value) + "]"
+                    std::to_string(local_start.value) + ", " + std::to_string(end.value) + "]"
             );
         }
         LogRead now = request;

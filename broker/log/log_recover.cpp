@@ -73,8 +73,9 @@ Task<bool> is_displaced(
 }  // namespace
 
 Task<Status> PartitionLog::Inner::recover() {
-    log_start = std::max(bounds.log_start, segments.front()->base);
-    const Offset recovered = std::max(opening.recovery_point, log_start);
+    local_start = std::max(bounds.local_start, segments.front()->base);
+    log_start = bounds.log_start() < bounds.local_start ? bounds.log_start() : local_start;
+    const Offset recovered = std::max(opening.recovery_point, local_start);
     if (opening.clean_stop) {
         // Everything was written and synced: only the end is looked up, and must be the one noted.
         const std::size_t last = segments.size() - 1;
@@ -102,7 +103,7 @@ Task<Status> PartitionLog::Inner::recover() {
         SEALANE_CO_TRY(const auto file, co_await files.log(*segments[last]));
         SEALANE_CO_TRY(segments[last]->size, file->size());
     }
-    const Offset scan_from = rescan_all ? log_start : recovered;
+    const Offset scan_from = rescan_all ? local_start : recovered;
     SEALANE_CO_CHECK(co_await recover_segments(segment_of(segments, scan_from), scan_from));
     const Offset promised = std::max(recovered, opening.promised);
     if (!offline && end < promised) {
@@ -179,7 +180,7 @@ Task<Result<bool>> PartitionLog::Inner::begin_scan(
 // hole if compaction was at work.
 bool PartitionLog::Inner::leads_across(const kafka::RecordBatchView& batch) const {
     const auto crosses = [&](Offset point) {
-        if (end >= point || batch.next_offset() <= point || point <= log_start) return false;
+        if (end >= point || batch.next_offset() <= point || point <= local_start) return false;
         return batch.base_offset() != point || point > rewritten_to;
     };
     return crosses(opening.recovery_point) ||
@@ -265,7 +266,7 @@ Task<Status> PartitionLog::Inner::handle_damage(
     const std::string name = files.path(segment->base, kLogSuffix);
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
-    const Offset recovered = std::max({opening.recovery_point, opening.promised, log_start});
+    const Offset recovered = std::max({opening.recovery_point, opening.promised, local_start});
     // A lost sector can take the base offset of a batch whose records are intact.
     SEALANE_CO_TRY(const auto after, co_await find_batch_after(file, position, size));
     if (after) SEALANE_MARK("intact-batch-behind-damage");
@@ -355,6 +356,7 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
         co_return Status{};
     }
     epochs_deferred = epochs.truncate_from_end(end);
+    local_start = std::min(local_start, end);
     log_start = std::min(log_start, end);
     // The log start is durable before the epochs below it are gone from their file. A repair needs
     // the epochs of lost segments to find their batches.
@@ -363,10 +365,10 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
     if (!clean) {
         trusted_to = Offset(0);
         // Scanning began a little earlier, and trusted what it found.
-        trust_to(std::max(std::min(opening.recovery_point, scanned_from), log_start));
+        trust_to(std::max(std::min(opening.recovery_point, scanned_from), local_start));
         // What survived a crash of the process may be in the page cache only, unless a checkpoint
         // says otherwise. With sealane.flush=os it may stay there, as it did before the crash.
-        const Offset known = std::max({opening.recovery_point, opening.promised, log_start});
+        const Offset known = std::max({opening.recovery_point, opening.promised, local_start});
         const bool must_sync = end != known && opening.config.flush == FlushMode::kSynced;
         // The crash may have interrupted a truncation, which sets the limit first.
         if (directory_dirty || unsynced || must_sync || limited) {

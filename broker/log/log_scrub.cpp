@@ -93,7 +93,7 @@ Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(ScrubRange& range, LogPac
         if (swapping) SEALANE_MARK("scrub-while-segments-change");
         if (!SEALANE_MUTANT("scrub-during-truncation")) co_await wait_swapped();
         if (closed || offline) break;
-        range = {std::max(range.next, log_start), std::min(range.end, end)};
+        range = {std::max(range.next, local_start), std::min(range.end, end)};
         if (range.next >= range.end) break;
         const SegmentPtr segment = segments[segment_index(range.next)];
         const std::uint64_t cuts_before = cuts;

@@ -61,19 +61,19 @@ Task<Result<std::optional<TimestampOffset>>> PartitionLog::Inner::search_timesta
         SEALANE_CO_TRY(const Offset floor, co_await files.floor_offset(*segment, at));
         SEALANE_CO_TRY(
             const std::uint32_t position,
-            co_await files.floor_position(*segment, std::max(floor, log_start))
+            co_await files.floor_position(*segment, std::max(floor, local_start))
         );
         SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
         BatchStream stream(file, position, segment->size, CrcCheck::kYes);
         for (;;) {
             SEALANE_CO_TRY(const auto batch, co_await stream.next());
             if (!batch || batch->view().base_offset() >= limit) break;
-            if (batch->view().last_offset() < log_start) continue;
+            if (batch->view().last_offset() < local_start) continue;
             const bool hidden = hides_times(batch->view());
             if (batch->view().max_timestamp() < at && !hidden) continue;
             // The index knows nothing of these: there may be many to look into.
             if (hidden) co_await shared.world.waits().give_way();
-            SEALANE_CO_TRY(const auto found, first_record_at(*batch, at, log_start));
+            SEALANE_CO_TRY(const auto found, first_record_at(*batch, at, local_start));
             if (found && found->offset >= limit) co_return std::nullopt;
             if (found) co_return found;
         }
@@ -107,7 +107,7 @@ Task<Result<WallTime>> PartitionLog::Inner::largest_timestamp() {
     WallTime latest;
     for (const SegmentPtr& segment : by_time) {
         if (segment->max_timestamp <= latest) break;
-        if (segment->max_timestamp_offset >= log_start && segment->base >= rewritten_to) {
+        if (segment->max_timestamp_offset >= local_start && segment->base >= rewritten_to) {
             latest = segment->max_timestamp;
             break;
         }
@@ -116,7 +116,7 @@ Task<Result<WallTime>> PartitionLog::Inner::largest_timestamp() {
         for (;;) {
             SEALANE_CO_TRY(const auto batch, co_await stream.next());
             if (!batch) break;
-            if (batch->view().record_count() == 0 || batch->view().last_offset() < log_start) {
+            if (batch->view().record_count() == 0 || batch->view().last_offset() < local_start) {
                 continue;
             }
             latest = std::max(latest, latest_time(batch->view()));

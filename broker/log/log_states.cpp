@@ -63,7 +63,7 @@ Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
                     opening.states[s]->apply(batch, AppendOrigin::kAsIs);
             if (has_history_to_store()) co_await store_histories();
         }
-        if (i + 1 < segments.size() && std::max(expected, log_start) < end_of(i)) {
+        if (i + 1 < segments.size() && std::max(expected, local_start) < end_of(i)) {
             SEALANE_CO_CHECK(note_replayed_damage(
                 *segment, "no segment holds offset " + std::to_string(expected.value)
             ));
@@ -99,7 +99,7 @@ Task<Result<Offset>> PartitionLog::Inner::restore_snapshot(
     const Offset at = co_await load_newest_snapshot(state, candidates, drain);
     // A repair may bring lost segments back.
     const bool awaits_repair = lacks_first_segments && !SEALANE_MUTANT("repair-forgets-aborts");
-    state.log_starts_at(awaits_repair ? bounds.log_start : log_start);
+    state.log_starts_at(awaits_repair ? bounds.local_start : local_start);
     SEALANE_CO_CHECK(co_await forget_purged_aborts(state));
     co_await drain();
     if (has_drained && std::ranges::count(candidates, at) > 0)
@@ -154,7 +154,7 @@ Status PartitionLog::Inner::note_replayed_damage(const Segment& segment, const s
 
 bool PartitionLog::Inner::may_have_wrong_states() const {
     if (SEALANE_MUTANT("repair-forgets-aborts")) return replayed_damage.has_value();
-    return replayed_damage || (lacks_first_segments && bounds.log_start < segments.front()->base);
+    return replayed_damage || (lacks_first_segments && bounds.local_start < segments.front()->base);
 }
 
 Task<Offset> PartitionLog::Inner::load_newest_snapshot(

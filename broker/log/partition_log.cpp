@@ -245,6 +245,9 @@ const std::string& PartitionLog::directory() const {
 Offset PartitionLog::log_start_offset() const {
     return inner_->log_start;
 }
+LocalStart PartitionLog::local_start() const {
+    return {inner_->local_start};
+}
 Offset PartitionLog::end_offset() const {
     return inner_->end;
 }
@@ -264,7 +267,7 @@ void PartitionLog::trust_to(Offset end) {
     inner_->trust_to(end);
 }
 void PartitionLog::distrust() {
-    const Offset from = std::max(log_start_offset(), rewritten_end());
+    const Offset from = std::max(inner_->local_start, rewritten_end());
     if (from >= trusted_end()) return;
     inner_->trusted_to = from;
     inner_->written_point = std::min(inner_->written_point, from);

@@ -108,6 +108,12 @@ struct LogReadOutcome {
     Offset next_offset;
 };
 
+// Where a replica's own segments begin. The offsets between the log start and this one are only in
+// the tier.
+struct LocalStart {
+    Offset offset;
+};
+
 // The offsets that a scrub has yet to read.
 struct ScrubRange {
     Offset next{0};
@@ -193,7 +199,7 @@ class PartitionLog {
         BufferSlice batches, OffsetGaps gaps, ReserveAccess access = ReserveAccess::kNone
     );
 
-    // kOffsetOutOfRange below the log start and above the log end; nothing at the end. kCorrupt:
+    // kOffsetOutOfRange below the local start and above the log end; nothing at the end. kCorrupt:
     // the stored batch fails its checksum or is not what was written there.
     [[nodiscard]] runtime::Task<Result<LogReadOutcome>> read(LogRead request);
     // The first record below `up_to` whose timestamp is at or after `at`.
@@ -211,7 +217,7 @@ class PartitionLog {
     // and its segment are both damaged.
     [[nodiscard]] runtime::Task<Status> scan_history(const LogState& state, HistoryScan scan);
     // The aborted transactions with an offset in [from, to), in the order of their markers. Also
-    // fails with kOffsetOutOfRange if the log start has passed `from`.
+    // fails with kOffsetOutOfRange if the local start has passed `from`.
     [[nodiscard]] runtime::Task<Result<std::vector<AbortedRange>>> aborted_in(
         Offset from, Offset to
     );
@@ -258,7 +264,8 @@ class PartitionLog {
     [[nodiscard]] const EpochCache& epochs() const;
     [[nodiscard]] EpochEnd end_offset_for_epoch(LeaderEpoch epoch) const;
 
-    // Cuts every batch that ends at or after `end`; durable when it returns. Not below log start.
+    // Cuts every batch that ends at or after `end`; durable when it returns. Not below the local
+    // start.
     [[nodiscard]] runtime::Task<Status> truncate_to(Offset end);
     // Drops everything and starts an empty log at `start`.
     [[nodiscard]] runtime::Task<Status> restart_at(Offset start);
@@ -317,6 +324,8 @@ class PartitionLog {
     [[nodiscard]] WallTime created() const;  // see PartitionMetadata
     [[nodiscard]] const std::string& directory() const;
     [[nodiscard]] Offset log_start_offset() const;
+    // Reads, searches, digests, histories and truncations reach back to here.
+    [[nodiscard]] LocalStart local_start() const;
     [[nodiscard]] Offset end_offset() const;      // of the next record
     [[nodiscard]] Offset durable_offset() const;  // everything below survives a power loss
     // Below end_offset() after an unclean stop: what recovery found from there on has good

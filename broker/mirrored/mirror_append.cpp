@@ -211,7 +211,11 @@ Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
     const auto empty_log = [&]() -> Task<Status> {
         SEALANE_CO_CHECK(target.check());
         SEALANE_CO_CHECK(co_await set_aside_records(
-            partition.directory(), target.partition, partition.log_start(), reason, broker.tasks
+            partition.directory(),
+            target.partition,
+            partition.local_start().offset,
+            reason,
+            broker.tasks
         ));
         SEALANE_CO_CHECK(target.check());
         co_return co_await partition.restart_at(Offset(0));

@@ -164,6 +164,9 @@ class Partition final : public LogListener {
     [[nodiscard]] Offset log_start() const {
         return closed_ ? kNoOffset : log_->log_start_offset();
     }
+    [[nodiscard]] LocalStart local_start() const {
+        return closed_ ? LocalStart{kNoOffset} : log_->local_start();
+    }
     [[nodiscard]] Offset high_watermark() const { return owned(high_watermark_); }
     // What lies below belongs to no transaction that may yet end either way (KIP-98).
     [[nodiscard]] Offset last_stable() const { return stable_below(high_watermark_); }

@@ -9,7 +9,7 @@ namespace sealane::broker {
 namespace {
 
 FollowerStep cut_or_begin_anew(const FollowerLog& log, Offset to, Offset leaders_start) {
-    if (to < log.start || to < leaders_start) {
+    if (to < log.local_start || to < leaders_start) {
         if (leaders_start.value < 0) return {FollowerStep::Kind::kTryAgain, {}};
         return {FollowerStep::Kind::kRestart, leaders_start};
     }

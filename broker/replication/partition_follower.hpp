@@ -21,6 +21,7 @@ struct FollowerLog {
     Offset start;
     Offset end;
     const EpochCache* epochs = nullptr;
+    Offset local_start = start;  // it cannot be truncated below this
 };
 
 struct FetchPosition {

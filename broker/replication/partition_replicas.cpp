@@ -94,11 +94,11 @@ Offset Partition::low_watermark(const std::function<bool(BrokerId)>& alive) cons
 }
 
 FollowerLog Partition::whole_log() const {
-    return {log_->log_start_offset(), log_->end_offset(), &log_->epochs()};
+    return {log_->log_start_offset(), log_->end_offset(), &log_->epochs(), local_start().offset};
 }
 
 FollowerLog Partition::follower_log() const {
-    return {log_->log_start_offset(), log_->trusted_end(), &log_->epochs()};
+    return {log_->log_start_offset(), log_->trusted_end(), &log_->epochs(), local_start().offset};
 }
 
 FetchPosition Partition::fetch_position() const {

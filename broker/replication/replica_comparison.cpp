@@ -23,10 +23,10 @@ bool follows(const Partition& partition, LeaderEpoch epoch) {
 Task<Status> ReplicaComparison::compare(PartitionPtr partition) {
     if (partition->closed()) co_return Status{};
     const LeaderEpoch epoch = partition->leader_epoch();
-    Offset next = partition->log_start();
+    Offset next = partition->local_start().offset;
     const Offset end = partition->high_watermark();
     while (follows(*partition, epoch)) {
-        next = std::max({next, partition->log_start(), partition->log().rewritten_end()});
+        next = std::max({next, partition->local_start().offset, partition->log().rewritten_end()});
         const Range range{
             next, std::min({partition->log().segment_end(next), partition->high_watermark(), end})
         };

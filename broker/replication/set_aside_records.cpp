@@ -53,11 +53,11 @@ Task<Offset> start_of_split_transactions(
             if (batch->is_control()) starts.emplace(batch->producer_id(), tail);
         }
     );
-    if (!knows_markers) co_return partition->log_start();
+    if (!knows_markers) co_return partition->local_start().offset;
     if (starts.empty() || partition->closed()) co_return tail;
     const bool knows_starts = co_await visit_transactional(
         partition,
-        partition->log_start(),
+        partition->local_start().offset,
         tail,
         owner,
         [&](const kafka::RecordBatch& batch) {
@@ -67,7 +67,7 @@ Task<Offset> start_of_split_transactions(
                 batch->is_control() ? tail : std::min(start->second, batch->base_offset());
         }
     );
-    if (!knows_starts) co_return partition->log_start();
+    if (!knows_starts) co_return partition->local_start().offset;
     for (const auto& [producer, start] : starts) tail = std::min(tail, start);
     co_return tail;
 }
@@ -127,11 +127,11 @@ Task<Status> set_aside_contested_tail(
     LogDirectory& directory, PartitionPtr partition, runtime::TaskGroup& owner
 ) {
     const LogTailRange tail = *partition->contested_tail();
-    if (const Offset cut = std::max(tail.from, partition->log_start()); cut < tail.end) {
+    if (const Offset cut = std::max(tail.from, partition->local_start().offset); cut < tail.end) {
         const Offset first = co_await start_of_batch(partition, cut);
         const Offset split = co_await start_of_split_transactions(partition, first, owner);
         if (partition->closed() || partition->contested_tail() != tail) co_return Status{};
-        const Offset from = std::max(split, partition->log_start());
+        const Offset from = std::max(split, partition->local_start().offset);
         const SetAsideReason reason = reason_for_retired_tail(
             partition->id(), {from, first, tail.end, partition->committed(), partition->tail()}
         );

@@ -21,12 +21,12 @@ constexpr std::uint64_t kStep = 64U << 10U;
 Task<Result<DirtyRange>> PartitionLog::Inner::find_dirty_range(
     WallTime now, Offset bound, std::vector<CleaningSegment>& facts
 ) {
-    CleaningState state{log_start, bounds.first_dirty, bound, now};
+    CleaningState state{local_start, bounds.first_dirty, bound, now};
     // Recovery looks at every batch above the recovery point: below it nothing is in flux.
     state.bound = std::min({bound, segment_synced, recovery_point(), written_point});
     const bool wants_times = opening.config.min_compaction_lag_ms > 0;
     const bool wants_first = opening.config.max_compaction_lag_ms != INT64_MAX;
-    const Offset dirty = std::max(state.first_dirty, log_start);
+    const Offset dirty = std::max(state.first_dirty, local_start);
     for (std::size_t i = 0; i + 1 < segments.size(); ++i) {
         const SegmentPtr segment = segments[i];
         CleaningSegment fact{segment->base, end_of(i), segment->size, WallTime{}, WallTime{}};
@@ -54,7 +54,7 @@ Task<Result<DirtyRange>> PartitionLog::Inner::find_dirty_range(
 // A new replica learns from the batches where each leader epoch begins.
 bool PartitionLog::Inner::begins_epoch(const kafka::RecordBatchView& batch) const {
     const Offset base = batch.base_offset();
-    return base > log_start && epochs.epoch_at(base - 1) != epochs.epoch_at(base);
+    return base > local_start && epochs.epoch_at(base - 1) != epochs.epoch_at(base);
 }
 
 Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
@@ -86,11 +86,11 @@ Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
     work->out.reset();
     if (!closed) (void)co_await shared.world.files().remove_tree(path(kCleaningDirectory));
     if (const auto turn = co_await turns.take(); check_usable())
-        SEALANE_CO_CHECK(co_await drop_first_segments(sealed_below(log_start)));
+        SEALANE_CO_CHECK(co_await drop_first_segments(sealed_below(local_start)));
     figures.cleaned_bytes += work->result.read_bytes;
     figures.kept_bytes += work->result.written_bytes;
     figures.dropped_records += work->result.dropped_records;
-    work->result.first_dirty = std::max(bounds.first_dirty, log_start);
+    work->result.first_dirty = std::max(bounds.first_dirty, local_start);
     if (done) {
         work->result.finished = true;
         ++figures.cleanings;

@@ -110,7 +110,7 @@ Task<Status> PartitionLog::follow_purges(Offset source_purged_to) {
 }
 
 void PartitionLog::note_copy_read(Offset from) {
-    if (from >= inner_->log_start && from < rewritten_end())
+    if (from >= inner_->local_start && from < rewritten_end())
         inner_->copy_in_progress.on_read(inner_->shared.world.now(), from);
 }
 

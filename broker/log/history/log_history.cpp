@@ -69,7 +69,7 @@ Task<Status> PartitionLog::scan_history(const LogState& state, HistoryScan scan)
 Task<Result<std::vector<AbortedRange>>> PartitionLog::aborted_in(Offset from, Offset to) {
     const Inner::Use use(*inner_);
     auto found = co_await inner_->aborted_in(from, to);
-    if (from < inner_->log_start)
+    if (from < inner_->local_start)
         co_return fail(ErrorCode::kOffsetOutOfRange, "the records have just been deleted");
     co_return found;
 }
@@ -81,7 +81,7 @@ Task<Result<std::int64_t>> PartitionLog::count_records(Offset from, Offset to) {
         if (listed_from >= to) continue;
         const auto turn = co_await inner_->history_turns.take();
         if (inner_->closed) co_return fail(Error::stopped());
-        const Offset first = std::clamp(inner_->log_start, listed_from, to);
+        const Offset first = std::clamp(inner_->local_start, listed_from, to);
         SEALANE_CO_TRY(const std::int64_t listed, co_await history->count_listed(first, to));
         co_return (first - from) + listed;
     }

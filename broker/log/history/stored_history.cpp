@@ -83,12 +83,12 @@ Task<Result<HistoryPrefix>> PartitionLog::Inner::StoredHistory::extend(
 Task<Status> PartitionLog::Inner::StoredHistory::store_below(Offset to) {
     if (to > log_.end) co_return fail(ErrorCode::kCorrupt, "the history ends after the log");
     for (;;) {
-        history_.log_starts_at(log_.log_start);
+        history_.log_starts_at(log_.local_start);
         const bool begins = history_.stored().empty();
         if (begins && history_.recent().empty()) break;
         Offset from = history_.stored().to;
         if (begins)
-            from = std::max({from, history_.recent().front().first_offset(), log_.log_start});
+            from = std::max({from, history_.recent().front().first_offset(), log_.local_start});
         if (from >= to) break;
         const std::size_t segment = log_.segment_index(from);
         const Offset base = log_.segments[segment]->base;
@@ -198,7 +198,7 @@ Task<Status> PartitionLog::Inner::StoredHistory::read_block(
 }
 
 Task<Status> PartitionLog::Inner::StoredHistory::scan(HistoryScan scan) {
-    scan.from = std::max(scan.from, log_.log_start);
+    scan.from = std::max(scan.from, log_.local_start);
     const auto has_entry = [&scan](const HistorySummary& summary) {
         return summary.has_entry_for(scan);
     };

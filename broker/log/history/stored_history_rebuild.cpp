@@ -63,7 +63,7 @@ Task<Result<HistoryPrefix>> PartitionLog::Inner::StoredHistory::derive_file(
         while (next < std::min(limit, log_.end_of(i))) {
             const auto batch = co_await stream.next();
             if (!batch) co_return fail(batch.error().in(name));
-            if (!*batch && log_.end_of(i) <= log_.log_start) break;
+            if (!*batch && log_.end_of(i) <= log_.local_start) break;
             if (!*batch) co_return fail(ErrorCode::kCorrupt, name + " lacks its last batches");
             if ((*batch)->view().base_offset() < next) continue;
             state->apply((*batch)->view(), AppendOrigin::kAsIs);

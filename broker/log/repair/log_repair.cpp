@@ -99,7 +99,7 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, Visitor visitor) {
     const auto visits_hole_before = [&](Offset offset) {
         return visitor.hole && filled.end != kNoOffset && filled.end < offset;
     };
-    Offset next = std::max(gap.from, survey_.bounds.log_start);
+    Offset next = std::max(gap.from, survey_.bounds.local_start);
     while (next < gap.to) {
         const EpochRange range = first_epoch_range(survey_.epochs, next, gap.to);
         SEALANE_CO_TRY(const Offer offer, co_await ask(gap, range));
@@ -141,7 +141,7 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, Visitor visitor) {
 // record whose tombstone or abort marker is gone here, so they must have the size of the damage.
 bool LogRepair::is_exact(const LogGap& gap, const Filled& filled) const {
     const bool is_compacted =
-        std::max(gap.from, survey_.bounds.log_start) < survey_.bounds.rewritten_to;
+        std::max(gap.from, survey_.bounds.local_start) < survey_.bounds.rewritten_to;
     if (!is_compacted || filled.bytes == 0) return filled.missing == 0;
     const bool is_bounded = gap.place == LogGap::Place::kInSegment || filled.end == gap.to;
     return is_bounded && filled.bytes == gap.end - gap.begin;
@@ -209,7 +209,7 @@ Task<Status> LogRepair::rewrite(std::span<const LogGap> gaps, Loss loss, SetAsid
 Task<Status> LogRepair::write_text_files() {
     LogBounds bounds = survey_.bounds;
     SEALANE_CO_TRY(const auto bases, co_await list_segments(files_, log_.directory));
-    if (!bases.empty()) bounds.log_start = std::max(bounds.log_start, bases.front());
+    if (!bases.empty()) bounds.local_start = std::max(bounds.local_start, bases.front());
     if (!survey_.exists || !survey_.gaps.empty()) {
         const Offset first =
             std::max(survey_.exists ? survey_.gaps.front().segment : kNoOffset, Offset(0));

@@ -24,7 +24,7 @@ class Surveyor {
         found_.exists = bases.has_value();
         if (!found_.exists) co_return found_;
         SEALANE_CO_CHECK(co_await read_text_files());
-        const Offset start = found_.end = found_.bounds.log_start;
+        const Offset start = found_.end = found_.bounds.local_start;
         if (bases->empty() && start < needed_end_)
             found_.gaps.push_back({LogGap::Place::kAtEnd, start, needed_end_});
         if (!bases->empty() && start < bases->front())
@@ -65,9 +65,9 @@ class Surveyor {
             log_.recovery_point = std::min(log_.recovery_point, limit);
             log_.durable_end = std::min(log_.durable_end, limit);
         }
-        needed_end_ =
-            std::max({log_.recovery_point, log_.durable_end, log_.open_end, found_.bounds.log_start}
-            );
+        needed_end_ = std::max(
+            {log_.recovery_point, log_.durable_end, log_.open_end, found_.bounds.local_start}
+        );
         if (!found_.epochs.entries().empty()) epochs_saved_to_ = log_.recovery_point;
         co_return Status{};
     }
