@@ -84,7 +84,11 @@ Task<void> FetchCollection::read_shard(
 void FetchCollection::note(Entry& entry, const FetchTarget& target, Offset end_before) {
     const PartitionData& data = *entry.data;
     bytes_ += data.records->size();
-    if (must_tell(data)) is_urgent_ = true;
+    // Records from the tier are not kept for a second read of the same fetch.
+    const bool is_downloaded =
+        reader_.source() == ReadResult::Source::kTier && !data.records->empty();
+    if (must_tell(data) || is_downloaded) is_urgent_ = true;
+    entry.awaits_download = reader_.source() == ReadResult::Source::kRunningDownload;
     const bool is_first_read = entry.partition != reader_.partition();
     entry.partition = reader_.partition();
     entry.next = reader_.next_offset();
@@ -128,7 +132,7 @@ FetchCollection::Changes FetchCollection::watch(std::span<FetchWatcher> watchers
         found.any = true;
         found.need_read |= !entry.changes || partition.role() != entry.role ||
                            partition.leader_epoch() != entry.epoch;
-        found.need_read |= entry.has_hidden_bytes && bytes_ == 0;
+        found.need_read |= entry.awaits_download || (entry.has_hidden_bytes && bytes_ == 0);
         found.appended += partition.appended_bytes() - entry.appended;
     }
     return found;

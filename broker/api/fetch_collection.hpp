@@ -62,6 +62,7 @@ class FetchCollection {
         std::uint64_t appended = 0;
         bool has_hidden_bytes = false;
         bool has_all = false;
+        bool awaits_download = false;
     };
 
     // Reads the target `first`, and the later ones of its shard that need not wait for their turn.

@@ -189,6 +189,7 @@ std::optional<PartitionData> FetchReader::nothing_new(
         return std::nullopt;
     if (target.offset != visible_end(*partition, asker_)) return std::nullopt;
     next_offset_ = kNoOffset;
+    source_ = ReadResult::Source::kDisk;
     partition_ = partition;
     ++partition->requests().fetches;
     PartitionData data;
@@ -203,6 +204,7 @@ Task<PartitionData> FetchReader::read(
     const FetchTarget& target, Result<PartitionPtr> found, std::size_t limit, bool at_least_one
 ) {
     next_offset_ = kNoOffset;
+    source_ = ReadResult::Source::kDisk;
     partition_ = nullptr;
     if (!found) co_return failure(target, found.error());
     const PartitionPtr partition = *std::move(found);
@@ -240,29 +242,44 @@ Task<PartitionData> FetchReader::read(
             co_return data;
         }
     }
+    const Status read =
+        co_await read_records(target, partition, {limit, at_least_one, up_to}, data);
+    if (!read) co_return failure(target, read.error());
+    if (throttled) throttle_.lock()->spend(services_.world.now(), data.records->size(), rate);
+    co_return data;
+}
+
+Task<Status> FetchReader::read_records(
+    const FetchTarget& target, const PartitionPtr& partition, Limits limits, PartitionData& data
+) {
+    auto [limit, at_least_one, up_to] = limits;
     limit = std::min(limit, static_cast<std::size_t>(std::max(target.max_bytes, 0)));
     data.read_from = target.read_from;
     const Offset from = std::max(target.offset, target.read_from);
     const bool to_be_sent = asker_.context->connection != 0;  // else this process asks itself
-    auto read = co_await partition->read(from, limit, at_least_one, up_to, to_be_sent);
+    if (by_replica() && partition->is_only_in_tier(from))
+        co_return fail(Error(ErrorCode::kOffsetMovedToTieredStorage));
+    auto read = co_await partition->read(
+        from, limit, at_least_one, up_to, to_be_sent, Download::kInBackground
+    );
     if (read && !by_replica() && may_hold_no_record(*partition, from, read->records))
         read = co_await read_past_empty_batches(partition, from, limit, at_least_one, up_to);
-    if (!read) co_return failure(target, read.error());
+    if (!read) co_return fail(read.error());
     if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed")) {
         const Offset first = std::max(target.offset, read->log_start);
         const auto aborted =
             co_await partition->aborted_in(first, std::max(first, read->next_offset));
-        if (!aborted) co_return failure(target, aborted.error());
+        if (!aborted) co_return fail(aborted.error());
         add_aborted(*aborted, data);
     }
     next_offset_ = read->next_offset;
+    source_ = read->source;
     data.high_watermark = read->high_watermark;
     data.last_stable_offset = read->last_stable;
     data.log_start_offset = read->log_start;
     data.records = std::move(read->records);
     if (asker_.copies_log) add_compaction(*partition, from, data);
-    if (throttled) throttle_.lock()->spend(services_.world.now(), data.records->size(), rate);
-    co_return data;
+    co_return Status{};
 }
 
 bool FetchReader::has_all(const FetchTarget& target) const {

@@ -69,6 +69,7 @@ class FetchReader {
     );
     // After the records of the last read(); kNoOffset: it had none.
     [[nodiscard]] Offset next_offset() const { return next_offset_; }
+    [[nodiscard]] ReadResult::Source source() const { return source_; }
     // Where the last read() looked; null: nowhere.
     [[nodiscard]] const PartitionPtr& partition() const { return partition_; }
     // Whether the asker has all that he may read there, and a replica is in sync too.
@@ -79,6 +80,17 @@ class FetchReader {
     void counted() { counted_ = true; }
 
  private:
+    struct Limits {
+        std::size_t bytes = 0;
+        bool at_least_one = false;
+        Partition::UpTo up_to{};
+    };
+    [[nodiscard]] runtime::Task<Status> read_records(
+        const FetchTarget& target,
+        const PartitionPtr& partition,
+        Limits limits,
+        kafka::FetchResponse::PartitionData& data
+    );
     using PartitionData = kafka::FetchResponse::PartitionData;
     // READ on the topic, for consumers: a session outlives the rights it began with.
     [[nodiscard]] Status may_read(const TopicName& topic) const;
@@ -94,6 +106,7 @@ class FetchReader {
     bool counted_ = false;
     Instant throttled_until_ = Instant::never();
     Offset next_offset_ = kNoOffset;
+    ReadResult::Source source_ = ReadResult::Source::kDisk;
     PartitionPtr partition_;
 };
 

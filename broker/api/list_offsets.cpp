@@ -67,7 +67,10 @@ Task<Status> look_up_offset(
         case kEarliestLocal:
             at_offset(*answer, *partition, partition->local_start().offset);
             co_return Status{};
-        case kLatestTiered:  // nothing is tiered: -1, -1
+        case kLatestTiered:
+            if (const PartitionTier* tier = partition->tier();
+                tier != nullptr && tier->extent().end > partition->log_start())
+                at_offset(*answer, *partition, tier->extent().end - 1);
             co_return Status{};
         default: {
             std::optional<WallTime> since;
@@ -113,6 +116,8 @@ Task<Status> count_records(
     for (const Offset from : starts) {
         if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
         const auto count = co_await partition->count_records(from, answer->offset);
+        // The offset itself must not depend on the tier's store.
+        if (!count && partition->is_only_in_tier(std::max(from, partition->log_start()))) break;
         if (!count) co_return fail(partition->note_failed_read(count.error()));
         answer->counts.push_back(*count);
     }

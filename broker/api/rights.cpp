@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
+#include "common/kafka/messages/tier.hpp"
 
 namespace sealane::broker {
 
@@ -41,6 +42,7 @@ bool is_served_by_controllers(const ApiEntry& api, std::int16_t key) {
         case kDescribeConfigs:
         case kDescribeUserScramCredentials:
         case kFetch:
+        case kafka::kCommitTierApi:
         case kafka::kNodeStatusApi:
         case kafka::kReportReplicaLogsApi:
         case kSaslAuthenticate:

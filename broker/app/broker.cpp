@@ -40,6 +40,7 @@
 #include "broker/replication/topic_traffic.hpp"
 #include "broker/server/server.hpp"
 #include "broker/stepdown/step_down.hpp"
+#include "broker/tier/tier.hpp"
 #include "common/identity/certificate_watch.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/runtime_asio/tls_file_watch.hpp"
@@ -123,6 +124,7 @@ class Broker::Impl {
         SEALANE_CO_CHECK(validate(config_));
         SEALANE_CO_CHECK(sasl_.check());
         SEALANE_CO_CHECK(apply_limits());
+        SEALANE_CO_CHECK(tier_.open());
         SEALANE_CO_CHECK(co_await open_directory());
         SEALANE_CO_CHECK(co_await open_quorum());
         co_await sasl_.start(tasks_);
@@ -175,6 +177,7 @@ class Broker::Impl {
         if (opened_) co_await quorum_.stop();
         co_await server_.drain(kDrainGrace);
         tasks_.stop();
+        co_await tier_.stop();
         co_await cleaner_.stop();
         co_await replication_.stop();
         partitions_.close();
@@ -211,6 +214,7 @@ class Broker::Impl {
             Metrics([this](MetricSink& sink) { log_store_.collect(sink); }),
             Metrics([this](MetricSink& sink) { replication_.collect(sink); }),
             Metrics([this](MetricSink& sink) { hold_.collect(sink); }),
+            Metrics([this](MetricSink& sink) { tier_.collect(sink); }),
             Metrics([this](MetricSink& sink) {
                 for (const runtime::MetricSource* one : services_.metric_sources)
                     one->collect(sink);
@@ -251,6 +255,7 @@ class Broker::Impl {
         std::vector<NodeHealth::Condition> all = health_.conditions();
         disks_.add_conditions(all);
         saturation_.add_conditions(all);
+        tier_.add_conditions(all);
         add_upkeep_conditions(services_, replication_, all);
         if (const std::string problem = tls_files_.problem(); !problem.empty())
             all.push_back(
@@ -285,6 +290,7 @@ class Broker::Impl {
         register_security_apis(registry_, services_);
         pairs_.register_apis(registry_);
         step_down_.register_api(registry_);
+        tier_.register_api(registry_);
         track_clients();
         guard_apis(registry_, services_);
         registry_.set_meter(&quotas_);
@@ -576,6 +582,7 @@ class Broker::Impl {
         });
         housekeeping_.start();
         cleaner_.start();
+        tier_.start();
         late_transactions_.start();
         co_return Status{};
     }
@@ -618,6 +625,7 @@ class Broker::Impl {
     MetadataLoss metadata_loss_{services_};
     DiskUsagePoll disk_usage_{services_};
     LateTransactions late_transactions_{services_};
+    Tier tier_{services_, world_.unguarded(), [this] { return metadata_loss_.pauses_cleanup(); }};
     RetentionHold hold_;
     Housekeeping housekeeping_;
     LogCleaner cleaner_;

@@ -82,6 +82,7 @@ BrokerRegistrationRequest BrokerLifecycle::registration() const {
         feature.max_supported_version = known.max;
     }
     request.features.push_back({std::string(kLogReportsFeature), 0, 1});
+    if (config_.tier.has_store()) request.features.push_back({std::string(kTierFeature), 0, 1});
     request.previous_broker_epoch = identity_.previous_epoch;
     request.file_defaults = identity_.file_defaults;
     return request;

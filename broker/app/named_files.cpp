@@ -1,10 +1,12 @@
 #include "broker/app/named_files.hpp"
 
+#include "common/backup/archive.hpp"
 #include "common/identity/jwt.hpp"
 #include "common/identity/plain_users.hpp"
 #include "common/identity/secret_text.hpp"
 #include "common/runtime_asio/mit_kerberos.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
+#include "common/store/bucket_store.hpp"
 
 namespace sealane::broker {
 namespace {
@@ -41,6 +43,12 @@ Status check_listener(const ListenerConfig& listener) {
     );
 }
 
+Status check_tier_store(const TierConfig& tier) {
+    if (!tier.has_store()) return {};
+    SEALANE_CHECK(backup::keys_of_store(tier.store));
+    return tier.store.is_folder() ? Status{} : store::check_bucket_access(tier.store);
+}
+
 }  // namespace
 
 Status check_named_files(const BrokerConfig& config) {
@@ -48,6 +56,8 @@ Status check_named_files(const BrokerConfig& config) {
         if (const Status good = check_listener(listener); !good)
             return fail(good.error().in("listener " + listener.name));
     }
+    if (const Status good = check_tier_store(config.tier); !good)
+        return fail(good.error().in("sealane.tier.url"));
     return {};
 }
 

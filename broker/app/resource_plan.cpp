@@ -54,6 +54,7 @@ BrokerConfig fit_to_memory(BrokerConfig config, std::uint64_t memory_bytes, std:
     lower_default(
         config.cleaner.dedupe_buffer_bytes, defaults.cleaner.dedupe_buffer_bytes, memory_bytes / 8
     );
+    lower_default(config.tier.memory_bytes, defaults.tier.memory_bytes, memory_bytes / 16);
     lower_default(config.fetch_max_bytes, defaults.fetch_max_bytes, memory_bytes / 64);
     lower_default(
         config.cluster.replica_fetch_response_max_bytes,

@@ -440,6 +440,11 @@ Status validate(const BrokerConfig& config) {
     }
     if (const Status fits = check_together(config.topic_defaults); !fits)
         return bad("defaults of topics: " + fits.error().detail());
+    if (config.tier.is_required && !config.tier.has_store())
+        return bad(
+            "remote.log.storage.system.enable=true needs sealane.tier.url, because Kafka's storage "
+            "plugins cannot run here"
+        );
     SEALANE_CHECK(check_cluster(config));
     SEALANE_CHECK(check_security(config));
     SEALANE_CHECK(check_consumer_groups(config.group_consumer));

@@ -7,6 +7,7 @@
 #include "broker/config/security_config.hpp"
 #include "broker/config/topic_config.hpp"
 #include "common/base/ids.hpp"
+#include "common/config/backup_settings.hpp"
 #include "common/runtime/network.hpp"
 
 #include <optional>
@@ -141,6 +142,21 @@ struct DisksConfig {
 // Ignores repeated and trailing slashes.
 [[nodiscard]] bool is_same_directory(std::string_view one, std::string_view other);
 
+struct TierConfig {
+    config::StoreAccess store;  // without a URL, this broker has no tier
+    bool is_required = false;
+    Duration interval = std::chrono::seconds(10);
+    std::int64_t upload_rate = INT64_MAX;  // bytes per second
+    std::int64_t download_rate = INT64_MAX;
+    // These three are no settings. Objects stay so long after the last catalogue that named them,
+    // and after the deletion of their topic.
+    Duration unnamed_lifetime = std::chrono::hours(24);
+    Duration deleted_lifetime = std::chrono::hours(7 * 24);
+    std::size_t memory_bytes = 128U << 20U;  // for downloaded records
+
+    [[nodiscard]] bool has_store() const { return !store.url.empty(); }
+};
+
 struct BrokerConfig {
     BrokerId node_id{0};
     ClusterConfig cluster;
@@ -193,6 +209,7 @@ struct BrokerConfig {
     std::optional<runtime::Endpoint> admin_address;  // metrics and health; none: not served
     std::vector<std::string> ignored_keys;           // of the file: they have no meaning here
     DisksConfig disks;
+    TierConfig tier;
 
     // The directories that hold replicas.
     [[nodiscard]] std::vector<std::string> log_dirs() const;

@@ -75,13 +75,13 @@ constexpr auto kWithoutMeaning = std::to_array<std::string_view>({
     "replication.quota.",
     "request_percentage",
     "telemetry.max.bytes",
-    // What there is not: tiers, share groups, groups of Streams' own protocol, tokens of Kafka.
+    // What there is not: storage plugins, share groups, groups of Streams' own protocol, tokens of
+    // Kafka.
     "delegation.token.",
     "errors.deadletterqueue.",
     "follower.fetch.last.tiered.offset.enable",
     "group.share.",
     "group.streams.",
-    "log.local.",
     "log.remote.",
     "remote.",
     "share.",
@@ -132,7 +132,6 @@ constexpr auto kPromises = std::to_array<Promise>({
     {"principal.builder.class",
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
      kJava},
-    {"remote.log.storage.system.enable", "false", "there is no tiered storage"},
     {"sealane.broker.drain", "false", "set it at run time, for the broker that shall be drained"},
     {"sealane.log.cleanup.paused", "false", "set it at run time, for all brokers"},
     {"ssl.cipher.suites", "", "the ciphers are chosen by this broker: take the line out"},

@@ -6,7 +6,7 @@ namespace sealane::broker {
 
 namespace {
 
-constexpr auto kParts = std::array{topic_rows, node_rows, cluster_rows, group_rows};
+constexpr auto kParts = std::array{topic_rows, node_rows, cluster_rows, group_rows, tier_rows};
 
 std::vector<const Setting*> all_of_topics() {
     std::vector<const Setting*> all;

@@ -14,6 +14,7 @@ namespace sealane::broker {
 [[nodiscard]] std::span<const Setting> node_rows();
 [[nodiscard]] std::span<const Setting> cluster_rows();
 [[nodiscard]] std::span<const Setting> group_rows();
+[[nodiscard]] std::span<const Setting> tier_rows();
 
 // A setting under one of the names that brokers have for it.
 struct NamedSetting {

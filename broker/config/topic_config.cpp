@@ -72,7 +72,9 @@ LogConfig log_config(const TopicConfig& config) {
     log.retention_bytes = config.retention_bytes;
     log.file_delete_delay_ms = config.file_delete_delay_ms;
     log.retention_deletes = config.cleanup_delete;
-    log.compacts = config.cleanup_compact;
+    // A default of the brokers may ask for compaction, which would bring deleted keys back from the
+    // tier.
+    log.compacts = config.cleanup_compact && !config.remote_storage;
     log.min_cleanable_dirty_ratio = config.min_cleanable_dirty_ratio;
     log.min_compaction_lag_ms = config.min_compaction_lag_ms;
     log.max_compaction_lag_ms = config.max_compaction_lag_ms;

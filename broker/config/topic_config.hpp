@@ -47,6 +47,11 @@ struct TopicConfig {
     std::int32_t lz4_level = 9;
     std::int32_t zstd_level = 3;
     bool preallocate = false;
+    bool remote_storage = false;
+    bool remote_copy_disabled = false;
+    bool remote_delete_on_disable = false;
+    std::int64_t local_retention_ms = -2;  // -2: as the total retention
+    std::int64_t local_retention_bytes = -2;
     friend bool operator==(const TopicConfig&, const TopicConfig&) = default;
 };
 

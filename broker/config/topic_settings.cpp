@@ -74,7 +74,8 @@ constexpr std::string_view kLevelMeaning =
     "The level at which the broker recompresses batches with this codec.";
 constexpr std::string_view kFlushDecides =
     "Accepted without effect: sealane.flush says when data is synced.";
-constexpr std::string_view kNoTiers = "Accepted without effect: there is no tiered storage.";
+constexpr std::string_view kNoCopyLag =
+    "Accepted without effect: sealed segments are uploaded at once.";
 constexpr std::string_view kOnlyFormatTwo =
     "Accepted from Kafka 3 and without effect: record "
     "batches are stored and served in format 2.";
@@ -327,41 +328,42 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .meaning = "Accepted without effect: there are no share groups."},
     {.topic = "remote.storage.enable",
      .type = Type::kBoolean,
-     .one_of = "false",
-     .unkept = "false",
-     .meaning = kNoTiers},
+     .meaning = "Uploads sealed segments to the cluster's tier.",
+     .place = kOfTopic<&T::remote_storage>},
     {.topic = "remote.log.copy.disable",
      .type = Type::kBoolean,
-     .unkept = "false",
-     .meaning = kNoTiers},
+     .meaning = "Stops the uploads. What the tier has stays readable.",
+     .place = kOfTopic<&T::remote_copy_disabled>},
     {.topic = "remote.log.delete.on.disable",
      .type = Type::kBoolean,
-     .unkept = "false",
-     .meaning = kNoTiers},
+     .meaning = "Allows turning the tier off, which deletes the records that only the tier has.",
+     .place = kOfTopic<&T::remote_delete_on_disable>},
     {.topic = "remote.copy.lag.ms",
      .type = Type::kLong,
      .unit = kMillis,
      .least = -1,
      .unkept = "0",
-     .meaning = kNoTiers},
+     .meaning = kNoCopyLag},
     {.topic = "remote.copy.lag.bytes",
      .type = Type::kLong,
      .unit = kBytes,
      .least = -1,
      .unkept = "-1",
-     .meaning = kNoTiers},
+     .meaning = kNoCopyLag},
     {.topic = "local.retention.ms",
+     .broker = {{{"log.local.retention.ms"}}},
      .type = Type::kLong,
      .unit = kMillis,
      .least = -2,
-     .unkept = "-2",
-     .meaning = kNoTiers},
+     .meaning = "How long an uploaded segment stays on the disk; -2: as retention.ms.",
+     .place = kOfTopic<&T::local_retention_ms>},
     {.topic = "local.retention.bytes",
+     .broker = {{{"log.local.retention.bytes"}}},
      .type = Type::kLong,
      .unit = kBytes,
      .least = -2,
-     .unkept = "-2",
-     .meaning = kNoTiers},
+     .meaning = "How much of a tiered partition stays on the disk; -2: as retention.bytes.",
+     .place = kOfTopic<&T::local_retention_bytes>},
 });
 
 }  // namespace

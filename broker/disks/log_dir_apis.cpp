@@ -17,6 +17,17 @@ using runtime::Task;
 
 namespace {
 
+DescribeLogDirsResponse::DescribeLogDirsPartition current_row(const Partition& partition) {
+    DescribeLogDirsResponse::DescribeLogDirsPartition row{
+        partition.id().partition, static_cast<std::int64_t>(partition.log().size_bytes())
+    };
+    if (const PartitionTier* tier = partition.tier()) {
+        row.tiered_bytes = tier->extent().bytes;
+        row.local_start = partition.local_start().offset;
+    }
+    return row;
+}
+
 // A copy has no offsets, so its lag is estimated from its bytes.
 DescribeLogDirsResponse::DescribeLogDirsPartition future_row(
     const Partition& partition, const ReplicaMoves::Move& move
@@ -62,9 +73,7 @@ void list_replicas(
                  !is_here}
             );
         } else if (is_here) {
-            rows.push_back(
-                {id.partition, static_cast<std::int64_t>(partition->log().size_bytes()), 0, false}
-            );
+            rows.push_back(current_row(*partition));
         } else {
             rows.push_back(future_row(*partition, *move->second));
         }

@@ -18,9 +18,9 @@ sealane_library(sealane_broker_log
             cleaning/cleaned_segment.cpp cleaning/log_clean.cpp
             history/log_history.cpp
             journal/journal.cpp journal/log_journal.cpp
-            segment/batch_stream.cpp segment/checked_stream.cpp segment/digest_reader.cpp segment/file_cache.cpp
+            segment/batch_run.cpp segment/batch_stream.cpp segment/checked_stream.cpp segment/digest_reader.cpp segment/file_cache.cpp
             segment/read_plan.cpp segment/segment.cpp segment/segment_search.cpp segment/segment_times.cpp
-    SELDOM log_cut.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
+    SELDOM log_cut.cpp log_open.cpp log_search.cpp log_states.cpp log_tier.cpp log_verify.cpp
            cleaning/cleaned_history.cpp cleaning/log_clean_history.cpp cleaning/log_clean_swap.cpp cleaning/log_purge.cpp
            directory/disk_space.cpp directory/log_copy.cpp directory/log_directory.cpp directory/log_directory_checkpoint.cpp
            directory/log_directory_identity.cpp directory/log_directory_move.cpp directory/log_directory_open.cpp
@@ -30,5 +30,5 @@ sealane_library(sealane_broker_log
            journal/journal_files.cpp journal/journal_marker.cpp journal/journal_recovery.cpp journal/journal_replay.cpp
            repair/log_repair.cpp repair/log_repair_segments.cpp repair/log_repair_transactions.cpp repair/log_survey.cpp
            repair/set_aside.cpp repair/stored_batches.cpp
-           segment/segment_writer.cpp
+           segment/segment_queries.cpp segment/segment_writer.cpp
     DEPS sealane_broker_log_core sealane_runtime)

@@ -309,9 +309,12 @@ Task<Status> PartitionLog::Inner::drop_first_segments(std::size_t count) {
 }
 
 Task<Result<RetentionPlan>> PartitionLog::Inner::retention_plan(
-    WallTime now, Offset high_watermark, LogHold hold
+    WallTime now, Offset high_watermark, LogHold hold, std::span<const SegmentFacts> tiered
 ) {
-    std::vector<SegmentFacts> facts;
+    // Nothing expires before the older segments in the tier do.
+    if (local_start > (tiered.empty() ? log_start : tiered.back().next_base))
+        co_return RetentionPlan{};
+    std::vector<SegmentFacts> facts(tiered.begin(), tiered.end());
     SegmentPtr oldest_kept;
     bool ages = opening.config.retention_deletes && opening.config.retention_ms >= 0;
     for (std::size_t i = 0; i < segments.size(); ++i) {
@@ -328,7 +331,7 @@ Task<Result<RetentionPlan>> PartitionLog::Inner::retention_plan(
         if (!ages) oldest_kept = segment;
     }
     note_oldest_kept(oldest_kept.get(), now);
-    co_return plan_retention(opening.config, facts, local_start, high_watermark, now, hold);
+    co_return plan_retention(opening.config, facts, log_start, high_watermark, now, hold);
 }
 
 void PartitionLog::Inner::note_oldest_kept(const Segment* segment, WallTime now) {
@@ -351,14 +354,18 @@ void PartitionLog::Inner::note_oldest_kept(const Segment* segment, WallTime now)
 }
 
 Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
-    WallTime now, Offset high_watermark, LogHold hold
+    WallTime now, Offset high_watermark, LogHold hold, std::vector<SegmentFacts> tiered
 ) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
-    SEALANE_CO_TRY(const RetentionPlan plan, co_await retention_plan(now, high_watermark, hold));
+    SEALANE_CO_TRY(
+        const RetentionPlan plan, co_await retention_plan(now, high_watermark, hold, tiered)
+    );
     const std::size_t waiting = defers_deletions() ? sealed_below(local_start) : 0;
     if (plan.segments <= waiting) co_return std::size_t{0};
-    const Offset start = end_of(plan.segments - 1);
+    const std::size_t last = plan.segments - 1;
+    const Offset start =
+        last < tiered.size() ? tiered[last].next_base : end_of(last - tiered.size());
     if (plan.roll_first) {
         // Deleting the sealed segments first frees the space and the inodes that a roll needs.
         if (failed_on_full_disk(co_await roll_now()))

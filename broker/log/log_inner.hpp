@@ -244,10 +244,7 @@ struct PartitionLog::Inner {
     );
     runtime::Task<Result<std::optional<TimestampOffset>>> max_timestamp_record();
     runtime::Task<Result<WallTime>> largest_timestamp();
-    runtime::Task<Result<RangeDigest>> digest_of_range(Offset from, Offset to);
-    runtime::Task<Status> digest_segment(
-        SegmentPtr segment, Offset from, Offset to, RangeDigest& digest
-    );
+    runtime::Task<Result<RangeDigest>> digest_of_range(Offset from, Offset to, RangeDigest digest);
 
     // log_check_files.cpp
     runtime::Task<Status> check_files();
@@ -335,13 +332,21 @@ struct PartitionLog::Inner {
     [[nodiscard]] std::size_t sealed_below(Offset offset) const;
     runtime::Task<Status> drop_first_segments(std::size_t count);
     runtime::Task<Result<RetentionPlan>> retention_plan(
-        WallTime now, Offset high_watermark, LogHold hold
+        WallTime now, Offset high_watermark, LogHold hold, std::span<const SegmentFacts> tiered = {}
     );
     void note_oldest_kept(const Segment* segment, WallTime now);
     runtime::Task<Result<std::size_t>> apply_retention(
-        WallTime now, Offset high_watermark, LogHold hold
+        WallTime now, Offset high_watermark, LogHold hold, std::vector<SegmentFacts> tiered
     );
     runtime::Task<Status> remove_deleted_files(Instant now);
+
+    // log_tier.cpp
+    runtime::Task<Result<LocalStart>> locally_expired_end(
+        WallTime now, LocalRetention keep, Offset covered
+    );
+    runtime::Task<Status> drop_tiered_segments(LocalStart start, std::string commit);
+    runtime::Task<std::vector<StateSnapshot>> read_snapshots(Offset at);
+    runtime::Task<Status> continue_from(TierBoundary boundary);
 
     // Held by every operation under way: close() ends when all have, so that the log may go.
     class [[nodiscard]] Use {

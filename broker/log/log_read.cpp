@@ -2,6 +2,7 @@
 // come from a file are checked: headers always, checksums until they were right once.
 
 #include "broker/log/log_inner.hpp"
+#include "broker/log/segment/batch_run.hpp"
 #include "broker/log/segment/read_plan.hpp"
 #include "broker/log/segment/segment_name.hpp"
 
@@ -13,63 +14,10 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::size_t kHeader = kafka::batch_layout::kHeaderSize;
 // A read without a plan exceeds max_bytes, because the index may point a little before the batch.
 constexpr std::size_t kSlack = 16U << 10U;
 // Checking ahead may waste one byte for so many that are read and sent.
 constexpr std::size_t kSentPerWastedByte = 16;
-
-// The run of batches of `bytes` that answers a read.
-struct Run {
-    std::size_t begin = 0;    // of the first batch that is not wholly below `from`
-    std::size_t end = 0;      // after the last batch of the answer
-    Offset next = kNoOffset;  // after the last batch of the answer
-    std::size_t wanted = 0;  // bytes from `begin` that the next batch needs; 0: the run is complete
-    std::string damage;      // why the bytes at `end` are no batch that belongs there
-};
-
-Run select(ByteView bytes, const LogRead& request, Offset log_end) {
-    Run run;
-    std::size_t at = 0;
-    Offset expected{0};
-    while (at < bytes.size()) {
-        const ByteView rest = bytes.subspan(at);
-        if (rest.size() < kHeader) {
-            run.wanted = at - run.begin + kHeader;
-            return run;
-        }
-        const auto size = kafka::announced_batch_size(rest);
-        if (!size) {
-            run.damage = size.error().detail();
-            return run;
-        }
-        if (*size > rest.size()) {
-            run.wanted = at - run.begin + *size;
-            return run;
-        }
-        const auto batch = kafka::RecordBatchView::parse(rest);
-        if (!batch || batch->base_offset() < expected) {
-            run.damage = batch ? "its offset is below the one before" : batch.error().detail();
-            return run;
-        }
-        if (batch->last_offset() >= log_end) {
-            run.damage = "its offset is beyond the log end";
-            return run;
-        }
-        expected = batch->next_offset();
-        if (batch->last_offset() < request.from) {
-            at += *size;
-            run.begin = run.end = at;
-            continue;
-        }
-        if (batch->last_offset() >= request.up_to) return run;
-        if (!fits_read(request, at - run.begin, *size)) return run;
-        at += *size;
-        run.end = at;
-        run.next = batch->next_offset();
-    }
-    return run;
-}
 
 // Of batches that were just read there and found right. Out of the file, they spare the socket a
 // copy, and the next read finds their buffer free and in the processor's cache.
@@ -159,7 +107,7 @@ std::optional<LogReadOutcome> PartitionLog::Inner::read_tail(const LogRead& requ
     LogReadOutcome outcome{{}, request.from};
     LogRead left = request;
     while (piece != nullptr) {
-        const Run run = select(piece->batches.view(), left, end);
+        const BatchRun run = select_batches(piece->batches.view(), left, end);
         if (run.next == kNoOffset) break;
         outcome.records.append(piece->batches.slice(run.begin, run.end - run.begin));
         outcome.next_offset = run.next;
@@ -244,7 +192,7 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read_batches(
         const runtime::FileStamp before = file->stamp();
         SEALANE_CO_TRY(const BufferSlice bytes, co_await file->read_at(position, count));
         if (cuts != cuts_before) break;
-        const Run run = select(bytes.view(), request, end);
+        const BatchRun run = select_batches(bytes.view(), request, end);
         if (run.next != kNoOffset) {
             const BufferSlice answer = bytes.slice(run.begin, run.end - run.begin);
             VerifiedRun found(static_cast<std::uint32_t>(position + run.begin));

@@ -58,12 +58,14 @@ Task<Result<std::optional<TimestampOffset>>> PartitionLog::max_timestamp_record(
     co_return co_await inner_->max_timestamp_record();
 }
 
-Task<Result<RangeDigest>> PartitionLog::digest_of_range(Offset from, Offset to) {
+Task<Result<RangeDigest>> PartitionLog::digest_of_range(
+    Offset from, Offset to, RangeDigest before
+) {
     const Inner::Use use(*inner_);
     // Taken first, so that no deletion or truncation overtakes the range that the caller has
     // checked.
     const auto turn = co_await inner_->turns.take();
-    co_return co_await inner_->on_owner(inner_->digest_of_range(from, to));
+    co_return co_await inner_->on_owner(inner_->digest_of_range(from, to, before));
 }
 
 Offset PartitionLog::segment_end(Offset at) const {
@@ -152,10 +154,10 @@ const std::optional<TimestampOffset>& PartitionLog::future_record() const {
 }
 
 Task<Result<std::size_t>> PartitionLog::apply_retention(
-    WallTime now, Offset high_watermark, LogHold hold
+    WallTime now, Offset high_watermark, LogHold hold, std::vector<SegmentFacts> tiered
 ) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->apply_retention(now, high_watermark, hold);
+    co_return co_await inner_->apply_retention(now, high_watermark, hold, std::move(tiered));
 }
 
 Task<Status> PartitionLog::roll() {

@@ -37,6 +37,7 @@ namespace sealane::broker {
 class DiskSpace;
 class FileCache;
 class Journal;
+class SegmentFiles;
 class TailCache;
 
 // What the logs of one data directory and one shard share.
@@ -112,6 +113,26 @@ struct LogReadOutcome {
 // the tier.
 struct LocalStart {
     Offset offset;
+};
+
+// How much of a tiered log stays on the disk; -1: no limit.
+struct LocalRetention {
+    std::int64_t ms = -1;
+    std::int64_t bytes = -1;
+};
+
+struct StateSnapshot {
+    std::string suffix;
+    BufferSlice bytes;
+};
+
+// What a log needs to continue after a segment of the tier.
+struct TierBoundary {
+    TierBounds bounds;
+    LocalStart start;
+    Offset rewritten_to;
+    EpochCache epochs;
+    std::vector<StateSnapshot> snapshots;
 };
 
 // The offsets that a scrub has yet to read.
@@ -210,8 +231,10 @@ class PartitionLog {
     [[nodiscard]] runtime::Task<Result<std::optional<TimestampOffset>>> max_timestamp_record();
     // Where the segment that holds `at` ends; the log end for the last one.
     [[nodiscard]] Offset segment_end(Offset at) const;
-    // Reads digest entries, not records.
-    [[nodiscard]] runtime::Task<Result<RangeDigest>> digest_of_range(Offset from, Offset to);
+    // Reads digest entries, not records. It continues the digest `before`.
+    [[nodiscard]] runtime::Task<Result<RangeDigest>> digest_of_range(
+        Offset from, Offset to, RangeDigest before = {}
+    );
 
     // Runs the scan over the history of one of the log's states. kCorrupt means that a history file
     // and its segment are both damaged.
@@ -273,9 +296,13 @@ class PartitionLog {
     // durable when it returns. kOffsetOutOfRange above the log end.
     [[nodiscard]] runtime::Task<Status> delete_records(Offset new_start);
     // Applies retention by time and size up to the high watermark: whole segments, oldest first.
-    // Returns how many segments went.
+    // Returns how many segments went. Nothing goes unless `tiered` describes all segments from the
+    // log start to the local start.
     [[nodiscard]] runtime::Task<Result<std::size_t>> apply_retention(
-        WallTime now, Offset high_watermark, LogHold hold = {}
+        WallTime now,
+        Offset high_watermark,
+        LogHold hold = {},
+        std::vector<SegmentFacts> tiered = {}
     );
     // Where the log would start after retention if all its records were committed.
     [[nodiscard]] runtime::Task<Result<Offset>> expired_end(WallTime now, LogHold hold = {});
@@ -287,6 +314,30 @@ class PartitionLog {
     [[nodiscard]] runtime::Task<Status> roll();
     // When every append that was called for before has ended, one way or the other.
     [[nodiscard]] runtime::Task<void> finish_appends();
+
+    // The end of the segment that holds `from`, once that is sealed, trusted and durable without
+    // the journal, and its snapshots are written.
+    [[nodiscard]] std::optional<Offset> finished_end(Offset from) const;
+    // Makes the indexes and the digest of a copy as this log makes its own.
+    [[nodiscard]] SegmentFiles indexer() const;
+    [[nodiscard]] std::string_view history_suffix(const LogState& state) const;
+    // Those of all states, or none if one is missing or does not load.
+    [[nodiscard]] runtime::Task<std::vector<StateSnapshot>> read_snapshots(Offset at);
+    // The last one that was saved; empty if there is none.
+    [[nodiscard]] std::string_view tier_commit() const;
+    [[nodiscard]] runtime::Task<Status> save_tier_commit(std::string commit);
+    // The tier has nothing below `start`. Raises the log start, at most to the local start.
+    void note_tier_start(Offset start);
+    // Starts a new segment if the active one has outlived or outgrown the local retention.
+    [[nodiscard]] runtime::Task<Status> roll_if_outlived(WallTime now, LocalRetention keep);
+    // Where the local segments may begin if the tier has the records below `covered`.
+    [[nodiscard]] runtime::Task<Result<LocalStart>> locally_expired_end(
+        WallTime now, LocalRetention keep, Offset covered
+    );
+    // Saves the commit, and then deletes the segments below `start`. The log start stays.
+    [[nodiscard]] runtime::Task<Status> drop_tiered_segments(LocalStart start, std::string commit);
+    // Drops everything, and continues after the boundary.
+    [[nodiscard]] runtime::Task<Status> restart_from(TierBoundary boundary);
 
     // Waits until everything below `offset` is durable. kDeadlineExceeded, kKafkaStorageError.
     [[nodiscard]] runtime::Task<Status> wait_synced(Offset offset, Instant deadline);

@@ -19,7 +19,7 @@ std::size_t not_held(
     for (std::size_t left = expired.size(); left > 0; --left) {
         const SegmentFacts& segment = expired[left - 1];
         if (segment.next_base <= std::max(hold.carried, log_start)) return left;
-        waiting += segment.size;
+        if (segment.is_local) waiting += segment.size;
         const bool too_much = waiting > static_cast<std::uint64_t>(hold.bytes);
         const bool too_long =
             left <= too_old && now.ms - segment.newest.ms - config.retention_ms > hold.ms;

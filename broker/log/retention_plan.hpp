@@ -16,6 +16,7 @@ struct SegmentFacts {
     // The largest time of a record; when none has one, that of the last write. -1: not known, then
     // it is not too old.
     WallTime newest{};
+    bool is_local = true;  // a hold limits only the bytes on the disk
 };
 
 [[nodiscard]] bool is_too_old(const LogConfig& config, const SegmentFacts& segment, WallTime now);

@@ -3,7 +3,7 @@ sealane_core_library(sealane_broker_metadata_core
             dynamic_config.cpp feature_decisions.cpp file_defaults.cpp image.cpp image_records.cpp leader_election.cpp metadata_batch.cpp metadata_record.cpp
             partition_change.cpp partition_list.cpp producer_id_blocks.cpp quota_decisions.cpp reassignment.cpp
             group_configs.cpp topic_limits.cpp
-            replica_growth.cpp retired_topic_ids.cpp scram_decisions.cpp security_state.cpp topic_decisions.cpp
+            replica_growth.cpp retired_topic_ids.cpp scram_decisions.cpp security_state.cpp tier_decisions.cpp topic_decisions.cpp
             auto_balance.cpp log_election.cpp log_ranking.cpp recovery_plan.cpp controller_history.cpp
     DEPS sealane_base sealane_broker_config sealane_broker_errors sealane_broker_quotas sealane_identity_core sealane_kafka sealane_kafka_records
          sealane_placement)

@@ -34,6 +34,9 @@ inline constexpr std::int16_t kMetadataLevel = 25;
 // finalized.
 inline constexpr std::string_view kLogReportsFeature = "sealane.log.reports";
 
+// Likewise, a broker that has a store for the tier.
+inline constexpr std::string_view kTierFeature = "sealane.tier";
+
 inline constexpr std::array kKnownFeatures{
     KnownFeature{kTransactionFeature, 0, 2},
     KnownFeature{kGroupFeature, 0, kGroupLevel},

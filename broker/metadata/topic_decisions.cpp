@@ -6,6 +6,7 @@
 #include "broker/metadata/replica_growth.hpp"
 #include "broker/metadata/replica_sets.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
+#include "broker/metadata/tier_decisions.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/base/topic_name.hpp"
 #include "common/config/pair_logs.hpp"
@@ -248,7 +249,9 @@ Result<Records> create_topic(
         SEALANE_TRY(kept[key], checked_topic_value(key, value));
         records.emplace_back(config_record(kTopicResource, topic.name, key, kept[key]));
     }
-    SEALANE_CHECK(check_together(effective_config(policy.topic_defaults, kept)));
+    const TopicConfig config = effective_config(policy.topic_defaults, kept);
+    SEALANE_CHECK(check_together(config));
+    SEALANE_CHECK(check_tier_settings(image, topic.name, {}, config));
     for (std::size_t i = 0; i < assignments.size(); ++i) {
         records.emplace_back(new_partition(image, topic.id, i, assignments[i], topic.leader_epoch));
     }
@@ -349,7 +352,11 @@ Result<Records> configure_topic(
             after.configs.erase(key);
         }
     }
-    SEALANE_CHECK(check_together(effective_config(policy.topic_defaults, after.configs)));
+    const TopicConfig config = effective_config(policy.topic_defaults, after.configs);
+    SEALANE_CHECK(check_together(config));
+    SEALANE_CHECK(check_tier_settings(
+        image, name, effective_config(policy.topic_defaults, topic->configs), config
+    ));
     if (name == kAuditTopic)
         SEALANE_CHECK(check_audit_settings(policy, topic->configs, after.configs));
     if (name == kDrillTopic) SEALANE_CHECK(check_drill_settings(kept));

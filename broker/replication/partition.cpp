@@ -97,6 +97,7 @@ Offset Partition::stable_below(Offset end) const {
 Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     if (closed_) co_return not_leader(id_);
+    awaits_tier_ = false;
     replica_count_ = state.replicas.size();
     const bool leads_on = role_ == ReplicaRole::kLeader;
     const LeaderEpoch epoch = state.leader_epoch;
@@ -143,6 +144,7 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
 
 Task<Status> Partition::follow(PartitionState state) {
     if (closed_) co_return Status{};
+    awaits_tier_ = false;
     replica_count_ = state.replicas.size();
     const bool follows_on = role_ == ReplicaRole::kFollower && leader_ == state.leader &&
                             leader_epoch_ == state.leader_epoch;
@@ -160,6 +162,22 @@ Task<Status> Partition::follow(PartitionState state) {
     if (!closed_ && leader_epoch_ == state.leader_epoch) role_ = ReplicaRole::kFollower;
     notify();
     co_return done;
+}
+
+void Partition::await_tier(LeaderEpoch epoch) {
+    end_reign();
+    leader_ = context_.self;
+    leader_epoch_ = epoch;
+    awaits_tier_ = true;
+    notify();
+    tier_->catch_up();
+}
+
+void Partition::on_loaded_from_tier(Offset tier_end) {
+    high_watermark_ = std::min(tier_end, log_->end_offset());
+    remember_committed(checkpointed_commit_);
+    states_->producers.on_high_watermark(high_watermark_);
+    notify();
 }
 
 void Partition::end_reign() {
@@ -210,6 +228,7 @@ void Partition::appended() {
 Status Partition::check_appends() const {
     SEALANE_CHECK(check_leads());
     if (disk_full() && leadership_.has_successor()) return not_leader(id_);
+    if (tier_ && tier_->is_ahead_of_log()) return not_leader(id_);
     return {};
 }
 
@@ -308,7 +327,12 @@ Task<Status> Partition::wait_visible(
 }
 
 Task<Result<ReadResult>> Partition::read(
-    Offset from, std::size_t max_bytes, bool at_least_one, UpTo up_to, bool to_be_sent
+    Offset from,
+    std::size_t max_bytes,
+    bool at_least_one,
+    UpTo up_to,
+    bool to_be_sent,
+    Download download
 ) {
     if (closed_) co_return not_leader(id_);
     const bool to_end = up_to == UpTo::kLogEnd || SEALANE_MUTANT("read-above-high-watermark");
@@ -340,12 +364,43 @@ Task<Result<ReadResult>> Partition::read(
     request.up_to = end;
     request.at_least_one = at_least_one;
     request.to_be_sent = to_be_sent;
+    if (tier_) {
+        SEALANE_CO_CHECK(co_await read_records(request, download, result));
+        co_return result;
+    }
     auto outcome = co_await log_->read(request);
     if (closed_) co_return not_leader(id_);  // whatever the read met: its files are going
     if (!outcome) co_return fail(note_failed_read(std::move(outcome).error()));
-    if (!outcome->records.empty()) result.next_offset = outcome->next_offset;
-    result.records = std::move(outcome->records);
+    result.take(*std::move(outcome));
     co_return result;
+}
+
+Task<Status> Partition::read_records(LogRead request, Download download, ReadResult& result) {
+    for (;;) {
+        const bool is_tiered = is_only_in_tier(request.from);
+        Result<std::optional<LogReadOutcome>> outcome;
+        if (is_tiered) {
+            outcome = co_await tier_->read(request, download);
+        } else {
+            outcome = co_await log_->read(request);
+        }
+        if (closed_) co_return not_leader(id_);
+        // Its segment has left the disk during the read.
+        if (!outcome && !is_tiered && is_only_in_tier(request.from)) continue;
+        if (!outcome) co_return fail(note_failed_read(std::move(outcome).error()));
+        if (!*outcome) {
+            result.source = ReadResult::Source::kRunningDownload;
+            co_return Status{};
+        }
+        LogReadOutcome& read = **outcome;
+        if (read.records.empty() && read.next_offset > request.from) {
+            request.from = read.next_offset;
+            continue;
+        }
+        if (is_tiered) result.source = ReadResult::Source::kTier;
+        result.take(std::move(read));
+        co_return Status{};
+    }
 }
 
 // Clients retry a storage error, and by then another replica leads. They give up on corrupt
@@ -358,7 +413,7 @@ Error Partition::note_failed_read(Error cause) {
 
 Task<Status> Partition::truncate_to(Offset end) {
     SEALANE_CO_CHECK(check_leads());
-    SEALANE_CO_CHECK(co_await log_->truncate_to(end));
+    SEALANE_CO_CHECK(co_await (tier_ ? tier_->truncate_to(end) : log_->truncate_to(end)));
     if (closed_) co_return not_leader(id_);
     high_watermark_ = std::min(high_watermark_, log_->end_offset());
     remember_committed(checkpointed_commit_);
@@ -370,7 +425,7 @@ Task<Status> Partition::truncate_to(Offset end) {
 Task<Status> Partition::restart_at(Offset start) {
     SEALANE_CO_CHECK(check_leads());
     repeat_resting_fetches(leadership_, context_, log_->end_offset());
-    SEALANE_CO_CHECK(co_await log_->restart_at(start));
+    SEALANE_CO_CHECK(co_await (tier_ ? tier_->restart_at(start) : log_->restart_at(start)));
     if (closed_) co_return not_leader(id_);
     high_watermark_ = start;
     remember_committed(checkpointed_commit_);
@@ -389,8 +444,11 @@ Task<Status> Partition::delete_records(Offset new_start) {
 
 Task<Result<std::size_t>> Partition::apply_retention(WallTime now, const LogHold& hold) {
     if (closed_) co_return not_leader(id_);
+    std::vector<SegmentFacts> tiered;
+    if (tier_ && leads()) tiered = co_await tier_->segments_if_expiring(now);
+    if (closed_) co_return not_leader(id_);
     const Offset bound = leads() ? high_watermark_ : log_start();
-    auto gone = co_await log_->apply_retention(now, bound, hold);
+    auto gone = co_await log_->apply_retention(now, bound, hold, std::move(tiered));
     if (!closed_ && gone && *gone != 0) notify();
     if (!gone || !is_stalled() || high_watermark_ <= log_start()) co_return gone;
     // The segment that holds the high watermark stays until the followers are back, and full

@@ -25,6 +25,7 @@
 #include "broker/replication/cluster_clock.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
+#include "broker/replication/partition_tier.hpp"
 #include "broker/replication/replica_condition.hpp"
 #include "broker/replication/replica_history.hpp"
 #include "broker/replication/standby_replica.hpp"
@@ -56,6 +57,13 @@ struct ReadResult {
     Offset log_start;
     Offset log_end;
     Offset next_offset = kNoOffset;  // after the records; -1: there are none
+    enum class Source : std::uint8_t { kDisk, kTier, kRunningDownload };
+    Source source = Source::kDisk;
+
+    void take(LogReadOutcome outcome) {
+        if (!outcome.records.empty()) next_offset = outcome.next_offset;
+        records = std::move(outcome.records);
+    }
 };
 
 struct LogDescription {
@@ -167,6 +175,9 @@ class Partition final : public LogListener {
     [[nodiscard]] LocalStart local_start() const {
         return closed_ ? LocalStart{kNoOffset} : log_->local_start();
     }
+    [[nodiscard]] bool is_only_in_tier(Offset offset) const {
+        return offset < local_start().offset && offset >= log_start();
+    }
     [[nodiscard]] Offset high_watermark() const { return owned(high_watermark_); }
     // What lies below belongs to no transaction that may yet end either way (KIP-98).
     [[nodiscard]] Offset last_stable() const { return stable_below(high_watermark_); }
@@ -194,6 +205,10 @@ class Partition final : public LogListener {
     [[nodiscard]] const TopicConfig& config() const { return config_; }
     [[nodiscard]] ProducerState& producers() { return owned(states_)->producers; }
     [[nodiscard]] const ProducerState& producers() const { return owned(states_)->producers; }
+    [[nodiscard]] std::vector<LogState*> states() { return owned(states_)->all(); }
+    // Null unless the topic has or had a tier. The pointer is process-wide.
+    [[nodiscard]] PartitionTier* tier() const { return tier_.get(); }
+    void set_tier(std::unique_ptr<PartitionTier> tier) { tier_ = std::move(tier); }
     // The state of type T that was made for this partition; null when there is none.
     template <class T>
     [[nodiscard]] T* state() {
@@ -208,6 +223,11 @@ class Partition final : public LogListener {
     [[nodiscard]] runtime::Task<Status> lead(PartitionState state, LogEpochs epochs);
     // Another node leads, or nobody. What waits here ends; replicas fetch (ReplicaFetcher).
     [[nodiscard]] runtime::Task<Status> follow(PartitionState state);
+    // This node is elected, but takes no role until its log has caught up with the tier.
+    void await_tier(LeaderEpoch epoch);
+    [[nodiscard]] bool awaits_tier() const { return awaits_tier_ && !closed_; }
+    // The log has been restarted from the tier, or has got records from it.
+    void on_loaded_from_tier(Offset tier_end);
     void configure(const TopicConfig& config);
     // The partition is going away: waiters are woken and everything answers
     // kNotLeaderOrFollower.
@@ -261,7 +281,8 @@ class Partition final : public LogListener {
         std::size_t max_bytes,
         bool at_least_one,
         UpTo up_to = UpTo::kHighWatermark,
-        bool to_be_sent = false  // as in LogRead
+        bool to_be_sent = false,  // as in LogRead
+        Download download = Download::kAwaited
     );
     // Notes the damage that the cause shows, if any. Returns the error for the client.
     [[nodiscard]] Error note_failed_read(Error cause);
@@ -404,6 +425,9 @@ class Partition final : public LogListener {
         SEALANE_ASSERT(runtime::holds_shard(owner_));
         return member;  // NOLINT(bugprone-return-const-ref-from-parameter): T& takes no temporary
     }
+    [[nodiscard]] runtime::Task<Status> read_records(
+        LogRead request, Download download, ReadResult& result
+    );
     void count_appended(const AppendOutcome& outcome, std::size_t bytes);
     [[nodiscard]] Offset stable_below(Offset end) const;
     [[nodiscard]] Status check_leads() const;
@@ -447,6 +471,8 @@ class Partition final : public LogListener {
     PartitionTraffic traffic_;
     PartitionRequests requests_;
     bool closed_ = false;
+    bool awaits_tier_ = false;
+    std::unique_ptr<PartitionTier> tier_;
     runtime::Event changed_;
     std::atomic<std::uint64_t> appended_bytes_ = 0;
     ChangeFeed visible_changes_{context_.world};

@@ -40,6 +40,8 @@ FollowerStep on_answer(const FollowerLog& log, const LeaderAnswer& answer) {
             break;
         case ErrorCode::kOffsetOutOfRange:
             return {Kind::kAskBounds, {}};
+        case ErrorCode::kOffsetMovedToTieredStorage:
+            return {Kind::kLoadFromTier, {}};
         case ErrorCode::kFencedLeaderEpoch:
             return {Kind::kWaitForMetadata, {}};
         default:  // also topics that the leader has not heard of yet

@@ -52,6 +52,7 @@ struct FollowerStep {
         kRestart,          // empty, at `to`, then fetch again
         kBegin,            // empty, at `to`, then the records: they begin below the log start
         kAskBounds,        // ListOffsets -1 and -2, then on_bounds()
+        kLoadFromTier,     // the leader has only later records on its disk
         kWaitForMetadata,  // this leadership has ended
         kTryAgain,         // later: the leader is not there yet, or this was a passing trouble
     };

@@ -17,6 +17,8 @@ LogDescription Partition::describe() const {
 Task<Result<std::optional<TimestampOffset>>> Partition::find_record(
     std::optional<WallTime> since, Offset end
 ) {
+    if (tier_)
+        return since ? tier_->offset_for_timestamp(*since, end) : tier_->max_timestamp_record();
     return since ? log_->offset_for_timestamp(*since, end) : log_->max_timestamp_record();
 }
 
@@ -27,22 +29,26 @@ std::vector<Offset> Partition::segment_starts(Offset below) const {
 }
 
 Task<Result<std::vector<AbortedRange>>> Partition::aborted_in(Offset from, Offset to) {
-    auto found = co_await log_->aborted_in(from, to);
+    auto found = co_await (tier_ ? tier_->aborted_in(from, to) : log_->aborted_in(from, to));
     if (closed_) co_return fail(ErrorCode::kNotLeaderOrFollower);
     if (!found) co_return fail(note_failed_read(found.error()));
     co_return found;
 }
 
 Task<Result<std::int64_t>> Partition::count_records(Offset from, Offset to) {
-    return log_->count_records(std::max(from, kNoOffset), to);
+    from = std::max(from, kNoOffset);
+    return tier_ ? tier_->count_records(from, to) : log_->count_records(from, to);
 }
 
 Task<Result<RangeDigest>> Partition::digest(Offset from, Offset to) {
-    return log_->digest_of_range(from, to);
+    return tier_ ? tier_->digest_of_range(from, to) : log_->digest_of_range(from, to);
 }
 
 Task<Status> Partition::scan_history(const LogState& state, HistoryScan scan, std::uint64_t reign) {
-    Status done = co_await log_->scan_history(state, std::move(scan));
+    Status done = co_await (
+        tier_ ? tier_->scan_history(state, std::move(scan))
+              : log_->scan_history(state, std::move(scan))
+    );
     if (!leads() || reign_ != reign) co_return fail(ErrorCode::kNotLeaderOrFollower);
     if (done) co_return done;
     const Error cause = note_failed_read(done.error());

@@ -180,6 +180,7 @@ Task<Status> PartitionTable::follow(
 ) {
     const auto turn = co_await turns_.take();
     if (closed_) co_return Status{};
+    tier_hooks_.on_image(image_.get(), *after);
     image_ = after;
     follow_standby_policies();
     co_await remove(gone(before.get(), *after), std::move(keep));
@@ -400,8 +401,13 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     // A repair ends when the controller has removed the mark.
     if (!change.state.has_lost_log(node_)) entry.log = Replica::Open{partition};
     partition->review_history(change.state, is_cleanup_paused(*image_));
+    tier_hooks_.on_replica(partition);
+    const bool lacks_tiered_records =
+        !partition->leads() && partition->tier() != nullptr && partition->tier()->is_ahead_of_log();
     Status done{};
-    if (change.state.leader == node_) {
+    if (change.state.leader == node_ && lacks_tiered_records) {
+        partition->await_tier(change.state.leader_epoch);
+    } else if (change.state.leader == node_) {
         done = co_await partition->lead(change.state, change.epochs);
     } else {
         done = co_await partition->follow(change.state);

@@ -57,6 +57,16 @@ class PartitionTable {
         policies_ = std::move(rule);
     }
 
+    // How broker/tier learns of an image before any replica acts on it, and of each replica before
+    // it takes a role.
+    struct TierHooks {
+        std::function<void(const Image* before, const Image& after)> on_image = [](auto&&...) {};
+        std::function<void(const PartitionPtr&)> on_replica = [](auto&&) {};
+    };
+    void set_tier_hooks(TierHooks hooks) { tier_hooks_ = std::move(hooks); }
+    // For a replica that has caught up with the tier, and may lead now.
+    [[nodiscard]] runtime::Task<void> take_role_again(PartitionPtr partition);
+
     void add_state_factory(StateFactory factory) { factories_.push_back(std::move(factory)); }
     // For LogDirectory::open: states and settings of a log found on disk.
     [[nodiscard]] LogSettings settings_for(
@@ -233,6 +243,7 @@ class PartitionTable {
     EpochsFromElsewhere elsewhere_ = [](const auto&, std::string_view) { return false; };
     EpochsFromElsewhere truncated_by_link_ = elsewhere_;
     std::function<PolicyOf(const Image&)> policies_ = [](const Image&) { return nullptr; };
+    TierHooks tier_hooks_;
     PolicyOf policy_of_;  // in image_
     std::shared_ptr<const Image> image_;
     // Made by settings_for, taken over when the image names the partition.

@@ -101,6 +101,13 @@ Task<Status> PartitionTable::resume(const Change& change) {
     co_return done;
 }
 
+Task<void> PartitionTable::take_role_again(PartitionPtr partition) {
+    const auto turn = co_await turns_.take();
+    if (!partition->awaits_tier()) co_return;
+    // apply() logs a failure.
+    if (const auto change = change_here(partition->id())) (void)co_await resume(*change);
+}
+
 RetiredLog PartitionTable::retired_log(const Change& change) const {
     LogDirectory& directory = directory_of(change.id);
     const TopicPartition& id = change.id;

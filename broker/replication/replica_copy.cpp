@@ -159,6 +159,9 @@ Task<void> ReplicaFetcher::take_one(Key key, Followed* followed, PartitionData d
         case FollowerStep::Kind::kWaitForMetadata:
             followed->ended_epoch = epoch;
             co_return;
+        case FollowerStep::Kind::kLoadFromTier:
+            if (PartitionTier* const tier = partition->tier()) tier->catch_up();
+            [[fallthrough]];
         case FollowerStep::Kind::kTryAgain:
             pause(*followed);
             co_return;

@@ -155,6 +155,10 @@ Result<std::string> new_backup_key() {
     return base64(key) + "\n";
 }
 
+std::size_t envelope_overhead(const BackupKeys& keys) {
+    return kEnvelopeHeaderSize + (keys.empty() ? 0 : kGcmTagSize) + kEnvelopeDigestSize;
+}
+
 Result<BufferSlice> seal_envelope(
     ByteView content,
     std::string_view place,
@@ -170,7 +174,7 @@ Result<BufferSlice> seal_envelope(
     }
     const bool is_smaller = compress && compressed.size() < content.size();
     const ByteView payload = is_smaller ? compressed.view() : content;
-    const std::size_t end = kEnvelopeHeaderSize + payload.size() + (keys.empty() ? 0 : kGcmTagSize);
+    const std::size_t end = payload.size() + envelope_overhead(keys) - kEnvelopeDigestSize;
     MutableBuffer envelope(end + kEnvelopeDigestSize);
     std::byte* const out = envelope.data();
     const std::string id = keys.empty() ? std::string(kKeyIdSize, '\0') : id_of_key(keys.front());

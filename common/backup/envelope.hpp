@@ -1,6 +1,6 @@
 #pragma once
-// The envelope around everything that a backup stores: format version, compression, encryption and
-// a digest. ops/docs/reference/backup-format.md describes the bytes.
+// The envelope around everything that a backup or a tier stores: format version, compression,
+// encryption and a digest. ops/docs/reference/backup-format.md describes the bytes.
 
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"
@@ -21,6 +21,8 @@ using BackupKeys = std::vector<std::string>;
 // The text of a file with one new key.
 [[nodiscard]] Result<std::string> new_backup_key();
 
+// The bytes that an envelope adds to content that is not compressed.
+[[nodiscard]] std::size_t envelope_overhead(const BackupKeys& keys);
 // `place` says where the envelope is stored, and it opens only with the same place. `salt` must
 // never repeat.
 [[nodiscard]] Result<BufferSlice> seal_envelope(

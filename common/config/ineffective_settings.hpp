@@ -22,15 +22,14 @@ inline constexpr auto kIneffectiveSettings = [] {
     using enum SettingOf;
     constexpr std::string_view kTuning = "it tunes a part of Kafka that Sealane does not have";
     constexpr std::string_view kFlush = "sealane.flush decides when data is synced";
-    constexpr std::string_view kTiers = "Sealane has no tiered storage";
+    constexpr std::string_view kCopyLag = "sealed segments are uploaded at once";
     constexpr std::string_view kShare = "Sealane does not serve share groups";
     constexpr std::string_view kFormat = "batches are always stored and served in format 2";
     constexpr std::string_view kAtOnce = "assignments are computed at once";
     return std::to_array<IneffectiveSetting>({
         {kTopic, "errors.deadletterqueue.", kShare},
         {kTopic, "flush.", kFlush},
-        {kTopic, "local.retention.", kTiers},
-        {kTopic, "remote.", kTiers},
+        {kTopic, "remote.copy.lag.", kCopyLag},
         {kTopic, "message.downconversion.enable", kFormat},
         {kTopic, "message.format.version", kFormat},
         {kTopic, "preallocate", kTuning},
@@ -51,10 +50,8 @@ inline constexpr auto kIneffectiveSettings = [] {
         {kBroker, "group.consumer.assignment.interval.ms", kAtOnce},
         {kBroker, "log.flush.interval.messages", kFlush},
         {kBroker, "log.flush.interval.ms", kFlush},
-        {kBroker, "log.local.retention.bytes", kTiers},
-        {kBroker, "log.local.retention.ms", kTiers},
-        {kBroker, "log.remote.copy.lag.bytes", kTiers},
-        {kBroker, "log.remote.copy.lag.ms", kTiers},
+        {kBroker, "log.remote.copy.lag.bytes", kCopyLag},
+        {kBroker, "log.remote.copy.lag.ms", kCopyLag},
     });
 }();
 

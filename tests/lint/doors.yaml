@@ -65,6 +65,8 @@ folders:
   broker/stepdown: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/metadata, broker/peers], external: [boost]}
   broker/disks: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/log, broker/metadata, broker/replication, broker/stepdown], external: [boost]}
   broker/audit: {allow: [common/audit, common/base, common/identity, common/kafka, common/runtime, broker/api, broker/config, broker/peers]}
+  # Old segments in a store. It shares the backups' envelopes and keys, and none of their objects.
+  broker/tier: {allow: [common/backup, common/base, common/config, common/kafka, common/runtime, common/store, broker/api, broker/config, broker/log, broker/metadata, broker/replication], external: [boost]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime]}
   mirror/transport: {allow: [common/schemas, common/base, common/identity, common/kafka, common/failover, common/link, common/runtime, mirror/config], external: [boost, codecs]}

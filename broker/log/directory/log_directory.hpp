@@ -122,6 +122,10 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] std::string future_path(const TopicPartition& partition) const;
     // The logs that have such a directory. Call it after open().
     [[nodiscard]] runtime::Task<std::vector<TopicPartition>> find_future_logs();
+    // Makes the versions without tiers refuse this directory. Call it before a log notes a tier.
+    [[nodiscard]] runtime::Task<Status> announce_tier();
+    [[nodiscard]] bool has_announced_tier() const;
+
     // Closes a log for a move, and lists it in failed(). Returns its end offset.
     [[nodiscard]] runtime::Task<Result<Offset>> unload_for_move(TopicPartition partition);
     // Opens the synced copy in future_path() of a log that was closed at `end`. After a failure,

@@ -32,6 +32,7 @@ struct LogDirectory::Inner {
     runtime::Task<void> free_spare_file();
     runtime::Task<Status> check_identity();
     runtime::Task<Status> note_journal(bool exists);
+    runtime::Task<Status> write_identity();
     runtime::Task<Status> note_missing_journal(std::vector<TopicPartition> partitions);
     runtime::Task<Status> replay_journal(
         std::vector<TopicPartition> partitions, const std::vector<runtime::DirectoryEntry>& entries
@@ -146,6 +147,8 @@ struct LogDirectory::Inner {
     SetAsideStore set_aside{world, config.path};
     std::unique_ptr<runtime::FileLock> lock;
     DirectoryIdentity identity;
+    runtime::TurnLock identity_turns{world.waits()};
+    bool has_announced_tier = false;   // in the file
     OffsetCheckpoint recovery_points;  // as in the file
     OffsetCheckpoint prepared_points;  // not yet
     OffsetCheckpoint high_watermarks;  // as in the file

@@ -84,6 +84,7 @@ Task<Status> LogDirectory::Inner::check_identity() {
     const auto stored = decode_directory_identity(text->text());
     if (!stored) co_return fail(ErrorCode::kBadConfig, name + ": " + stored.error().detail());
     identity = *stored;
+    has_announced_tier = identity.has_tier;
     if (!config.cluster_id.is_zero() && config.cluster_id != identity.cluster_id) {
         co_return fail(
             ErrorCode::kBadConfig,
@@ -110,6 +111,22 @@ Task<Status> LogDirectory::Inner::note_journal(bool exists) {
     if (SEALANE_MUTANT("unannounced-journal")) co_return Status{};
     // A write that fails may have replaced the file all the same.
     identity.has_journal = exists;
+    co_return co_await write_identity();
+}
+
+Task<Status> LogDirectory::announce_tier() {
+    inner_->identity.has_tier = true;
+    SEALANE_CO_CHECK(co_await inner_->write_identity());
+    inner_->has_announced_tier = true;
+    co_return Status{};
+}
+
+bool LogDirectory::has_announced_tier() const {
+    return inner_->has_announced_tier;
+}
+
+Task<Status> LogDirectory::Inner::write_identity() {
+    const auto turn = co_await identity_turns.take();
     co_return co_await runtime::write_file_atomically(
         world.files(),
         path(kIdentityFile),

@@ -5,15 +5,12 @@
 #include <algorithm>
 
 namespace sealane::broker {
-namespace {
 
-void begin_entry_at(HistoryEntry& entry, Offset from) {
-    if (entry.base >= from) return;
-    entry.base = from;
-    entry.is_announced = false;
+void HistoryEntry::begin_at(Offset from) {
+    if (base >= from) return;
+    base = from;
+    is_announced = false;
 }
-
-}  // namespace
 
 std::int64_t HistoryEntry::offsets_from(Offset from) const {
     return end - std::clamp(from, base, end);
@@ -26,7 +23,7 @@ bool HistoryEntry::continues(const HistoryEntry& before) const {
 void History::add(HistoryEntry entry) {
     SEALANE_ASSERT(entry.base <= entry.end && entry.first_offset() < entry.end);
     if (entry.end <= end()) return;
-    begin_entry_at(entry, end());
+    entry.begin_at(end());
     if (!recent_.empty() && entry.continues(recent_.back())) {
         recent_.back().end = entry.end;
     } else {
@@ -64,7 +61,7 @@ void History::note_stored(Stored range) {
     SEALANE_ASSERT(range.from <= range.to && stored_.to <= range.to);
     stored_ = {stored_.empty() ? range.from : stored_.from, range.to};
     drop_ending_by(range.to);
-    if (!recent_.empty()) begin_entry_at(recent_.front(), range.to);
+    if (!recent_.empty()) recent_.front().begin_at(range.to);
 }
 
 void History::scan_recent(const HistoryScan& scan) const {

@@ -26,6 +26,8 @@ struct HistoryEntry {
 
     [[nodiscard]] Offset first_offset() const { return is_announced ? base - 1 : base; }
     [[nodiscard]] std::int64_t offsets_from(Offset from) const;
+    // Leaves out the offsets below `from`.
+    void begin_at(Offset from);
     // Whether this entry and `before` are two parts of one.
     [[nodiscard]] bool continues(const HistoryEntry& before) const;
     friend bool operator==(const HistoryEntry&, const HistoryEntry&) = default;

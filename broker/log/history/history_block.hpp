@@ -41,6 +41,13 @@ struct HistoryBlock {
     Offset from;
     HistorySummary summary;
     std::vector<HistoryEntry> entries = {};  // those that end in (from, summary.to]
+
+    // How many offsets below `at` the file lists. `at` must be in this block.
+    [[nodiscard]] std::int64_t listed_below(Offset at) const {
+        std::int64_t count = summary.listed_offsets;
+        for (const HistoryEntry& entry : entries) count -= entry.offsets_from(at);
+        return count;
+    }
     friend bool operator==(const HistoryBlock&, const HistoryBlock&) = default;
 };
 

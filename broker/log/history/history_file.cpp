@@ -40,18 +40,18 @@ std::uint32_t HistoryFile::seed_at(std::uint64_t position) const {
     return checksum_with(identity, static_cast<std::int64_t>(position));
 }
 
-Task<Result<HistoryPrefix>> extend_history_file(
-    runtime::FileSystem& files,
-    HistoryFile file,
-    HistoryPrefix prefix,
-    std::vector<HistoryEntry> entries,
+void write_history_blocks(
+    ByteWriter& bytes,
+    const HistoryFile& file,
+    HistoryPrefix& prefix,
+    std::span<const HistoryEntry> entries,
     Offset to,
     std::uint64_t segment_bytes
 ) {
     SEALANE_ASSERT(to >= prefix.summary.to);
-    ByteWriter bytes;
+    const std::size_t before = bytes.size();
     HistoryBlock block{prefix.summary.to, std::move(prefix.summary)};
-    std::span<const HistoryEntry> left(entries);
+    std::span<const HistoryEntry> left = entries;
     do {
         const std::size_t usual = block.summary.entries_per_block();
         const auto taken = left.size() < 2 * usual ? left : left.first(usual);
@@ -60,14 +60,27 @@ Task<Result<HistoryPrefix>> extend_history_file(
         for (const HistoryEntry& entry : taken) block.summary.add(entry);
         block.from = std::exchange(block.summary.to, left.empty() ? to : taken.back().end);
         block.summary.segment_bytes = left.empty() ? segment_bytes : 0;
-        write_history_block(bytes, block, file.seed_at(prefix.size + bytes.size()));
+        write_history_block(bytes, block, file.seed_at(prefix.size + bytes.size() - before));
     } while (!left.empty());
+    prefix = {std::move(block.summary), prefix.size + bytes.size() - before};
+}
+
+Task<Result<HistoryPrefix>> extend_history_file(
+    runtime::FileSystem& files,
+    HistoryFile file,
+    HistoryPrefix prefix,
+    std::vector<HistoryEntry> entries,
+    Offset to,
+    std::uint64_t segment_bytes
+) {
+    ByteWriter bytes;
+    const std::uint64_t old_size = prefix.size;
+    write_history_blocks(bytes, file, prefix, entries, to, segment_bytes);
     SEALANE_CO_TRY(const auto opened, co_await files.open(file.path, OpenMode::kCreate));
     SEALANE_CO_TRY(const std::uint64_t size, opened->size());
-    if (size > prefix.size) SEALANE_CO_CHECK(co_await opened->truncate(prefix.size));
-    const std::uint64_t new_size = prefix.size + bytes.size();
-    SEALANE_CO_CHECK(co_await opened->write_at(prefix.size, std::move(bytes).freeze()));
-    co_return HistoryPrefix{std::move(block.summary), new_size};
+    if (size > old_size) SEALANE_CO_CHECK(co_await opened->truncate(old_size));
+    SEALANE_CO_CHECK(co_await opened->write_at(old_size, std::move(bytes).freeze()));
+    co_return prefix;
 }
 
 Task<Status> sync_history_file(runtime::FileSystem& files, HistoryFile file) {

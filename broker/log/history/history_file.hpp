@@ -31,6 +31,15 @@ struct HistoryPrefix {
     std::uint64_t size = 0;
 };
 
+// Appends the blocks that follow `prefix` and cover the offsets below `to`, and extends `prefix`.
+void write_history_blocks(
+    ByteWriter& bytes,
+    const HistoryFile& file,
+    HistoryPrefix& prefix,
+    std::span<const HistoryEntry> entries,
+    Offset to,
+    std::uint64_t segment_bytes
+);
 // Writes the entries behind `prefix`, in place of whatever follows it, and does not sync them. The
 // file then covers the offsets below `to`.
 [[nodiscard]] runtime::Task<Result<HistoryPrefix>> extend_history_file(

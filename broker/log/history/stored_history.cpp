@@ -226,8 +226,7 @@ Task<Result<std::int64_t>> PartitionLog::Inner::StoredHistory::count_stored(Offs
         if (from >= log_.segments[i]->base) {
             std::optional<HistoryReader> reader;
             if (!has_read(from)) SEALANE_CO_CHECK(co_await read_block(i, reader, holds_from));
-            count -= last_read_->summary.listed_offsets;
-            for (const HistoryEntry& entry : last_read_->entries) count += entry.offsets_from(from);
+            count -= last_read_->listed_below(from);
         }
         count += prefix->summary.listed_offsets;
     }

@@ -71,6 +71,13 @@ BufferChain SegmentFiles::unsaved_digest(const Segment& segment) const {
     return bytes;
 }
 
+BufferChain SegmentFiles::take_digest(Segment& segment) const {
+    BufferChain bytes = unsaved_digest(segment);
+    segment.active->saved_digest += bytes.size();
+    segment.active->pending_digest.clear();
+    return bytes;
+}
+
 Task<Status> SegmentFiles::keep_digest(Segment& segment, std::uint64_t size) const {
     ActiveParts& active = *segment.active;
     const BufferChain unsaved = unsaved_digest(segment);

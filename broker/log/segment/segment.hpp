@@ -79,6 +79,8 @@ class SegmentFiles {
     void note_batch(Segment& segment, const kafka::RecordBatchView& batch) const;
     // Writes what is not in the index and digest files yet (not synced). Cheap when nothing is due.
     [[nodiscard]] runtime::Task<Status> save_indexes(Segment& segment) const;
+    // For a segment without files: the bytes of its digest that have not been taken yet.
+    [[nodiscard]] BufferChain take_digest(Segment& segment) const;
     [[nodiscard]] bool save_is_due(const Segment& segment) const;
     // Frees the memory of an active segment's indexes below the recovery point. They must be saved.
     static void unload_indexes(Segment& segment, Offset recovery_point);

@@ -12,6 +12,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
 #include "common/kafka/messages/share_offsets.hpp"
+#include "common/kafka/messages/tier.hpp"
 
 #include <algorithm>
 #include <array>
@@ -35,24 +36,16 @@ constexpr std::array kClientOnlyApis{
 };
 
 constexpr std::array kPrivateApis{
-    api_of_request<MirrorPositionsRequest>(),
-    api_of_request<MirrorAppendRequest>(),
-    api_of_request<MirrorLinksRequest>(),
-    api_of_request<AlterMirrorLinkRequest>(),
-    api_of_request<MirrorTranslateRequest>(),
-    api_of_request<PartitionDigestRequest>(),
-    api_of_request<MirrorRunsRequest>(),
-    api_of_request<MirrorPromoteRequest>(),
-    api_of_request<MirrorLeaseRequest>(),
-    api_of_request<AlterMirrorLeaseRequest>(),
-    api_of_request<DescribePairRequest>(),
-    api_of_request<UpdatePairRequest>(),
-    api_of_request<ReportReplicaLogsRequest>(),
-    api_of_request<ReadStoredBatchesRequest>(),
-    api_of_request<NodeStatusRequest>(),
-    api_of_request<DescribeClientsRequest>(),
-    api_of_request<AccessPolicyRequest>(),
-    api_of_request<MirrorRootsRequest>(),
+    api_of_request<MirrorPositionsRequest>(),   api_of_request<MirrorAppendRequest>(),
+    api_of_request<MirrorLinksRequest>(),       api_of_request<AlterMirrorLinkRequest>(),
+    api_of_request<MirrorTranslateRequest>(),   api_of_request<PartitionDigestRequest>(),
+    api_of_request<MirrorRunsRequest>(),        api_of_request<MirrorPromoteRequest>(),
+    api_of_request<MirrorLeaseRequest>(),       api_of_request<AlterMirrorLeaseRequest>(),
+    api_of_request<DescribePairRequest>(),      api_of_request<UpdatePairRequest>(),
+    api_of_request<ReportReplicaLogsRequest>(), api_of_request<ReadStoredBatchesRequest>(),
+    api_of_request<NodeStatusRequest>(),        api_of_request<DescribeClientsRequest>(),
+    api_of_request<AccessPolicyRequest>(),      api_of_request<MirrorRootsRequest>(),
+    api_of_request<CommitTierRequest>(),
 };
 
 constexpr auto kAllApis = [] {

@@ -33,6 +33,10 @@ inline constexpr std::string_view kUpkeepOverdue = "upkeep-overdue";
 inline constexpr std::string_view kDefaultsDiffer = "defaults-differ";
 inline constexpr std::string_view kLateTransaction = "late-transaction";
 inline constexpr std::string_view kTlsFiles = "tls-files";
+// The tier's store fails; uploads wait for another reason; an object is missing or damaged.
+inline constexpr std::string_view kTierUnreachable = "tier-unreachable";
+inline constexpr std::string_view kTierBehind = "tier-behind";
+inline constexpr std::string_view kTierDamaged = "tier-damaged";
 // Audit events wait for their topic: briefly, as during an election, or for longer.
 inline constexpr std::string_view kAuditDelayed = "audit-delayed";
 inline constexpr std::string_view kAuditBlocked = "audit-blocked";

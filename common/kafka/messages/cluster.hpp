@@ -117,12 +117,17 @@ struct DescribeLogDirsResponse {
         std::int64_t partition_size = 0;
         std::int64_t offset_lag = 0;
         bool is_future_key = false;
+        // These two are -1 for a partition without a tier. All replicas report the same bytes.
+        std::int64_t tiered_bytes = -1;
+        Offset local_start = kNoOffset;
 
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("PartitionSize", m.partition_size, Since{0});
             io.field("OffsetLag", m.offset_lag, Since{0});
             io.field("IsFutureKey", m.is_future_key, Since{0});
+            io.field("TieredBytes", m.tiered_bytes, Since{2}, Tagged{kPrivateTag}, kIgnorable);
+            io.field("LocalStart", m.local_start, Since{2}, Tagged{kPrivateTag + 1}, kIgnorable);
         }
         friend bool operator==(const DescribeLogDirsPartition&, const DescribeLogDirsPartition&) =
             default;

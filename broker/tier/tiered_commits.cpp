@@ -1,0 +1,271 @@
+// What a leader does to the catalogue: it uploads sealed segments, drops the expired ones, and cuts
+// those that a link truncates.
+
+#include "broker/tier/segment_upload.hpp"
+#include "broker/tier/tiered_partition.hpp"
+
+#include <algorithm>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+Offset TieredPartition::next_upload_start() const {
+    Offset from = partition_.log_start();
+    if (commit_.has_segments()) from = std::max(from, commit_.end);
+    return uncommitted_.empty() ? from : std::max(from, uncommitted_.back().segment.end);
+}
+
+std::optional<OffsetRange> TieredPartition::due_upload() {
+    const TopicConfig& config = partition_.config();
+    if (!partition_.leads() || !config.remote_storage || config.remote_copy_disabled) {
+        troubles_.waiting.reset();
+        troubles_.upload.reset();
+        if (!partition_.leads()) uncommitted_.clear();
+        return std::nullopt;
+    }
+    if (is_cutting_ || is_ahead_of_log()) return std::nullopt;
+    const Offset from = next_upload_start();
+    if (from < local_start()) {
+        (void)note_gap(local_start());
+        return std::nullopt;
+    }
+    // A synchronous primary waits for its standby, so that a failover cuts nothing here.
+    std::optional<Offset> end = log().finished_end(from);
+    if (end && *end > partition_.readable_stable()) end.reset();
+    const Offset oldest = uncommitted_.empty() ? from : uncommitted_.front().segment.from;
+    if (!end && uncommitted_.empty()) {
+        troubles_.waiting.reset();
+        troubles_.upload.reset();
+    } else if (!troubles_.waiting || troubles_.waiting->from != oldest) {
+        troubles_.waiting = Waiting{oldest, context_.world.now()};
+    }
+    if (!end || partition_.damage()) return std::nullopt;
+    return OffsetRange{from, *end};
+}
+
+void TieredPartition::upload_if_due() {
+    if (!due_upload() || runs_uploads_ || context_.world.now() < next_upload_) return;
+    runs_uploads_ = true;
+    spawn([this] { return run_uploads(); });
+}
+
+Task<void> TieredPartition::run_uploads() {
+    while (!context_.tasks.stopping() && due_upload()) {
+        const auto slot = co_await context_.uploads.borrow(1);
+        const std::optional<OffsetRange> range = due_upload();
+        if (!range) break;
+        const std::uint64_t cuts = cuts_;
+        const Status done = co_await upload(*range);
+        if (done) continue;
+        // A trim or a new role is no failure.
+        if (!partition_.leads() || cuts != cuts_ || range->from < partition_.log_start()) break;
+        if (!std::exchange(troubles_.upload, done.error()))
+            log_lines_.warning(
+                "a segment cannot be uploaded",
+                {{"partition", partition_.id().to_string()},
+                 {"offset", range->from},
+                 {"cause", done.error()}}
+            );
+        next_upload_ = context_.world.now() + context_.config.interval;
+        break;
+    }
+    runs_uploads_ = false;
+}
+
+Task<Status> TieredPartition::upload(OffsetRange range) {
+    const std::uint64_t cuts = cuts_;
+    const std::uint64_t reign = partition_.reign();
+    std::optional<TieredSegment> previous;
+    // Segments that are wholly below the log start are about to leave the catalogue.
+    if (range.from > partition_.log_start() && !uncommitted_.empty()) {
+        previous = uncommitted_.back().segment;
+    } else if (range.from > partition_.log_start()) {
+        SEALANE_CO_TRY(const TieredLog tiered, co_await open_up_to(range.from));
+        previous = tiered.catalogue().segments.back();
+    }
+    SEALANE_CO_TRY(auto uploaded, co_await upload_after(previous, range));
+    if (!uploaded)
+        co_return fail(
+            ErrorCode::kKafkaStorageError, "the segment has neither batches nor snapshots"
+        );
+    if (cuts == cuts_ && reign == partition_.reign()) uncommitted_.push_back(*std::move(uploaded));
+    troubles_.upload.reset();
+    co_return Status{};
+}
+
+Task<Result<std::optional<UploadedSegment>>> TieredPartition::upload_after(
+    std::optional<TieredSegment> previous, OffsetRange range
+) {
+    UploadOrder order{context_.store.new_id(), range, std::nullopt};
+    if (previous) {
+        const TieredLog tiered = log_of(std::make_shared<Catalogue>());
+        SEALANE_CO_TRY(order.previous, co_await tiered.contents_of(*previous));
+    }
+    const TierObjectId id = order.id;
+    being_uploaded_ = id;
+    auto uploaded = co_await upload_segment(context_.store, folder_, partition_, std::move(order));
+    if (being_uploaded_ == id) being_uploaded_.reset();
+    co_return uploaded;
+}
+
+// A log that has lost files starts too late, and the tier may have the only copy of the rest.
+bool TieredPartition::may_trim() const {
+    return !context_.pauses_cleanup() && !partition_.damage() && !log().lacks_first_segments();
+}
+
+bool TieredPartition::is_being_removed() const {
+    return !partition_.config().remote_storage && partition_.config().remote_delete_on_disable;
+}
+
+Task<Result<TierCommit>> TieredPartition::store_catalogue(
+    const Catalogue& catalogue, TierCommit before, Offset empty_at
+) {
+    const TierCommit commit = commit_of(catalogue, context_.store.new_id(), before, empty_at);
+    if (commit.has_segments())
+        SEALANE_CO_CHECK(
+            co_await context_.store.write_catalogue(folder_, commit.catalogue, catalogue)
+        );
+    co_return commit;
+}
+
+Task<Result<TierCommit>> TieredPartition::next_commit(TierCommit before) {
+    const Offset start = may_trim() ? partition_.log_start() : kNoOffset;
+    if (is_being_removed() && may_trim()) {
+        uncommitted_.clear();
+        co_return co_await store_catalogue({}, before, before.end);
+    }
+    const std::vector<UploadedSegment> added = uncommitted_;
+    const bool drops_some = before.has_segments() && before.first_end <= start;
+    if (added.empty() && !drops_some) {
+        ++before.generation;
+        co_return before;
+    }
+    Catalogue catalogue;
+    // A catalogue that is lost is not needed once its offsets have been given up.
+    if (before.end > start) {
+        SEALANE_CO_TRY(const TieredLog tiered, co_await open(before));
+        catalogue = tiered.catalogue();
+    }
+    catalogue.drop_below(start);
+    for (const UploadedSegment& one : added) {
+        if (one.segment.end <= start || catalogue.append(one)) continue;
+        uncommitted_.clear();
+        co_return fail(
+            ErrorCode::kKafkaStorageError, "the uploaded segments do not continue the catalogue"
+        );
+    }
+    co_return co_await store_catalogue(catalogue, before, std::max(start, before.start));
+}
+
+kafka::CommitTierRequest::Partition TieredPartition::proposal_of(const TierCommit& commit) const {
+    return {partition_.topic_id(), partition_.id().partition, partition_.leader_epoch(), commit};
+}
+
+Task<std::optional<kafka::CommitTierRequest::Partition>> TieredPartition::prepare_commit() {
+    if (!partition_.leads() || is_cutting_) co_return std::nullopt;
+    if (may_trim())
+        std::erase_if(uncommitted_, [this](const UploadedSegment& one) {
+            return one.segment.end <= partition_.log_start();
+        });
+    const bool shrinks = commit_.has_segments() && may_trim() &&
+                         (is_being_removed() || commit_.first_end <= partition_.log_start());
+    const bool is_unsettled =
+        proposed_generation_ > commit_.generation || commit_.generation > stored_generation_;
+    if (uncommitted_.empty() && !shrinks && !is_unsettled) co_return std::nullopt;
+    auto proposal = proposal_of(commit_);
+    const std::uint64_t cuts = cuts_;
+    proposed_generation_ = commit_.generation + 1;
+    const auto next = co_await next_commit(commit_);
+    if (!next) troubles_.upload = next.error();
+    if (!next || cuts != cuts_ || !partition_.leads()) co_return std::nullopt;
+    proposed_end_ = std::max(proposed_end_, next->end);
+    proposal.commit = *next;
+    co_return proposal;
+}
+
+void TieredPartition::on_commit(const TierCommit& proposed, const Status& outcome) {
+    if (!outcome) {
+        troubles_.upload = outcome.error().in("the commit");
+    } else if (proposed.generation >= commit_.generation) {
+        on_stored(proposed);
+    }
+}
+
+Task<Status> TieredPartition::propose(TierCommit commit) {
+    if (!partition_.leads()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const std::vector<Status> outcomes = co_await context_.commit({proposal_of(commit)});
+    if (!outcomes.front())
+        co_return fail(
+            ErrorCode::kKafkaStorageError,
+            outcomes.front().error().in("the tier's commit").to_string()
+        );
+    on_commit(commit, outcomes.front());
+    co_return check_open();
+}
+
+// Even where the catalogue ends early enough, a new generation fences a commit that is under way.
+Task<Status> TieredPartition::cut_catalogue(Cut what, Offset end) {
+    const TierCommit before = commit_;
+    if (end >= std::max(extent().end, proposed_end_)) co_return Status{};
+    proposed_generation_ = before.generation + 1;
+    TierCommit next = before;
+    ++next.generation;
+    if (end < extent().end) {
+        Catalogue catalogue;
+        if (what == Cut::kTail) {
+            SEALANE_CO_TRY(const TieredLog tiered, co_await open(before));
+            catalogue = tiered.catalogue();
+            catalogue.drop_beyond(end);
+            catalogue.drop_below(partition_.log_start());
+            std::optional<TieredSegment> previous;
+            if (!catalogue.segments.empty()) previous = catalogue.segments.back();
+            // The segment that holds `end` is replaced by a shorter one.
+            if (const Offset from = previous ? previous->end : partition_.log_start(); from < end) {
+                SEALANE_CO_TRY(const auto rest, co_await upload_after(previous, {from, end}));
+                if (rest && !catalogue.append(*rest))
+                    co_return fail(ErrorCode::kKafkaStorageError, "the tier cannot be cut there");
+            }
+        }
+        SEALANE_CO_TRY(
+            next, co_await store_catalogue(catalogue, before, std::min(end, partition_.log_start()))
+        );
+    }
+    SEALANE_CO_CHECK(co_await propose(next));
+    proposed_end_ = kNoOffset;
+    co_return Status{};
+}
+
+Task<Status> TieredPartition::cut(Cut what, Offset end) {
+    if (std::exchange(is_cutting_, true))
+        co_return fail(ErrorCode::kRequestTimedOut, "the tier is being cut");
+    ++cuts_;
+    uncommitted_.clear();
+    const std::uint64_t reign = partition_.reign();
+    Status done = co_await cut_catalogue(what, end);
+    if (done && (!partition_.leads() || partition_.reign() != reign))
+        done = fail(ErrorCode::kNotLeaderOrFollower);
+    if (done && what == Cut::kEverything) {
+        done = co_await log().restart_at(end);
+    } else if (done && end >= local_start()) {
+        done = co_await log().truncate_to(end);
+    } else if (done && commit_.has_segments() && commit_.end > partition_.log_start()) {
+        done = co_await load(OwnRecords::kAreDropped);
+    } else if (done) {
+        done = co_await log().restart_at(partition_.log_start());
+    }
+    windows_.clear();
+    is_cutting_ = false;
+    co_return done;
+}
+
+Task<Status> TieredPartition::truncate_to(Offset end) {
+    if (end >= partition_.log_end() || end < partition_.log_start()) return log().truncate_to(end);
+    return cut(Cut::kTail, end);
+}
+
+Task<Status> TieredPartition::restart_at(Offset start) {
+    return cut(Cut::kEverything, start);
+}
+
+}  // namespace sealane::broker

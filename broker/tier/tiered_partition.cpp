@@ -1,0 +1,119 @@
+// Which commit a replica goes by, and opening its catalogue.
+
+#include "broker/tier/tiered_partition.hpp"
+
+#include "common/base/text.hpp"
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+TieredPartition::TieredPartition(
+    TierContext& context, const PartitionPtr& partition, std::string_view cluster_id
+)
+    : context_(context),
+      partition_(*partition),
+      owner_(partition),
+      folder_(cluster_id, partition->topic_id(), partition->id().partition),
+      log_lines_(context.world.log("broker.tier")),
+      windows_(
+          context.world,
+          context.memory,
+          context.tasks,
+          {.download = std::bind_front(&TieredPartition::download, this),
+           .spawn = std::bind_front(&TieredPartition::spawn, this),
+           .wake_fetches = [this] { partition_.visible_changes().tell(); }}
+      ) {
+    const auto saved = kafka::decode<TierCommit>(BufferSlice::copy_of(log().tier_commit()), 0);
+    if (saved) adopt(*saved);
+}
+
+void TieredPartition::on_stored(const TierCommit& commit) {
+    stored_generation_ = commit.generation;
+    if (commit.generation >= commit_.generation) adopt(commit);
+}
+
+void TieredPartition::adopt(const TierCommit& commit) {
+    if (commit.end < commit_.end || !commit.has_segments()) windows_.clear();
+    commit_ = commit;
+    if (partition_.closed()) return;
+    log().note_tier_start(commit.start);
+    if (commit.has_segments())
+        std::erase_if(uncommitted_, [&](const UploadedSegment& one) {
+            return one.segment.end <= commit.end;
+        });
+}
+
+TierExtent TieredPartition::extent() const {
+    return commit_.has_segments() ? TierExtent{commit_.end, commit_.bytes} : TierExtent{};
+}
+
+void TieredPartition::spawn(std::function<Task<void>()> body) {
+    context_.tasks.spawn_on(partition_.owner(), [kept = owner_.lock(), body = std::move(body)] {
+        return body();
+    });
+}
+
+Status TieredPartition::check_open() const {
+    if (partition_.closed()) return fail(ErrorCode::kNotLeaderOrFollower);
+    return {};
+}
+
+TieredLog TieredPartition::log_of(CataloguePtr catalogue) {
+    return {context_.world, context_.store, folder_, std::move(catalogue), troubles_.damage};
+}
+
+Task<Result<TieredLog>> TieredPartition::open(TierCommit commit) {
+    if (!commit.has_segments()) co_return log_of(std::make_shared<Catalogue>());
+    auto catalogue = co_await context_.store.catalogue(folder_, commit.catalogue);
+    SEALANE_CO_CHECK(check_open());
+    if (catalogue) co_return log_of(*std::move(catalogue));
+    if (catalogue.error().code() == ErrorCode::kCorrupt)
+        troubles_.damage = TierDamage{{commit.start, commit.end}, catalogue.error()};
+    co_return fail(ErrorCode::kKafkaStorageError, catalogue.error().detail());
+}
+
+Error TieredPartition::note_gap(Offset needed_end) {
+    const Offset from = commit_.has_segments() ? std::max(commit_.end, partition_.log_start())
+                                               : partition_.log_start();
+    const Error gap(
+        ErrorCode::kKafkaStorageError, "neither the disk nor the tier's catalogue has them"
+    );
+    troubles_.damage = TierDamage{{from, needed_end}, gap};
+    return gap;
+}
+
+Task<Result<TieredLog>> TieredPartition::open_up_to(Offset needed_end) {
+    if (!commit_.has_segments() || commit_.end < needed_end)
+        co_return fail(note_gap(std::max(needed_end, local_start())));
+    co_return co_await open(commit_);
+}
+
+Task<void> TieredPartition::probe() {
+    if (partition_.closed()) co_return;
+    const TierCommit commit = commit_;
+    const std::optional<TierDamage> known = troubles_.damage;
+    Status intact;
+    if (commit.has_segments() && commit.end > partition_.log_start())
+        intact = co_await context_.store.probe(folder_.key_of(commit.catalogue, kCatalogueKind));
+    if (partition_.closed() || commit != commit_) co_return;
+    if (!intact && intact.error().code() == ErrorCode::kCorrupt)
+        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error()};
+    if (!intact || !known) co_return;
+    // An object may have been put back, or its offsets may have been given up.
+    const Offset from = std::max(known->offsets.from, partition_.log_start());
+    if (from < known->offsets.to && (commit.has_segments() || has_tiered_part())) {
+        if (!commit.has_segments() || commit.end < std::min(known->offsets.to, local_start()))
+            co_return;
+        const auto tiered = co_await open(commit);
+        if (!tiered) co_return;
+        const std::size_t index = tiered->catalogue().index_of(from);
+        if (index < tiered->catalogue().segments.size() &&
+            !co_await tiered->check_whole(tiered->catalogue().segments[index]))
+            co_return;
+    }
+    if (troubles_.damage && troubles_.damage->offsets.from == known->offsets.from)
+        troubles_.damage.reset();
+}
+
+}  // namespace sealane::broker
