@@ -151,6 +151,28 @@ Task<Status> PartitionLog::drop_tiered_segments(LocalStart start, std::string co
     co_return co_await inner_->drop_tiered_segments(start, std::move(commit));
 }
 
+Task<Status> PartitionLog::replace_first_segments(TierBounds tier) {
+    const Inner::Use use(*inner_);
+    Inner& in = *inner_;
+    const auto turn = co_await in.turns.take();
+    SEALANE_CO_CHECK(in.check_usable());
+    if (in.replayed_damage ||
+        (co_await in.read_snapshots(in.local_start)).size() != in.opening.states.size())
+        co_return fail(
+            ErrorCode::kKafkaStorageError,
+            "the log lacks its first segments, and the snapshots after them"
+        );
+    LogBounds next = in.bounds;
+    tier.log_start = std::min(std::max(tier.log_start, next.log_start()), in.local_start);
+    next.local_start = in.local_start;
+    next.tier = std::move(tier);
+    SEALANE_CO_CHECK(co_await in.save_bounds(std::move(next)));
+    in.lacks_first_segments = false;
+    in.log_start = in.bounds.log_start();
+    in.note_local_start(in.local_start);
+    co_return Status{};
+}
+
 // The log is empty. Until the bounds are saved, an opening finds it so, and ignores the snapshots
 // and epochs above its end.
 Task<Status> PartitionLog::Inner::continue_from(TierBoundary boundary) {

@@ -336,6 +336,8 @@ class PartitionLog {
     );
     // Saves the commit, and then deletes the segments below `start`. The log start stays.
     [[nodiscard]] runtime::Task<Status> drop_tiered_segments(LocalStart start, std::string commit);
+    // For a log that lacks its first segments, when the tier has all offsets up to the local start.
+    [[nodiscard]] runtime::Task<Status> replace_first_segments(TierBounds tier);
     // Drops everything, and continues after the boundary.
     [[nodiscard]] runtime::Task<Status> restart_from(TierBoundary boundary);
 

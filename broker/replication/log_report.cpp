@@ -31,7 +31,7 @@ LogCondition describe_repair(const RepairJob& job, kafka::ReportReplicaLogsReque
         log.end = former_end(job.log);
         return LogCondition::kChecking;
     }
-    log.start = incomplete->survey.bounds.log_start;
+    log.start = incomplete->survey.bounds.log_start();
     // Its high watermark is gone, and a shorter log must not win for knowing its own.
     log.committed = log.uncommitted = log.end = incomplete->prospect.end;
     log.unreadable = incomplete->prospect.unreadable;

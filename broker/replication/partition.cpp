@@ -180,6 +180,11 @@ void Partition::on_loaded_from_tier(Offset tier_end) {
     notify();
 }
 
+void Partition::on_first_segments_replaced() {
+    damage_.reset();
+    notify();
+}
+
 void Partition::end_reign() {
     SEALANE_ASSERT(runtime::holds_shard(runtime::kEveryShard));
     ++reign_;

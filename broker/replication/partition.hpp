@@ -228,6 +228,7 @@ class Partition final : public LogListener {
     [[nodiscard]] bool awaits_tier() const { return awaits_tier_ && !closed_; }
     // The log has been restarted from the tier, or has got records from it.
     void on_loaded_from_tier(Offset tier_end);
+    void on_first_segments_replaced();  // by the tier, in the only replica
     void configure(const TopicConfig& config);
     // The partition is going away: waiters are woken and everything answers
     // kNotLeaderOrFollower.

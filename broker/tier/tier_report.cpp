@@ -26,23 +26,37 @@ Tier::Condition::Partition named(const Partition& partition) {
     return {partition.id().topic, partition.id().partition};
 }
 
-std::string describe_damage(const Partition& partition, const TierDamage& damage) {
+std::string remedy_for(const Partition& partition, const TierDamage& damage) {
     const TopicPartition& id = partition.id();
+    if (damage.may_be_other_store)
+        return "This broker finds no object of the partition. Check that all brokers have the same "
+               "sealane.tier.url, and that a folder is mounted and shared";
+    if (partition.awaits_tier())
+        return "The partition has no leader until the object is restored. To give up the tier of "
+               "all its topic's partitions instead, set remote.log.delete.on.disable=true and "
+               "remote.storage.enable=false";
+    return concat(
+        "Restore the object, or give up all earlier records with: sealane topic trim ",
+        id.topic,
+        " --partition=",
+        id.partition.value,
+        " --offset=",
+        damage.offsets.to.value
+    );
+}
+
+std::string describe_damage(const Partition& partition, const TierDamage& damage) {
     return concat(
         "the tier cannot supply offsets ",
         damage.offsets.from.value,
         " to ",
         damage.offsets.to.value - 1,
         " of ",
-        id.to_string(),
+        partition.id().to_string(),
         ": ",
         damage.cause.detail(),
-        ". Restore the object, or give up all earlier records with: sealane topic trim ",
-        id.topic,
-        " --partition=",
-        id.partition.value,
-        " --offset=",
-        damage.offsets.to.value
+        ". ",
+        remedy_for(partition, damage)
     );
 }
 

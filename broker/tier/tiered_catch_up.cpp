@@ -57,9 +57,10 @@ Task<Status> TieredPartition::catch_up_once() {
     if (!commit_.has_segments() || is_cutting_) co_return Status{};
     if (partition_.awaits_tier()) {
         if (!is_ahead_of_log()) co_return Status{};
-        co_return co_await load(
-            contradicts_tier() ? OwnRecords::kAreSetAside : OwnRecords::kAreDropped
-        );
+        // This is the way out if the objects that it needs are lost.
+        if (is_being_removed()) co_return co_await give_up_tier();
+        SEALANE_CO_TRY(const bool is_redundant, co_await has_only_tiered_records());
+        co_return co_await load(is_redundant ? OwnRecords::kAreDropped : OwnRecords::kAreSetAside);
     }
     if (partition_.leads() && contradicts_tier())
         co_return fail(
@@ -70,6 +71,40 @@ Task<Status> TieredPartition::catch_up_once() {
     if (partition_.compares()) co_return co_await compare_untrusted_end();
     if (partition_.log_end() >= commit_.end) co_return Status{};
     co_return co_await load(OwnRecords::kArePrefix);
+}
+
+Task<Result<bool>> TieredPartition::has_only_tiered_records() {
+    const OffsetRange own{std::max(local_start(), commit_.start), partition_.log_end()};
+    if (own.from >= own.to || own.to > commit_.end) co_return own.from >= own.to;
+    SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit_));
+    // Where the store cannot show that, the records are kept.
+    const auto is_same = co_await agrees(tiered, own);
+    const bool is_there = is_same.value_or(false) && co_await tiered.check_objects(own);
+    SEALANE_CO_CHECK(check_open());
+    co_return is_there;
+}
+
+Task<Status> TieredPartition::set_own_records_aside() {
+    const SetAsideReason reason{
+        SetAsideKind::kDiverged,
+        "a log of " + partition_.id().to_string() + " that was elected, but does not fit the tier"
+    };
+    co_return co_await runtime::on_every_shard(context_.world, [&] {
+        return set_aside_records(
+            partition_.directory(), owner_.lock(), local_start(), reason, context_.tasks
+        );
+    });
+}
+
+// No offset that the tier had is used again.
+Task<Status> TieredPartition::give_up_tier() {
+    SEALANE_CO_CHECK(co_await set_own_records_aside());
+    if (!partition_.awaits_tier()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const Offset end = commit_.end;
+    SEALANE_CO_CHECK(co_await log().restart_at(end));
+    SEALANE_CO_CHECK(check_open());
+    partition_.on_loaded_from_tier(end);
+    co_return Status{};
 }
 
 // The leader no longer has the records with which a follower compares what a crash has left.
@@ -121,16 +156,7 @@ Task<Status> TieredPartition::restart_from(
     }
     SEALANE_CO_CHECK(check());
     if (own == OwnRecords::kAreSetAside) {
-        const SetAsideReason reason{
-            SetAsideKind::kDiverged,
-            "a log of " + partition_.id().to_string() +
-                " that was elected, but contradicts the tier"
-        };
-        SEALANE_CO_CHECK(co_await runtime::on_every_shard(context_.world, [&] {
-            return set_aside_records(
-                partition_.directory(), owner_.lock(), local_start(), reason, context_.tasks
-            );
-        }));
+        SEALANE_CO_CHECK(co_await set_own_records_aside());
         SEALANE_CO_CHECK(check());
     }
     log_lines_.info(
@@ -156,6 +182,7 @@ Task<Status> TieredPartition::load(OwnRecords own) {
         return {};
     };
     const Offset own_end = partition_.log_end();
+    SEALANE_CO_CHECK(check());
     SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit));
     // A segment lacks snapshots if a cut has shortened it, or if a crash has lost them. The batches
     // after the last snapshots are then copied.

@@ -30,6 +30,15 @@ std::optional<OffsetRange> TieredPartition::due_upload() {
         (void)note_gap(local_start());
         return std::nullopt;
     }
+    if (commit_.has_segments() && commit_.end < partition_.log_start() && !may_trim()) {
+        troubles_.upload = Error(
+            ErrorCode::kPolicyViolation,
+            "uploads wait until cleanup resumes and the log has no damage, because the log starts "
+            "beyond the tier's end"
+        );
+        if (!troubles_.waiting) troubles_.waiting = Waiting{from, context_.world.now()};
+        return std::nullopt;
+    }
     // A synchronous primary waits for its standby, so that a failover cuts nothing here.
     std::optional<Offset> end = log().finished_end(from);
     if (end && *end > partition_.readable_stable()) end.reset();
@@ -135,6 +144,14 @@ Task<Result<TierCommit>> TieredPartition::next_commit(TierCommit before) {
         uncommitted_.clear();
         co_return co_await store_catalogue({}, before, before.end);
     }
+    // The objects of a commit that the cluster has forgotten may have been swept since.
+    if (before.generation > stored_.generation && before.has_segments()) {
+        const Status found =
+            co_await context_.store.probe(folder_.key_of(before.catalogue, kCatalogueKind));
+        if (!found && found.error().code() == ErrorCode::kCorrupt && stored_.generation > 0)
+            adopt(stored_);
+        SEALANE_CO_CHECK(found);
+    }
     const std::vector<UploadedSegment> added = uncommitted_;
     const bool drops_some = before.has_segments() && before.first_end <= start;
     if (added.empty() && !drops_some) {
@@ -171,7 +188,7 @@ Task<std::optional<kafka::CommitTierRequest::Partition>> TieredPartition::prepar
     const bool shrinks = commit_.has_segments() && may_trim() &&
                          (is_being_removed() || commit_.first_end <= partition_.log_start());
     const bool is_unsettled =
-        proposed_generation_ > commit_.generation || commit_.generation > stored_generation_;
+        proposed_generation_ > commit_.generation || commit_.generation > stored_.generation;
     if (uncommitted_.empty() && !shrinks && !is_unsettled) co_return std::nullopt;
     auto proposal = proposal_of(commit_);
     const std::uint64_t cuts = cuts_;

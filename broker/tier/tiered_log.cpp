@@ -162,13 +162,17 @@ Task<Result<DigestHash>> TieredLog::digest_within(const TieredSegment& entry, Of
 
 // Each upload has checked its objects. What deletes one later, such as a lifecycle rule, takes the
 // oldest first.
-Task<Status> TieredLog::check_objects(const TieredSegment& entry) const {
-    co_return co_await with_files(entry, false, [&](RemoteSegment&) -> Task<Status> {
-        for (const TierStream& stream :
-             {TierStream::of_batches(folder_, entry), TierStream::of_indexes(folder_, entry)})
-            if (stream.size > 0) SEALANE_CO_CHECK(co_await store_.probe(stream.object_key(0)));
-        co_return Status{};
-    });
+Task<Status> TieredLog::check_objects(OffsetRange range) const {
+    for (const TieredSegment& entry : overlapping(range)) {
+        const auto probe = [&](RemoteSegment&) -> Task<Status> {
+            for (const TierStream& stream :
+                 {TierStream::of_batches(folder_, entry), TierStream::of_indexes(folder_, entry)})
+                if (stream.size > 0) SEALANE_CO_CHECK(co_await store_.probe(stream.object_key(0)));
+            co_return Status{};
+        };
+        SEALANE_CO_CHECK(co_await with_files(entry, false, probe));
+    }
+    co_return Status{};
 }
 
 Task<Status> TieredLog::check_whole(const TieredSegment& entry) const {

@@ -24,6 +24,8 @@ struct TieredBatches {
 struct TierDamage {
     OffsetRange offsets;
     Error cause;
+    // The store has nothing at all of the partition, so this broker may have the wrong one.
+    bool may_be_other_store = false;
 };
 
 class TieredLog {
@@ -58,8 +60,8 @@ class TieredLog {
     [[nodiscard]] runtime::Task<Result<DigestHash>> digest_within(
         const TieredSegment& entry, OffsetRange range
     ) const;
-    // Asks the store whether the segment is still there.
-    [[nodiscard]] runtime::Task<Status> check_objects(const TieredSegment& entry) const;
+    // Asks the store whether the segments that overlap the range are still there.
+    [[nodiscard]] runtime::Task<Status> check_objects(OffsetRange range) const;
 
     // Downloads the segment once its objects are all there.
     [[nodiscard]] runtime::Task<Status> check_whole(const TieredSegment& entry) const;

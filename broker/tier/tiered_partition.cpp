@@ -29,8 +29,11 @@ TieredPartition::TieredPartition(
 }
 
 void TieredPartition::on_stored(const TierCommit& commit) {
-    stored_generation_ = commit.generation;
-    if (commit.generation >= commit_.generation) adopt(commit);
+    stored_ = commit;
+    // After a loss of metadata, another leader may have continued from an earlier generation.
+    const bool supersedes =
+        commit.catalogue.created_ms > commit_.catalogue.created_ms && commit.end >= local_start();
+    if (commit.generation >= commit_.generation || supersedes) adopt(commit);
 }
 
 void TieredPartition::adopt(const TierCommit& commit) {
@@ -69,8 +72,14 @@ Task<Result<TieredLog>> TieredPartition::open(TierCommit commit) {
     SEALANE_CO_CHECK(check_open());
     if (catalogue) co_return log_of(*std::move(catalogue));
     if (catalogue.error().code() == ErrorCode::kCorrupt)
-        troubles_.damage = TierDamage{{commit.start, commit.end}, catalogue.error()};
+        note_missing_catalogue(commit, catalogue.error());
     co_return fail(ErrorCode::kKafkaStorageError, catalogue.error().detail());
+}
+
+// probe() finds out whether the store has other objects.
+void TieredPartition::note_missing_catalogue(const TierCommit& commit, const Error& cause) {
+    if (!troubles_.damage || troubles_.damage->offsets.to != commit.end)
+        troubles_.damage = TierDamage{{commit.start, commit.end}, cause, true};
 }
 
 Error TieredPartition::note_gap(Offset needed_end) {
@@ -97,8 +106,15 @@ Task<void> TieredPartition::probe() {
     if (commit.has_segments() && commit.end > partition_.log_start())
         intact = co_await context_.store.probe(folder_.key_of(commit.catalogue, kCatalogueKind));
     if (partition_.closed() || commit != commit_) co_return;
-    if (!intact && intact.error().code() == ErrorCode::kCorrupt)
-        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error()};
+    if (!intact && intact.error().code() == ErrorCode::kCorrupt) {
+        bool has_objects = false;
+        const auto note_object = [&has_objects](const std::string&) {
+            has_objects = true;
+            return false;
+        };
+        (void)co_await context_.store.list(folder_.prefix, note_object);
+        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error(), !has_objects};
+    }
     if (!intact || !known) co_return;
     // An object may have been put back, or its offsets may have been given up.
     const Offset from = std::max(known->offsets.from, partition_.log_start());

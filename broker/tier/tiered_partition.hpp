@@ -8,7 +8,7 @@
 // C  A leader takes records out of the catalogue before it takes them out of its log.
 // D  A log that lacks or contradicts the catalogue's last record takes no writes.
 
-#include "broker/replication/partition.hpp"
+#include "broker/replication/replica.hpp"
 #include "broker/tier/read_windows.hpp"
 
 namespace sealane::broker {
@@ -101,6 +101,7 @@ class TieredPartition final : public PartitionTier {
     [[nodiscard]] runtime::Task<Result<TieredLog>> open(TierCommit commit);
     // The current one. Fails if it ends below `needed_end`.
     [[nodiscard]] runtime::Task<Result<TieredLog>> open_up_to(Offset needed_end);
+    void note_missing_catalogue(const TierCommit& commit, const Error& cause);
     [[nodiscard]] Error note_gap(Offset needed_end);
 
     // Repeats a query of both tiers if segments have left the disk meanwhile.
@@ -138,11 +139,15 @@ class TieredPartition final : public PartitionTier {
     [[nodiscard]] runtime::Task<Status> apply_local_retention(WallTime now, bool is_disk_short);
     // Whether the local log has the same batches there as the tier.
     [[nodiscard]] runtime::Task<Result<bool>> agrees(const TieredLog& tiered, OffsetRange range);
+    [[nodiscard]] runtime::Task<void> restore_tiered_part();
     [[nodiscard]] runtime::Task<Status> sweep(WallTime now);
 
     [[nodiscard]] bool contradicts_tier() const;
     [[nodiscard]] runtime::Task<void> run_catch_up();
     [[nodiscard]] runtime::Task<Status> catch_up_once();
+    [[nodiscard]] runtime::Task<Result<bool>> has_only_tiered_records();
+    [[nodiscard]] runtime::Task<Status> set_own_records_aside();
+    [[nodiscard]] runtime::Task<Status> give_up_tier();
     [[nodiscard]] runtime::Task<Status> compare_untrusted_end();
     enum class OwnRecords : std::uint8_t { kArePrefix, kAreDropped, kAreSetAside };
     [[nodiscard]] runtime::Task<Status> load(OwnRecords own);
@@ -160,7 +165,7 @@ class TieredPartition final : public PartitionTier {
     TierFolder folder_;
     runtime::Log log_lines_;
     TierCommit commit_;
-    std::int64_t stored_generation_ = 0;  // at the controller
+    TierCommit stored_;  // at the controller; it is older after a loss of metadata
     // The highest that this process has proposed. Until that or a later generation is committed,
     // the proposal may still be accepted.
     std::int64_t proposed_generation_ = 0;

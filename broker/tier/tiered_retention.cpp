@@ -85,12 +85,13 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_s
     const Offset covered = std::min(commit.end, partition_.high_watermark());
     SEALANE_CO_TRY(const LocalStart start, co_await log().locally_expired_end(now, keep, covered));
     if (start.offset <= from) co_return Status{};
+    SEALANE_CO_CHECK(co_await context_.store.probe(folder_.key_of(commit.catalogue, kCatalogueKind))
+    );
     SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit));
     SEALANE_CO_TRY(const bool is_same, co_await agrees(tiered, {from, start.offset}));
+    SEALANE_CO_CHECK(co_await tiered.check_objects({from, start.offset}));
     const Catalogue& catalogue = tiered.catalogue();
     const std::size_t last = catalogue.index_of(start.offset - 1);
-    for (std::size_t i = catalogue.index_of(from); is_same && i <= last; ++i)
-        SEALANE_CO_CHECK(co_await tiered.check_objects(catalogue.segments[i]));
     SEALANE_CO_TRY(SegmentContents contents, co_await tiered.contents_of(catalogue.segments[last]));
     // A trim, a truncation or a cut of the catalogue may have come in between.
     const auto is_unchanged = [&] {
@@ -114,9 +115,27 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_s
     co_return co_await log().drop_tiered_segments(start, text_of_commit(commit_));
 }
 
-Task<void> TieredPartition::maintain(WallTime now, bool is_disk_short) {
-    if (partition_.closed() || log().offline_cause() || partition_.damage() || runs_catch_up_)
+// The only replica has lost its first segments, or the file that says that the tier has them.
+Task<void> TieredPartition::restore_tiered_part() {
+    if (!commit_.has_segments() || commit_.end < local_start() || !co_await context_.announce() ||
+        partition_.closed())
         co_return;
+    const Status done =
+        co_await log().replace_first_segments({commit_.start, text_of_commit(commit_)});
+    troubles_.upkeep = done ? std::nullopt : std::optional(done.error());
+    if (!done || partition_.closed()) co_return;
+    partition_.on_first_segments_replaced();
+    log_lines_.warning(
+        "the tier replaces the first segments of a log, which are missing on the disk",
+        {{"partition", partition_.id().to_string()}, {"local_start", local_start()}}
+    );
+}
+
+Task<void> TieredPartition::maintain(WallTime now, bool is_disk_short) {
+    if (partition_.closed() || log().offline_cause() || runs_catch_up_) co_return;
+    if (log().lacks_first_segments() && partition_.replica_count() == 1)
+        co_return co_await restore_tiered_part();
+    if (partition_.damage()) co_return;
     log().note_tier_start(commit_.start);
     if (partition_.leads() && !is_cutting_ && is_ahead_of_log()) co_return catch_up();
     const auto steps = [&]() -> Task<Status> {
@@ -170,7 +189,7 @@ Task<Status> TieredPartition::sweep(WallTime now) {
 Task<void> TieredPartition::sweep_if_due(WallTime now) {
     if (!partition_.leads()) troubles_.sweep.reset();
     if (!partition_.leads() || commit_.generation == 0 ||
-        commit_.generation != stored_generation_ || context_.pauses_cleanup())
+        commit_.generation != stored_.generation || context_.pauses_cleanup())
         co_return;
     const Duration period = context_.config.unnamed_lifetime / kSweepsInLifetime;
     // The partitions of a broker take turns.

@@ -19,3 +19,4 @@ sealane_fuzz(mirror_fuzz SOURCES mirror_fuzz.cpp
 sealane_fuzz(sasl_fuzz SOURCES sasl_fuzz.cpp PARSERS sealane_sasl sealane_identity_core)
 sealane_fuzz(groups_fuzz SOURCES groups_fuzz.cpp PARSERS sealane_broker_groups_core sealane_broker_coordinator_core)
 sealane_fuzz(backup_fuzz SOURCES backup_fuzz.cpp PARSERS sealane_backup sealane_store)
+sealane_fuzz(tier_fuzz SOURCES tier_fuzz.cpp PARSERS sealane_broker_tier_core)

@@ -41,6 +41,7 @@
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/kafka/messages/tier.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
@@ -297,6 +298,8 @@ using Mirror = MessageList<
     DescribePairResponse,
     UpdatePairRequest,
     UpdatePairResponse,
+    CommitTierRequest,
+    CommitTierResponse,
     ReportReplicaLogsRequest,
     ReportReplicaLogsResponse,
     ReadStoredBatchesRequest,

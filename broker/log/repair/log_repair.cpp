@@ -241,7 +241,12 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store, std::vector<LogSt
     if (!survey_.gaps.empty() && loss == Loss::kAccepted) {
         SEALANE_CO_CHECK(co_await plan_markers(store, std::move(states)));
         // This replica must derive the same transactions as one that copies the repaired log.
-        SEALANE_CO_CHECK(co_await remove_snapshots_above(kNoOffset));
+        // With a tier, both begin with the transactions that are open at the local start.
+        const LogBounds& bounds = survey_.bounds;
+        const bool has_tiered_part = bounds.log_start() < bounds.local_start;
+        SEALANE_CO_CHECK(
+            co_await remove_snapshots_above(has_tiered_part ? bounds.local_start : kNoOffset)
+        );
     } else if (snapshots_trusted_from() > Offset(0)) {
         SEALANE_MARK("first-segments-repaired");
         if (!SEALANE_MUTANT("repair-forgets-aborts"))
