@@ -146,7 +146,7 @@ TEST(ServerProperties, ReferencesAreResolvedAndDataUnderTheirTextIsNotLeftBehind
 TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
     for (const auto& [line, part] : std::vector<std::pair<std::string, std::string>>{
              {"controller.quorum.bootstrap.servers=other:9093", "cluster.id is needed"},
-             {"remote.log.storage.system.enable=true", "no tiered storage"},
+             {"remote.log.storage.system.enable=true", "needs sealane.tier.url"},
              {"create.topic.policy.class.name=com.example.Policy", "Java"},
              {"zookeeper.connect=zk:2181", "ZooKeeper"},
              {"listener.name.plaintext.max.connections=5", "for a single listener"},

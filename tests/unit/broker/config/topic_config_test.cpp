@@ -39,7 +39,7 @@ TEST(TopicConfig, RefusesWhatItCannotHonour) {
              {"message.timestamp.type", "createtime"},
              {"preallocate", "yes"},
              {"min.cleanable.dirty.ratio", "1.5"},
-             {"remote.storage.enable", "true"},
+             {"remote.storage.enable", "yes"},
              {"sealane.flush", "never"}
          }) {
         EXPECT_EQ(check(key, value), ErrorCode::kInvalidConfig) << key << "=" << value;
