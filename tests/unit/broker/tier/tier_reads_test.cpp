@@ -9,22 +9,24 @@ using testing::HasSubstr;
 
 class TierReads : public TieredCluster {
  protected:
-    // Its record is not expected if it aborts.
-    void write_in_transaction(std::int64_t producer, bool commits) {
-        append(next_batch({.transactional = true,
-                           .producer_id = ProducerId(producer),
-                           .producer_epoch = ProducerEpoch(0)})
-                   .bytes());
-        if (!commits) written_.pop_back();
-    }
-    void end_transaction(std::int64_t producer, bool commits) {
-        const kafka::BatchOptions options{
+    static kafka::BatchOptions transaction_of(std::int64_t producer) {
+        return {
             .transactional = true,
             .producer_id = ProducerId(producer),
             .producer_epoch = ProducerEpoch(0)
         };
+    }
+    // Its record is not expected if it aborts. No coordinator knows the transaction.
+    void write_in_transaction(std::int64_t producer, bool commits) {
+        append(next_batch(transaction_of(producer)).bytes(), AppendOrigin::kAsIs);
+        if (!commits) written_.pop_back();
+    }
+    void end_transaction(std::int64_t producer, bool commits) {
         const auto type = commits ? kafka::ControlType::kCommit : kafka::ControlType::kAbort;
-        append(kafka::build_transaction_marker(options, type, client_world_.wall(), 0)->bytes());
+        append(
+            kafka::build_transaction_marker(transaction_of(producer), type, client_world_.wall(), 0)
+                ->bytes()
+        );
     }
 };
 
