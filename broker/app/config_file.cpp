@@ -166,7 +166,7 @@ void read_setting(
 
 // Every setting that the file has. Of its names the first goes before the others, so it comes last.
 void read_settings(const Node& root, Problems& problems, BrokerConfig& out) {
-    for (const auto& rows : {topic_rows(), node_rows(), cluster_rows(), group_rows()}) {
+    for (const auto& rows : all_rows()) {
         for (const Setting& setting : rows) {
             if (setting.place.broker.store == nullptr) continue;
             bool found = false;

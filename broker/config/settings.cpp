@@ -6,8 +6,6 @@ namespace sealane::broker {
 
 namespace {
 
-constexpr auto kParts = std::array{topic_rows, node_rows, cluster_rows, group_rows, tier_rows};
-
 std::vector<const Setting*> all_of_topics() {
     std::vector<const Setting*> all;
     for (const Setting& setting : topic_rows()) all.push_back(&setting);
@@ -21,8 +19,8 @@ std::string_view name_of(const NamedSetting& named) {
 
 std::vector<NamedSetting> all_of_brokers() {
     std::vector<NamedSetting> all;
-    for (const auto& part : kParts) {
-        for (const Setting& setting : part()) {
+    for (const auto& rows : all_rows()) {
+        for (const Setting& setting : rows) {
             for (const BrokerName& name : setting.broker) {
                 if (!name.name.empty()) all.push_back({name, &setting});
             }
@@ -33,6 +31,10 @@ std::vector<NamedSetting> all_of_brokers() {
 }
 
 }  // namespace
+
+std::vector<std::span<const Setting>> all_rows() {
+    return {topic_rows(), node_rows(), cluster_rows(), group_rows(), tier_rows()};
+}
 
 std::span<const Setting* const> topic_settings() {
     static const std::vector<const Setting*> all = all_of_topics();

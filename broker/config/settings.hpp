@@ -15,6 +15,8 @@ namespace sealane::broker {
 [[nodiscard]] std::span<const Setting> cluster_rows();
 [[nodiscard]] std::span<const Setting> group_rows();
 [[nodiscard]] std::span<const Setting> tier_rows();
+// All of those, beginning with the topics'.
+[[nodiscard]] std::vector<std::span<const Setting>> all_rows();
 
 // A setting under one of the names that brokers have for it.
 struct NamedSetting {

@@ -60,8 +60,9 @@ std::string settings_reference() {
     page += line({"key", "type", "default", "allowed", "at run time", "meaning"});
     page += "|---|---|---|---|---|---|\n";
     const BrokerConfig defaults;
-    for (const auto& rows : {node_rows(), cluster_rows(), group_rows()}) {
+    for (const auto& rows : all_rows()) {
         for (const Setting& setting : rows) {
+            if (!setting.topic.empty()) continue;
             const NamedSetting named{setting.broker[0], &setting};
             page += line(
                 {names_of(setting),

@@ -19,8 +19,7 @@ std::string tier_record_name(const Uuid& topic, PartitionId partition) {
 }
 
 std::optional<Uuid> topic_of_tier_record(std::string_view name) {
-    const auto id = Uuid::parse(name.substr(0, name.find('/')));
-    return id ? std::optional(*id) : std::nullopt;
+    return Uuid::parse(name.substr(0, name.find('/')));
 }
 
 kafka::TierCommits decode_tier_commits(const BufferSlice& value) {

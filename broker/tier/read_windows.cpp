@@ -55,6 +55,7 @@ Result<std::optional<LogReadOutcome>> ReadWindows::take(
         );
         return std::nullopt;
     }
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the list changes below
     const WindowPtr window = *found;
     window->asked_at = world_.now();
     if (!window->outcome) return std::nullopt;

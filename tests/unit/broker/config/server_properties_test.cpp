@@ -168,6 +168,7 @@ TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
         EXPECT_NE(said.find(part), std::string::npos) << line << ": " << said;
         EXPECT_TRUE(said.starts_with("server.properties")) << said;
     }
+    EXPECT_EQ(read(with("sealane.tier.url=/tier")).tier.store.url, "/tier");
     EXPECT_TRUE(read(with("remote.log.storage.system.enable=false")).log_dir.starts_with("/tmp"));
 }
 
