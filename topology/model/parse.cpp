@@ -183,14 +183,14 @@ bool is_rendered(std::string_view option) {
     return std::ranges::find(kRendered, option) != kRendered.end();
 }
 
-void read_options(ObjectReader& r, std::vector<BrokerOption>& options) {
+void read_options(ObjectReader& r, std::vector<BrokerOption>& options, bool has_tier = false) {
     r.object("options", [&](ObjectReader& inner) {
         inner.rest([&](const config::NodeEntry& entry, const std::string& path) {
             if (entry.value.kind != Node::Kind::kScalar) {
                 inner.problems().add(entry.value.mark, path, "an option has one plain value");
                 return;
             }
-            if (is_rendered(entry.key)) {
+            if (is_rendered(entry.key) || (has_tier && entry.key.starts_with("sealane.tier."))) {
                 inner.problems().add(
                     entry.key_mark, path, "this option is derived from the topology", "leave it out"
                 );
@@ -219,7 +219,10 @@ Cluster read_cluster(ObjectReader& r) {
     cluster.topics = read_topics(r);
     cluster.quotas = read_quotas(r);
     cluster.schema_registry = config::read_registry_access(r, '_');
+    r.optional("tier", cluster.tier, config::not_empty());
     if (cluster.kind == ClusterKind::kKafka) {
+        if (cluster.tier)
+            r.wrong("tier", "an Apache Kafka cluster configures its own storage", "leave it out");
         r.required("bootstrap", cluster.bootstrap, config::not_empty());
         cluster.own_tls = read_cluster_tls(r);
         if (!cluster.own_tls) r.optional("tls", cluster.security);
@@ -246,7 +249,7 @@ Cluster read_cluster(ObjectReader& r) {
     }
     cluster.voters_mark = r.mark_of("voters");
     r.optional("voters", cluster.voters, config::at_least(0));
-    read_options(r, cluster.options);
+    read_options(r, cluster.options, cluster.tier.has_value());
     cluster.access = read_declared_access(r, cluster.has_authorizer());
     cluster.certificate_names = read_certificate_names(r, cluster.has_tls_listener());
     read_routes(r, cluster);

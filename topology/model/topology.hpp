@@ -173,6 +173,7 @@ struct Cluster {
     std::optional<config::RegistryAccess> schema_registry;
     std::string hash_key_file = {};  // its domain's, if a link from this cluster hashes
     DeclaredAccess access = {};      // kSealane
+    std::optional<Text> tier = {};   // kSealane: the store of its old segments
     [[nodiscard]] bool has_authorizer() const;
     [[nodiscard]] bool has_tls_listener() const;
     [[nodiscard]] bool uses_domain_ca() const { return has_tls_listener() && !own_tls; }
@@ -257,7 +258,7 @@ struct Link : config::DeclaredLinkOptions {
     [[nodiscard]] Link call_of_witness(const Text& end) const;
 };
 
-// A folder or an S3 bucket that holds one backup.
+// A folder or a bucket that holds one backup, or the tiers of one domain's clusters.
 struct BackupStore {
     Text name;
     config::StoreAccess access;

@@ -4,6 +4,7 @@
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair.hpp"
+#include "topology/model/tier_store.hpp"
 
 #include <algorithm>
 
@@ -75,9 +76,11 @@ Topology on_hosts(Topology topology) {
             );
     for (BackupStore& store : topology.stores) {
         const BackupLink* const link = topology.find_backup(store.name.value);
-        if (link == nullptr) continue;
-        const std::string stem = folder_of(std::string(topology.domain_of(link->from.value))) +
-                                 "/store-" + store.name.value;
+        const Cluster* const user = link == nullptr
+                                        ? find_tiered_cluster(topology, store.name.value)
+                                        : topology.find_cluster(link->from.value);
+        if (user == nullptr) continue;
+        const std::string stem = folder_of(user->domain.value) + "/store-" + store.name.value;
         config::StoreAccess& access = store.access;
         if (!access.key_file.empty()) access.key_file = stem + ".key";
         if (!access.credentials_file.empty()) access.credentials_file = stem + ".credentials";
@@ -171,6 +174,8 @@ std::vector<CopiedFile> broker_keys(
         );
         add_authority_chain(*topology.find_domain(cluster.domain.value), hosts, keys);
     }
+    if (const BackupStore* const store = find_tier_store(topology, cluster))
+        add_store_files(store->access, find_tier_store(hosts, cluster)->access, keys);
     const std::vector<Broker>& as_written = topology.find_cluster(cluster.name.value)->brokers;
     const auto written = std::ranges::find(as_written, broker.id, &Broker::id);
     for (std::size_t i = 0; i < std::min(written->listeners.size(), broker.listeners.size()); ++i)

@@ -4,6 +4,7 @@
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/model/tier_store.hpp"
 #include "topology/plan/render.hpp"
 #include "topology/plan/render_parts.hpp"
 
@@ -138,6 +139,27 @@ Result<std::string> quorum_block(
     return out;
 }
 
+std::string tier_block(const config::StoreAccess& access, const RenderOptions& options) {
+    const auto line = [](const std::string& key, const std::string& value) {
+        return value.empty() ? "" : "sealane.tier." + key + ": " + yaml_quote(value) + "\n";
+    };
+    const auto file = [&options](const std::string& path) {
+        return path.empty() ? path : resolved(path, options);
+    };
+    const std::string url = tier_url(access);
+    const std::string key = line("key.file", file(access.key_file));
+    if (access.is_folder()) return line("url", file(url)) + key;
+    const config::StoreAuth& auth = access.auth;
+    return line("url", url) + key + line("endpoint", access.endpoint) +
+           line("region", access.is_s3() ? access.region : "") +
+           line("addressing", access.addressing) + line("ca.file", file(access.ca_file)) +
+           line("credentials.file", file(access.credentials_file)) + line("proxy", access.proxy) +
+           line("sse", access.sse) + line("kms.key", access.kms_key) +
+           line("storage.class", access.storage_class) + line("auth.method", auth.method) +
+           line("auth.endpoint", auth.endpoint) + line("auth.token.file", auth.token_file) +
+           line("auth.role", auth.role) + line("auth.tenant", auth.tenant);
+}
+
 Result<std::string> broker_file(
     const Topology& topology,
     const Cluster& cluster,
@@ -184,6 +206,8 @@ Result<std::string> broker_file(
     if (!viewers.empty()) out += "sealane.viewer.principals: " + list_of(viewers) + "\n";
     const HostPort admin = broker.admin.value_or(HostPort{"127.0.0.1", 0});
     out += "admin.address: " + yaml_quote(admin.to_string()) + "\n";
+    if (const BackupStore* const store = find_tier_store(topology, cluster))
+        out += tier_block(store->access, options);
     for (const BrokerOption& option : cluster.options)
         out += yaml_quote(option.key.value) + ": " + yaml_quote(option.value) + "\n";
     return out;

@@ -2,6 +2,7 @@
 
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/model/tier_store.hpp"
 #include "topology/rules/file_paths.hpp"
 #include "topology/rules/rule_functions.hpp"
 
@@ -111,7 +112,7 @@ void judge_weak_backups(Judgement& judgement) {
         const std::string where = "store " + store.name.value;
         const BackupLink* const link = topology.find_backup(store.name.value);
         if (link != nullptr && store_as_written(*link) != store.name.value) continue;
-        if (link == nullptr)
+        if (link == nullptr && find_tiered_cluster(topology, store.name.value) == nullptr)
             judgement.find(
                 store.name.mark, where, "no link writes to it", "add a link with `kind: backup`"
             );

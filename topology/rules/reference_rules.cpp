@@ -105,6 +105,8 @@ void judge_unknown_names(Judgement& judgement) {
         if (link.pair.empty()) clusters.check(judgement, "link " + link.name.value, link.from);
         stores.check(judgement, "link " + link.name.value, link.to);
     }
+    for (const Cluster& cluster : topology.clusters)
+        if (cluster.tier) stores.check(judgement, "cluster " + cluster.name.value, *cluster.tier);
 }
 
 void judge_repeated_names(Judgement& judgement) {

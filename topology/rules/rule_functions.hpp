@@ -104,6 +104,10 @@ void judge_racks(Judgement& judgement);
 void judge_impossible_backups(Judgement& judgement);
 void judge_weak_backups(Judgement& judgement);
 
+// tier_rules.cpp
+void judge_impossible_tiers(Judgement& judgement);
+void judge_tier_folders(Judgement& judgement);
+
 // reach_rules.cpp
 void judge_unreachable_listeners(Judgement& judgement);
 void judge_listeners_without_address(Judgement& judgement);

@@ -765,6 +765,24 @@ constexpr std::array kRules{
         "standby.",
         judge_links_behind_far_standby
     },
+    Rule{
+        "T082",
+        kError,
+        "tiered storage that cannot work",
+        "A store's key and credentials belong to one security domain. A backup's lifecycle rule "
+        "would delete a tier's objects. A pair's standby without a tier would fill its disks.",
+        "Give each domain a store for its tiers, on Kubernetes in a bucket. Give all clusters of a "
+        "pair a `tier`, or none.",
+        judge_impossible_tiers
+    },
+    Rule{
+        "T083",
+        kWarning,
+        "a tier in a folder that several hosts must share",
+        "Each broker reads the segments that other brokers have uploaded.",
+        "Mount one shared file system on all hosts, or use a bucket.",
+        judge_tier_folders
+    },
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "tests/unit/topology/rules/reach_cases.hpp"
 #include "tests/unit/topology/rules/schema_cases.hpp"
 #include "tests/unit/topology/rules/sibling_cases.hpp"
+#include "tests/unit/topology/rules/tier_cases.hpp"
 #include "topology/model/parse.hpp"
 
 #include <gtest/gtest.h>
@@ -522,6 +523,7 @@ INSTANTIATE_TEST_SUITE_P(Siblings, BadTopology, testing::ValuesIn(sibling_cases(
 INSTANTIATE_TEST_SUITE_P(Masks, BadTopology, testing::ValuesIn(masking_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Access, BadTopology, testing::ValuesIn(access_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Reach, BadTopology, testing::ValuesIn(reach_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(Tiers, BadTopology, testing::ValuesIn(tier_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(FarStandbys, BadTopology, testing::ValuesIn(far_cases()), kNameOfCase);
@@ -621,6 +623,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           far_cases(),
           access_cases(),
           backup_cases(),
+          tier_cases(),
           reach_cases(),
           sibling_cases(),
           place_cases(),

@@ -1,0 +1,77 @@
+// From a cluster's `tier` in the topology file to the files of its brokers.
+
+#include "broker/app/config_file.hpp"
+#include "topology/model/parse.hpp"
+#include "topology/plan/host_folders.hpp"
+#include "topology/rules/rules.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace sealane::topology {
+namespace {
+
+Result<Topology> two_clusters_with_store(const std::string& first, const std::string& second) {
+    return parse_topology(
+        R"(version: 1
+name: t
+domains: [{name: hub}, {name: apps}]
+stores:
+  - {name: cold, url: 's3://b/years/', endpoint: 'https://s3.test', credentials: s3.txt, key: cold.key}
+pairs: [{name: orders, clusters: [a, b], topics: ['orders*'], clients: {domain: apps, ports: [9095, 9096]}}]
+clusters:
+  - {name: a, domain: hub, )" +
+            first + "}\n  - {name: b, domain: hub, " + second + "}\n",
+        "t.yaml"
+    );
+}
+
+TEST(TierRender, OnlyBrokersGetTheStoreAndItsSecrets) {
+    const auto topology =
+        two_clusters_with_store("tier: cold, hosts: [a1, a2, a3]", "tier: cold, hosts: [b1]");
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const auto folders = host_folders(*topology);
+    ASSERT_TRUE(folders) << folders.error().detail();
+    int brokers = 0;
+    for (const HostFolder& folder : *folders) {
+        const bool is_broker = !folder.name.contains("mirror");
+        for (const CopiedFile& secret :
+             {CopiedFile{{"cold.key"}, "pki/hub/store-cold.key", true},
+              CopiedFile{{"s3.txt"}, "pki/hub/store-cold.credentials", true}})
+            EXPECT_EQ(std::ranges::count(folder.keys, secret), is_broker ? 1 : 0) << folder.name;
+        if (!is_broker) continue;
+        ++brokers;
+        const auto config = broker::parse_broker_config(folder.configuration.content, folder.name);
+        ASSERT_TRUE(config) << config.error().detail();
+        const config::StoreAccess& store = config->tier.store;
+        EXPECT_EQ(store.url, "s3://b/years/tier");
+        EXPECT_EQ(store.endpoint, "https://s3.test");
+        EXPECT_THAT(store.key_file, ::testing::EndsWith("pki/hub/store-cold.key"));
+        EXPECT_THAT(store.credentials_file, ::testing::EndsWith("pki/hub/store-cold.credentials"));
+    }
+    EXPECT_EQ(brokers, 4);
+}
+
+TEST(TierRender, APairWithATierAtOneSideIsRefused) {
+    const auto topology = two_clusters_with_store("tier: cold, hosts: [a1]", "hosts: [b1]");
+    ASSERT_TRUE(topology) << topology.error().detail();
+    std::string findings;
+    for (const auto& finding : judge(*topology)) findings += to_string(finding, "t.yaml");
+    EXPECT_THAT(
+        findings, ::testing::HasSubstr("error[T082]: pair orders: a has a tier and b has none")
+    );
+}
+
+TEST(TierRender, ApacheKafkaAndContradictingOptionsAreRefused) {
+    for (const auto& [cluster, problem] :
+         {std::pair{"kind: kafka, bootstrap: ['k:9092'], tier: cold", "configures its own storage"},
+          std::pair{"tier: cold, hosts: [a1], options: {sealane.tier.url: /x}", "is derived from"}
+         }) {
+        const auto topology = two_clusters_with_store(cluster, "hosts: [b1]");
+        ASSERT_FALSE(topology);
+        EXPECT_THAT(topology.error().detail(), ::testing::HasSubstr(problem));
+    }
+}
+
+}  // namespace
+}  // namespace sealane::topology
