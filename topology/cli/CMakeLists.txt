@@ -21,7 +21,7 @@ sealane_client_library(sealane_topology_cli
             cluster/setting_commands.cpp cluster/pair_setting_forms.cpp topics/topic_removal.cpp
             topics/record_encoder.cpp topics/registry_choice.cpp start/demo_advice.cpp client_config_command.cpp
             topics/client_commands.cpp topics/record_printer.cpp topics/topic_patterns.cpp pair_choice.cpp
-            pair_namesakes.cpp backup/backup_commands.cpp backup/backup_restore.cpp backup/backup_store.cpp backup/removed_links.cpp
+            pair_namesakes.cpp backup/backup_commands.cpp backup/backup_restore.cpp backup/backup_store.cpp backup/tier_init.cpp backup/removed_links.cpp
             backup/restore_report.cpp
             backup/backup_abort.cpp backup/backup_drill_command.cpp replication/rule_commands.cpp
     DEPS sealane_topology_backup sealane_topology_console sealane_topology_verify gflags)

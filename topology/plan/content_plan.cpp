@@ -30,6 +30,15 @@ std::string creation_text(const WantedTopic& topic) {
     return text;
 }
 
+// Such values have had no effect so far, and the file does not show them.
+std::string stored_local_retention(const WantedTopic& wanted, const HeldTopic& held) {
+    std::string text;
+    for (const auto& [key, value] : held.config)
+        if (key.starts_with("local.retention.") && value != "-2" && !wanted.config.contains(key))
+            text += ", with the stored " + key + "=" + value;
+    return text;
+}
+
 void plan_topic(
     const std::string& cluster, const WantedTopic& wanted, const HeldTopic& held, ContentPlan& plan
 ) {
@@ -66,6 +75,8 @@ void plan_topic(
         settings.config[key] = value;
         text += (text.empty() ? "" : ", ") + key + " " +
                 (now != held.config.end() ? now->second + " " : "") + "-> " + value;
+        if (key == "remote.storage.enable" && value == "true")
+            text += stored_local_retention(wanted, held);
     }
     if (!settings.config.empty())
         plan.changes.push_back({"~ topic " + name + ": " + text, std::move(settings)});

@@ -8,6 +8,7 @@
 #include "common/identity/identity_files.hpp"
 #include "topology/backup/bucket_setup.hpp"
 #include "topology/cli/backup/backup_store.hpp"
+#include "topology/cli/backup/tier_init.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/question.hpp"
@@ -32,10 +33,12 @@ using runtime::Task;
 
 constexpr std::size_t kBackupEventsShown = 50;
 
-Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access) {
+Task<Status> create_backup_key(runtime::World& world, ChosenStore chosen) {
+    config::StoreAccess access = chosen.access;
     const std::filesystem::path file = std::exchange(access.key_file, "");
     std::error_code unknown;
     if (file.empty() || std::filesystem::exists(file, unknown)) co_return Status{};
+    if (chosen.is_tier) SEALANE_CO_CHECK(co_await check_tier_is_empty(world, chosen.access));
     SEALANE_CO_TRY(const auto keyless, backup::Archive::open(world, access, 10s));
     SEALANE_CO_TRY(const auto objects, co_await keyless->store().list("log/"));
     SEALANE_CO_TRY(const auto parts, co_await backup::count_pair_parts(keyless->store()));
@@ -51,8 +54,8 @@ Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access
         note("warning: " + ignored.error().detail());
     SEALANE_CO_CHECK(identity::write_secret_file(file.string(), key));
     print(
-        "created the key " + file.string() +
-        ". Keep a copy elsewhere: without it the backup cannot be read.\n"
+        "created the key " + file.string() + ". Keep a copy elsewhere: without it the " +
+        (chosen.is_tier ? "tier" : "backup") + " cannot be read.\n"
     );
     co_return Status{};
 }
@@ -114,8 +117,12 @@ Task<Result<ExitCode>> probe_backup_store(
 Task<ExitCode> init_backup(CommandContext context) {
     const auto chosen = choose_store(context.invocation);
     if (!chosen) co_return refused(chosen.error());
-    if (const Status created = co_await create_backup_key(context.world, chosen->access); !created)
+    if (const Status created = co_await create_backup_key(context.world, *chosen); !created)
         co_return refused(created.error());
+    if (chosen->is_tier) {
+        const auto code = co_await probe_tier_store(context, *chosen);
+        co_return code ? *code : refused(code.error().in(chosen->name));
+    }
     co_return co_await with_archive(context, probe_backup_store);
 }
 
@@ -605,7 +612,8 @@ std::vector<CommandSpec> backup_commands() {
             "Create a store's encryption key, and test the store",
             "It never replaces a key. For a bucket, it checks the lifecycle and lock rules, and "
             "prints those and the\npolicy that it should have. The exit code is 3 if a rule "
-            "deletes or archives objects too early.",
+            "deletes or archives objects too early. It also prepares the store of a cluster's "
+            "tier.",
             {"topology", "keep", "kms-key", "sse"},
             init_backup
         ),

@@ -4,6 +4,7 @@
 #include "common/config/scalar.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/model/tier_store.hpp"
 
 #include <filesystem>
 
@@ -51,6 +52,7 @@ Result<ChosenStore> store_of_topology(const Invocation& invocation, const std::s
     if (const BackupLink* const link = topology.find_backup(name)) chosen.link = *link;
     for (const BackupLink& link : topology.backups)
         if (link.pair_store == name) chosen.parts.push_back({link.to.value, {}, link});
+    chosen.is_tier = find_tiered_cluster(topology, name) != nullptr;
     return chosen;
 }
 

@@ -14,6 +14,7 @@ struct ChosenStore {
     std::optional<BackupLink> link = std::nullopt;  // the topology's link that writes to it
     // The stores of all members, if the topology says that this is the store of a pair.
     std::vector<ChosenStore> parts = {};
+    bool is_tier = false;
 };
 // From the command's first argument, and the flags that override the topology.
 [[nodiscard]] Result<ChosenStore> choose_store(const Invocation& invocation);

@@ -3,6 +3,7 @@
 
 #include "common/config/yaml.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/cli/backup/tier_init.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/deploy/option_check.hpp"
@@ -62,6 +63,7 @@ void print_deployment(const Invocation& invocation, const DeploymentPlan& planne
 Task<Result<Topology>> checked_topology(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
+    SEALANE_CO_CHECK(co_await check_tier_lifecycles(context.world, topology));
     for (const std::string& warning : certificate_warnings(topology, context.world.wall()))
         note(warning);
     co_return topology;

@@ -28,6 +28,8 @@ Task<Status> read_held_topics(
     std::set<std::string> keys;
     for (const WantedTopic& topic : wanted.topics)
         for (const auto& [key, value] : topic.config) keys.insert(key);
+    if (keys.contains("remote.storage.enable"))
+        keys.insert({"local.retention.bytes", "local.retention.ms"});
     client::Admin admin(client);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     std::vector<std::string> names;

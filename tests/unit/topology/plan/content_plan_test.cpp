@@ -44,6 +44,19 @@ TEST(ContentPlan, MakesWhatIsMissingAndChangesWhatDiffers) {
     EXPECT_FALSE(plan_contents("korea", {orders, logs}, {}, held).has_work());
 }
 
+TEST(ContentPlan, ShowsTheLocalRetentionThatTieringPutsIntoEffect) {
+    WantedTopic logs = topic("logs", 1);
+    logs.config["remote.storage.enable"] = "true";
+    HeldContents held;
+    held.topics["logs"] = {
+        1, 1, {{"local.retention.bytes", "-2"}, {"local.retention.ms", "5"}}, ""
+    };
+    EXPECT_EQ(
+        changes(plan_contents("korea", {logs}, {}, held)),
+        Lines({"~ topic logs: remote.storage.enable -> true, with the stored local.retention.ms=5"})
+    );
+}
+
 TEST(ContentPlan, SaysWhatNoCommandMayDoUnasked) {
     HeldContents held;
     held.topics["a"] = {12, 1, {}, ""};
