@@ -302,6 +302,14 @@ class Judge {
         if (reported.kind == kind::kMetadataFailed) return "fix the cause, then restart the broker";
         if (reported.kind == kind::kUpkeepOverdue)
             return "look for errors in the broker's log, and check whether its disk is saturated";
+        if (reported.kind == kind::kTierUnreachable)
+            return "check the tier's store, its credentials and the network; the broker keeps the "
+                   "segments and retries";
+        if (reported.kind == kind::kTierBehind)
+            return "fix the cause; for slow uploads, check the store's bandwidth and "
+                   "remote.log.manager.copy.max.bytes.per.second";
+        if (reported.kind == kind::kTierDamaged)
+            return "check that no lifecycle rule deletes or archives the tier's objects";
         if (reported.kind == kind::kRepairLacksSpace)
             return "free that space, or reassign the partition; if the other replicas are intact, "
                    "you can also delete that directory while the broker is stopped";

@@ -315,11 +315,24 @@ Task<std::map<BrokerId, BrokerDisk>> read_disks(
                     disk.used_bytes += partition.partition_size;
                     if (partition.is_future_key) continue;
                     disk.sizes[{topic.name, partition.partition_index}] += partition.partition_size;
+                    if (partition.tiered_bytes < 0) continue;
+                    disk.tiered[{topic.name, partition.partition_index}] = {
+                        partition.local_start, partition.partition_size, partition.tiered_bytes
+                    };
                 }
             }
         }
     }
     co_return disks;
+}
+
+std::optional<TieredSizes> tiered_sizes_at(
+    const std::map<BrokerId, BrokerDisk>& disks, BrokerId broker, const TopicPartition& partition
+) {
+    const auto disk = disks.find(broker);
+    if (disk == disks.end()) return std::nullopt;
+    const auto found = disk->second.tiered.find(partition);
+    return found == disk->second.tiered.end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace sealane::topology

@@ -17,12 +17,24 @@ namespace sealane::topology {
     client::ClusterClient& cluster, std::string access, Instant deadline
 );
 
+// A tiered partition at one replica. Segments that are in both places count in both sizes.
+struct TieredSizes {
+    Offset local_start = kNoOffset;
+    std::int64_t local_bytes = 0;
+    std::int64_t remote_bytes = 0;
+};
+
 // What each live broker has on disk.
 struct BrokerDisk {
     std::int64_t used_bytes = 0;
     std::int64_t free_bytes = -1;  // -1: not told
     std::map<TopicPartition, std::int64_t> sizes;
+    std::map<TopicPartition, TieredSizes> tiered = {};
 };
+// Empty if the partition is not tiered, or if the broker did not answer.
+[[nodiscard]] std::optional<TieredSizes> tiered_sizes_at(
+    const std::map<BrokerId, BrokerDisk>& disks, BrokerId broker, const TopicPartition& partition
+);
 [[nodiscard]] placement::DiskUsage disk_usage_of(const std::map<BrokerId, BrokerDisk>& disks);
 // Brokers that do not answer are left out.
 [[nodiscard]] runtime::Task<std::map<BrokerId, BrokerDisk>> read_disks(

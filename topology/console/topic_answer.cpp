@@ -49,10 +49,15 @@ void add_partition_rows(
     json::array rows;
     std::optional<std::int64_t> all_bytes = 0;
     std::optional<std::int64_t> all_offsets = 0;
+    std::optional<std::int64_t> all_remote = 0;
+    bool is_tiered = false;
     for (const ClusterPartition& partition : topic.partitions) {
         const auto begin = listed_offset(begins, partition.id);
         const auto end = listed_offset(ends, partition.id);
         const auto bytes = size_at_leader(disks, partition);
+        const auto tiered = tiered_sizes_at(disks, partition.leader, partition.id);
+        is_tiered = is_tiered || tiered.has_value();
+        add_to_total(all_remote, tiered ? std::optional(tiered->remote_bytes) : std::nullopt);
         add_to_total(all_bytes, bytes);
         add_to_total(all_offsets, begin && end ? std::optional(*end - *begin) : std::nullopt);
         if (rows.size() == kTopicPartitionsShown) continue;
@@ -60,11 +65,14 @@ void add_partition_rows(
         row["begin"] = number_or_null(begin);
         row["end"] = number_or_null(end);
         row["bytes"] = number_or_null(bytes);
+        if (tiered) row["local_start"] = tiered->local_start.value;
+        if (tiered) row["remote_bytes"] = tiered->remote_bytes;
         rows.push_back(std::move(row));
     }
     answer["partitions"] = std::move(rows);
     answer["partitions_total"] = topic.partitions.size();
     answer["bytes"] = number_or_null(all_bytes);
+    if (is_tiered) answer["remote_bytes"] = number_or_null(all_remote);
     answer["offsets"] = number_or_null(all_offsets);
 }
 

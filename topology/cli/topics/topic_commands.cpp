@@ -12,6 +12,7 @@
 #include "topology/cli/topics/origins_command.hpp"
 #include "topology/cli/topics/topic_patterns.hpp"
 #include "topology/cli/topics/topic_records.hpp"
+#include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/cluster_state.hpp"
 
 #include <boost/json/array.hpp>
@@ -176,6 +177,70 @@ boost::json::array broker_ids_json(const std::vector<BrokerId>& ids) {
     return numbers;
 }
 
+// Returns what the leaders report. A partition is missing if its leader does not answer.
+Task<std::map<TopicPartition, TieredSizes>> read_tiered_sizes(
+    ClusterSession& session, const client::TopicInfo& topic
+) {
+    std::set<BrokerId> leaders;
+    for (const auto& partition : topic.partitions)
+        if (partition.leader != kNoBroker) leaders.insert(partition.leader);
+    ClusterState asked;
+    for (const BrokerId leader : leaders) asked.brokers.emplace_back().id = leader;
+    const auto disks = co_await read_disks(session.cluster, asked, session.deadline);
+    std::map<TopicPartition, TieredSizes> all;
+    for (const auto& partition : topic.partitions) {
+        const TopicPartition id{topic.name, partition.id};
+        if (const auto sizes = tiered_sizes_at(disks, partition.leader, id))
+            all.emplace(id, *sizes);
+    }
+    co_return all;
+}
+
+void add_tiered_sizes(
+    const TieredSizes* sizes, std::vector<std::string>& cells, boost::json::object& row
+) {
+    if (sizes == nullptr) {
+        cells.insert(cells.end(), {"?", "?", "?"});
+        for (const char* const key : {"local_start", "local_bytes", "remote_bytes"})
+            row[key] = nullptr;
+        return;
+    }
+    cells.push_back(count_text(sizes->local_start.value));
+    cells.push_back(bytes_text(static_cast<double>(sizes->local_bytes)));
+    cells.push_back(bytes_text(static_cast<double>(sizes->remote_bytes)));
+    row["local_start"] = sizes->local_start.value;
+    row["local_bytes"] = sizes->local_bytes;
+    row["remote_bytes"] = sizes->remote_bytes;
+}
+
+std::vector<std::string> described_partition_cells(
+    const client::PartitionInfo& partition, const Result<Extent>& range
+) {
+    return {
+        std::to_string(partition.id.value),
+        std::to_string(partition.leader.value),
+        std::to_string(partition.leader_epoch.value),
+        id_list(partition.replicas),
+        id_list(partition.in_sync),
+        range ? count_text(range->start.value) : "?",
+        range ? count_text(range->end.value) : "?"
+    };
+}
+
+boost::json::object described_partition_json(
+    const client::PartitionInfo& partition, const Result<Extent>& range
+) {
+    return boost::json::object{
+        {"partition", partition.id.value},
+        {"leader", partition.leader.value},
+        {"leader_epoch", partition.leader_epoch.value},
+        {"replicas", broker_ids_json(partition.replicas)},
+        {"in_sync", broker_ids_json(partition.in_sync)},
+        {"start", range ? boost::json::value(range->start.value) : boost::json::value()},
+        {"end", range ? boost::json::value(range->end.value) : boost::json::value()},
+    };
+}
+
 Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
     client::Admin admin(session.cluster);
     const std::string& name = session.context.invocation.arguments.front();
@@ -186,11 +251,19 @@ Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
             {client::ConfigResource::Type::kTopic, name}, session.deadline
         )
     );
+    const auto tier_setting = configs.find("remote.storage.enable");
+    const bool is_tiered = tier_setting != configs.end() && tier_setting->second.value == "true";
+    std::map<TopicPartition, TieredSizes> tiered;
+    if (is_tiered) tiered = co_await read_tiered_sizes(session, topic);
     // An unavailable partition uses up the timeout, so the offsets are read last.
     const auto ranges = co_await extents(session, partitions_of({topic}));
     std::string unknown;
     std::optional<Error> cause;
-    Table table({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC", "START", "END"});
+    std::vector<std::string> heads{
+        "PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC", "START", "END"
+    };
+    if (is_tiered) heads.insert(heads.end(), {"LOCAL START", "LOCAL", "REMOTE"});
+    Table table(std::move(heads));
     boost::json::array rows;
     for (const auto& partition : topic.partitions) {
         const Result<Extent>& range = ranges.at({name, partition.id});
@@ -198,24 +271,13 @@ Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
             unknown += (cause ? ", " : "") + std::to_string(partition.id.value);
             cause = range.error();
         }
-        table.row(
-            {std::to_string(partition.id.value),
-             std::to_string(partition.leader.value),
-             std::to_string(partition.leader_epoch.value),
-             id_list(partition.replicas),
-             id_list(partition.in_sync),
-             range ? count_text(range->start.value) : "?",
-             range ? count_text(range->end.value) : "?"}
-        );
-        rows.push_back(boost::json::object{
-            {"partition", partition.id.value},
-            {"leader", partition.leader.value},
-            {"leader_epoch", partition.leader_epoch.value},
-            {"replicas", broker_ids_json(partition.replicas)},
-            {"in_sync", broker_ids_json(partition.in_sync)},
-            {"start", range ? boost::json::value(range->start.value) : boost::json::value()},
-            {"end", range ? boost::json::value(range->end.value) : boost::json::value()},
-        });
+        std::vector<std::string> cells = described_partition_cells(partition, range);
+        boost::json::object row = described_partition_json(partition, range);
+        const auto sizes = tiered.find({name, partition.id});
+        if (is_tiered)
+            add_tiered_sizes(sizes == tiered.end() ? nullptr : &sizes->second, cells, row);
+        table.row(std::move(cells));
+        rows.push_back(std::move(row));
     }
     boost::json::object changed;
     std::string config_lines;

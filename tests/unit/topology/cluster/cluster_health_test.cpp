@@ -268,6 +268,17 @@ TEST(ClusterHealth, SaturationIsAWarningWithAdvice) {
     EXPECT_TRUE(health.findings[1].next.contains("add cores or brokers"));
 }
 
+TEST(ClusterHealth, TheConditionsOfATierHaveAdvice) {
+    for (const char* const kind : {"tier-unreachable", "tier-behind", "tier-damaged"}) {
+        StateBuilder cluster = three();
+        cluster.state().brokers[0].conditions = {{kind, "cause"}};
+        const auto health = judge_health(cluster.state());
+        EXPECT_EQ(health.verdict, ClusterVerdict::kDegraded);
+        ASSERT_EQ(kinds(health), kind);
+        EXPECT_NE(health.findings[0].next, "");
+    }
+}
+
 TEST(ClusterHealth, WhatIsNotKnownIsNotHealthy) {
     StateBuilder cluster = three();
     cluster.state().brokers[0].conditions = {{"of-a-newer-broker", "something"}};

@@ -46,14 +46,19 @@ export function topics(visit, cluster) {
 
 function partitionTable() {
   const partitions = table("Offsets also count transaction markers and records that compaction has removed", "#Partition", "Leader", "Replicas", "In-sync replicas", "#Start offset", "#End offset", "#Size");
+  const tiers = table("Tiered storage: records before the local start are read from the store", "#Partition", "#Local start", "#Local size", "#Remote size");
+  tiers.hidden = true;
   const words = node("p", "soft");
   const show = (told) => {
+    const tiered = told.partitions.filter((one) => "remote_bytes" in one);
+    tiers.hidden = !tiered.length;
+    tiers.update(tiered, (one) => one.partition, (one) => [String(one.partition), count(one.local_start), bytes(one.bytes), bytes(one.remote_bytes)]);
     words.textContent = told.partitions_total > told.partitions.length ? `The first ${told.partitions.length} of ${count(told.partitions_total)} partitions.` : "";
     partitions.update(told.partitions, (one) => one.partition, (one) => [
       String(one.partition), one.leader === null ? node("span", "bad", "none") : String(one.leader), one.replicas.join(", "),
       node("span", one.in_sync.length < one.replicas.length ? "care" : "", one.in_sync.join(", ") || "none"), count(one.begin), count(one.end), bytes(one.bytes)]);
   };
-  return { element: node("div", "", partitions, words), show };
+  return { element: node("div", "", partitions, tiers, words), show };
 }
 
 function settingTable() {
@@ -72,8 +77,10 @@ function settingTable() {
 function topicFacts(told) {
   const setting = (name) => told.settings?.find((one) => one.name === name)?.value ?? null;
   const links = told.links.map((name) => state.links.get(name)).filter((link) => link && !isIdle(link));
+  const isTiered = "remote_bytes" in told;
   const policy = setting("cleanup.policy");
-  return facts(["Partitions", count(told.partitions_total)], ["Replication factor", count(told.partitions[0].replicas.length)], ["Size", bytes(told.bytes)],
+  return facts(["Partitions", count(told.partitions_total)], ["Replication factor", count(told.partitions[0].replicas.length)], [isTiered ? "Local size" : "Size", bytes(told.bytes)],
+    isTiered ? ["Remote size", bytes(told.remote_bytes)] : null,
     ["Offsets", count(told.offsets)], policy === null ? null : ["Cleanup policy", policy],
     policy?.includes("delete") ? ["Retention", settingInWords("retention.ms", setting("retention.ms")) || "unknown"] : null,
     ...links.map((link) => ["Link", linkTo(linkTitle(link), "link", link.name), " ", verdict(linkVerdict(link), linkColour(link))]));
