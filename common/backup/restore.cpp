@@ -37,6 +37,17 @@ std::map<std::string, std::string> settings_while_loading() {
     };
 }
 
+// A tiered topic may be larger than the disks, so it must upload while it is filled.
+std::map<std::string, std::string> tier_settings_while_loading(const PlannedTopic& topic) {
+    const auto enabled = topic.settings.find("remote.storage.enable");
+    if (enabled == topic.settings.end() || enabled->second != "true") return {};
+    std::map<std::string, std::string> settings{*enabled};
+    for (const char* const name : {"local.retention.ms", "local.retention.bytes", "segment.bytes"})
+        if (const auto found = topic.settings.find(name); found != topic.settings.end())
+            settings.insert(*found);
+    return settings;
+}
+
 Instant restore_step_deadline(ClusterClient& target) {
     return target.world().now() + kRestoreStepTimeout;
 }
@@ -343,15 +354,20 @@ class Restoration {
         std::vector<client::NewTopic> marked = topics;
         for (client::NewTopic& topic : marked)
             topic.configs[std::string(kafka::kUnfinishedRestore)] = mark();
-        auto results = co_await admin_.create_topics(std::move(marked), soon());
-        // Apache Kafka and older Sealane brokers do not know the mark.
-        std::erase_if(topics, [&results](const client::NewTopic& topic) {
-            const Status& created = results.at(topic.name);
-            return created || !client::refuses_settings(created.error().code());
-        });
-        if (!topics.empty())
-            for (const auto& [name, created] : co_await admin_.create_topics(topics, soon()))
+        std::vector<client::NewTopic> tiered = marked;
+        for (std::size_t i = 0; i < tiered.size(); ++i)
+            tiered[i].configs.merge(tier_settings_while_loading(plan_.topics[i]));
+        auto results = co_await admin_.create_topics(std::move(tiered), soon());
+        // The target may lack a tier. Apache Kafka and older Sealane brokers do not know the mark.
+        for (std::vector<client::NewTopic>* const simpler : {&marked, &topics}) {
+            std::erase_if(*simpler, [&results](const client::NewTopic& topic) {
+                const Status& created = results.at(topic.name);
+                return created || !client::refuses_settings(created.error().code());
+            });
+            if (simpler->empty()) break;
+            for (const auto& [name, created] : co_await admin_.create_topics(*simpler, soon()))
                 results.at(name) = created;
+        }
         std::vector<const PlannedTopic*> existing;
         for (const PlannedTopic& topic : plan_.topics) {
             const Status& created = results.at(topic.name);
