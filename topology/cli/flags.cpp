@@ -55,6 +55,7 @@ DEFINE_bool(unclean, false, "elect an out-of-sync replica; acknowledged records 
 DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, and CONT resumes it");
 DEFINE_bool(tour, false, "run the tour's demo: seoul and busan feed the synchronous pair orders");
 DEFINE_bool(backup, false, "also back up korea, tokyo and the pair shop, each to a folder");
+DEFINE_bool(tier, false, "give each cluster tiered storage in a folder");
 DEFINE_string(
     time,
     "",
@@ -431,6 +432,7 @@ constexpr std::array kNames = {
     "tour",
     "automatic_failover",
     "backup",
+    "tier",
     "time",
     "topics",
     "as",

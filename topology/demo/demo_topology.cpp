@@ -284,6 +284,19 @@ links:
     return config::to_yaml(tree);
 }
 
+std::string with_demo_tiers(const std::string& shipped) {
+    config::Problems problems("ops/demo/topology.yaml");
+    Node tree = config::parse_yaml(shipped, problems);
+    if (tree.find("stores") == nullptr)
+        set_entry(tree, "stores", *config::parse_yaml("stores: []", problems).find("stores"));
+    for (Node& cluster : child(tree, "clusters")->items) {
+        const std::string store = "tier-" + cluster.find("name")->scalar;
+        set_entry(cluster, "tier", scalar_node(store));
+        child(tree, "stores")->items.push_back(config::parse_yaml("name: " + store, problems));
+    }
+    return config::to_yaml(tree);
+}
+
 Result<std::string> complete_topology(
     const std::string& text,
     const std::string& file_name,

@@ -17,6 +17,8 @@ namespace sealane::topology {
 [[nodiscard]] std::string shipped_automatic_topology();
 // One of those two with backups of korea, tokyo and the pair, in folders.
 [[nodiscard]] std::string with_demo_backups(const std::string& shipped);
+// A shipped topology in which each cluster has a tier in a folder.
+[[nodiscard]] std::string with_demo_tiers(const std::string& shipped);
 // ops/demo/tour.yaml, which has the names and roles of the manual.
 [[nodiscard]] std::string tour_topology();
 

@@ -6,6 +6,7 @@
 #include "topology/demo/demo_topology.hpp"
 #include "topology/model/data_directories.hpp"
 #include "topology/model/load.hpp"
+#include "topology/model/tier_store.hpp"
 #include "topology/plan/render.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -68,6 +69,7 @@ Status make_topology_file(DemoRun& run) {
     std::string text =
         run.options.automatic_failover ? shipped_automatic_topology() : shipped_topology();
     if (run.options.backup) text = with_demo_backups(text);
+    if (run.options.tier) text = with_demo_tiers(text);
     std::string name = "ops/demo/topology.yaml";
     if (run.options.tour) {
         name = "ops/demo/tour.yaml";
@@ -124,6 +126,13 @@ Status refuse_other_shape(const DemoRun& run) {
             "the demo in " + run.home.directory() +
                 " has no backup; remove it first: " + purge_command()
         );
+    const auto has_tier = [](const Cluster& cluster) { return cluster.tier.has_value(); };
+    if (run.options.tier && std::ranges::none_of(run.topology.clusters, has_tier))
+        return fail(
+            ErrorCode::kBadConfig,
+            "the demo in " + run.home.directory() +
+                " has no tiered storage; remove it first: " + purge_command()
+        );
     if (!run.options.brokers) return {};
     for (const Cluster& cluster : run.topology.clusters) {
         if (cluster.kind != ClusterKind::kSealane ||
@@ -139,6 +148,13 @@ Status refuse_other_shape(const DemoRun& run) {
     return {};
 }
 
+// Only the demo's own folders change their owner.
+Status make_store_folder(const DemoRun& run, const BackupStore& store, const DomainUser& user) {
+    const std::string& folder = store.access.url;
+    if (folder.contains("..") || !folder.starts_with(run.home.directory() + "/backups/")) return {};
+    return make_owned_directory(folder, user);
+}
+
 Status prepare_broker(DemoRun& run, const Cluster& cluster, const Broker& broker) {
     const std::size_t count = cluster.brokers.size();
     const std::string directory = run.home.broker_directory(cluster.name.value, broker.id, count);
@@ -148,6 +164,8 @@ Status prepare_broker(DemoRun& run, const Cluster& cluster, const Broker& broker
     SEALANE_CHECK(make_owned_directory(directory, user));
     for (const std::string& path : split_directories(run.topology.data_dir_of(cluster, broker)))
         SEALANE_CHECK(make_owned_directory(path, user));
+    if (const BackupStore* const store = find_tier_store(run.topology, cluster))
+        SEALANE_CHECK(make_store_folder(run, *store, user));
     SEALANE_TRY(
         const std::string config, render_broker(run.topology, cluster.name.value, broker.id)
     );
@@ -168,13 +186,9 @@ Status prepare_mirror(DemoRun& run, const std::string& domain) {
     const DomainUser user = demo_domain_user(run.topology, domain);
     SEALANE_CHECK(make_owned_directory(directory, user));
     SEALANE_CHECK(make_owned_directory(run.home.directory() + "/mirror-" + domain, user));
-    // Only the demo's own folders change their owner.
-    for (const BackupLink& link : run.topology.backups) {
-        const std::string& folder = run.topology.find_store(link.to.value)->access.url;
-        if (run.topology.domain_of(link.from.value) == domain && !folder.contains("..") &&
-            folder.starts_with(run.home.directory() + "/backups/"))
-            SEALANE_CHECK(make_owned_directory(folder, user));
-    }
+    for (const BackupLink& link : run.topology.backups)
+        if (run.topology.domain_of(link.from.value) == domain)
+            SEALANE_CHECK(make_store_folder(run, *run.topology.find_store(link.to.value), user));
     SEALANE_TRY(const std::string config, render_mirror(run.topology, domain));
     SEALANE_CHECK(write_text(directory + "/config.yaml", config));
     if (run.state.find(DemoProcess::Kind::kMirror, domain) == nullptr) {

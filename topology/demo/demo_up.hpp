@@ -17,6 +17,7 @@ struct DemoOptions {
     bool tls_only = false;
     bool automatic_failover = false;  // of the shipped topology's pair
     bool backup = false;              // adds backup links to the shipped topology
+    bool tier = false;                // gives each cluster of the shipped topology a tier
 };
 
 struct DemoRun {

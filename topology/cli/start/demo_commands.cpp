@@ -243,6 +243,36 @@ Task<Status> bring_up(
     co_return Status{};
 }
 
+Result<DemoOptions> asked_demo_options(const Invocation& asked) {
+    DemoOptions options;
+    if (asked.has("topology")) options.topology_file = asked.text("topology");
+    if (asked.has("brokers")) options.brokers = static_cast<std::int32_t>(asked.number("brokers"));
+    options.tls_only = asked.enabled("tls-only");
+    options.automatic_failover = asked.enabled("automatic-failover");
+    options.backup = asked.enabled("backup");
+    options.tour = asked.enabled("tour");
+    if (options.tour && (options.backup || options.topology_file))
+        return fail(ErrorCode::kBadConfig, "--tour cannot be combined with --backup or --topology");
+    if (options.backup && options.topology_file)
+        return fail(
+            ErrorCode::kBadConfig,
+            "--backup changes the shipped topology; in your own, add a link with `kind: backup`"
+        );
+    options.tier = asked.enabled("tier");
+    if (options.tier && (options.tour || options.topology_file))
+        return fail(
+            ErrorCode::kBadConfig,
+            "--tier changes the shipped topology; in another, give a cluster `tier: STORE`"
+        );
+    if (options.automatic_failover && options.topology_file)
+        return fail(
+            ErrorCode::kBadConfig,
+            "--automatic-failover changes the shipped topology; in your own, write `failover: "
+            "automatic`"
+        );
+    return options;
+}
+
 Task<ExitCode> up(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
@@ -255,35 +285,13 @@ Task<ExitCode> up(CommandContext context) {
     auto files = files_to_feed(context.invocation);
     if (!files) co_return refused(files.error());
     const Invocation& asked = context.invocation;
-    DemoOptions options;
-    if (asked.has("topology")) options.topology_file = asked.text("topology");
-    if (asked.has("brokers")) options.brokers = static_cast<std::int32_t>(brokers);
-    options.tls_only = asked.enabled("tls-only");
-    options.automatic_failover = asked.enabled("automatic-failover");
-    options.backup = asked.enabled("backup");
-    options.tour = asked.enabled("tour");
-    if (options.tour && (options.backup || options.topology_file)) {
-        print_error({ErrorCode::kBadConfig, "--tour cannot be combined with --backup or --topology"}
-        );
-        co_return ExitCode::kUsage;
-    }
-    if (options.backup && options.topology_file) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "--backup changes the shipped topology; in your own, add a link with `kind: backup`"}
-        );
-        co_return ExitCode::kUsage;
-    }
-    if (options.automatic_failover && options.topology_file) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "--automatic-failover changes the shipped topology; in your own, write `failover: "
-             "automatic`"}
-        );
+    auto options = asked_demo_options(asked);
+    if (!options) {
+        print_error(options.error());
         co_return ExitCode::kUsage;
     }
     Progress progress(asked.enabled("quiet"));
-    DemoRun run{context.operation(), std::move(options), demo_home(asked), progress, {}, {}};
+    DemoRun run{context.operation(), *std::move(options), demo_home(asked), progress, {}, {}};
     const auto lock = co_await lock_demo(context.world, run.home);
     if (!lock) co_return refused(lock.error());
     const std::string how_to_stop = "logs are below " + run.home.directory() +
@@ -475,7 +483,14 @@ std::vector<CommandSpec> demo_commands() {
                     "user of this machine\n"
                     "can read and write every domain; --tls-only omits it.",
          .flags =
-             {"tour", "brokers", "feed", "tls-only", "automatic-failover", "backup", "topology"},
+             {"tour",
+              "brokers",
+              "feed",
+              "tls-only",
+              "automatic-failover",
+              "backup",
+              "tier",
+              "topology"},
          .body = up},
         {.words = "demo status",
          .arguments = "",
