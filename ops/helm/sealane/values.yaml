@@ -50,6 +50,15 @@ sasl:
   # For PLAIN: a Secret whose key `users` holds the users file.
   plainUsersSecret: ""
 
+# Tiered storage. Other sealane.tier.* settings, such as the region, go into `config`.
+tier:
+  url: ""  # s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or az://ACCOUNT/CONTAINER/PREFIX
+  # A Secret with `key`, unless `encrypt` is false, and `credentials`, unless `config` has sealane.tier.auth.method.
+  secretName: ""
+  encrypt: true
+  # An existing account for the brokers' workload identity.
+  serviceAccount: ""
+
 # A Service for each broker, for clients outside Kubernetes.
 external:
   enabled: false

@@ -1,3 +1,11 @@
+{{/* The entries of the tier's Secret that brokers read, separated by spaces. */}}
+{{- define "sealane.tierFiles" -}}
+{{- $tier := .Values.tier | default dict -}}
+{{- if $tier.url -}}
+{{- list (ternary "key" "" (dig "encrypt" true $tier)) (ternary "" "credentials" (hasKey .Values.config "sealane.tier.auth.method")) | compact | join " " -}}
+{{- end -}}
+{{- end }}
+
 {{/* The file of all brokers, for a release whose values were not rendered from a topology. */}}
 {{- define "sealane.brokerConfig" -}}
 {{- $tls := .Values.tls -}}
@@ -67,6 +75,15 @@ listeners:
       plain.users.file: sasl/users
       {{- end }}
     {{- end }}
+{{- end }}
+{{- with (.Values.tier | default dict).url }}
+sealane.tier.url: {{ quote . }}
+{{- end }}
+{{- range include "sealane.tierFiles" . | splitList " " | compact }}
+{{- if not $.Values.tier.secretName }}
+{{- fail (printf "set tier.secretName to a Secret with the entry %s" .) }}
+{{- end }}
+sealane.tier.{{ . }}.file: tier/{{ . }}
 {{- end }}
 {{- range $key, $value := omit .Values.config "super.users" }}
 {{- if and (kindIs "float64" $value) (ge (float64 $value) 9007199254740992.0) }}

@@ -4,7 +4,11 @@
 {{- $rendered := .Values.rendered }}
 {{- $files := dict }}
 {{- $config := "" }}
+{{- $tier := .Values.tier | default dict }}
 {{- if $rendered.configs }}
+{{- if $tier.url }}
+{{- fail "remove tier.url: give the cluster a tier in the topology, and rerun sealane topology render" }}
+{{- end }}
 {{- range $id := untilStep (int .Values.firstNodeId) (int (include "sealane.endId" .)) 1 }}
 {{- $text := get $rendered.configs (toString $id) | required (printf "the topology has no broker %d: add it there and rerun sealane topology render" $id) }}
 {{- $text = include "sealane.bound" (list $ $text) }}
@@ -76,8 +80,10 @@ spec:
           labelSelector:
             matchLabels: {{- include "sealane.selector" $component | nindent 14 }}
         {{- end }}
+      {{- with $tier.serviceAccount | default (ternary $name "" (eq .Values.rack.source "node")) }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       {{- if eq .Values.rack.source "node" }}
-      serviceAccountName: {{ $name }}
       initContainers:
         - name: read-zone
           {{- include "sealane.container" . | nindent 10 }}
@@ -151,6 +157,9 @@ spec:
               {{- end }}
               {{- with .Values.sasl.plainUsersSecret }}
               - secret: {name: {{ quote . }}, items: [{key: users, path: sasl/users}]}
+              {{- end }}
+              {{- range include "sealane.tierFiles" . | splitList " " | compact }}
+              - secret: {name: {{ quote $tier.secretName }}, items: [{key: {{ . }}, path: tier/{{ . }}}]}
               {{- end }}
         {{- if eq .Values.rack.source "node" }}
         - {name: rack, emptyDir: {}}

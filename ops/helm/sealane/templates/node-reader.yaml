@@ -23,5 +23,5 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ (.Values.tier | default dict).serviceAccount | default $name | quote }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}
