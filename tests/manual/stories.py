@@ -26,6 +26,7 @@ CLIENTS = "ops/docs/start/connect-clients.md"
 DEPLOY = "ops/docs/cluster/deploy.md"
 SCALE = "ops/docs/cluster/scale.md"
 UPGRADES = "ops/docs/cluster/rolling-upgrades.md"
+TIERED = "ops/docs/cluster/tiered-storage.md"
 SECURITY = "ops/docs/cluster/security.md"
 ADMINISTRATION = "ops/docs/cluster/administration.md"
 MONITORING = "ops/docs/cluster/monitoring.md"
@@ -178,6 +179,33 @@ def backup(reader):
     reader.expect(restore, "The primary's backup for that time is vault-shop.korea.")
     reader.expect("sealane topic consume shop.carts.restored --count=2 --cluster=korea", "first", "second")
     reader.until("sealane backup drill vault-shop", r"PASSED.*vault-shop.tokyo[\s\S]*PASSED.*vault-shop.korea")
+
+
+@story(TIERED, by_name=True)
+def tiered_storage(reader):
+    reader.follow(TIERED)
+    tiered = "-p 1 -c remote.storage.enable=true -c local.retention.ms=1s"
+    reader.do(f"sealane topic create shop.history --pair=shop {tiered} && seq 100 | sealane topic produce shop.history --pair=shop")
+    for cluster in "tokyo", "korea":
+        reader.until(f"sealane topic describe shop.history --cluster={cluster} --output=json", r'"local_start": *100\b')
+    reader.do("sealane switchover shop korea --yes")
+    reader.expect("sealane topic consume shop.history --pair=shop --count=100", "1", "100")
+
+
+@story(by_name=True)
+def tiered_history(reader):
+    """An aggregate's topic is tiered at the target, and its backup restores into another tier."""
+    reader.do("sealane demo up --tier --backup")
+    reader.do("sealane topic create logs.old -p 1 --cluster=seoul && seq 100 | sealane topic produce logs.old --cluster=seoul")
+    reader.expect("sealane topic consume logs.old --cluster=korea --count=100", "100")
+    reader.do("sealane topic set logs.old remote.storage.enable=true local.retention.ms=1s --cluster=korea")
+    all_tiered = r'"local_start": *10\d\b'  # an aggregate also has the link's markers
+    reader.until("sealane topic describe logs.old --cluster=korea --output=json", all_tiered)
+    restore = "sealane backup restore vault --topics=logs.old --as=copy"
+    reader.until(f"{restore} --cluster=korea </dev/null", r"logs.old +copy +1 +10\d ")
+    reader.do(f"{restore} --cluster=busan --yes")
+    reader.until("sealane topic describe copy --cluster=busan --output=json", all_tiered)
+    reader.expect("sealane topic consume copy --cluster=busan --count=100", "1", "100")
 
 
 @story(parts={RECOVERY: ["Move a whole site"]})
