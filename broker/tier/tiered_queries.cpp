@@ -1,6 +1,7 @@
 // Reads and searches that may need both tiers. Below the local start they go to the catalogue.
 
 #include "broker/tier/tiered_partition.hpp"
+#include "common/base/coverage_marks.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/endian.hpp"
 
@@ -58,6 +59,7 @@ Task<Result<DownloadedWindow>> TieredPartition::download(
     SEALANE_CO_TRY(const TieredLog tiered, co_await open_up_to(request.from + 1));
     SEALANE_CO_TRY(TieredBatches records, co_await tiered.read(request, place));
     SEALANE_CO_CHECK(check_open());
+    SEALANE_MARK("fetch-from-tier");
     const Offset decided_to = partition_.last_stable();
     auto aborted = co_await find_aborted({request.from, records.next});
     // A reader of uncommitted records does not need them, and the others then search by themselves.

@@ -16,6 +16,8 @@ class Applications {
 
     // Starts the schema registries of the places that have none yet.
     void start_registries();
+    // Enables tiered storage for the topic wherever the layout has a tier, from now on.
+    void start_tiering();
     // All sites write a record for each key, at the same time. Returns the sites that have failed.
     std::set<std::string> write();
     // The site no longer has to keep its records from `first` on.
@@ -62,6 +64,7 @@ class Applications {
     bool is_member_stopping_ = false;
     bool has_member_positions_ = false;
     std::unique_ptr<SimProcess> member_;
+    std::map<std::string, std::unique_ptr<SimProcess>> tier_enablers_;  // by cluster
 };
 
 }  // namespace sealane::simulation::deployments

@@ -12,6 +12,7 @@ void Deployment::apply() {
     shell.save_topology(file);
     machines.say("APPLY");
     applications.start_registries();
+    applications.start_tiering();
     applied = machines.apply(file, shell.directory());
     if (applied) return;
     if (applied.error().code() == ErrorCode::kBadConfig)

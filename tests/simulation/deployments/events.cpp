@@ -66,6 +66,12 @@ Subjects any_replaceable_region(const Layout& layout) {
     });
 }
 
+Subjects any_tiered_cluster(const Layout& layout) {
+    Subjects names = layout.clusters();
+    std::erase_if(names, [&layout](const std::string& name) { return !layout.has_tier(name); });
+    return names;
+}
+
 Subjects the_group(const Layout&) {
     return {kGroup};
 }
@@ -102,6 +108,20 @@ void network_outage(Deployment& deployment, const std::string& cluster) {
     deployment.machines.disconnect(cluster);
     check_during_fault(deployment);
     deployment.machines.reconnect_all();
+}
+
+// Consumers cannot read old records meanwhile, so only the writes are judged before it ends.
+void tier_outage(Deployment& deployment, const std::string& cluster) {
+    Disk::Faults& bucket = deployment.machines.tier_volume(cluster)->faults;
+    for (bool* fault : {&bucket.hangs, &bucket.write_fails}) {
+        *fault = true;
+        deployment.wait(8s);
+        for (const std::string& site : deployment.applications.write())
+            deployment.report("failed-write", site + " refuses records while a bucket fails");
+        deployment.wait(3s);
+        *fault = false;
+    }
+    deployment.wait(3s);
 }
 
 void rebuild_cluster(Deployment& deployment, const std::string& cluster) {
@@ -440,6 +460,7 @@ constexpr EventKind kEventKinds[] = {
      "pair=first-region",
      any_site,
      restore_during_failover<SiteAtRejoin::kOff>},
+    {"tier-outage", 0, "tier", any_tiered_cluster, tier_outage},  // plan.cpp expects it last
 };
 
 }  // namespace

@@ -117,6 +117,11 @@ std::vector<std::string> Layout::hosts(const std::string& cluster) const {
     return all;
 }
 
+bool Layout::has_tier(const std::string& cluster) const {
+    const Place& place = place_of(cluster);
+    return choices.has("tier") && !place.is_kafka && !place.topic.empty();
+}
+
 std::map<std::string, std::string> Layout::topic_settings() const {
     if (!choices.has("cleanup")) return {};
     // The cleaner runs several times within a simulated run.

@@ -69,6 +69,7 @@ struct Layout {
     [[nodiscard]] std::vector<std::string> broker_hosts(const std::string& cluster) const;
     [[nodiscard]] std::vector<std::string> mirror_hosts(const std::string& cluster) const;
     [[nodiscard]] std::vector<std::string> hosts(const std::string& cluster) const;
+    [[nodiscard]] bool has_tier(const std::string& cluster) const;
     [[nodiscard]] std::map<std::string, std::string> topic_settings() const;
 
     Choices choices;

@@ -4,6 +4,7 @@
 #include "mirror/app/config_file.hpp"
 #include "tests/simulation/deployments/topology_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "topology/deploy/clusters/cluster_contents.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/render.hpp"
@@ -67,7 +68,11 @@ Status Machines::apply(const std::string& file, const std::string& directory) {
             );
             if (runs_with(host, text)) continue;
             SEALANE_TRY(auto config, broker::parse_broker_config(text, host));
-            install(host, text, broker_program(std::move(config)));
+            if (layout_.has_tier(cluster)) configure_tier(config);
+            SimProcess::Factory program = broker_program(std::move(config));
+            if (layout_.has_tier(cluster))
+                program = with_tier_volume(std::move(program), tier_volume(cluster));
+            install(host, text, std::move(program));
             has_started = true;
         }
     if (std::exchange(has_started, false)) simulator_.run_for(kApplyStep);
@@ -97,6 +102,12 @@ SimProcess& Machines::server(const std::string& host) {
     if (!one.process)
         one.process = std::make_unique<SimProcess>(simulator_, network_, host, program);
     return *one.process;
+}
+
+const std::shared_ptr<Disk>& Machines::tier_volume(const std::string& cluster) {
+    std::shared_ptr<Disk>& volume = tier_volumes_[cluster];
+    if (!volume) volume = make_tier_volume();
+    return volume;
 }
 
 bool Machines::runs_with(const std::string& host, const std::string& config) {

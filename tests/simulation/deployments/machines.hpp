@@ -40,6 +40,7 @@ class Machines {
     void cut_between(const std::string& cluster, const std::string& other);
     void reconnect_all();
     [[nodiscard]] Disk& disk(const std::string& host) { return server(host).disk(); }
+    [[nodiscard]] const std::shared_ptr<Disk>& tier_volume(const std::string& cluster);
 
     // The work ends, as in a crash, when its process is destroyed.
     [[nodiscard]] std::unique_ptr<SimProcess> start(std::string host, Work work);
@@ -62,7 +63,8 @@ class Machines {
     const Layout& layout_;
     Simulator simulator_;
     SimNetwork network_;
-    std::shared_ptr<Disk> backups_ = std::make_shared<Disk>();  // outlasts the loss of any host
+    std::shared_ptr<Disk> backups_ = std::make_shared<Disk>();   // outlasts the loss of any host
+    std::map<std::string, std::shared_ptr<Disk>> tier_volumes_;  // by cluster; likewise
     std::map<std::string, Server> servers_;
     std::set<std::string> off_;
 };

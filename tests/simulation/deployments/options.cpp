@@ -54,6 +54,8 @@ std::span<const Option> option_table() {
                   {"narrow", "bandwidth: 4KiB/s, connections: 1, queue_bytes: 1MiB"},
                   {"lingering", "linger: 500ms, compression: false"}}, "", kEditable},
         {"standby", {{"no"}, {"yes", "standby: true"}}, "", kEditable},
+        // Every Sealane cluster keeps the topic in a bucket of its own.
+        {"tier", {{"no"}, {"yes"}}, "cleanup=delete"},
     };
     // clang-format on
     return table;

@@ -16,6 +16,7 @@ Choices draw_choices(Rng& rng) {
     while (true) {
         Choices choices;
         for (const Option& option : option_table()) {
+            if (option.name == "tier") continue;
             const bool is_drawn = option.needs.empty()
                                       ? rng.chance(tenths, 10)
                                       : choices.meets(option.needs) && rng.chance(1, 2);
@@ -44,6 +45,22 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
             return layout.place_of(cluster).tier == Tier::kRegion;
         });
     return subjects;
+}
+
+// The last kind is the tier's outage.
+const EventKind& draw_event_kind(Rng& rng) {
+    return event_table()[rng.below(event_table().size() - 1)];
+}
+
+// These draws come last, so that the rest of a seed's plan does not depend on them.
+void draw_tier(Rng& rng, Plan& plan) {
+    if (plan.choices.has("cleanup") || !rng.chance(2, 5)) return;
+    plan.choices.set("tier=yes");
+    if (!rng.chance(1, 2)) return;
+    const EventKind& outage = event_table().back();
+    const std::vector<std::string> subjects = next_subjects(plan, outage);
+    const Event event{std::string(outage.name), subjects[rng.below(subjects.size())]};
+    plan.events.insert(plan.events.begin() + rng.between(0, std::ssize(plan.events)), event);
 }
 
 bool read_option_line(std::string_view assignment, Plan& plan) {
@@ -85,18 +102,25 @@ Plan draw_plan(std::uint64_t seed) {
     Plan plan{draw_choices(rng), {}};
     // Events that need certain options would otherwise be rare beside the other options.
     if (rng.chance(1, 2)) {
-        const EventKind& first = event_table()[rng.below(event_table().size())];
+        const EventKind& first = draw_event_kind(rng);
         while (next_subjects(plan, first).empty()) plan.choices = draw_choices(rng);
         const std::vector<std::string> subjects = next_subjects(plan, first);
         plan.events.push_back({std::string(first.name), subjects[rng.below(subjects.size())]});
     }
     for (const std::size_t count = 2 + rng.below(3); plan.events.size() < count;) {
-        const EventKind& kind = event_table()[rng.below(event_table().size())];
+        const EventKind& kind = draw_event_kind(rng);
         if (!rng.chance(kind.weight, kEventWeightMax)) continue;
         const std::vector<std::string> subjects = next_subjects(plan, kind);
         if (subjects.empty()) continue;
         plan.events.push_back({std::string(kind.name), subjects[rng.below(subjects.size())]});
     }
+    draw_tier(rng, plan);
+    return plan;
+}
+
+Plan with_tier(Plan plan) {
+    plan.choices.set("cleanup=delete");
+    plan.choices.set("tier=yes");
     return plan;
 }
 

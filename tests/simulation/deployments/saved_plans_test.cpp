@@ -1,6 +1,7 @@
 // Explicit plans, which stay the same when the generator's tables change.
 #include "common/base/text.hpp"
 #include "tests/simulation/deployments/run.hpp"
+#include "tests/simulation/regressions/expected_mark.hpp"
 
 #include <gtest/gtest.h>
 
@@ -275,6 +276,19 @@ TEST(SavedDeployments, ARejoinSavesWhatARestoredSiteHasLost) {
             const std::string plan = concat("pair=first-region; ", options, event, " store1");
             EXPECT_EQ(expect_promises_kept(plan).notes, "salvaged") << plan;
         }
+}
+
+TEST(SavedDeployments, ATieredPairFailsOverAndRejoins) {
+    const ExpectedMark read("fetch-from-tier");
+    const std::string plan = "pair=first-region; tier=yes; restore-in-failover store1";
+    EXPECT_EQ(expect_promises_kept(plan).notes, "salvaged");
+}
+
+TEST(SavedDeployments, AGroupMovesBetweenTieredRegionsAfterARebuild) {
+    const ExpectedMark read("fetch-from-tier");
+    expect_promises_kept(
+        "regions=2; groups-links=yes; tier=yes; tier-outage east; rebuild west; move billing"
+    );
 }
 
 TEST(SavedDeployments, ReplayExactly) {

@@ -11,6 +11,7 @@
 #include "tests/simulation/scenario/regions.hpp"
 #include "tests/simulation/scenario/replicated_cluster.hpp"
 #include "tests/simulation/scenario/replicated_pair.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "tests/simulation/scenario/transactional_cluster.hpp"
 
 #include <charconv>
@@ -190,7 +191,9 @@ std::vector<std::string> describe(const RunRequest& request) {
 
 ScenarioResult run_here(const RunRequest& request) {
     choose_mutant(request.mutant);
+    const TierReadCount tier_reads;
     ScenarioResult result = run_once(request);
+    tier_reads.add_to(result.notes);
     if (!request.twice) return result;
     RunRequest again = request;
     again.options.verbose = false;

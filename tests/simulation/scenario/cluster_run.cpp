@@ -3,6 +3,7 @@
 #include "tests/checker/history_checks.hpp"
 #include "tests/checker/report.hpp"
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 
 #include <algorithm>
 
@@ -35,7 +36,12 @@ ClusterRun::ClusterRun(
     };
     watch_.was_hurt = [this](std::string_view host) { return faults_.hurt(std::string(host)); };
     for (const NodePlan& node : plan_.nodes) {
-        servers.push_back(make_process(node.host, broker_program(node.config)));
+        SimProcess::Factory program = broker_program(node.config);
+        if (node.config.tier.has_store()) {
+            if (!tier_volume_) tier_volume_ = make_tier_volume();
+            program = with_tier_volume(std::move(program), tier_volume_);
+        }
+        servers.push_back(make_process(node.host, std::move(program)));
         nodes_.push_back(servers.back().get());
         if (lying_disks) nodes_.back()->disk().lies_about = "/t";
     }
@@ -172,6 +178,20 @@ void ClusterRun::start_actions() {
         admin_program(plan_, std::move(for_admin), recording_, admin_)
     );
     administrator_->start();
+    if (tier_volume_ && !plan_.faults.empty()) disturb_tier();
+}
+
+// The bucket hangs or refuses writes in a quarter of the time.
+void ClusterRun::disturb_tier() {
+    Rng& rng = simulator_.rng();
+    Disk::Faults& faults = tier_volume_->faults;
+    const bool fails = !faults_.healed() && rng.chance(1, 4);
+    faults.hangs = fails && rng.chance(1, 2);
+    faults.write_fails = fails && !faults.hangs;
+    if (fails) simulator_.trace().line(simulator_.now(), "scenario", "FAULT of the tier's bucket");
+    if (faults_.healed()) return;
+    const std::chrono::milliseconds time(rng.between(500, 5'000));
+    simulator_.schedule(simulator_.now() + time, [this] { disturb_tier(); });
 }
 
 // One node after the other; the next when all is well again, or after a while.

@@ -96,6 +96,7 @@ class ClusterRun {
         SimProcess::Factory program,
         const std::vector<Instant>& ends
     );
+    void disturb_tier();
     void restart_next(std::size_t i);
     void wait_then_restart(std::size_t i, Instant at, Instant limit);
 
@@ -104,6 +105,7 @@ class ClusterRun {
     FaultInjector& faults_;
     ReplicatedPlan plan_;
     std::vector<SimProcess*> nodes_;
+    std::shared_ptr<Disk> tier_volume_;  // null without a tier
     ClusterView view_;
     Recording recording_;
     checker::ClusterFacts facts_;

@@ -94,7 +94,7 @@ std::optional<NodeView> ClusterView::look_at(std::size_t i) {
              partition->leads(),
              partition->high_watermark(),
              partition->log_end(),
-             partition->log_start(),
+             partition->local_start().offset,
              broker::is_internal_topic(id.topic) ? partition->log().rewritten_end() : Offset(0),
              {}}
         );

@@ -20,8 +20,8 @@ struct ReplicaView {
     bool leads = false;
     Offset high_watermark = kNoOffset;
     Offset end = kNoOffset;
-    Offset start = kNoOffset;
-    Offset thinned_to;  // by compaction
+    Offset start = kNoOffset;  // of the records on its disk
+    Offset thinned_to;         // by compaction
     std::vector<checker::EpochMark> epochs;
 };
 

@@ -1,5 +1,6 @@
 #include "tests/simulation/scenario/replicated_cluster.hpp"
 
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "tests/simulation/scenario/single_cluster_run.hpp"
 
 namespace sealane::simulation {
@@ -11,6 +12,7 @@ ReplicatedPlan plan_of(std::uint64_t seed, const ScenarioOptions& options) {
     planning.faults = options.faults;
     planning.outages = options.outages;
     ReplicatedPlan plan = draw_replicated_plan(seed, plan_start(), planning);
+    if (options.tier) add_tier(plan, seed);
     plan.omit(Omissions::parse(options.without).value_or(Omissions{}));
     return plan;
 }

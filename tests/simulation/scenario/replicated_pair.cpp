@@ -6,6 +6,7 @@
 #include "tests/simulation/scenario/cluster_run.hpp"
 #include "tests/simulation/scenario/observers.hpp"
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 
 #include <algorithm>
 
@@ -70,6 +71,7 @@ PairPlan plan_of(std::uint64_t seed, const ScenarioOptions& options) {
     faults.insert(faults.end(), plan.target.faults.begin(), plan.target.faults.end());
     plan.target.faults.clear();
     plan.source.until = std::max(plan.source.until, plan.target.until);
+    if (options.tier) add_tier(plan.source, seed);
     plan.source.omit(Omissions::parse(options.without).value_or(Omissions{}));
     return plan;
 }

@@ -33,6 +33,7 @@ struct ScenarioOptions {
     // the checks are worth nothing.
     bool lying_disks = false;
     bool outages = false;   // the outages scenario, of the replicated one's making
+    bool tier = false;      // topics that are not compacted have tiered storage
     int brokers = 0;        // of a replicated cluster; 0: drawn
     std::string without;    // parts of the plan that are left out (Omissions)
     std::string accidents;  // the kinds that the accidents scenario draws from; empty: all

@@ -1,6 +1,7 @@
 #include "tests/simulation/scenario/transactional_cluster.hpp"
 
 #include "tests/checker/report.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "tests/simulation/scenario/single_cluster_run.hpp"
 #include "tests/simulation/scenario/transactional_clients.hpp"
 
@@ -65,6 +66,7 @@ Plans plans_of(std::uint64_t seed, const ScenarioOptions& options) {
     Plans plans{draw_replicated_plan(seed, plan_start(), planning), {}};
     Rng rng(seed ^ 0x7478'6e73ULL);
     draw_transactions(rng, plan_start(), plans);
+    if (options.tier) add_tier(plans.cluster, seed);
     plans.cluster.omit(Omissions::parse(options.without).value_or(Omissions{}));
     return plans;
 }

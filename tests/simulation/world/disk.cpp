@@ -107,7 +107,8 @@ Disk& Disk::at(const std::string& path) {
 }
 
 void Disk::crash(Rng& rng) {
-    for (const auto& [point, disk] : mounts) disk->crash(rng);
+    for (const auto& [point, disk] : mounts)
+        if (!disk->is_remote) disk->crash(rng);
     // Journaling file systems replay name changes in order: a prefix survives.
     const std::size_t survive = whole_renames(rng.below(unsynced_.size() + 1));
     std::vector<NameChange> kept = std::move(unsynced_);

@@ -96,6 +96,7 @@ class Disk {
 
     // Further disks of the host, by mount point. They lose power together with this one.
     std::map<std::string, std::shared_ptr<Disk>> mounts;
+    bool is_remote = false;   // another machine serves it, so it does not lose power with a host
     std::uint64_t calls = 0;  // that the host's process has begun on this disk
 
     // Mounts a new, empty disk. A disk that was there must outlive the process's open files.
