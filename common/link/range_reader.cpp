@@ -14,6 +14,8 @@ namespace {
 constexpr std::size_t kSharedFetchBytes = 8U << 20U;
 constexpr std::size_t kLeastSharedFetch = 64U << 10U;
 constexpr std::int16_t kLastFetchByName = 12;
+// A fetch from tiered storage is empty until the broker has downloaded the records.
+constexpr Duration kWaitForDownload = 200ms;
 
 // A long read holds about 24 MiB at most, and a short one a single response.
 ConsumerOptions options_of_range(Isolation isolation, bool is_long) {
@@ -30,6 +32,7 @@ struct SingleFetch {
     Offset offset;
     Isolation isolation;
     bool is_one_batch = false;
+    Duration max_wait{};
 };
 
 Task<Result<FetchedPartition>> fetch_once(
@@ -41,8 +44,8 @@ Task<Result<FetchedPartition>> fetch_once(
         co_await cluster.connection(leader.broker, Lane::kFetch, world.now() + timeout)
     );
     kafka::FetchRequest request;
-    request.max_wait_ms = 0;
-    request.min_bytes = 0;
+    request.max_wait_ms = static_cast<std::int32_t>(to_ms(what.max_wait));
+    request.min_bytes = request.max_wait_ms > 0 ? 1 : 0;
     request.max_bytes = static_cast<std::int32_t>(
         std::max(kLeastSharedFetch, kSharedFetchBytes / (connection->open_requests() + 2))
     );
@@ -66,6 +69,7 @@ Task<Result<FetchedPartition>> fetch_once(
     SEALANE_CO_TRY(const auto response, raw.decode<kafka::FetchResponse>());
     if (response.responses.empty() || response.responses.front().partitions.empty())
         co_return fail(ErrorCode::kMalformed, "the response lacks the partition");
+    const auto& data = response.responses.front().partitions.front();
     FetchPositions position;
     position.assign(what.partition, StartAt::at(what.offset));
     auto fetched = position.take(
@@ -74,8 +78,12 @@ Task<Result<FetchedPartition>> fetch_once(
          leader.epoch,
          kNoLeaderEpoch,
          position.generation(what.partition)},
-        response.responses.front().partitions.front()
+        data
     );
+    const Offset end =
+        what.isolation == Isolation::kReadCommitted ? data.last_stable_offset : data.high_watermark;
+    if (!fetched && data.error_code == ErrorCode::kNone && what.offset < end)
+        co_return fail(ErrorCode::kRequestTimedOut, "the broker has not loaded the records yet");
     if (!fetched) co_return fail(ErrorCode::kBusy, "the records cannot be read yet");
     if (fetched->error) co_return fail(*fetched->error);
     fetched->topic_id = leader.topic_id;
@@ -133,11 +141,14 @@ Task<Result<FetchedPartition>> fetch_batch(
     Isolation isolation,
     Duration timeout
 ) {
-    SEALANE_CO_TRY(
-        const Leader leader, co_await cluster.leader(partition, cluster.world().now() + timeout)
-    );
-    auto fetched =
-        co_await fetch_once(cluster, leader, {partition, offset, isolation, true}, timeout);
+    const Instant deadline = cluster.world().now() + timeout;
+    SEALANE_CO_TRY(const Leader leader, co_await cluster.leader(partition, deadline));
+    SingleFetch what{partition, offset, isolation, true};
+    auto fetched = co_await fetch_once(cluster, leader, what, timeout);
+    what.max_wait = std::min(kWaitForDownload, timeout / 2);
+    while (!fetched && fetched.error().code() == ErrorCode::kRequestTimedOut &&
+           cluster.world().now() < deadline)
+        fetched = co_await fetch_once(cluster, leader, what, timeout);
     if (!fetched && fetched.error().code() != ErrorCode::kBusy &&
         is_retriable(fetched.error().code()))
         cluster.leader_changed(partition);
