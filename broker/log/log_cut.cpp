@@ -232,12 +232,15 @@ void PartitionLog::Inner::note_log_start(Offset start) {
     log_start = std::max(log_start, start);
     epochs_dirty |= epochs.truncate_from_start(log_start);
     if (start > local_start) note_local_start(start);
+    for (LogState* state : opening.states) state->log_starts_at(log_start);
 }
 
 void PartitionLog::Inner::note_local_start(Offset start) {
     local_start = start;
     trust_to(start);
-    for (LogState* state : opening.states) state->log_starts_at(start);
+    // The tier has the older entries, and a state still needs what explains them.
+    for (LogState* state : opening.states)
+        if (History* const history = state->history()) history->log_starts_at(start);
 }
 
 std::size_t PartitionLog::Inner::sealed_below(Offset offset) const {

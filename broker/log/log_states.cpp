@@ -99,7 +99,9 @@ Task<Result<Offset>> PartitionLog::Inner::restore_snapshot(
     const Offset at = co_await load_newest_snapshot(state, candidates, drain);
     // A repair may bring lost segments back.
     const bool awaits_repair = lacks_first_segments && !SEALANE_MUTANT("repair-forgets-aborts");
-    state.log_starts_at(awaits_repair ? bounds.local_start : local_start);
+    const Offset start = awaits_repair ? bounds.local_start : local_start;
+    state.log_starts_at(std::min(start, log_start));
+    if (state.history() != nullptr) state.history()->log_starts_at(start);
     SEALANE_CO_CHECK(co_await forget_purged_aborts(state));
     co_await drain();
     if (has_drained && std::ranges::count(candidates, at) > 0)

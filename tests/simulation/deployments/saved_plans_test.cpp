@@ -291,6 +291,10 @@ TEST(SavedDeployments, AGroupMovesBetweenTieredRegionsAfterARebuild) {
     );
 }
 
+TEST(SavedDeployments, ATieredRegionRemembersWhatARestoredSiteHasLost) {
+    expect_promises_kept("tier=yes; restore store1");
+}
+
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
     EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);
