@@ -43,9 +43,7 @@ DECLARE_int64(brokers);
 DEFINE_uint32(shards, 0, "of every process; 0: one to four, by the seed");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
-DEFINE_bool(
-    tier, false, "with replicated, outages, transactional, pair or deployments: use tiered storage"
-);
+DEFINE_bool(tier, false, "use tiered storage, in the scenarios that README.md lists");
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
 DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");

@@ -1,11 +1,11 @@
 #include "tests/simulation/deployments/applications.hpp"
 
 #include "common/base/text.hpp"
-#include "common/client/admin.hpp"
 #include "common/client/group_consumer.hpp"
 #include "common/client/producer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "tests/simulation/deployments/values.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 
 #include <algorithm>
 
@@ -34,23 +34,6 @@ client::ClientOptions application_options(const Layout& layout, const Place& pla
     return options;
 }
 
-// The topic may appear at any time, and links do not replicate this setting.
-Task<void> keep_tier_enabled(SimWorld& world, client::ClientOptions options, std::string topic) {
-    const client::ConfigResource resource{.name = std::move(topic)};
-    const client::ConfigChange enable{.key = "remote.storage.enable", .value = "true"};
-    while (true) {
-        client::ClusterClient cluster(world, options);
-        client::Admin admin(cluster);
-        const auto settings = co_await admin.describe_configs(resource, world.now() + 1s);
-        if (settings && settings->at(enable.key).value != enable.value) {
-            const Status done = co_await admin.alter_configs(resource, {enable}, world.now() + 1s);
-            if (!done) world.log("tiering").info("it is refused", {{"error", done.error()}});
-        }
-        co_await cluster.stop();
-        co_await world.sleep(2s);
-    }
-}
-
 }  // namespace
 
 void Applications::start_registries() {
@@ -72,7 +55,7 @@ void Applications::start_tiering() {
         alone.clusters = {cluster};
         tier_enablers_[cluster] =
             machines_.start("tiering-" + cluster, [this, alone](SimWorld& world) {
-                return keep_tier_enabled(world, application_options(layout_, alone), alone.topic);
+                return keep_tier_enabled(world, application_options(layout_, alone));
             });
     }
 }

@@ -16,7 +16,7 @@ class Applications {
 
     // Starts the schema registries of the places that have none yet.
     void start_registries();
-    // Enables tiered storage for the topic wherever the layout has a tier, from now on.
+    // Enables tiered storage for the topics wherever the layout has a tier, from now on.
     void start_tiering();
     // All sites write a record for each key, at the same time. Returns the sites that have failed.
     std::set<std::string> write();

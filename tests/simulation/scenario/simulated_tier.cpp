@@ -2,10 +2,46 @@
 
 #include "common/base/coverage_marks.hpp"
 #include "common/base/text.hpp"
+#include "common/client/admin.hpp"
 
 namespace sealane::simulation {
 namespace {
+
+using runtime::Task;
+
 constexpr const char* kTierFolder = "/bucket";
+
+Task<Status> enable_tier(client::ClusterClient& cluster) {
+    const Instant deadline = cluster.world().now() + 2s;
+    const client::ConfigChange enable{.key = "remote.storage.enable", .value = "true"};
+    client::Admin admin(cluster);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    for (const client::TopicInfo& topic : topics) {
+        if (topic.name.starts_with("__")) continue;
+        const client::ConfigResource resource{.name = topic.name};
+        SEALANE_CO_TRY(auto settings, co_await admin.describe_configs(resource, deadline));
+        if (settings["cleanup.policy"].value != "delete" || settings[enable.key].value == "true")
+            continue;
+        if (const Status done = co_await admin.alter_configs(resource, {enable}, deadline); !done)
+            cluster.world().log("tiering").info("failed", {{"error", done.error().in(topic.name)}});
+    }
+    co_return Status{};
+}
+
+class TierEnablerProgram final : public Program {
+ public:
+    TierEnablerProgram(SimWorld& world, client::ClientOptions options)
+        : world_(world), options_(std::move(options)) {}
+    Task<Status> run() override {
+        co_await keep_tier_enabled(world_, options_);
+        co_return Status{};
+    }
+
+ private:
+    SimWorld& world_;
+    client::ClientOptions options_;
+};
+
 }  // namespace
 
 void configure_tier(broker::BrokerConfig& config) {
@@ -43,6 +79,21 @@ SimProcess::Factory with_tier_volume(SimProcess::Factory broker, std::shared_ptr
     return [broker = std::move(broker), volume = std::move(volume)](SimWorld& world) {
         world.disk().mounts[kTierFolder] = volume;
         return broker(world);
+    };
+}
+
+Task<void> keep_tier_enabled(SimWorld& world, client::ClientOptions options) {
+    while (true) {
+        client::ClusterClient cluster(world, options);
+        (void)co_await enable_tier(cluster);
+        co_await cluster.stop();
+        co_await world.sleep(2s);
+    }
+}
+
+SimProcess::Factory tier_enabler_program(client::ClientOptions options) {
+    return [options = std::move(options)](SimWorld& world) {
+        return std::make_unique<TierEnablerProgram>(world, options);
     };
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Tiered storage in a run. The bucket is a folder on a volume that a cluster's brokers share.
 
+#include "common/client/cluster_client.hpp"
 #include "tests/simulation/scenario/replicated_plan.hpp"
 #include "tests/simulation/scenario/sim_process.hpp"
 
@@ -14,6 +15,9 @@ void add_tier(ReplicatedPlan& plan, std::uint64_t seed);
 [[nodiscard]] SimProcess::Factory with_tier_volume(
     SimProcess::Factory broker, std::shared_ptr<Disk> volume
 );
+// Enables the tier for each topic that may have it, whenever one appears. It never returns.
+[[nodiscard]] runtime::Task<void> keep_tier_enabled(SimWorld& world, client::ClientOptions options);
+[[nodiscard]] SimProcess::Factory tier_enabler_program(client::ClientOptions options);
 
 // Counts the downloads for fetches while it exists.
 class TierReadCount {

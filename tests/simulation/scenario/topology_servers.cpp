@@ -4,6 +4,7 @@
 #include "common/base/assert.hpp"
 #include "mirror/app/config_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/plan/render.hpp"
 
@@ -20,15 +21,19 @@ mirror::MirrorConfig rendered_mirror(
     return *std::move(config);
 }
 
-std::vector<ServerPlan> rendered_servers(const topology::Topology& topology) {
+std::vector<ServerPlan> rendered_servers(const topology::Topology& topology, bool has_tier) {
     std::vector<ServerPlan> servers;
     for (const topology::Cluster& cluster : topology.clusters) {
+        const std::shared_ptr<Disk> volume = has_tier ? make_tier_volume() : nullptr;
         for (const topology::Broker& node : cluster.brokers) {
             const auto text = topology::render_broker(topology, cluster.name.value, node.id);
             SEALANE_ASSERT(text);
-            const auto config = broker::parse_broker_config(*text, cluster.name.value + ".yaml");
+            auto config = broker::parse_broker_config(*text, cluster.name.value + ".yaml");
             SEALANE_ASSERT(config);
-            servers.push_back({node.listeners.front().address->host, broker_program(*config)});
+            if (has_tier) configure_tier(*config);
+            SimProcess::Factory program = broker_program(*config);
+            if (has_tier) program = with_tier_volume(std::move(program), volume);
+            servers.push_back({node.listeners.front().address->host, std::move(program)});
         }
     }
     std::map<std::string, std::size_t> counted;

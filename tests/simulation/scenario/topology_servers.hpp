@@ -16,7 +16,9 @@ namespace sealane::simulation {
     const topology::Topology& topology, const std::string& domain, std::size_t index = 0
 );
 // All brokers and mirrors. The topology names the host of each mirror.
-[[nodiscard]] std::vector<ServerPlan> rendered_servers(const topology::Topology& topology);
+[[nodiscard]] std::vector<ServerPlan> rendered_servers(
+    const topology::Topology& topology, bool has_tier = false
+);
 // Over TLS, the client has the identity of the domain's operator.
 [[nodiscard]] client::ClientOptions client_of(
     const topology::Topology& topology, const std::string& cluster

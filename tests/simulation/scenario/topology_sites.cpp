@@ -1,5 +1,6 @@
 #include "tests/simulation/scenario/topology_sites.hpp"
 
+#include "tests/simulation/scenario/simulated_tier.hpp"
 #include "tests/simulation/scenario/topology_servers.hpp"
 #include "topology/model/parse.hpp"
 
@@ -51,9 +52,16 @@ TopologySites::TopologySites(
       network_(simulator_),
       topology_(topology_of_text(topology_file)),
       faults_(simulator_, network_, servers_) {
-    for (ServerPlan& server : rendered_servers(topology_))
+    for (ServerPlan& server : rendered_servers(topology_, options.tier))
         servers_.push_back(start(server.host, std::move(server.program)));
     faults_.supervise();
+    if (!options.tier) return;
+    for (const topology::Cluster& cluster : topology_.clusters) {
+        const std::string& name = cluster.name.value;
+        tier_enablers_.push_back(
+            start("tiering-" + name, tier_enabler_program(client_of(topology_, name)))
+        );
+    }
 }
 
 std::unique_ptr<SimProcess> TopologySites::start(std::string host, SimProcess::Factory program) {

@@ -61,6 +61,7 @@ class TopologySites {
     topology::Topology topology_;
     FaultInjector::Servers servers_;
     FaultInjector faults_;
+    std::vector<std::unique_ptr<SimProcess>> tier_enablers_;
     Instant faults_end_;
     int fault_count_ = 0;
 };
