@@ -35,6 +35,9 @@ constexpr std::int8_t kReadUncommitted = 0;
 constexpr std::int8_t kReadCommitted = 1;
 constexpr Duration kNewsDelay = 50ms;
 constexpr Duration kConsumerRound = 500ms;
+// A fetch that asked not to wait still waits so long for records from the tier, as with Kafka's
+// remote.fetch.max.wait.ms. Its client may take an empty answer for the end of the log.
+constexpr Duration kDownloadWait = 500ms;
 
 bool asks_metadata_log(const FetchRequest& request) {
     return !request.topics.empty() && std::ranges::all_of(request.topics, [](const auto& topic) {
@@ -165,6 +168,8 @@ class FetchCall {
         if (!charge(0)) co_return;
         co_await collected_.read(plan_.targets, max_bytes());
         reader_.counted();
+        if (collected_.awaits_download())
+            deadline_ = std::max(deadline_, context_.received + kDownloadWait);
         // The replica fetches again when the throttle allows it, not after a whole long poll.
         deadline_ = std::min(deadline_, reader_.throttled_until());
     }
@@ -248,7 +253,9 @@ class FetchCall {
 
     [[nodiscard]] bool is_node() const { return rights_of(services_.config, context_).node; }
     [[nodiscard]] std::size_t min_bytes() const {
-        return static_cast<std::size_t>(std::max(request_.min_bytes, 0));
+        return static_cast<std::size_t>(
+            std::max(request_.min_bytes, collected_.awaits_download() ? 1 : 0)
+        );
     }
     [[nodiscard]] bool has_quotas() const {
         return !reader_.by_replica() && services_.quotas.active();

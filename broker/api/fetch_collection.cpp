@@ -2,6 +2,8 @@
 
 #include "broker/api/own_clients.hpp"
 
+#include <algorithm>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -107,6 +109,10 @@ void FetchCollection::note(Entry& entry, const FetchTarget& target, Offset end_b
     entry.has_hidden_bytes =
         !reader_.by_replica() && visible_end(partition, asker) != partition.log_end();
     if (is_first_read || !entry.has_hidden_bytes) entry.appended = partition.appended_bytes();
+}
+
+bool FetchCollection::awaits_download() const {
+    return bytes_ == 0 && std::ranges::any_of(entries_, &Entry::awaits_download);
 }
 
 ChangeFeed& FetchCollection::feed_of(const Entry& entry) const {

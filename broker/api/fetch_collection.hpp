@@ -34,6 +34,8 @@ class FetchCollection {
     // Whether it must be sent at once. It has an error or a divergence, or it has records and the
     // broker lacks the memory to wait for more.
     [[nodiscard]] bool is_urgent() const { return is_urgent_ || (lacks_memory_ && bytes_ > 0); }
+    // Whether it has no records yet, and some are on their way from the tier.
+    [[nodiscard]] bool awaits_download() const;
     [[nodiscard]] std::vector<TargetNews> news() const;
     // For the response.
     [[nodiscard]] PartitionData take(std::size_t target);

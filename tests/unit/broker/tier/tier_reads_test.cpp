@@ -43,6 +43,15 @@ TEST_F(TierReads, ReturnEveryRecordAfterItHasLeftTheDisks) {
         EXPECT_THAT(*bucket_.current(key), testing::Not(HasSubstr("....."))) << "not encrypted";
 }
 
+TEST_F(TierReads, AnswerAFetchThatDoesNotWait) {
+    begin(1);
+    write_and_tier(20);
+    kafka::FetchRequest request = fetch_request({Offset(0)});
+    request.max_wait_ms = 0;
+    request.min_bytes = 0;
+    EXPECT_FALSE(ask(leader(), request).responses.at(0).partitions.at(0).records->empty());
+}
+
 TEST_F(TierReads, SpanObjectsAndDownloadLittleTwice) {
     value_bytes_ = 100'000;
     segment_bytes_ = 10'000'000;
