@@ -88,6 +88,7 @@ struct Placement {
     std::string node_id;
     std::map<std::string, std::string> authority_files;  // by listener
     std::vector<std::string> all_directories = {};
+    std::string tier_url = {};
 
     [[nodiscard]] std::string identity_file() const { return directory + "/meta.properties"; }
 };
@@ -104,7 +105,8 @@ Placement placement_in(const ProcessFile& file) {
         .directory = {},
         .cluster_id = scalar_at(root, "cluster.id"),
         .node_id = scalar_at(root, "node.id"),
-        .authority_files = {}
+        .authority_files = {},
+        .tier_url = scalar_at(root, "sealane.tier.url")
     };
     for (const char* const key : {"data.dir", "log.dir", "log.dirs"}) {
         std::vector<std::string> paths = split_directories(scalar_at(root, key));
@@ -161,7 +163,7 @@ class ProcessChange {
 
     [[nodiscard]] std::string refusal() const {
         for (const std::string& text :
-             {other_node_id(), other_cluster_id(), moved_data(), other_authority()})
+             {other_node_id(), other_cluster_id(), moved_data(), other_tier(), other_authority()})
             if (!text.empty()) return text + advice_after_a_trial();
         return {};
     }
@@ -261,6 +263,22 @@ class ProcessChange {
             " there, move the directory without leaving a copy, and apply again. To move one "
             "process at a time, set its `data_dir`",
             is_broker ? ". To add disks, keep " + before_.directory + " first in that list" : ""
+        );
+    }
+
+    // Version 3 of meta.properties means that the broker has had a tiered partition.
+    [[nodiscard]] std::string other_tier() const {
+        const bool was_used = text_there(with_data().identity_file()).contains("\nversion=3\n");
+        if (!was_used || before_.tier_url.empty() || before_.tier_url == after_.tier_url) return {};
+        return concat(
+            name_,
+            " keeps old records in the tier ",
+            before_.tier_url,
+            ", and could not read them ",
+            after_.tier_url.empty() ? "without a tier" : "from " + after_.tier_url,
+            ". Keep the cluster's `tier` and its URL. If no topic is tiered any more, or you have "
+            "moved the objects, delete the line sealane.tier.url from /etc/sealane/broker.yaml "
+            "there, and apply again"
         );
     }
 

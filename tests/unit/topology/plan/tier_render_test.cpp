@@ -1,6 +1,8 @@
 // From a cluster's `tier` in the topology file to the files of its brokers.
 
 #include "broker/app/config_file.hpp"
+#include "tests/unit/topology/plan/deployment_from_files.hpp"
+#include "topology/deploy/hosts/host_refusals.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/host_folders.hpp"
 #include "topology/rules/rules.hpp"
@@ -50,6 +52,43 @@ TEST(TierRender, OnlyBrokersGetTheStoreAndItsSecrets) {
         EXPECT_THAT(store.credentials_file, ::testing::EndsWith("pki/hub/store-cold.credentials"));
     }
     EXPECT_EQ(brokers, 4);
+}
+
+// The refusal for a broker that runs with the tier `before`, and has the meta.properties
+// `identity`.
+std::string refusal_of_tier_change(
+    const std::string& before, const std::string& after, const std::string& identity
+) {
+    const auto broker_with = [](const std::string& tier) {
+        const std::string text = concat(
+            "version: 1\nname: t\ndomains: [{name: hub}]\n",
+            "stores: [{name: cold, url: /cold}, {name: other, url: /other}]\n",
+            "clusters: [{name: a, domain: hub, hosts: [a1]",
+            tier.empty() ? "" : ", tier: " + tier,
+            "}]\n"
+        );
+        return testing::processes_without_keys(parse_topology(text, "t.yaml").value()).front();
+    };
+    PlannedProcess broker = broker_with(after);
+    const std::string running = broker_with(before).wanted.front().content;
+    broker.see(
+        {.active = true,
+         .files =
+             {{broker.wanted.front().path, {"", running}},
+              {files_to_compare(broker).front(), {"", identity}}}}
+    );
+    const auto refusals = host_refusals({broker});
+    return refusals.empty() ? "" : refusals.front();
+}
+
+TEST(TierRender, ATierInUseIsNeitherMovedNorRemoved) {
+    using ::testing::HasSubstr;
+    const std::string used = "# comment\nversion=3\njournal=false\n";
+    EXPECT_THAT(refusal_of_tier_change("cold", "other", used), HasSubstr("from /other/tier"));
+    EXPECT_THAT(refusal_of_tier_change("cold", "", used), HasSubstr("without a tier"));
+    EXPECT_EQ(refusal_of_tier_change("cold", "cold", used), "");
+    EXPECT_EQ(refusal_of_tier_change("", "other", used), "");
+    EXPECT_EQ(refusal_of_tier_change("cold", "other", "# comment\nversion=1\n"), "");
 }
 
 TEST(TierRender, APairWithATierAtOneSideIsRefused) {
