@@ -273,6 +273,21 @@ groups:
           runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md
           summary: "{{ $value }} compacted logs of {{ $labels.instance }} grow without bound"
           description: The broker's log says why they cannot be compacted.
+      - alert: SealaneTierBehind
+        expr: sealane_tier_waiting_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/tiered-storage.md#when-the-store-fails
+          summary: "segments of {{ $labels.instance }} have waited over 15 minutes for their upload"
+          description: Run sealane status, which names the cause and says how long the disks will last.
+      - alert: SealaneTierDamaged
+        expr: sealane_tier_damaged_partitions > 0
+        labels: {severity: critical}
+        annotations:
+          finding: tier-damaged
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/tiered-storage.md#when-the-store-fails
+          summary: "{{ $labels.instance }} cannot read some old records from the tier"
+          description: Run sealane status, which names the object and the offsets.
       - alert: SealaneHandshakesFail
         expr: increase(sealane_server_failed_handshakes_total[5m]) > 0
         for: 10m

@@ -14,6 +14,7 @@ tests:
       - {series: 'sealane_replication_under_replicated_partitions{instance="a"}', values: "0x5 3x6 0x30"}
       - {series: 'sealane_disk_filling{instance="a"}', values: "0x5 1x4 0x30"}
       - {series: 'sealane_disk_writable{instance="a"}', values: "1x40"}
+      - {series: 'sealane_tier_waiting_seconds{instance="a"}', values: "0+30x10 0x30"}
       - {series: 'sealane_server_failed_handshakes_total{instance="a"}', values: "7x40"}
       - {series: 'sealane_mirror_link_verdict{link="a->b", verdict="OK"}', values: "1x40"}
       - {series: 'sealane_mirror_link_verdict{link="a->b", verdict="BROKEN"}', values: "0x40"}
@@ -43,6 +44,8 @@ tests:
       - {series: 'sealane_log_cleanup_paused{instance="b"}', values: "1x40"}
       - {series: 'sealane_log_lost_record_sets{instance="b"}', values: "1x40"}
       - {series: 'sealane_cleaner_uncleanable_partitions{instance="b"}', values: "1x40"}
+      - {series: 'sealane_tier_waiting_seconds{instance="b"}', values: "600+30x40"}
+      - {series: 'sealane_tier_damaged_partitions{instance="b"}', values: "1x40"}
       - {series: 'sealane_server_failed_handshakes_total{instance="b"}', values: "0+1x40"}
       - {series: 'sealane_server_refused_total{instance="b"}', values: "0+1x40"}
       - {series: 'sealane_configuration_outdated{instance="b"}', values: "1x40"}
@@ -64,6 +67,8 @@ tests:
           - {labels: '{alertname="SealaneUpkeepOverdue"}', value: 1}
           - {labels: '{alertname="SealaneCleanupPaused"}', value: 1}
           - {labels: '{alertname="SealaneCompactionStuck"}', value: 1}
+          - {labels: '{alertname="SealaneTierBehind"}', value: 1}
+          - {labels: '{alertname="SealaneTierDamaged"}', value: 1}
           - {labels: '{alertname="SealaneHandshakesFail"}', value: 1}
           - {labels: '{alertname="SealaneConnectionsRefused"}', value: 1}
           - {labels: '{alertname="SealaneConfigurationOutdated"}', value: 1}
