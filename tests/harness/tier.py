@@ -1,7 +1,6 @@
 """A bucket for a cluster's tier, and where a tiered partition's two logs start."""
 import struct
 
-from .failures import check
 from .questions import Reader
 from .s3 import S3Server
 from .waiting import wait_for
@@ -50,13 +49,16 @@ def list_offset(wire, topic, partition, timestamp):
 
 
 def leaders_offsets(cluster, topic, timestamp):
-    """Returns the offset of each partition, in their order."""
-    offsets = []
-    for part in sorted((part for part in cluster.partitions() if part.topic == topic), key=lambda part: part.number):
-        with cluster.nodes[part.leader].wire(timeout=20) as wire:
-            offsets.append(list_offset(wire, topic, part.number, timestamp))
-    check(offsets, f"the cluster has no topic {topic}")
-    return offsets
+    """Returns the offset of each partition, in their order. It asks again while leaders change."""
+
+    def ask():
+        offsets = []
+        for part in sorted((part for part in cluster.partitions() if part.topic == topic), key=lambda part: part.number):
+            with cluster.nodes[part.leader].wire(timeout=20) as wire:
+                offsets.append(list_offset(wire, topic, part.number, timestamp))
+        return offsets
+
+    return wait_for(f"the leaders of {topic} respond", ask)
 
 
 def local_bytes(node, topic):
