@@ -39,6 +39,9 @@ jobs:
         with:
           go-version-file: tests/interop/clients/go/go.mod
           cache: false
+      - uses: mamba-org/setup-micromamba@v2 # fetches the S3 servers
+        with:
+          init-shell: none
       - name: Cache compiled objects, clang-tidy's results and the clients
         uses: actions/cache@v4
         with:
