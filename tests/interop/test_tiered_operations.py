@@ -12,7 +12,8 @@ def topology_with(space, store, cluster, **more):
 
 def test_a_lifecycle_rule_in_the_tier_is_refused(workspace):
     cloud = workspace.add(MockCloud(None))
-    secret = workspace.write("credentials", "[default]\naws_access_key_id = id\naws_secret_access_key = secret\naws_session_token = granted\n")
+    keys = "aws_access_key_id = id\naws_secret_access_key = secret\naws_session_token = granted\n"
+    secret = workspace.write("credentials", "[default]\n" + keys)
     cloud.tokens.add("granted")
     workspace.path("credentials").chmod(0o600)
     store = {"url": "s3://vault/live", "endpoint": cloud.endpoint, "credentials": secret, "key": "cold.key"}
