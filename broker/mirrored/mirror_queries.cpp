@@ -30,6 +30,12 @@ bool was_split_off(const LinkTable& links, const std::string& link, const std::s
     });
 }
 
+// Damage on the disk and in the tier are alike to a cluster that has another copy.
+bool is_damaged(const Partition& partition) {
+    return partition.damage() ||
+           (partition.tier() != nullptr && partition.tier()->has_lost_records());
+}
+
 kafka::MirrorPositionsResponse::Partition position_of(
     MirrorServices& mirror, const std::string& topic, PartitionId index, bool pair_switches_over
 ) {
@@ -45,7 +51,7 @@ kafka::MirrorPositionsResponse::Partition position_of(
     answer.log_end_offset = partition->log_end();
     answer.high_watermark = partition->high_watermark();
     answer.is_final = pair_switches_over && rests_in_switchover(*partition);
-    answer.is_damaged = partition->damage().has_value();
+    answer.is_damaged = is_damaged(*partition);
     if (!partition->config().cleanup_compact) answer.gaps_below = partition->extent().rewritten_end;
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
@@ -75,7 +81,7 @@ Task<kafka::MirrorPositionsResponse::Partition> settled_position_of(
 Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, WallTime now) {
     const Offset start = partition->log_start();
     if (start >= end) co_return start;
-    if (partition->damage()) co_return end;  // it must not replace a copy
+    if (is_damaged(*partition)) co_return end;  // it must not replace a copy
     const TopicConfig config = partition->config();
     SEALANE_CO_TRY(
         const auto read, co_await partition->read(start, 1, true, Partition::UpTo::kLogEnd)

@@ -20,6 +20,8 @@ class PartitionTier {
     virtual ~PartitionTier() = default;
 
     [[nodiscard]] virtual TierExtent extent() const = 0;
+    // Whether an object is known to be missing or damaged, whose records have not expired.
+    [[nodiscard]] virtual bool has_lost_records() const = 0;
     // Reads below the local start. The result is empty while a download runs, and the partition's
     // visible changes tell when it has ended. A hole has no records, and a higher `next_offset`.
     [[nodiscard]] virtual runtime::Task<Result<std::optional<LogReadOutcome>>> read(

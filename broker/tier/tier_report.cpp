@@ -36,7 +36,8 @@ std::string remedy_for(const Partition& partition, const TierDamage& damage) {
                "all its topic's partitions instead, set remote.log.delete.on.disable=true and "
                "remote.storage.enable=false";
     return concat(
-        "Restore the object, or give up all earlier records with: sealane topic trim ",
+        "Restore the object. In a pair, use the other cluster's copy, as `sealane status` advises. "
+        "If no copy is left, give up all earlier records with: sealane topic trim ",
         id.topic,
         " --partition=",
         id.partition.value,
@@ -112,12 +113,18 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
              ),
              {}}
         );
+    if (const auto& failure = store_.key_failure())
+        conditions.push_back(
+            {std::string(kafka::condition::kTierUnreachable),
+             failure->detail() + ". Give sealane.tier.key.file the keys with which the tier was "
+                                 "written, and restart the broker",
+             {}}
+        );
     Condition behind{std::string(kafka::condition::kTierBehind), {}, {}};
     std::size_t damages = 0;
     for (const PartitionPtr& partition : all) {
         const TieredPartition::Troubles& troubles = tier_of(*partition).troubles();
-        const bool is_damaged =
-            troubles.damage && troubles.damage->offsets.to > partition->log_start();
+        const bool is_damaged = tier_of(*partition).has_lost_records();
         if (is_damaged && ++damages <= kMostNamedDamages) {
             conditions.push_back(
                 {std::string(kafka::condition::kTierDamaged),

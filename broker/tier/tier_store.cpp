@@ -131,9 +131,9 @@ Task<void> TierStore::pace(CatchUpThrottle& throttle, std::size_t bytes, std::in
 
 // A wrong key file is no damage of the object.
 Error TierStore::unopened(const Error& cause) {
-    return cause.code() == ErrorCode::kCorrupt
-               ? cause
-               : Error(ErrorCode::kKafkaStorageError, cause.detail());
+    if (cause.code() == ErrorCode::kCorrupt) return cause;
+    if (cause.code() == ErrorCode::kPermissionDenied) key_failure_ = cause;
+    return {ErrorCode::kKafkaStorageError, cause.detail()};
 }
 
 Task<Status> TierStore::read_piece(

@@ -71,6 +71,8 @@ class TierStore {
     [[nodiscard]] const std::optional<Outage>& outage() const {
         return read_outage_ ? read_outage_ : write_outage_;
     }
+    // Why an intact object could not be opened. That lasts, because the keys are read only once.
+    [[nodiscard]] const std::optional<Error>& key_failure() const { return key_failure_; }
     struct Figures {
         std::uint64_t requests = 0;
         std::uint64_t failed_requests = 0;
@@ -131,6 +133,7 @@ class TierStore {
     CatchUpThrottle download_throttle_;
     std::optional<Outage> read_outage_;
     std::optional<Outage> write_outage_;
+    std::optional<Error> key_failure_;
     std::map<std::string, std::shared_ptr<Cached>> cache_;
     std::list<std::string> recently_used_;
     Figures figures_;

@@ -230,7 +230,8 @@ Task<Status> TieredPartition::cut_catalogue(Cut what, Offset end) {
     ++next.generation;
     if (end < extent().end) {
         Catalogue catalogue;
-        if (what == Cut::kTail) {
+        // A cut that keeps nothing must work without the old catalogue, which may be lost.
+        if (what == Cut::kTail && end > partition_.log_start()) {
             SEALANE_CO_TRY(const TieredLog tiered, co_await open(before));
             catalogue = tiered.catalogue();
             catalogue.drop_beyond(end);
@@ -262,6 +263,7 @@ Task<Status> TieredPartition::cut(Cut what, Offset end) {
     Status done = co_await cut_catalogue(what, end);
     if (done && (!partition_.leads() || partition_.reign() != reign))
         done = fail(ErrorCode::kNotLeaderOrFollower);
+    if (done && !commit_.has_segments()) troubles_.damage.reset();
     if (done && what == Cut::kEverything) {
         done = co_await log().restart_at(end);
     } else if (done && end >= local_start()) {

@@ -115,6 +115,8 @@ Task<void> TieredPartition::probe() {
         (void)co_await context_.store.list(folder_.prefix, note_object);
         troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error(), !has_objects};
     }
+    // The store notes it if the keys do not fit.
+    if (intact && !known && commit.end > partition_.log_start()) (void)co_await open(commit);
     if (!intact || !known) co_return;
     // An object may have been put back, or its offsets may have been given up.
     const Offset from = std::max(known->offsets.from, partition_.log_start());

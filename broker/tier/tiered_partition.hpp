@@ -41,6 +41,9 @@ class TieredPartition final : public PartitionTier {
     // lost.
     void on_stored(const TierCommit& commit);
     [[nodiscard]] TierExtent extent() const override;
+    [[nodiscard]] bool has_lost_records() const override {
+        return troubles_.damage && troubles_.damage->offsets.to > partition_.log_start();
+    }
     [[nodiscard]] const TierCommit& commit() const { return commit_; }
     // Checks that the store has the catalogue, or the segment that was found damaged.
     [[nodiscard]] runtime::Task<void> probe();

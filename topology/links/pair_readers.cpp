@@ -46,7 +46,8 @@ Task<Result<std::optional<TopicPartition>>> find_damaged_log(
     client::ClusterAdmin admin(cluster);
     SEALANE_CO_TRY(const auto conditions, co_await admin.conditions(broker, deadline));
     for (const client::BrokerCondition& one : conditions) {
-        if (one.kind != kafka::condition::kLogDamaged) continue;
+        if (one.kind != kafka::condition::kLogDamaged && one.kind != kafka::condition::kTierDamaged)
+            continue;
         for (const auto& [topic, index] : one.partitions) {
             const TopicPartition log{topic, index};
             if (!pair.topics.selects(topic)) continue;

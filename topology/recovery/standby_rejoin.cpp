@@ -165,10 +165,22 @@ class StandbyComparison {
         co_return Status{};
     }
 
+    // A copy that has lost its tier has no digests. Its leader epoch can still show that the
+    // primary has all of it, and `starts_late` shows that the primary can read its own first
+    // records.
+    static bool is_lost_prefix(const StandbyLog& log, const Error& error) {
+        return error.code() == ErrorCode::kKafkaStorageError && log.copy.is_damaged &&
+               log.starts_late && log.last_epoch && !log.has_diverged();
+    }
+
     Task<Status> compare_log(TopicPartition id, StandbyLog log) {
         kafka::MirrorLinkEnd end{id.topic, id.partition, Offset(0)};
         end.start_offset = Offset(0);
-        if (log.has_original) SEALANE_CO_CHECK(co_await find_common_end(log, end));
+        if (log.has_original) {
+            const Status compared = co_await find_common_end(log, end);
+            if (!compared && !is_lost_prefix(log, compared.error())) co_return compared;
+            if (!compared) end.end_offset = log.copy.high_watermark;
+        }
         const bool is_truncated = !log.has_original || end.end_offset < log.copy.high_watermark;
         if (is_truncated) plan_.common.push_back(end);
         if (log.starts_late) end.start_offset = kafka::kCopyAgain;

@@ -211,6 +211,28 @@ TEST_F(TierReads, FailRetriablyForTenMinutesWithoutTheBucket) {
     }));
 }
 
+TEST_F(TierReads, WithAnotherKeyAreReportedBeforeAnybodyAsks) {
+    begin(1);
+    write_and_tier(30);
+    const std::size_t broker = leader();
+    const auto restart_with = [&](const std::string& key) {
+        stop(broker);
+        nodes_[broker]->config.tier.store.key = key;
+        start(broker);
+        wait_for_leader();
+        pass(30s);
+    };
+    const std::string own = nodes_[broker]->config.tier.store.key;
+    const std::string other = "QUJDREVGR0hJSktMTU5PUFFSU1RVVldYWVowMTIzNDU=";
+    restart_with(other);
+    ASSERT_FALSE(tier_conditions(broker).empty());
+    EXPECT_THAT(tier_conditions(broker)[0].message, HasSubstr("sealane.tier.key.file"));
+    EXPECT_EQ(fetch(Offset(0)).error_code, ErrorCode::kKafkaStorageError);
+    restart_with(other + "\n" + own);
+    EXPECT_TRUE(tier_conditions(broker).empty());
+    EXPECT_EQ(consume(), written_);
+}
+
 TEST_F(TierReads, OfAMissingObjectAreReportedUntilItIsBackOrGivenUp) {
     begin();
     write_and_tier(30);

@@ -145,6 +145,67 @@ TEST(CompleteStandby, MakesUpForASegmentThatEitherClusterHasLost) {
     });
 }
 
+// Returns how many files it has removed.
+int remove_files_below(simulation::Disk& disk, const std::string& folder) {
+    int removed = 0;
+    for (const runtime::DirectoryEntry& entry : must(disk.list(folder))) {
+        const std::string path = folder + "/" + entry.name;
+        if (entry.is_directory) {
+            removed += remove_files_below(disk, path);
+        } else {
+            must(disk.remove(path));
+            ++removed;
+        }
+    }
+    return removed;
+}
+
+TEST(CompleteStandby, MakesUpForATierThatEitherClusterHasLost) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        sites.change_broker = [](broker::BrokerConfig& config) {
+            config.tier.store.url = "/tier";
+            config.tier.interval = 1s;
+            config.retention_check_interval = 1s;
+        };
+        for (const std::string host : {"tokyo-1", "korea-1"}) {
+            co_await sites.apply(host, &SiteProcess::crash);
+            co_await sites.apply(host, &SiteProcess::start);
+            co_await sites.sleep(5s);
+            co_await reconnect(sites);
+            co_await await_sync_from(sites, "korea");
+        }
+        must(co_await configure_orders(sites, "korea", "remote.storage.enable", "true"));
+        must(co_await configure_orders(sites, "korea", "local.retention.ms", "1000"));
+        const Texts values = co_await write_segments(sites);
+        const auto lose_tier = [&sites](std::string host) -> Task<PairStatus> {
+            co_await sites.sleep(30s);
+            EXPECT_EQ(sites.gauge(host, "sealane_tier_local_bytes"), std::vector{0.0});
+            co_await sites.apply(host, &SiteProcess::crash);
+            EXPECT_GT(remove_files_below(sites.disk(host), "/tier"), 0);
+            co_await sites.apply(host, &SiteProcess::start);
+            co_await sites.sleep(10s);
+            co_await reconnect(sites);
+            co_return co_await sites.status();
+        };
+        PairStatus status = co_await lose_tier("tokyo-1");
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("damaged at tokyo"));
+        EXPECT_FALSE(status.is_ready());
+        EXPECT_FALSE(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
+        co_await rejoin_pair(sites, "korea");
+        co_await sites.sleep(5s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), values);
+
+        status = co_await lose_tier("korea-1");
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("sealane switchover shop tokyo"));
+        const auto plan =
+            must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
+        must(co_await run_switchover(*sites.pool, plan, 30s));
+        co_await sites.sleep(5s);
+        co_await rejoin_pair(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
+    });
+}
+
 TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryCompacted) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const TopicPartition trimmed = co_await add_topic(sites, "korea", "orders2");

@@ -1,6 +1,7 @@
 // From a cluster's `tier` in the topology file to the files of its brokers.
 
 #include "broker/app/config_file.hpp"
+#include "common/identity/sha256.hpp"
 #include "tests/unit/topology/plan/deployment_from_files.hpp"
 #include "topology/deploy/hosts/host_refusals.hpp"
 #include "topology/model/parse.hpp"
@@ -62,7 +63,12 @@ std::string refusal_of_tier_change(
     const auto broker_with = [](const std::string& tier) {
         const std::string text = concat(
             "version: 1\nname: t\ndomains: [{name: hub}]\n",
-            "stores: [{name: cold, url: /cold}, {name: other, url: /other}]\n",
+            "stores: [{name: ",
+            tier.empty() ? "cold" : tier,
+            ", url: ",
+            tier == "other" ? "/other" : "/cold",
+            tier == "keyed" ? ", key: cold.key" : "",
+            "}]\n",
             "clusters: [{name: a, domain: hub, hosts: [a1]",
             tier.empty() ? "" : ", tier: " + tier,
             "}]\n"
@@ -86,9 +92,39 @@ TEST(TierRender, ATierInUseIsNeitherMovedNorRemoved) {
     const std::string used = "# comment\nversion=3\njournal=false\n";
     EXPECT_THAT(refusal_of_tier_change("cold", "other", used), HasSubstr("from /other/tier"));
     EXPECT_THAT(refusal_of_tier_change("cold", "", used), HasSubstr("without a tier"));
+    EXPECT_THAT(refusal_of_tier_change("cold", "keyed", used), HasSubstr("with a key"));
+    EXPECT_THAT(refusal_of_tier_change("keyed", "cold", used), HasSubstr("without their key"));
     EXPECT_EQ(refusal_of_tier_change("cold", "cold", used), "");
     EXPECT_EQ(refusal_of_tier_change("", "other", used), "");
     EXPECT_EQ(refusal_of_tier_change("cold", "other", "# comment\nversion=1\n"), "");
+}
+
+TEST(TierRender, ANewKeyRestartsTheBrokerAndMustKeepTheOldOnes) {
+    const auto topology =
+        two_clusters_with_store("tier: cold, hosts: [a1]", "tier: cold, hosts: [b1]");
+    const auto broker_with = [&topology](const std::string& keys) {
+        PlannedProcess broker = testing::processes_without_keys(*topology).front();
+        const WantedFile file = broker.wanted.front();
+        const std::string path =
+            broker::parse_broker_config(file.content, "a")->tier.store.key_file;
+        broker.want({file, {path, keys, true, true}});
+        broker.see(
+            {.active = true,
+             .files =
+                 {{file.path, {identity::sha256_hex(file.content), file.content}},
+                  {path, {identity::sha256_hex("old\n"), ""}},
+                  {files_to_compare(broker).front(), {"", "#\nversion=3\n"}}}}
+        );
+        return broker;
+    };
+    EXPECT_THAT(
+        host_refusals({broker_with("new\n")}),
+        ::testing::ElementsAre(::testing::HasSubstr("new key file lacks"))
+    );
+    for (const char* const keys : {"old\n", "new\nold\n", "old\nnew"})
+        EXPECT_THAT(host_refusals({broker_with(keys)}), ::testing::IsEmpty()) << keys;
+    EXPECT_EQ(broker_with("old\n").action(), ServiceAction::kNone);
+    EXPECT_EQ(broker_with("new\nold\n").action(), ServiceAction::kRestart);
 }
 
 TEST(TierRender, APairWithATierAtOneSideIsRefused) {
