@@ -20,8 +20,8 @@ constexpr std::size_t kMostContinuations = 16;
 constexpr Duration kKeepWindow = 30s;
 constexpr Duration kKeepWindowWhileOthersWait = 2s;
 constexpr Duration kLookAtWindow = 500ms;
-// Clients repeat a fetch that has failed without a pause.
-constexpr Duration kQuickestFailure = 500ms;
+// Clients repeat a fetch that has failed without a pause. Every fetch waits longer than this.
+constexpr Duration kQuickestFailure = 400ms;
 
 std::vector<AbortedRange> aborted_within(const std::vector<AbortedRange>& all, OffsetRange range) {
     std::vector<AbortedRange> some;

@@ -166,11 +166,11 @@ class StandbyComparison {
     }
 
     // A copy that has lost its tier has no digests. Its leader epoch can still show that the
-    // primary has all of it, and `starts_late` shows that the primary can read its own first
-    // records.
-    static bool is_lost_prefix(const StandbyLog& log, const Error& error) {
+    // primary has all of it, unless the comparison has found a difference before it failed.
+    static bool is_lost_prefix(const StandbyLog& log, Offset common_end, const Error& error) {
         return error.code() == ErrorCode::kKafkaStorageError && log.copy.is_damaged &&
-               log.starts_late && log.last_epoch && !log.has_diverged();
+               log.starts_late && common_end == log.copy.high_watermark && log.last_epoch &&
+               log.last_epoch->epoch == log.copy.last_leader_epoch && !log.has_diverged();
     }
 
     Task<Status> compare_log(TopicPartition id, StandbyLog log) {
@@ -178,8 +178,12 @@ class StandbyComparison {
         end.start_offset = Offset(0);
         if (log.has_original) {
             const Status compared = co_await find_common_end(log, end);
-            if (!compared && !is_lost_prefix(log, compared.error())) co_return compared;
-            if (!compared) end.end_offset = log.copy.high_watermark;
+            if (!compared && !is_lost_prefix(log, end.end_offset, compared.error()))
+                co_return compared;
+            // The failure must not be the primary's, because the copy is about to be emptied.
+            if (!compared)
+                SEALANE_CO_CHECK(co_await client::read_digest(primary_, end, Offset(0), deadline())
+                );
         }
         const bool is_truncated = !log.has_original || end.end_offset < log.copy.high_watermark;
         if (is_truncated) plan_.common.push_back(end);

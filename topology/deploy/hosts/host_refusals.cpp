@@ -296,6 +296,8 @@ class ProcessChange {
         } else if (after_.tier_key_file.empty() != before_.tier_key_file.empty()) {
             change = before_.tier_key_file.empty() ? "with a key, since they are plain text"
                                                    : "without their key";
+        } else if (after_.tier_key_file != before_.tier_key_file) {
+            change = "if the renamed store or domain has another key, which cannot be checked";
         } else if (drops_tier_key()) {
             return concat(
                 name_,
@@ -316,10 +318,9 @@ class ProcessChange {
             before_.tier_url,
             ", and could not read them ",
             change,
-            ". Keep the cluster's `tier`, and the store's `url` and `key`. If no topic is tiered "
-            "any more, or you have "
-            "moved the objects, delete the line sealane.tier.url from /etc/sealane/broker.yaml "
-            "there, and apply again"
+            ". Keep the cluster's `tier`, and the store's name, `url` and `key`. If no topic is "
+            "tiered any more, or you are sure that the broker can still read the objects, delete "
+            "the line sealane.tier.url from /etc/sealane/broker.yaml there, and apply again"
         );
     }
 

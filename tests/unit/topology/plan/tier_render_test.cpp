@@ -67,7 +67,7 @@ std::string refusal_of_tier_change(
             tier.empty() ? "cold" : tier,
             ", url: ",
             tier == "other" ? "/other" : "/cold",
-            tier == "keyed" ? ", key: cold.key" : "",
+            tier.starts_with("keyed") ? ", key: cold.key" : "",
             "}]\n",
             "clusters: [{name: a, domain: hub, hosts: [a1]",
             tier.empty() ? "" : ", tier: " + tier,
@@ -94,6 +94,8 @@ TEST(TierRender, ATierInUseIsNeitherMovedNorRemoved) {
     EXPECT_THAT(refusal_of_tier_change("cold", "", used), HasSubstr("without a tier"));
     EXPECT_THAT(refusal_of_tier_change("cold", "keyed", used), HasSubstr("with a key"));
     EXPECT_THAT(refusal_of_tier_change("keyed", "cold", used), HasSubstr("without their key"));
+    EXPECT_THAT(refusal_of_tier_change("keyed", "keyed2", used), HasSubstr("renamed store"));
+    EXPECT_EQ(refusal_of_tier_change("cold", "renamed", used), "");
     EXPECT_EQ(refusal_of_tier_change("cold", "cold", used), "");
     EXPECT_EQ(refusal_of_tier_change("", "other", used), "");
     EXPECT_EQ(refusal_of_tier_change("cold", "other", "# comment\nversion=1\n"), "");
