@@ -253,6 +253,13 @@ kafka:
     - {from: cloud, to: own, kind: aggregate, topics: [c]}
     - {from: msk, to: own, kind: aggregate, topics: [d]}
 
+tier:
+  version: 1
+  name: shop
+  domains: [{name: east}]
+  clusters: [{name: east, domain: east, hosts: [e1], tier: cold}]
+  stores: [{name: cold, url: /cold}]
+
 backups on Kubernetes:
   version: 1
   name: shop

@@ -51,7 +51,7 @@ if(NOT SEALANE_SANITIZE)
     add_test(NAME simulation_disks COMMAND sealane-simulation --scenario accidents
         --accidents failed-disk,full-disk,unmounted-disk,killed-move --seeds 1-4 --shrink_seconds 0)
     sealane_time_limit(simulation_disks 120)
-    add_test(NAME simulation_tier COMMAND sealane-simulation --scenario transactional --tier --seeds 1-3 --shrink_seconds 0)
+    add_test(NAME simulation_tier COMMAND sealane-simulation --scenario transactional --tiered --seeds 1-3 --shrink_seconds 0)
     sealane_time_limit(simulation_tier 120)
 endif()
 add_test(NAME simulation_seeds COMMAND sealane-simulation --seeds 1-6 ${twice})
