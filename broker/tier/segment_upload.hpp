@@ -1,7 +1,7 @@
 #pragma once
 // Uploads a range of a partition as one tiered segment. The batches come through the partition's
 // ordinary reads, which check them against their checksums and digests. The indexes, the digest and
-// the histories are written anew for exactly that range, so no damage of theirs reaches the tier.
+// the histories are rewritten for exactly that range, so no damage of theirs reaches the tier.
 
 #include "broker/replication/partition.hpp"
 #include "broker/tier/tiered_log.hpp"

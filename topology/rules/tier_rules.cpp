@@ -25,9 +25,9 @@ const BackupLink* backup_above_tier(const Topology& topology, const BackupStore&
 
 void judge_store_of_tier(Judgement& judgement, const Cluster& cluster, const BackupStore& store) {
     const Topology& topology = judgement.topology();
-    const auto find = [&](std::string what, std::string mend) {
+    const auto find = [&](std::string what, std::string remedy) {
         judgement.find(
-            cluster.tier->mark, "cluster " + cluster.name.value, std::move(what), std::move(mend)
+            cluster.tier->mark, "cluster " + cluster.name.value, std::move(what), std::move(remedy)
         );
     };
     const Cluster& first = *find_tiered_cluster(topology, store.name.value);

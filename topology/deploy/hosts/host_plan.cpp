@@ -290,8 +290,7 @@ ServiceAction PlannedProcess::action() const {
     if (there.unread) return ServiceAction::kRestart;
     const auto files = changed();
     // A broker reads its tier's keys only at the start.
-    const config::Node* const tier_key = rendered.root().find("sealane.tier.key.file");
-    if (tier_key != nullptr && std::ranges::count(files, tier_key->scalar, &WantedFile::path) > 0)
+    if (std::ranges::count(files, rendered.value("sealane.tier.key.file"), &WantedFile::path) > 0)
         return ServiceAction::kRestart;
     if (std::ranges::all_of(files, &WantedFile::is_key)) return ServiceAction::kNone;
     const FileChange change = configured.change_to(rendered);
