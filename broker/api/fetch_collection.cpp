@@ -21,6 +21,7 @@ bool must_tell(const FetchCollection::PartitionData& data) {
 Task<void> FetchCollection::read(std::span<const FetchTarget> targets, std::size_t limit) {
     entries_.resize(targets.size());
     bytes_ = 0;
+    first_download_ = SIZE_MAX;
     is_urgent_ = false;
     lacks_memory_ = false;
     for (std::size_t i = 0; i < targets.size(); ++i) {
@@ -91,6 +92,9 @@ void FetchCollection::note(Entry& entry, const FetchTarget& target, Offset end_b
         reader_.source() == ReadResult::Source::kTier && !data.records->empty();
     if (must_tell(data) || is_downloaded) is_urgent_ = true;
     entry.awaits_download = reader_.source() == ReadResult::Source::kRunningDownload;
+    if (entry.awaits_download)
+        first_download_ =
+            std::min(first_download_, static_cast<std::size_t>(&entry - entries_.data()));
     const bool is_first_read = entry.partition != reader_.partition();
     entry.partition = reader_.partition();
     entry.next = reader_.next_offset();
@@ -109,10 +113,6 @@ void FetchCollection::note(Entry& entry, const FetchTarget& target, Offset end_b
     entry.has_hidden_bytes =
         !reader_.by_replica() && visible_end(partition, asker) != partition.log_end();
     if (is_first_read || !entry.has_hidden_bytes) entry.appended = partition.appended_bytes();
-}
-
-bool FetchCollection::awaits_download() const {
-    return bytes_ == 0 && std::ranges::any_of(entries_, &Entry::awaits_download);
 }
 
 ChangeFeed& FetchCollection::feed_of(const Entry& entry) const {

@@ -35,7 +35,9 @@ class FetchCollection {
     // broker lacks the memory to wait for more.
     [[nodiscard]] bool is_urgent() const { return is_urgent_ || (lacks_memory_ && bytes_ > 0); }
     // Whether it has no records yet, and some are on their way from the tier.
-    [[nodiscard]] bool awaits_download() const;
+    [[nodiscard]] bool awaits_download() const {
+        return bytes_ == 0 && first_download_ < entries_.size();
+    }
     [[nodiscard]] std::vector<TargetNews> news() const;
     // For the response.
     [[nodiscard]] PartitionData take(std::size_t target);
@@ -79,6 +81,7 @@ class FetchCollection {
     ResponseMemory& memory_;
     std::vector<Entry> entries_;  // one for each target, in the same order
     std::size_t bytes_ = 0;
+    std::size_t first_download_ = SIZE_MAX;  // the first entry that awaits one
     bool is_urgent_ = false;
     bool lacks_memory_ = false;
 };
