@@ -114,7 +114,10 @@ void judge_weak_backups(Judgement& judgement) {
         if (link != nullptr && store_as_written(*link) != store.name.value) continue;
         if (link == nullptr && find_tiered_cluster(topology, store.name.value) == nullptr)
             judgement.find(
-                store.name.mark, where, "no link writes to it", "add a link with `kind: backup`"
+                store.name.mark,
+                where,
+                "no link writes to it",
+                "add a link with `kind: backup`, or name it as a cluster's `tier`"
             );
         if (store.access.key_file.empty() && store.access.endpoint.starts_with("http://"))
             judgement.find(

@@ -107,6 +107,7 @@ void judge_weak_backups(Judgement& judgement);
 // tier_rules.cpp
 void judge_impossible_tiers(Judgement& judgement);
 void judge_tier_folders(Judgement& judgement);
+void judge_untiered_standbys(Judgement& judgement);
 
 // reach_rules.cpp
 void judge_unreachable_listeners(Judgement& judgement);

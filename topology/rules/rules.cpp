@@ -783,6 +783,15 @@ constexpr std::array kRules{
         "Mount one shared file system on all hosts, or use a bucket.",
         judge_tier_folders
     },
+    Rule{
+        "T084",
+        kWarning,
+        "a standby that keeps a tiered topic on its disks",
+        "A link replicates a topic's retention, but not the settings of its tier.",
+        "Give the standby a tier, and set remote.storage.enable and a local retention in the "
+        "link's `topic_config.override`. If its disks are large enough, set the value false there.",
+        judge_untiered_standbys
+    },
 };
 
 }  // namespace

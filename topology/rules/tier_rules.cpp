@@ -1,5 +1,6 @@
 // Tiered storage: the stores that clusters name as their tier.
 
+#include "common/config/scalar.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/tier_store.hpp"
@@ -66,6 +67,32 @@ void judge_tiers_of_pair(Judgement& judgement, const Pair& pair) {
         );
 }
 
+bool enables_tier(const std::map<std::string, std::string>& settings) {
+    const auto found = settings.find("remote.storage.enable");
+    return found != settings.end() && config::parse_bool(found->second).value_or(false);
+}
+
+// A cluster may also get its store from `options`, and Apache Kafka from its own files.
+bool may_have_tier(const Cluster& cluster) {
+    return cluster.tier || cluster.kind != ClusterKind::kSealane ||
+           std::ranges::any_of(cluster.options, [](const BrokerOption& option) {
+               return option.key == "sealane.tier.url";
+           });
+}
+
+void judge_tiered_topics(Judgement& judgement, const Cluster& cluster) {
+    if (may_have_tier(cluster)) return;
+    const std::string what =
+        "it sets remote.storage.enable, but " + cluster.name.value + " has no tier";
+    const std::string remedy = "add `tier: STORE` to cluster " + cluster.name.value;
+    for (const WantedTopic& topic : cluster.topics)
+        if (enables_tier(topic.config))
+            judgement.find(topic.name.mark, "topic " + topic.name.value, what, remedy);
+    for (const Link& link : judgement.topology().links)
+        if (link.to.value == cluster.name.value && enables_tier(link.topic_policy.overrides))
+            judgement.find(link.to.mark, "link " + link.name.value, what, remedy);
+}
+
 std::size_t count_broker_hosts(const Cluster& cluster) {
     std::set<std::string> hosts;
     for (const Broker& broker : cluster.brokers) {
@@ -86,6 +113,7 @@ void judge_impossible_tiers(Judgement& judgement) {
     for (const Cluster& cluster : topology.clusters)
         if (const BackupStore* const store = find_tier_store(topology, cluster))
             judge_store_of_tier(judgement, cluster, *store);
+    for (const Cluster& cluster : topology.clusters) judge_tiered_topics(judgement, cluster);
     for (const Pair& pair : topology.pairs) judge_tiers_of_pair(judgement, pair);
 }
 
@@ -102,6 +130,28 @@ void judge_tier_folders(Judgement& judgement) {
             "its tier is a folder, and its brokers run on several hosts",
             "mount one shared file system at " + store->access.url +
                 " on all of them, or use a bucket"
+        );
+    }
+}
+
+void judge_untiered_standbys(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    for (const Link& link : topology.links) {
+        const Cluster* const source = topology.find_cluster(link.from.value);
+        if (link.kind != LinkKind::kReplica || !link.common_pair().empty() || source == nullptr ||
+            link.topic_policy.overrides.contains("remote.storage.enable"))
+            continue;
+        const auto is_replicated = [&link](const WantedTopic& topic) {
+            return enables_tier(topic.config) && link.topics.selects(topic.name.value);
+        };
+        const auto topic = std::ranges::find_if(source->topics, is_replicated);
+        if (topic == source->topics.end()) continue;
+        judgement.find(
+            link.to.mark,
+            "link " + link.name.value,
+            link.to.value + " needs disks for the whole history of the tiered topic " +
+                topic->name.value,
+            "give it a tier, and set remote.storage.enable in the link's `topic_config.override`"
         );
     }
 }

@@ -21,7 +21,8 @@ links:
         {"UnknownStore",
          with(sound, "to: vault", "to: valut"),
          "t.yaml:8:12: warning[T050]: store vault: no link writes to it; add a link with `kind: "
-         "backup`\nt.yaml:10:19: error[T001]: link a->valut: there is no store 'valut'; did you "
+         "backup`, or name it as a cluster's `tier`\nt.yaml:10:19: error[T001]: link a->valut: "
+         "there is no store 'valut'; did you "
          "mean 'vault'?\n"},
         {"SharedStore",
          sound + "  - {from: b, to: vault, kind: backup, topics: [\"*\"]}\n",
