@@ -257,6 +257,9 @@ DEFINE_string(
 DEFINE_string(
     undo, "", "REVISION|certificates: deploy an older file, or older certificates; repeatable"
 );
+DEFINE_string(
+    tier_moved, "", "CLUSTER: its tier's new store and keys have all old objects; repeatable"
+);
 DEFINE_bool(diff, false, "show every step, file and changed line on a terminal too");
 DEFINE_bool(if_not_exists, false, "succeed without a change if the topic exists");
 DEFINE_string(
@@ -410,6 +413,7 @@ constexpr std::array kNames = {
     "forget",
     "readmit",
     "undo",
+    "tier_moved",
     "diff",
     "if_not_exists",
     "public_url",

@@ -20,7 +20,7 @@ sealane_client_library(sealane_topology_deploy
             clusters/protection_wait.cpp clusters/undeclared_retention.cpp clusters/unfinished_mark.cpp
             hosts/dropped_disks.cpp hosts/host_access.cpp hosts/host_facts.cpp hosts/host_plan.cpp hosts/host_refusals.cpp
             hosts/host_survey.cpp hosts/older_mirrors.cpp hosts/retired_sites.cpp hosts/running_configuration.cpp
-            hosts/skipped_sites.cpp
+            hosts/skipped_sites.cpp hosts/tier_changes.cpp
             isolation/isolation_check.cpp isolation/isolation_plan.cpp isolation/isolation_report.cpp isolation/trial_chains.cpp
             revisions/applied_store.cpp revisions/applied_topology.cpp revisions/cluster_revision.cpp
             revisions/deployment_identity.cpp revisions/local_file.cpp revisions/others_work.cpp

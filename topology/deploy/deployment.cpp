@@ -16,6 +16,7 @@
 #include "topology/deploy/hosts/older_mirrors.hpp"
 #include "topology/deploy/hosts/retired_sites.hpp"
 #include "topology/deploy/hosts/skipped_sites.hpp"
+#include "topology/deploy/hosts/tier_changes.hpp"
 #include "topology/deploy/revisions/others_work.hpp"
 #include "topology/deploy/steps/step_safety.hpp"
 #include "topology/links/cluster_access.hpp"
@@ -478,6 +479,11 @@ Task<Result<DeploymentPlan>> plan_deployment(
     const Topology sites = with_departed_sites(planned.topology, planned.hosts.departed);
     for (const std::string& name : options.skipped)
         SEALANE_CO_CHECK(check_skipped(planned, sites, name));
+    for (const std::string& name : options.moved_tiers)
+        if (planned.topology.find_cluster(name) == nullptr)
+            co_return fail(
+                ErrorCode::kBadConfig, "--tier-moved: the topology has no cluster " + name
+            );
     planned.contents = co_await look_at_contents(
         context, planned.topology, context.world.now() + kClusterLookTimeout
     );
@@ -486,6 +492,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await read_departures(context.world, planned, sites);
     co_await check_departed_links(context.world, planned);
     co_await check_dropped_disks(context.world, planned);
+    co_await check_tier_changes(context.world, planned, options.moved_tiers);
     SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
     planned.work = plan_steps(planned.situation);
     planned.work.needs_second_round |= is_interim;

@@ -19,6 +19,7 @@ struct DeploymentOptions {
     std::set<std::string> readmitted = {};  // removed domains that may return with their old CA
     std::set<std::string> undone = {};      // the applied revision's number, and "certificates"
     FileValues values = {};  // of the topology file; empty if it could not be read again
+    std::set<std::string> moved_tiers = {};  // clusters whose new store and keys have all objects
 };
 
 struct DeploymentPlan {

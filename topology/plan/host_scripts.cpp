@@ -168,7 +168,8 @@ std::string look_script(
                                                                : "key ") +
                   shell_word(file.path) + "\n";
     for (const std::string& path : others)
-        script += (path.starts_with('/') ? "(d=; text " : "(text ") + shell_word(path) + ")\n";
+        script += std::string(path.starts_with('/') ? "(d=; " : "(") +
+                  (path.ends_with(".key") ? "key " : "text ") + shell_word(path) + ")\n";
     if (!packaged_directory.empty())
         script += std::string(kUnusedFunction) + "! unused " + shell_word(packaged_directory) +
                   " || printf 'unused %s\\n' " + shell_word(packaged_directory) + "\n";

@@ -49,7 +49,8 @@ enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRem
 // A domain's CA file, whose text is read from the host too.
 [[nodiscard]] bool is_authority_file(const WantedFile& file);
 
-// `others`: further files whose text is read. Their paths may be absolute.
+// `others`: further files whose text is read, or only the digest of a `.key`. Their paths may be
+// absolute.
 // If `packaged_directory` holds no partition, the answer reports an unused broker.
 [[nodiscard]] std::string look_script(
     std::string_view unit,

@@ -44,7 +44,9 @@ DeploymentOptions deployment_options(const Invocation& invocation) {
         unique.erase("");
         return unique;
     };
-    return {names("skip"), names("forget"), names("readmit"), names("undo")};
+    return {
+        names("skip"), names("forget"), names("readmit"), names("undo"), {}, names("tier-moved")
+    };
 }
 
 // A pipe can be read only once.
@@ -197,7 +199,7 @@ Task<Status> run_rounds(CommandContext context, DeploymentPlan& planned, Duratio
         const std::int64_t revision = planned.hosts.file.revision;
         const DeploymentOptions given = deployment_options(context.invocation);
         const DeploymentOptions options{
-            given.skipped, {}, {}, given.undone, planned.hosts.file.topology
+            given.skipped, {}, {}, given.undone, planned.hosts.file.topology, given.moved_tiers
         };
         SEALANE_CO_TRY(
             planned, co_await plan_deployment(context.operation(), planned.topology, quiet, options)
@@ -273,7 +275,8 @@ std::vector<CommandSpec> apply_commands() {
              "With --exit-code, it is 10 if `topology apply` would refuse the file.\n"
              "With only a viewer's key, it compares what the clusters show to a viewer, and exits "
              "with 4.",
-         .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "exit-code"},
+         .flags =
+             {"topology", "diff", "skip", "forget", "readmit", "undo", "tier-moved", "exit-code"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = plan},
@@ -301,7 +304,7 @@ std::vector<CommandSpec> apply_commands() {
                     "by then.\n"
                     "Replicated topics are created and changed at the current primary of their "
                     "link.",
-         .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "yes"},
+         .flags = {"topology", "diff", "skip", "forget", "readmit", "undo", "tier-moved", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = apply},

@@ -2,7 +2,6 @@
 
 #include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
-#include "common/kafka/messages/cluster.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/deploy/hosts/host_refusals.hpp"
 #include "topology/links/cluster_access.hpp"
@@ -16,22 +15,6 @@ using runtime::Task;
 namespace {
 
 constexpr ResponseTimeout kDroppedDiskTimeout{10s};
-
-Task<Result<kafka::DescribeLogDirsResponse>> describe_disks_of(
-    runtime::World& world, const Topology& topology, const ProcessFacts& broker
-) {
-    if (!broker.runs()) co_return fail(ErrorCode::kBrokerNotAvailable, "it is stopped");
-    SEALANE_CO_TRY(auto options, client_options(topology, *topology.find_cluster(broker.cluster)));
-    client::ClusterClient cluster(world, std::move(options));
-    const Instant deadline = world.now() + kDroppedDiskTimeout;
-    (void)co_await cluster.refresh({}, deadline);
-    auto response = co_await cluster.send_to(
-        broker.id, client::Lane::kControl, kafka::DescribeLogDirsRequest{std::nullopt}, deadline
-    );
-    co_await cluster.stop();
-    if (response && response->error_code != ErrorCode::kNone) co_return fail(response->error_code);
-    co_return response;
-}
 
 // Empty if the broker can do without `path`.
 std::string why_disk_is_needed(
@@ -70,6 +53,22 @@ std::string why_disk_is_needed(
 }
 
 }  // namespace
+
+Task<Result<kafka::DescribeLogDirsResponse>> describe_disks_of(
+    runtime::World& world, const Topology& topology, const ProcessFacts& broker
+) {
+    if (!broker.runs()) co_return fail(ErrorCode::kBrokerNotAvailable, "it is stopped");
+    SEALANE_CO_TRY(auto options, client_options(topology, *topology.find_cluster(broker.cluster)));
+    client::ClusterClient cluster(world, std::move(options));
+    const Instant deadline = world.now() + kDroppedDiskTimeout;
+    (void)co_await cluster.refresh({}, deadline);
+    auto response = co_await cluster.send_to(
+        broker.id, client::Lane::kControl, kafka::DescribeLogDirsRequest{std::nullopt}, deadline
+    );
+    co_await cluster.stop();
+    if (response && response->error_code != ErrorCode::kNone) co_return fail(response->error_code);
+    co_return response;
+}
 
 Task<void> check_dropped_disks(runtime::World& world, DeploymentPlan& planned) {
     for (std::size_t i = 0; i < planned.hosts.processes.size(); ++i) {

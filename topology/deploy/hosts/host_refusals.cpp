@@ -2,7 +2,6 @@
 
 #include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
-#include "common/identity/sha256.hpp"
 #include "topology/deploy/hosts/process_file.hpp"
 #include "topology/model/data_directories.hpp"
 
@@ -89,8 +88,6 @@ struct Placement {
     std::string node_id;
     std::map<std::string, std::string> authority_files;  // by listener
     std::vector<std::string> all_directories = {};
-    std::string tier_url = {};
-    std::string tier_key_file = {};
 
     [[nodiscard]] std::string identity_file() const { return directory + "/meta.properties"; }
 };
@@ -107,9 +104,7 @@ Placement placement_in(const ProcessFile& file) {
         .directory = {},
         .cluster_id = scalar_at(root, "cluster.id"),
         .node_id = scalar_at(root, "node.id"),
-        .authority_files = {},
-        .tier_url = scalar_at(root, "sealane.tier.url"),
-        .tier_key_file = scalar_at(root, "sealane.tier.key.file")
+        .authority_files = {}
     };
     for (const char* const key : {"data.dir", "log.dir", "log.dirs"}) {
         std::vector<std::string> paths = split_directories(scalar_at(root, key));
@@ -152,6 +147,9 @@ class ProcessChange {
         if (moves()) paths.push_back(before_.identity_file());
         for (const auto& [listener, path] : before_.authority_files)
             if (!path.empty() && wanted_at(path) == nullptr) paths.push_back(path);
+        if (const std::string key = one_.configured.value("sealane.tier.key.file");
+            key.ends_with(".key") && wanted_at(key) == nullptr)
+            paths.push_back(key);
         return paths;
     }
 
@@ -166,7 +164,7 @@ class ProcessChange {
 
     [[nodiscard]] std::string refusal() const {
         for (const std::string& text :
-             {other_node_id(), other_cluster_id(), moved_data(), other_tier(), other_authority()})
+             {other_node_id(), other_cluster_id(), moved_data(), other_authority()})
             if (!text.empty()) return text + advice_after_a_trial();
         return {};
     }
@@ -266,61 +264,6 @@ class ProcessChange {
             " there, move the directory without leaving a copy, and apply again. To move one "
             "process at a time, set its `data_dir`",
             is_broker ? ". To add disks, keep " + before_.directory + " first in that list" : ""
-        );
-    }
-
-    // Only the digest of a secret is known, so the old file must be a run of the new one's lines.
-    [[nodiscard]] bool drops_tier_key() const {
-        const auto old = one_.there.files.find(before_.tier_key_file);
-        const WantedFile* const wanted = wanted_at(after_.tier_key_file);
-        if (old == one_.there.files.end() || wanted == nullptr) return false;
-        const std::string_view text = wanted->content;
-        std::vector<std::size_t> line_starts{0};
-        for (std::size_t i = 0; i < text.size(); ++i)
-            if (text[i] == '\n' || i + 1 == text.size()) line_starts.push_back(i + 1);
-        for (const std::size_t begin : line_starts)
-            for (const std::size_t end : line_starts)
-                if (begin < end &&
-                    identity::sha256_hex(text.substr(begin, end - begin)) == old->second.digest)
-                    return false;
-        return true;
-    }
-
-    // Version 3 of meta.properties means that the broker has had a tiered partition.
-    [[nodiscard]] std::string other_tier() const {
-        const bool was_used = text_there(with_data().identity_file()).contains("\nversion=3\n");
-        if (!was_used || before_.tier_url.empty()) return {};
-        std::string change;
-        if (after_.tier_url != before_.tier_url) {
-            change = after_.tier_url.empty() ? "without a tier" : "from " + after_.tier_url;
-        } else if (after_.tier_key_file.empty() != before_.tier_key_file.empty()) {
-            change = before_.tier_key_file.empty() ? "with a key, since they are plain text"
-                                                   : "without their key";
-        } else if (after_.tier_key_file != before_.tier_key_file) {
-            change = "if the renamed store or domain has another key, which cannot be checked";
-        } else if (drops_tier_key()) {
-            return concat(
-                name_,
-                " has a key for the tier ",
-                before_.tier_url,
-                " that the store's new key file lacks, so old records could never be read again. "
-                "Keep all earlier lines of that file, and add a new key as its first line. If no "
-                "object needs the old key any more, delete ",
-                before_.tier_key_file,
-                " there, and apply again"
-            );
-        } else {
-            return {};
-        }
-        return concat(
-            name_,
-            " keeps old records in the tier ",
-            before_.tier_url,
-            ", and could not read them ",
-            change,
-            ". Keep the cluster's `tier`, and the store's name, `url` and `key`. If no topic is "
-            "tiered any more, or you are sure that the broker can still read the objects, delete "
-            "the line sealane.tier.url from /etc/sealane/broker.yaml there, and apply again"
         );
     }
 

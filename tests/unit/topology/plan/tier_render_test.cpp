@@ -4,6 +4,7 @@
 #include "common/identity/sha256.hpp"
 #include "tests/unit/topology/plan/deployment_from_files.hpp"
 #include "topology/deploy/hosts/host_refusals.hpp"
+#include "topology/deploy/hosts/tier_changes.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/host_folders.hpp"
 #include "topology/rules/rules.hpp"
@@ -55,78 +56,90 @@ TEST(TierRender, OnlyBrokersGetTheStoreAndItsSecrets) {
     EXPECT_EQ(brokers, 4);
 }
 
-// The refusal for a broker that runs with the tier `before`, and has the meta.properties
-// `identity`.
-std::string refusal_of_tier_change(
-    const std::string& before, const std::string& after, const std::string& identity
-) {
-    const auto broker_with = [](const std::string& tier) {
-        const std::string text = concat(
-            "version: 1\nname: t\ndomains: [{name: hub}]\n",
-            "stores: [{name: ",
-            tier.empty() ? "cold" : tier,
-            ", url: ",
-            tier == "other" ? "/other" : "/cold",
-            tier.starts_with("keyed") ? ", key: cold.key" : "",
-            "}]\n",
-            "clusters: [{name: a, domain: hub, hosts: [a1]",
-            tier.empty() ? "" : ", tier: " + tier,
-            "}]\n"
-        );
-        return testing::processes_without_keys(parse_topology(text, "t.yaml").value()).front();
-    };
-    PlannedProcess broker = broker_with(after);
-    const std::string running = broker_with(before).wanted.front().content;
-    broker.see(
-        {.active = true,
-         .files =
-             {{broker.wanted.front().path, {"", running}},
-              {files_to_compare(broker).front(), {"", identity}}}}
+// The broker of a cluster with this tier. A store whose name begins with "keyed" has these keys.
+PlannedProcess broker_with_tier(const std::string& tier, const std::string& keys = "old\n") {
+    const std::string text = concat(
+        "version: 1\nname: t\ndomains: [{name: hub}]\n",
+        "stores: [{name: ",
+        tier.empty() ? "cold" : tier,
+        ", url: ",
+        tier == "other" ? "/other" : "/cold",
+        tier.starts_with("keyed") ? ", key: cold.key" : "",
+        "}]\n",
+        "clusters: [{name: a, domain: hub, hosts: [a1]",
+        tier.empty() ? "" : ", tier: " + tier,
+        "}]\n"
     );
-    const auto refusals = host_refusals({broker});
-    return refusals.empty() ? "" : refusals.front();
+    PlannedProcess broker =
+        testing::processes_without_keys(parse_topology(text, "t.yaml").value()).front();
+    if (const std::string path = broker.rendered.value("sealane.tier.key.file"); !path.empty())
+        broker.want({broker.wanted.front(), {path, keys, true, true}});
+    return broker;
+}
+
+// The host reports only the files that the plan asks for.
+PlannedProcess changed_broker(const PlannedProcess& running, PlannedProcess wanted) {
+    const WantedFile& file = running.wanted.front();
+    ServiceState state{
+        .active = true, .files = {{file.path, {identity::sha256_hex(file.content), file.content}}}
+    };
+    wanted.see(state);
+    std::vector<std::string> asked = files_to_compare(wanted);
+    state.files[asked.front()] = {"", "node.id=1\n"};
+    for (const WantedFile& one : wanted.wanted) asked.push_back(one.path);
+    for (const WantedFile& one : running.wanted)
+        if (one.is_key && std::ranges::count(asked, one.path) > 0)
+            state.files[one.path] = {identity::sha256_hex(one.content), ""};
+    wanted.see(state);
+    return wanted;
 }
 
 TEST(TierRender, ATierInUseIsNeitherMovedNorRemoved) {
     using ::testing::HasSubstr;
-    const std::string used = "# comment\nversion=3\njournal=false\n";
-    EXPECT_THAT(refusal_of_tier_change("cold", "other", used), HasSubstr("from /other/tier"));
-    EXPECT_THAT(refusal_of_tier_change("cold", "", used), HasSubstr("without a tier"));
-    EXPECT_THAT(refusal_of_tier_change("cold", "keyed", used), HasSubstr("with a key"));
-    EXPECT_THAT(refusal_of_tier_change("keyed", "cold", used), HasSubstr("without their key"));
-    EXPECT_THAT(refusal_of_tier_change("keyed", "keyed2", used), HasSubstr("renamed store"));
-    EXPECT_EQ(refusal_of_tier_change("cold", "renamed", used), "");
-    EXPECT_EQ(refusal_of_tier_change("cold", "cold", used), "");
-    EXPECT_EQ(refusal_of_tier_change("", "other", used), "");
-    EXPECT_EQ(refusal_of_tier_change("cold", "other", "# comment\nversion=1\n"), "");
+    const auto refusal = [](const std::string& before,
+                            const std::string& after,
+                            const Result<std::set<std::string>>& tiered =
+                                std::set<std::string>{"logs"}) {
+        return tier_refusal(
+            changed_broker(broker_with_tier(before), broker_with_tier(after)), tiered
+        );
+    };
+    EXPECT_THAT(refusal("cold", "other"), HasSubstr("old records of logs in the tier /cold/tier"));
+    EXPECT_THAT(refusal("cold", "other"), HasSubstr("from /other/tier"));
+    EXPECT_THAT(refusal("cold", "other"), HasSubstr("--tier-moved=a"));
+    EXPECT_THAT(refusal("cold", ""), HasSubstr("without a tier"));
+    EXPECT_THAT(refusal("cold", "keyed"), HasSubstr("with a key"));
+    EXPECT_THAT(refusal("keyed", "cold"), HasSubstr("without their key"));
+    EXPECT_THAT(
+        refusal("cold", "other", fail(ErrorCode::kBrokerNotAvailable, "it is stopped")),
+        HasSubstr("cannot be asked (it is stopped)")
+    );
+    EXPECT_EQ(refusal("keyed", "keyed2"), "");
+    EXPECT_EQ(refusal("cold", "renamed"), "");
+    EXPECT_EQ(refusal("cold", "cold"), "");
+    EXPECT_EQ(refusal("", "other"), "");
+    EXPECT_EQ(refusal("cold", "other", std::set<std::string>{}), "");
 }
 
 TEST(TierRender, ANewKeyRestartsTheBrokerAndMustKeepTheOldOnes) {
-    const auto topology =
-        two_clusters_with_store("tier: cold, hosts: [a1]", "tier: cold, hosts: [b1]");
-    const auto broker_with = [&topology](const std::string& keys) {
-        PlannedProcess broker = testing::processes_without_keys(*topology).front();
-        const WantedFile file = broker.wanted.front();
-        const std::string path =
-            broker::parse_broker_config(file.content, "a")->tier.store.key_file;
-        broker.want({file, {path, keys, true, true}});
-        broker.see(
-            {.active = true,
-             .files =
-                 {{file.path, {identity::sha256_hex(file.content), file.content}},
-                  {path, {identity::sha256_hex("old\n"), ""}},
-                  {files_to_compare(broker).front(), {"", "#\nversion=3\n"}}}}
-        );
-        return broker;
+    const std::set<std::string> tiered{"logs"};
+    const auto with_keys = [](const std::string& keys, const std::string& store = "keyed") {
+        return changed_broker(broker_with_tier("keyed"), broker_with_tier(store, keys));
     };
-    EXPECT_THAT(
-        host_refusals({broker_with("new\n")}),
-        ::testing::ElementsAre(::testing::HasSubstr("new key file lacks"))
-    );
+    for (const char* const store : {"keyed", "keyed2"})
+        EXPECT_THAT(
+            tier_refusal(with_keys("new\n", store), tiered),
+            ::testing::HasSubstr("lacks earlier lines")
+        );
     for (const char* const keys : {"old\n", "new\nold\n", "old\nnew"})
-        EXPECT_THAT(host_refusals({broker_with(keys)}), ::testing::IsEmpty()) << keys;
-    EXPECT_EQ(broker_with("old\n").action(), ServiceAction::kNone);
-    EXPECT_EQ(broker_with("new\nold\n").action(), ServiceAction::kRestart);
+        EXPECT_EQ(tier_refusal(with_keys(keys), tiered), "") << keys;
+    EXPECT_EQ(with_keys("old\n").action(), ServiceAction::kNone);
+    EXPECT_EQ(with_keys("new\nold\n").action(), ServiceAction::kRestart);
+}
+
+TEST(TierRender, TheKeyOfARenamedStoreIsNotReadFromItsHost) {
+    const std::string script = look_script("sealane-broker", {}, {"pki/hub/store-cold.key"});
+    EXPECT_THAT(script, ::testing::ContainsRegex("\\(key '?pki/hub/store-cold.key"));
 }
 
 TEST(TierRender, APairWithATierAtOneSideIsRefused) {

@@ -1,0 +1,92 @@
+#include "topology/deploy/hosts/tier_changes.hpp"
+
+#include "common/base/text.hpp"
+#include "common/identity/sha256.hpp"
+#include "topology/deploy/hosts/dropped_disks.hpp"
+#include "topology/deploy/short_list.hpp"
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+namespace {
+
+// Only the digest of a secret is known, so the old file must be a run of the new one's lines.
+bool has_lines_with_digest(std::string_view text, const std::string& digest) {
+    std::vector<std::size_t> line_starts{0};
+    for (std::size_t i = 0; i < text.size(); ++i)
+        if (text[i] == '\n' || i + 1 == text.size()) line_starts.push_back(i + 1);
+    for (const std::size_t begin : line_starts)
+        for (const std::size_t end : line_starts)
+            if (begin < end && identity::sha256_hex(text.substr(begin, end - begin)) == digest)
+                return true;
+    return false;
+}
+
+// Completes "could not read them". It is empty if the broker could.
+std::string obstacle_to_reading(const PlannedProcess& one) {
+    const std::string old_url = one.configured.value("sealane.tier.url");
+    const std::string new_url = one.rendered.value("sealane.tier.url");
+    if (one.trouble || one.is_retired || old_url.empty() || !one.has_data()) return {};
+    if (new_url != old_url) return new_url.empty() ? "without a tier" : "from " + new_url;
+    const std::string old_key = one.configured.value("sealane.tier.key.file");
+    const std::string new_key = one.rendered.value("sealane.tier.key.file");
+    if (old_key.empty() != new_key.empty())
+        return old_key.empty() ? "with a key, since they are plain text" : "without their key";
+    const auto old_file = one.there.files.find(old_key);
+    const auto new_file = std::ranges::find(one.wanted, new_key, &WantedFile::path);
+    if (old_file == one.there.files.end() || new_file == one.wanted.end() ||
+        has_lines_with_digest(new_file->content, old_file->second.digest))
+        return {};
+    return "with the store's new key file, which lacks earlier lines; add a new key as its first "
+           "line";
+}
+
+Task<Result<std::set<std::string>>> read_tiered_topics(
+    runtime::World& world, const Topology& topology, const ProcessFacts& broker
+) {
+    SEALANE_CO_TRY(const auto disks, co_await describe_disks_of(world, topology, broker));
+    std::set<std::string> topics;
+    for (const auto& directory : disks.results)
+        for (const auto& topic : directory.topics)
+            for (const auto& partition : topic.partitions)
+                if (partition.tiered_bytes > 0) topics.insert(topic.name);
+    co_return topics;
+}
+
+}  // namespace
+
+std::string tier_refusal(const PlannedProcess& one, const Result<std::set<std::string>>& tiered) {
+    const std::string obstacle = obstacle_to_reading(one);
+    if (obstacle.empty() || (tiered && tiered->empty())) return {};
+    return concat(
+        one.name,
+        tiered ? " keeps old records of " + short_list(*tiered)
+               : " cannot be asked (" + tiered.error().detail() + "). It may keep old records",
+        " in the tier ",
+        one.configured.value("sealane.tier.url"),
+        ", and could not read them ",
+        obstacle,
+        ". Keep the cluster's `tier`, and the store's `url` and keys. If the file's store and keys "
+        "do give it all of its objects, pass --tier-moved=",
+        one.process.cluster
+    );
+}
+
+Task<void> check_tier_changes(
+    runtime::World& world, DeploymentPlan& planned, const std::set<std::string>& moved
+) {
+    std::set<std::string> settled = moved;
+    for (std::size_t i = 0; i < planned.hosts.processes.size(); ++i) {
+        const PlannedProcess& one = planned.hosts.processes[i];
+        if (settled.contains(one.process.cluster) || obstacle_to_reading(one).empty()) continue;
+        const ProcessFacts& broker = planned.situation.processes.at(i);
+        std::string refusal =
+            tier_refusal(one, co_await read_tiered_topics(world, planned.topology, broker));
+        if (refusal.empty()) continue;
+        planned.situation.conflicts.push_back(std::move(refusal));
+        settled.insert(one.process.cluster);
+    }
+}
+
+}  // namespace sealane::topology
