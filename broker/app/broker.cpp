@@ -625,7 +625,9 @@ class Broker::Impl {
     MetadataLoss metadata_loss_{services_};
     DiskUsagePoll disk_usage_{services_};
     LateTransactions late_transactions_{services_};
-    Tier tier_{services_, world_.unguarded(), [this] { return metadata_loss_.pauses_cleanup(); }};
+    Tier tier_{services_, world_.unguarded(), [this] {
+                   return metadata_loss_.pauses_cleanup_of_user_topics();
+               }};
     RetentionHold hold_;
     Housekeeping housekeeping_;
     LogCleaner cleaner_;

@@ -145,7 +145,10 @@ bool MetadataLoss::pauses_cleanup() const {
 
 // The partitions take their settings from an image before it is published.
 bool MetadataLoss::pauses_cleanup_of(const Partition& partition) const {
-    if (is_internal_topic(partition.id().topic)) return false;
+    return !is_internal_topic(partition.id().topic) && pauses_cleanup_of_user_topics();
+}
+
+bool MetadataLoss::pauses_cleanup_of_user_topics() const {
     // A broker that is cut off may have missed a longer retention or another cleanup policy.
     return !services_.is_in_touch() || pauses_cleanup() ||
            is_cleanup_paused(*services_.partitions.image());

@@ -18,6 +18,7 @@ class MetadataLoss {
     [[nodiscard]] runtime::Task<PartitionTable::History> examine();
 
     [[nodiscard]] bool pauses_cleanup() const;
+    [[nodiscard]] bool pauses_cleanup_of_user_topics() const;
     // The coordinators' topics continue, because the broker chooses their cleanup policy.
     [[nodiscard]] bool pauses_cleanup_of(const Partition& partition) const;
 

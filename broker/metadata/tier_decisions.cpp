@@ -73,6 +73,13 @@ Status check_brokers_have_tier(const Image& image) {
     return {};
 }
 
+bool has_tiered_records(const Image& image, std::string_view name) {
+    const Image::TopicPtr topic = image.topic(name);
+    for (std::int32_t i = 0; topic != nullptr && std::cmp_less(i, topic->partitions.size()); ++i)
+        if (stored_tier_commit(image, topic->id, PartitionId(i)).has_segments()) return true;
+    return false;
+}
+
 ErrorCode check_tier_leader(
     const Image& image, BrokerId sender, const kafka::CommitTierRequest::Partition& asked
 ) {
@@ -106,12 +113,20 @@ Status check_tier_settings(
         return fail(ErrorCode::kInvalidConfig, std::move(why));
     };
     if (!after.remote_storage) {
-        if (!before.remote_storage || after.remote_delete_on_disable) return {};
-        return refuse(
-            "turning remote.storage.enable off deletes the records that only the tier has. To "
-            "confirm that, also set remote.log.delete.on.disable=true. To stop only the uploads, "
-            "set remote.log.copy.disable=true instead"
-        );
+        if (before.remote_storage && !after.remote_delete_on_disable)
+            return refuse(
+                "turning remote.storage.enable off gives up every record that has been uploaded, "
+                "also if some disks still have it. To confirm that, also set "
+                "remote.log.delete.on.disable=true. To stop only the uploads, set "
+                "remote.log.copy.disable=true instead"
+            );
+        // Compaction would remove tombstones, and the tier would bring the deleted keys back.
+        if (after.cleanup_compact && !before.cleanup_compact && has_tiered_records(image, topic))
+            return refuse(
+                "the topic cannot be compacted while its tier has records. They are removed soon "
+                "after remote.storage.enable=false and remote.log.delete.on.disable=true are set"
+            );
+        return {};
     }
     if (topic.starts_with("__"))
         return refuse("an internal topic cannot have remote.storage.enable");

@@ -30,12 +30,6 @@ bool was_split_off(const LinkTable& links, const std::string& link, const std::s
     });
 }
 
-// Damage on the disk and in the tier are alike to a cluster that has another copy.
-bool is_damaged(const Partition& partition) {
-    return partition.damage() ||
-           (partition.tier() != nullptr && partition.tier()->has_lost_records());
-}
-
 kafka::MirrorPositionsResponse::Partition position_of(
     MirrorServices& mirror, const std::string& topic, PartitionId index, bool pair_switches_over
 ) {
@@ -51,7 +45,7 @@ kafka::MirrorPositionsResponse::Partition position_of(
     answer.log_end_offset = partition->log_end();
     answer.high_watermark = partition->high_watermark();
     answer.is_final = pair_switches_over && rests_in_switchover(*partition);
-    answer.is_damaged = is_damaged(*partition);
+    answer.is_damaged = partition->is_damaged_anywhere();
     if (!partition->config().cleanup_compact) answer.gaps_below = partition->extent().rewritten_end;
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
@@ -81,7 +75,7 @@ Task<kafka::MirrorPositionsResponse::Partition> settled_position_of(
 Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, WallTime now) {
     const Offset start = partition->log_start();
     if (start >= end) co_return start;
-    if (is_damaged(*partition)) co_return end;  // it must not replace a copy
+    if (partition->is_damaged_anywhere()) co_return end;
     const TopicConfig config = partition->config();
     SEALANE_CO_TRY(
         const auto read, co_await partition->read(start, 1, true, Partition::UpTo::kLogEnd)
@@ -102,6 +96,17 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
     const WallTime oldest{now.ms - config.retention_ms};
     SEALANE_CO_TRY(const auto kept, co_await partition->find_record(oldest, partition->log_end()));
     co_return kept ? std::clamp(kept->offset, first, end) : end;
+}
+
+// The caller may empty its own copy to get these records, so a damaged log must not offer them.
+Task<Result<Offset>> first_intact_below(PartitionPtr partition, Offset end, WallTime now) {
+    Result<Offset> first = co_await first_retained_below(partition, end, now);
+    if (first && *first < end && partition->tier() != nullptr)
+        if (const Status intact = co_await partition->tier()->check_intact(); !intact)
+            first = fail(intact.error());
+    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const bool is_found_damaged = !first && partition->is_damaged_anywhere();
+    co_return is_found_damaged ? end : first;
 }
 
 // Below the result, compaction has removed records or may do so at any time.
@@ -204,9 +209,16 @@ Task<kafka::PartitionDigestResponse> digest_at_leader(
         const auto compactable = co_await compactable_end(partition, request.end_offset, now);
         if (!compactable) co_return failed_digest(compactable.error());
         response.rewritten_to = *compactable;
-        const auto first = co_await first_retained_below(partition, request.end_offset, now);
+        const auto first = co_await first_intact_below(partition, request.end_offset, now);
         if (!first) co_return failed_digest(first.error());
         response.log_start_offset = *first;
+        co_return response;
+    }
+    if (request.checks_tier) {
+        const Status intact =
+            partition->tier() == nullptr ? Status{} : co_await partition->tier()->check_intact();
+        if (partition->closed()) co_return failed_digest(Error(ErrorCode::kNotLeaderOrFollower));
+        if (!intact) response.tier_problem = intact.error().detail();
         co_return response;
     }
     const Offset end = std::min(request.end_offset, partition->high_watermark());

@@ -89,6 +89,7 @@ class Pair {
         bool is_writer = false;
         friend bool operator==(const ViewRole&, const ViewRole&) = default;
     };
+    void look_for_damaged_copy();
     void encode_view(ViewRole shown);
     [[nodiscard]] std::vector<Uuid> deleted_topics(PairRole role) const;  // as in PairView
     [[nodiscard]] runtime::Task<bool> follow_role();
@@ -133,6 +134,8 @@ class Pair {
     ViewRole own_view_role_;
     bool own_view_has_invalid_certificate_ = false;
     bool own_view_is_impaired_ = false;
+    bool has_damaged_copy_ = false;
+    Instant next_look_for_damage_;
     std::int64_t own_stamp_ = 0;
 
     HeardView other_{ViewFrom::kPartner};

@@ -399,6 +399,10 @@ class Partition final : public LogListener {
 
     // Set when a read or a replay found damage below the durable end.
     [[nodiscard]] const std::optional<Error>& damage() const { return owned(damage_); }
+    // Damage on the disk and in the tier are alike to a cluster that has another copy.
+    [[nodiscard]] bool is_damaged_anywhere() const {
+        return damage() || (tier_ && tier_->has_lost_records());
+    }
     using Fault = ReplicaFault;
     void note_damage(const Error& cause, Fault fault = Fault::kDamaged);
     [[nodiscard]] Fault fault() const { return fault_; }  // if there is damage()

@@ -22,6 +22,8 @@ class PartitionTier {
     [[nodiscard]] virtual TierExtent extent() const = 0;
     // Whether an object is known to be missing or damaged, whose records have not expired.
     [[nodiscard]] virtual bool has_lost_records() const = 0;
+    // Asks the store whether it has every object in its full size. The error says what is wrong.
+    [[nodiscard]] virtual runtime::Task<Status> check_intact() = 0;
     // Reads below the local start. The result is empty while a download runs, and the partition's
     // visible changes tell when it has ended. A hole has no records, and a higher `next_offset`.
     [[nodiscard]] virtual runtime::Task<Result<std::optional<LogReadOutcome>>> read(
@@ -54,6 +56,9 @@ class PartitionTier {
 
     // Whether the tier has records that this log lacks or contradicts, so that it must not lead.
     [[nodiscard]] virtual bool is_ahead_of_log() const = 0;
+    // Whether the tier ends below the local start. It was cut or removed while this replica was
+    // away.
+    [[nodiscard]] virtual bool leaves_gap() const = 0;
     // Makes the log continue at the tier's end, in the background. A follower asks for that when
     // its leader has only later records, and a replica that is elected when the tier is ahead.
     virtual void catch_up() = 0;

@@ -108,8 +108,11 @@ Task<void> ReplicaFetcher::fit_bounds(
         co_return;
     }
     if (is_returning) {
-        const Status usable =
-            partition.retire_if(partition.history().on_return(partition.extent(), {*start, *end}));
+        auto outdated = partition.history().on_return(partition.extent(), {*start, *end});
+        if (!outdated && *start < partition.local_start().offset && partition.tier() != nullptr &&
+            partition.tier()->leaves_gap())
+            outdated = "it has deleted records from its disk that the tier no longer has";
+        const Status usable = partition.retire_if(std::move(outdated));
         if (!usable) co_return settle(asked.key, usable);
     }
     FollowerStep next;

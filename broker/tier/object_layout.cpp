@@ -57,6 +57,28 @@ std::optional<TierObjectId> id_in_key(std::string_view key) {
     return TierObjectId{*created, *random};
 }
 
+ObjectTally::ObjectTally(std::span<const TieredSegment> segments, std::uint64_t envelope_overhead) {
+    for (const TieredSegment& segment : segments)
+        for (const std::int64_t bytes : {segment.bytes, segment.index_bytes}) {
+            const auto content = static_cast<std::uint64_t>(bytes);
+            sums_[segment.id].wanted += content + envelopes_for(content) * envelope_overhead;
+        }
+}
+
+void ObjectTally::add(std::string_view key, std::uint64_t size, bool is_delete_marker) {
+    const auto id = id_in_key(key);
+    const auto sum = id ? sums_.find(*id) : sums_.end();
+    // A folder may also hold the temporary file of a write, or a copy that a person has made.
+    if (sum == sums_.end() || !parse_decimal(key.substr(key.rfind('.') + 1))) return;
+    sum->second.listed += size;
+    sum->second.has_delete_marker |= is_delete_marker;
+}
+
+bool ObjectTally::is_complete(const TieredSegment& segment) const {
+    const Sum& sum = sums_.at(segment.id);
+    return sum.listed == sum.wanted && !sum.has_delete_marker;
+}
+
 SweepPlan::SweepPlan(const TierCommit& current, WallTime cutoff)
     : current_(current), cutoff_(cutoff), kept_{current.catalogue} {}
 

@@ -10,6 +10,7 @@
 
 #include "broker/tier/catalogue.hpp"
 
+#include <map>
 #include <set>
 #include <span>
 
@@ -18,6 +19,9 @@ namespace sealane::broker {
 // A download is rounded to whole envelopes.
 inline constexpr std::uint64_t kEnvelopeContent = 64U << 10U;
 inline constexpr std::uint64_t kEnvelopesInObject = 128;
+[[nodiscard]] constexpr std::uint64_t envelopes_for(std::uint64_t bytes) {
+    return (bytes + kEnvelopeContent - 1) / kEnvelopeContent;
+}
 
 struct TierFolder {
     TierFolder(std::string_view cluster_id, const Uuid& topic, PartitionId number);
@@ -49,6 +53,27 @@ struct TierStream {
 
 // Empty for a key that the tier has not written.
 [[nodiscard]] std::optional<TierObjectId> id_in_key(std::string_view key);
+
+// Compares the listing of a partition's objects with its segments. It keeps one sum for each
+// segment.
+class ObjectTally {
+ public:
+    ObjectTally(std::span<const TieredSegment> segments, std::uint64_t envelope_overhead);
+    void add(std::string_view key, std::uint64_t size, bool is_delete_marker);
+    // False may also mean that a bucket has several versions of an object.
+    [[nodiscard]] bool is_complete(const TieredSegment& segment) const;
+    [[nodiscard]] bool is_absent(const TieredSegment& segment) const {
+        return sums_.at(segment.id).listed == 0;
+    }
+
+ private:
+    struct Sum {
+        std::uint64_t wanted = 0;
+        std::uint64_t listed = 0;
+        bool has_delete_marker = false;
+    };
+    std::map<TierObjectId, Sum> sums_;
+};
 
 // Decides which objects of a partition are no longer needed.
 class SweepPlan {

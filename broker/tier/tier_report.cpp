@@ -26,7 +26,15 @@ Tier::Condition::Partition named(const Partition& partition) {
     return {partition.id().topic, partition.id().partition};
 }
 
-std::string remedy_for(const Partition& partition, const TierDamage& damage) {
+bool is_of_pair(const BrokerConfig& config, std::string_view topic) {
+    return std::ranges::any_of(config.listeners, [topic](const ListenerConfig& listener) {
+        return listener.pair && listener.pair->has_topic(topic);
+    });
+}
+
+std::string remedy_for(
+    const BrokerConfig& config, const Partition& partition, const TierDamage& damage
+) {
     const TopicPartition& id = partition.id();
     if (damage.may_be_other_store)
         return "This broker finds no object of the partition. Check that all brokers have the same "
@@ -35,10 +43,20 @@ std::string remedy_for(const Partition& partition, const TierDamage& damage) {
         return "The partition has no leader until the object is restored. To give up the tier of "
                "all its topic's partitions instead, set remote.log.delete.on.disable=true and "
                "remote.storage.enable=false";
+    if (damage.offsets.from >= partition.local_start().offset)
+        return partition.leads()
+                   ? "This broker has those records on its disk, and uploads them again"
+                   : "This broker has those records on its disk, and uploads them "
+                     "again if you make it the partition's leader";
+    // The pair's other clusters would follow a trim, and delete the intact copies.
+    if (is_of_pair(config, id.topic))
+        return "Restore the object, or use the copy of the pair's other cluster, as `sealane "
+               "status` advises";
     return concat(
-        "Restore the object. In a pair, use the other cluster's copy, as `sealane status` advises. "
-        "If no copy is left, give up all earlier records with: sealane topic trim ",
+        "Restore the object. If no copy is left, give up all earlier records with: sealane topic "
+        "trim ",
         id.topic,
+        " --cluster=CLUSTER",
         " --partition=",
         id.partition.value,
         " --offset=",
@@ -46,7 +64,9 @@ std::string remedy_for(const Partition& partition, const TierDamage& damage) {
     );
 }
 
-std::string describe_damage(const Partition& partition, const TierDamage& damage) {
+std::string describe_damage(
+    const BrokerConfig& config, const Partition& partition, const TierDamage& damage
+) {
     return concat(
         "the tier cannot supply offsets ",
         damage.offsets.from.value,
@@ -57,7 +77,7 @@ std::string describe_damage(const Partition& partition, const TierDamage& damage
         ": ",
         damage.cause.detail(),
         ". ",
-        remedy_for(partition, damage)
+        remedy_for(config, partition, damage)
     );
 }
 
@@ -97,7 +117,7 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
     const Instant now = world_.now();
     const Duration patience = kRoundsBeforeReport * config_.interval;
     const std::vector<PartitionPtr> all = open_partitions();
-    const auto& outage = store_.outage();
+    const auto outage = store_.outage();
     // Nothing repeats the request that has failed once its topic is gone.
     const bool is_unreachable =
         outage && now - outage->since >= patience && now - outage->last_failure < patience + 1min;
@@ -128,7 +148,7 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
         if (is_damaged && ++damages <= kMostNamedDamages) {
             conditions.push_back(
                 {std::string(kafka::condition::kTierDamaged),
-                 describe_damage(*partition, *troubles.damage),
+                 describe_damage(services_.config, *partition, *troubles.damage),
                  {named(*partition)}}
             );
         } else if (is_damaged) {
@@ -141,10 +161,10 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
         if (troubles.upkeep) cause = troubles.upkeep->to_string();
         if (troubles.sweep)
             cause = "expired objects are not deleted: " + troubles.sweep->to_string();
-        // The store's failure explains all of these.
-        if (cause.empty() || is_damaged ||
-            (outage && (is_unreachable || now - outage->since < patience)))
-            continue;
+        // The store's failure explains all of these. One that comes and goes is always young.
+        const bool may_be_outage =
+            outage && now - outage->since < patience && waited < 2 * patience;
+        if (cause.empty() || is_damaged || is_unreachable || may_be_outage) continue;
         if (behind.partitions.empty())
             behind.message = concat(partition->id().to_string(), ": ", cause);
         behind.partitions.push_back(named(*partition));

@@ -14,6 +14,8 @@ namespace {
 
 constexpr Duration kRetryStoreFor = 3s;
 constexpr Duration kRestAfterFailure = 2s;
+constexpr Duration kFolderHangsAfter = 30s;
+constexpr Duration kForgetRefusal = 10s;
 constexpr std::size_t kBucketRequestsAtOnce = 32;
 // A folder that hangs must not take the threads that the data directories need.
 constexpr std::size_t kFolderRequestsAtOnce = 2;
@@ -24,8 +26,9 @@ constexpr std::uint64_t kEnvelopesInTurn = 8;
 constexpr std::size_t kCachedPartOfMemory = 4;
 constexpr std::size_t kCacheEntryBytes = 512;
 
-std::uint64_t envelopes_for(std::uint64_t bytes) {
-    return (bytes + kEnvelopeContent - 1) / kEnvelopeContent;
+// The object is missing or archived, and the store works.
+bool is_about_object(const Error& cause) {
+    return cause.code() == ErrorCode::kNotFound || cause.code() == ErrorCode::kCorrupt;
 }
 
 // Calls `work` for each envelope in [first, end), without holding a shard for long.
@@ -78,27 +81,70 @@ template <class Send>
 std::invoke_result_t<Send&> TierStore::request(
     std::optional<Outage>& outage, std::string key, Send send
 ) {
+    if (const std::optional<Outage> hung = hang(); hung && requests_.available() == 0)
+        co_return fail(hung->cause);
     const auto slot = co_await requests_.borrow(1);
     if (tasks_.stopping()) co_return fail(ErrorCode::kKafkaStorageError, "the broker stops");
-    if (outage && world_.now() - outage->last_failure < kRestAfterFailure)
+    if (outage && outage->is_slow && world_.now() - outage->last_failure < kRestAfterFailure)
         co_return fail(outage->cause);
     if (outage) outage->last_failure = world_.now();  // one request finds out for all
+    const bool is_read = &outage == &read_outage_;
     Error cause(ErrorCode::kBadConfig, "this broker has no sealane.tier.url");
     if (store_) {
         ++figures_.requests;
+        if (running_++ == 0) last_progress_ = world_.now();
         auto outcome = co_await send();
-        if (outcome || outcome.error().code() == ErrorCode::kNotFound) outage.reset();
+        --running_;
+        last_progress_ = world_.now();
+        if (outcome || is_about_object(outcome.error())) {
+            outage.reset();
+            if (is_read && refused_object_ && refused_object_->key == key) refused_object_.reset();
+        }
         if (outcome) co_return outcome;
         ++figures_.failed_requests;
         cause = outcome.error();
     }
-    if (cause.code() == ErrorCode::kNotFound && &outage == &read_outage_)
+    if (is_read && cause.code() == ErrorCode::kNotFound)
         co_return fail(ErrorCode::kCorrupt, concat(key, " is missing in ", config_.store.url));
+    if (is_read && is_about_object(cause)) co_return fail(cause);
+    const Instant now = world_.now();
     const Error failure(
         ErrorCode::kKafkaStorageError, "the tier's store fails: " + cause.to_string()
     );
-    outage = Outage{outage ? outage->since : world_.now(), world_.now(), failure};
+    const bool is_slow = store::is_transient_store_error(cause.code());
+    outage = Outage{outage ? outage->since : now, now, failure, is_slow};
+    if (is_read && !is_slow) note_refusal(std::move(key), failure);
     co_return fail(failure);
+}
+
+// Reads of other objects end the outage again and again, so one such object is watched by itself.
+void TierStore::note_refusal(std::string key, const Error& cause) {
+    const Instant now = world_.now();
+    if (!refused_object_ || now - refused_object_->outage.last_failure > kForgetRefusal)
+        refused_object_ = {key, {now, now, cause}};
+    if (refused_object_->key == key) refused_object_->outage.last_failure = now;
+}
+
+// Requests to a bucket have deadlines, and those to a folder have none.
+std::optional<TierStore::Outage> TierStore::hang() const {
+    const Instant now = world_.now();
+    if (!config_.store.is_folder() || running_ == 0 || now - last_progress_ < kFolderHangsAfter)
+        return std::nullopt;
+    const Error cause(
+        ErrorCode::kKafkaStorageError,
+        "the tier's folder " + config_.store.url + " does not respond"
+    );
+    return Outage{last_progress_, now, cause};
+}
+
+std::optional<TierStore::Outage> TierStore::outage() const {
+    std::optional<Outage> oldest;
+    std::optional<Outage> refused;
+    if (refused_object_ && world_.now() - refused_object_->outage.last_failure <= kForgetRefusal)
+        refused = refused_object_->outage;
+    for (const auto& one : {hang(), read_outage_, refused})
+        if (one && (!oldest || one->since < oldest->since)) oldest = one;
+    return oldest ? oldest : write_outage_;
 }
 
 Task<Result<BufferSlice>> TierStore::get(std::string key, std::optional<store::ByteRange> range) {
@@ -141,7 +187,7 @@ Task<Status> TierStore::read_piece(
 ) {
     const std::uint64_t first = at / kEnvelopeContent;
     const std::uint64_t end = envelopes_for(at + into.size());
-    const std::uint64_t overhead = backup::envelope_overhead(keys_);
+    const std::uint64_t overhead = envelope_overhead();
     const std::uint64_t stride = kEnvelopeContent + overhead;
     const std::uint64_t content =
         std::min(stream.size, end * kEnvelopeContent) - first * kEnvelopeContent;
@@ -247,7 +293,7 @@ Task<Result<BufferSlice>> TierStore::read_cached(TierStream stream, StreamRange 
 
 Task<Status> TierStore::write(TierStream stream, std::uint64_t envelope, BufferSlice content) {
     const std::uint64_t count = envelopes_for(content.size());
-    const std::uint64_t overhead = backup::envelope_overhead(keys_);
+    const std::uint64_t overhead = envelope_overhead();
     MutableBuffer object(content.size() + count * overhead);
     const Uuid salt = world_.random_uuid();
     SEALANE_CO_CHECK(co_await for_each_envelope(world_, 0, count, [&](std::uint64_t i) -> Status {
@@ -302,6 +348,26 @@ Task<Status> TierStore::probe(std::string key) {
     co_return Status{};
 }
 
+Task<Status> TierStore::probe_all(TierStream stream) {
+    for (std::uint64_t first = 0; first < envelopes_for(stream.size); first += kEnvelopesInObject) {
+        const std::uint64_t content =
+            std::min(stream.size - first * kEnvelopeContent, kEnvelopesInObject * kEnvelopeContent);
+        const store::ByteRange last{content + envelopes_for(content) * envelope_overhead() - 1, 1};
+        const std::string key = stream.object_key(first);
+        SEALANE_CO_TRY(const BufferSlice byte, co_await at_home([&] { return get(key, last); }));
+        if (byte.empty()) co_return fail(ErrorCode::kCorrupt, key + " is damaged: it is too short");
+    }
+    co_return Status{};
+}
+
+Task<Status> TierStore::for_each_object(std::string prefix, store::Store::ObjectVisitor visit) {
+    // Credentials that cannot list or delete stop neither reads nor uploads.
+    std::optional<Outage> own;
+    co_return co_await at_home([&] {
+        return request(own, prefix, [&] { return store_->for_each_object(prefix, visit); });
+    });
+}
+
 Task<Result<std::vector<store::StoredObject>>> TierStore::list(
     std::string prefix, std::function<bool(const std::string& key)> is_wanted
 ) {
@@ -309,11 +375,7 @@ Task<Result<std::vector<store::StoredObject>>> TierStore::list(
     const auto visit = [&](store::StoredObject object) {
         if (is_wanted(object.key)) found.push_back(std::move(object));
     };
-    // Credentials that cannot list or delete stop neither reads nor uploads.
-    std::optional<Outage> own;
-    SEALANE_CO_CHECK(co_await at_home([&] {
-        return request(own, prefix, [&] { return store_->for_each_object(prefix, visit); });
-    }));
+    SEALANE_CO_CHECK(co_await for_each_object(std::move(prefix), visit));
     co_return found;
 }
 

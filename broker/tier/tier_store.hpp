@@ -3,8 +3,7 @@
 // Any shard may call it. Its own state belongs to one shard.
 //
 // kCorrupt means that an object is missing or damaged, and kKafkaStorageError that the store fails.
-// After such a failure, most calls fail at once for a while, so that no loop waits for each of
-// them.
+// After a timeout, most calls fail at once for a while, so that no loop waits for each of them.
 
 #include "broker/config/broker_config.hpp"
 #include "broker/replication/catch_up_throttle.hpp"
@@ -52,7 +51,15 @@ class TierStore {
     );
     // Reads one byte of the object.
     [[nodiscard]] runtime::Task<Status> probe(std::string key);
-    // `is_wanted` is called on the store's shard.
+    // Reads the last byte of each object of the stream.
+    [[nodiscard]] runtime::Task<Status> probe_all(TierStream stream);
+    [[nodiscard]] std::uint64_t envelope_overhead() const {
+        return backup::envelope_overhead(keys_);
+    }
+    // The functions of these two are called on the store's shard.
+    [[nodiscard]] runtime::Task<Status> for_each_object(
+        std::string prefix, store::Store::ObjectVisitor visit
+    );
     [[nodiscard]] runtime::Task<Result<std::vector<store::StoredObject>>> list(
         std::string prefix, std::function<bool(const std::string& key)> is_wanted
     );
@@ -66,11 +73,10 @@ class TierStore {
         Instant since;
         Instant last_failure;
         Error cause;
+        bool is_slow = false;  // requests fail only after their retries
     };
     // These are for kEveryShard. The outage is that of reads if there is one, or else of writes.
-    [[nodiscard]] const std::optional<Outage>& outage() const {
-        return read_outage_ ? read_outage_ : write_outage_;
-    }
+    [[nodiscard]] std::optional<Outage> outage() const;
     // Why an intact object could not be opened. That lasts, because the keys are read only once.
     [[nodiscard]] const std::optional<Error>& key_failure() const { return key_failure_; }
     struct Figures {
@@ -106,6 +112,8 @@ class TierStore {
     [[nodiscard]] std::invoke_result_t<Send&> request(
         std::optional<Outage>& outage, std::string key, Send send
     );
+    void note_refusal(std::string key, const Error& cause);
+    [[nodiscard]] std::optional<Outage> hang() const;
     [[nodiscard]] runtime::Task<Result<BufferSlice>> get(
         std::string key, std::optional<store::ByteRange> range
     );
@@ -133,6 +141,13 @@ class TierStore {
     CatchUpThrottle download_throttle_;
     std::optional<Outage> read_outage_;
     std::optional<Outage> write_outage_;
+    struct RefusedObject {
+        std::string key;
+        Outage outage;
+    };
+    std::optional<RefusedObject> refused_object_;
+    std::size_t running_ = 0;  // requests
+    Instant last_progress_;
     std::optional<Error> key_failure_;
     std::map<std::string, std::shared_ptr<Cached>> cache_;
     std::list<std::string> recently_used_;

@@ -30,6 +30,10 @@ bool TieredPartition::is_ahead_of_log() const {
            (commit_.has_segments() && (commit_.end > partition_.log_end() || contradicts_tier()));
 }
 
+bool TieredPartition::leaves_gap() const {
+    return has_tiered_part() && extent().end < local_start();
+}
+
 void TieredPartition::catch_up() {
     if (!std::exchange(runs_catch_up_, true)) spawn([this] { return run_catch_up(); });
 }

@@ -54,12 +54,51 @@ std::optional<OffsetRange> TieredPartition::due_upload() {
 }
 
 void TieredPartition::upload_if_due() {
-    if (!due_upload() || runs_uploads_ || context_.world.now() < next_upload_) return;
+    const bool is_due = due_upload() || may_upload_again();
+    if (!is_due || runs_uploads_ || context_.world.now() < next_upload_) return;
     runs_uploads_ = true;
     spawn([this] { return run_uploads(); });
 }
 
+bool TieredPartition::may_upload_again() const {
+    const std::optional<TierDamage>& damage = troubles_.damage;
+    return damage && !damage->may_be_other_store && damage->offsets.from >= local_start() &&
+           partition_.leads() && !partition_.damage() && !is_cutting_ && !replacement_ &&
+           proposed_generation_ <= commit_.generation;
+}
+
+// The new segment takes the place of the lost one, so the catalogue never has a gap.
+Task<Status> TieredPartition::upload_again() {
+    const Offset from = troubles_.damage->offsets.from;
+    SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit_));
+    const std::vector<TieredSegment>& all = tiered.catalogue().segments;
+    const std::size_t index = tiered.catalogue().index_of(from);
+    if (index == all.size()) co_return Status{};
+    const TieredSegment& lost = all[index];
+    if (co_await tiered.check_whole(lost)) {
+        co_await probe();
+        co_return Status{};
+    }
+    const auto slot = co_await context_.uploads.borrow(1);
+    std::optional<TieredSegment> previous;
+    if (index > 0) previous = all[index - 1];
+    SEALANE_CO_TRY(const auto again, co_await upload_after(previous, {lost.from, lost.end}));
+    if (!again || again->segment.from != lost.from || again->segment.end != lost.end ||
+        again->segment.digest != lost.digest)
+        co_return fail(ErrorCode::kKafkaStorageError, "the disk has other batches there");
+    replacement_ = Replacement{lost, again->segment};
+    log_lines_.warning(
+        "a segment that the tier has lost was uploaded again",
+        {{"partition", partition_.id().to_string()}, {"offset", lost.from}}
+    );
+    co_return Status{};
+}
+
 Task<void> TieredPartition::run_uploads() {
+    if (may_upload_again()) {
+        if (const Status done = co_await upload_again(); !done) troubles_.upload = done.error();
+        next_upload_ = context_.world.now() + context_.config.interval;
+    }
     while (!context_.tasks.stopping() && due_upload()) {
         const auto slot = co_await context_.uploads.borrow(1);
         const std::optional<OffsetRange> range = due_upload();
@@ -154,7 +193,8 @@ Task<Result<TierCommit>> TieredPartition::next_commit(TierCommit before) {
     }
     const std::vector<UploadedSegment> added = uncommitted_;
     const bool drops_some = before.has_segments() && before.first_end <= start;
-    if (added.empty() && !drops_some) {
+    const std::optional<Replacement> replacement = std::exchange(replacement_, std::nullopt);
+    if (added.empty() && !drops_some && !replacement) {
         ++before.generation;
         co_return before;
     }
@@ -165,8 +205,14 @@ Task<Result<TierCommit>> TieredPartition::next_commit(TierCommit before) {
         catalogue = tiered.catalogue();
     }
     catalogue.drop_below(start);
+    if (replacement)
+        std::ranges::replace(catalogue.segments, replacement->lost, replacement->uploaded);
     for (const UploadedSegment& one : added) {
-        if (one.segment.end <= start || catalogue.append(one)) continue;
+        // The replicas would take the start of such a catalogue for a deletion. An upload that has
+        // outlived the removal of the tier leads to one.
+        const bool skips_records =
+            catalogue.segments.empty() && one.segment.from > partition_.log_start();
+        if (one.segment.end <= start || (!skips_records && catalogue.append(one))) continue;
         uncommitted_.clear();
         co_return fail(
             ErrorCode::kKafkaStorageError, "the uploaded segments do not continue the catalogue"
@@ -189,7 +235,7 @@ Task<std::optional<kafka::CommitTierRequest::Partition>> TieredPartition::prepar
                          (is_being_removed() || commit_.first_end <= partition_.log_start());
     const bool is_unsettled =
         proposed_generation_ > commit_.generation || commit_.generation > stored_.generation;
-    if (uncommitted_.empty() && !shrinks && !is_unsettled) co_return std::nullopt;
+    if (uncommitted_.empty() && !replacement_ && !shrinks && !is_unsettled) co_return std::nullopt;
     auto proposal = proposal_of(commit_);
     const std::uint64_t cuts = cuts_;
     proposed_generation_ = commit_.generation + 1;

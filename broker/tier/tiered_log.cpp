@@ -160,31 +160,48 @@ Task<Result<DigestHash>> TieredLog::digest_within(const TieredSegment& entry, Of
     co_return digest.hash;
 }
 
-// Each upload has checked its objects. What deletes one later, such as a lifecycle rule, takes the
-// oldest first.
+Task<Status> TieredLog::probe_objects(const TieredSegment& entry) const {
+    co_return co_await with_files(entry, false, [&](RemoteSegment&) -> Task<Status> {
+        SEALANE_CO_CHECK(co_await store_.probe_all(TierStream::of_batches(folder_, entry)));
+        co_return co_await store_.probe_all(TierStream::of_indexes(folder_, entry));
+    });
+}
+
 Task<Status> TieredLog::check_objects(OffsetRange range) const {
-    for (const TieredSegment& entry : overlapping(range)) {
-        const auto probe = [&](RemoteSegment&) -> Task<Status> {
-            for (const TierStream& stream :
-                 {TierStream::of_batches(folder_, entry), TierStream::of_indexes(folder_, entry)})
-                if (stream.size > 0) SEALANE_CO_CHECK(co_await store_.probe(stream.object_key(0)));
-            co_return Status{};
-        };
-        SEALANE_CO_CHECK(co_await with_files(entry, false, probe));
+    for (const TieredSegment& entry : overlapping(range))
+        SEALANE_CO_CHECK(co_await probe_objects(entry));
+    co_return Status{};
+}
+
+// The listing only names suspects, because it may be older than an object, or list its versions.
+Task<Status> TieredLog::take_inventory(Offset from) const {
+    const std::span<const TieredSegment> all = overlapping({from, catalogue_->end()});
+    if (all.empty()) co_return Status{};
+    ObjectTally tally(all, store_.envelope_overhead());
+    const auto count = [&tally](const store::StoredObject& object) {
+        tally.add(object.key, object.size, object.is_delete_marker);
+    };
+    SEALANE_CO_CHECK(co_await store_.for_each_object(folder_.prefix, count));
+    for (auto entry = all.begin(); entry != all.end(); ++entry) {
+        if (tally.is_complete(*entry)) continue;
+        const Status found = co_await probe_objects(*entry);
+        if (found) continue;
+        if (!damage_ || damage_->offsets.from != entry->from) co_return found;
+        // One finding covers a whole row of segments, as a lifecycle rule leaves it.
+        while (++entry != all.end() && tally.is_absent(*entry)) damage_->offsets.to = entry->end;
+        co_return found;
     }
+    // The oldest segment needs the oldest key.
+    SEALANE_CO_CHECK(co_await contents_of(all.front()));
     co_return Status{};
 }
 
 Task<Status> TieredLog::check_whole(const TieredSegment& entry) const {
     constexpr std::uint64_t kObjectContent = kEnvelopesInObject * kEnvelopeContent;
-    const std::array streams{
-        TierStream::of_batches(folder_, entry), TierStream::of_indexes(folder_, entry)
-    };
+    SEALANE_CO_CHECK(co_await probe_objects(entry));
     co_return co_await with_files(entry, false, [&](RemoteSegment&) -> Task<Status> {
-        for (const TierStream& stream : streams)
-            for (std::uint64_t at = 0; at < stream.size; at += kObjectContent)
-                SEALANE_CO_CHECK(co_await store_.probe(stream.object_key(at / kEnvelopeContent)));
-        for (const TierStream& stream : streams)
+        for (const TierStream& stream :
+             {TierStream::of_batches(folder_, entry), TierStream::of_indexes(folder_, entry)})
             for (std::uint64_t at = 0; at < stream.size; at += kObjectContent)
                 SEALANE_CO_CHECK(
                     co_await store_.read(stream, {at, std::min(kObjectContent, stream.size - at)})

@@ -62,7 +62,9 @@ class TieredLog {
     ) const;
     // Asks the store whether the segments that overlap the range are still there.
     [[nodiscard]] runtime::Task<Status> check_objects(OffsetRange range) const;
-
+    // The same for all segments from that offset, with one listing instead of a request for each
+    // object.
+    [[nodiscard]] runtime::Task<Status> take_inventory(Offset from) const;
     // Downloads the segment once its objects are all there.
     [[nodiscard]] runtime::Task<Status> check_whole(const TieredSegment& entry) const;
 
@@ -93,6 +95,7 @@ class TieredLog {
     template <class Work>
     [[nodiscard]] auto with_files(const TieredSegment& entry, bool needs_indexes, Work work) const
         -> std::invoke_result_t<Work&, RemoteSegment&>;
+    [[nodiscard]] runtime::Task<Status> probe_objects(const TieredSegment& entry) const;
     [[nodiscard]] runtime::Task<Result<bool>> scan_file(
         const TieredSegment& entry, std::string_view suffix, HistoryScan& scan
     ) const;

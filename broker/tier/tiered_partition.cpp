@@ -16,6 +16,7 @@ TieredPartition::TieredPartition(
       owner_(partition),
       folder_(cluster_id, partition->topic_id(), partition->id().partition),
       log_lines_(context.world.log("broker.tier")),
+      inventory_ended_(context.world.waits()),
       windows_(
           context.world,
           context.memory,
@@ -96,42 +97,6 @@ Task<Result<TieredLog>> TieredPartition::open_up_to(Offset needed_end) {
     if (!commit_.has_segments() || commit_.end < needed_end)
         co_return fail(note_gap(std::max(needed_end, local_start())));
     co_return co_await open(commit_);
-}
-
-Task<void> TieredPartition::probe() {
-    if (partition_.closed()) co_return;
-    const TierCommit commit = commit_;
-    const std::optional<TierDamage> known = troubles_.damage;
-    Status intact;
-    if (commit.has_segments() && commit.end > partition_.log_start())
-        intact = co_await context_.store.probe(folder_.key_of(commit.catalogue, kCatalogueKind));
-    if (partition_.closed() || commit != commit_) co_return;
-    if (!intact && intact.error().code() == ErrorCode::kCorrupt) {
-        bool has_objects = false;
-        const auto note_object = [&has_objects](const std::string&) {
-            has_objects = true;
-            return false;
-        };
-        (void)co_await context_.store.list(folder_.prefix, note_object);
-        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error(), !has_objects};
-    }
-    // The store notes it if the keys do not fit.
-    if (intact && !known && commit.end > partition_.log_start()) (void)co_await open(commit);
-    if (!intact || !known) co_return;
-    // An object may have been put back, or its offsets may have been given up.
-    const Offset from = std::max(known->offsets.from, partition_.log_start());
-    if (from < known->offsets.to && (commit.has_segments() || has_tiered_part())) {
-        if (!commit.has_segments() || commit.end < std::min(known->offsets.to, local_start()))
-            co_return;
-        const auto tiered = co_await open(commit);
-        if (!tiered) co_return;
-        const std::size_t index = tiered->catalogue().index_of(from);
-        if (index < tiered->catalogue().segments.size() &&
-            !co_await tiered->check_whole(tiered->catalogue().segments[index]))
-            co_return;
-    }
-    if (troubles_.damage && troubles_.damage->offsets.from == known->offsets.from)
-        troubles_.damage.reset();
 }
 
 }  // namespace sealane::broker

@@ -45,8 +45,12 @@ class TieredPartition final : public PartitionTier {
         return troubles_.damage && troubles_.damage->offsets.to > partition_.log_start();
     }
     [[nodiscard]] const TierCommit& commit() const { return commit_; }
-    // Checks that the store has the catalogue, or the segment that was found damaged.
+
+    // tiered_checks.cpp
+    // Checks that the store has the catalogue, or the segment that was found damaged. A leader also
+    // takes an inventory of all objects if one is due.
     [[nodiscard]] runtime::Task<void> probe();
+    runtime::Task<Status> check_intact() override;
 
     struct Waiting {
         Offset from;  // of the oldest sealed segment that is not committed
@@ -90,6 +94,7 @@ class TieredPartition final : public PartitionTier {
 
     // tiered_catch_up.cpp
     [[nodiscard]] bool is_ahead_of_log() const override;
+    [[nodiscard]] bool leaves_gap() const override;
     void catch_up() override;
 
  private:
@@ -107,6 +112,11 @@ class TieredPartition final : public PartitionTier {
     void note_missing_catalogue(const TierCommit& commit, const Error& cause);
     [[nodiscard]] Error note_gap(Offset needed_end);
 
+    [[nodiscard]] runtime::Task<Status> probe_catalogue(TierCommit commit);
+    [[nodiscard]] runtime::Task<Status> check_store();
+    [[nodiscard]] runtime::Task<Status> take_inventory();
+    [[nodiscard]] runtime::Task<bool> is_repaired(TierDamage known);
+
     // Repeats a query of both tiers if segments have left the disk meanwhile.
     template <class Query>
     [[nodiscard]] std::invoke_result_t<Query&, Offset> at_stable_start(Query query);
@@ -122,6 +132,9 @@ class TieredPartition final : public PartitionTier {
 
     [[nodiscard]] Offset next_upload_start() const;
     [[nodiscard]] std::optional<OffsetRange> due_upload();
+    // Whether the disk has the records of an object that the store has lost.
+    [[nodiscard]] bool may_upload_again() const;
+    [[nodiscard]] runtime::Task<Status> upload_again();
     [[nodiscard]] runtime::Task<void> run_uploads();
     [[nodiscard]] runtime::Task<Status> upload(OffsetRange range);
     [[nodiscard]] runtime::Task<Result<std::optional<UploadedSegment>>> upload_after(
@@ -167,6 +180,13 @@ class TieredPartition final : public PartitionTier {
     std::weak_ptr<Partition> owner_;
     TierFolder folder_;
     runtime::Log log_lines_;
+    struct Inventory {
+        bool is_running = false;
+        Instant valid_until = {};  // the last one has found every object
+        Instant next = {};
+    };
+    Inventory inventory_;
+    runtime::Event inventory_ended_;
     TierCommit commit_;
     TierCommit stored_;  // at the controller; it is older after a loss of metadata
     // The highest that this process has proposed. Until that or a later generation is committed,
@@ -174,6 +194,11 @@ class TieredPartition final : public PartitionTier {
     std::int64_t proposed_generation_ = 0;
     Offset proposed_end_ = kNoOffset;
     std::vector<UploadedSegment> uncommitted_;
+    struct Replacement {
+        TieredSegment lost;
+        TieredSegment uploaded;
+    };
+    std::optional<Replacement> replacement_;  // for the next commit
     std::optional<TierObjectId> being_uploaded_;
     bool runs_uploads_ = false;
     Instant next_upload_;  // after a failure

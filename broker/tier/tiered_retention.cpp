@@ -14,6 +14,14 @@ namespace {
 
 constexpr std::int64_t kAsTotalRetention = -2;
 constexpr int kSweepsInLifetime = 4;
+constexpr Duration kCatalogueForRetentionWithin = 10s;
+
+// Each roll adds an entry to the catalogue, which every commit stores anew. So with each commit
+// after the first ones, an active segment may become a second older, up to an hour.
+std::int64_t least_age_of_roll_ms(const TierCommit& commit) {
+    constexpr std::int64_t kFirstCommits = 300;
+    return to_ms(std::clamp<Duration>((commit.generation - kFirstCommits) * 1s, 0s, 1h));
+}
 
 LocalRetention local_retention_of(const TopicConfig& config) {
     const auto either = [&config](std::int64_t local, std::int64_t total) {
@@ -42,9 +50,25 @@ Task<std::vector<SegmentFacts>> TieredPartition::segments_if_expiring(WallTime n
         );
     if (!has_tiered_part() || (!may_be_too_large && !is_too_old(config, oldest, now)))
         co_return std::vector<SegmentFacts>{};
-    const auto tiered = co_await open_up_to(local_start());
-    if (!tiered) co_return std::vector<SegmentFacts>{};
-    co_return facts_for_retention(tiered->catalogue(), partition_.log_start(), local_start());
+    // The retention of all other topics waits for this, so a store that hangs is left behind.
+    struct Loading {
+        explicit Loading(runtime::WaitQueue& waits) : ended(waits) {}
+        std::optional<std::vector<SegmentFacts>> facts;
+        runtime::Event ended;
+    };
+    const auto loading = std::make_shared<Loading>(context_.world.waits());
+    spawn([this, loading]() -> Task<void> {
+        const auto tiered = co_await open_up_to(local_start());
+        loading->facts.emplace();
+        if (tiered)
+            loading->facts =
+                facts_for_retention(tiered->catalogue(), partition_.log_start(), local_start());
+        loading->ended.notify_all();
+    });
+    const Instant deadline = context_.world.now() + kCatalogueForRetentionWithin;
+    while (!loading->facts && context_.world.now() < deadline)
+        (void)co_await loading->ended.wait_until(deadline);
+    co_return std::move(loading->facts).value_or(std::vector<SegmentFacts>{});
 }
 
 Task<Result<bool>> TieredPartition::agrees(const TieredLog& tiered, OffsetRange range) {
@@ -69,7 +93,9 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_s
     if (!config.remote_storage || context_.pauses_cleanup()) co_return Status{};
     if (!config.remote_copy_disabled && !partition_.disk_full()) {
         const LocalRetention own{
-            std::max<std::int64_t>(config.local_retention_ms, -1),
+            config.local_retention_ms < 0
+                ? -1
+                : std::max(config.local_retention_ms, least_age_of_roll_ms(commit_)),
             std::max<std::int64_t>(config.local_retention_bytes, -1)
         };
         SEALANE_CO_CHECK(co_await log().roll_if_outlived(now, own));
@@ -175,6 +201,7 @@ Task<Status> TieredPartition::sweep(WallTime now) {
             co_return fail(catalogue.error());
     }
     for (const UploadedSegment& one : uncommitted_) plan.keep(one.segment.id);
+    if (replacement_) plan.keep(replacement_->uploaded.id);
     if (being_uploaded_) plan.keep(*being_uploaded_);
     std::erase_if(objects, [&](const store::StoredObject& one) { return !is_unnamed(one.key); });
     if (objects.empty()) co_return Status{};

@@ -47,15 +47,10 @@ Status narrow_comparison(
     );
 }
 
-}  // namespace
-
-Task<Result<kafka::PartitionDigestResponse>> read_digest(
-    ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
+Task<Result<kafka::PartitionDigestResponse>> send_digest_request(
+    ClusterClient& cluster, kafka::PartitionDigestRequest request, Instant deadline
 ) {
-    const TopicPartition partition{end.topic, end.partition_index};
-    const kafka::PartitionDigestRequest request{
-        end.topic, end.partition_index, from, end.end_offset
-    };
+    const TopicPartition partition{request.topic_name, request.partition_index};
     const auto attempt = [&](Leader leader) -> Task<Result<kafka::PartitionDigestResponse>> {
         SEALANE_CO_TRY(
             const auto connection,
@@ -74,6 +69,37 @@ Task<Result<kafka::PartitionDigestResponse>> read_digest(
         co_return answer;
     };
     co_return co_await retry_at_leader(cluster, partition, deadline, attempt);
+}
+
+}  // namespace
+
+Task<Result<kafka::PartitionDigestResponse>> read_digest(
+    ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
+) {
+    return send_digest_request(
+        cluster, {std::move(end.topic), end.partition_index, from, end.end_offset}, deadline
+    );
+}
+
+Task<Status> check_tiers(
+    ClusterClient& cluster, std::vector<TopicPartition> partitions, Duration timeout
+) {
+    const auto check = [&](std::size_t i) -> Task<Status> {
+        const TopicPartition& id = partitions[i];
+        const kafka::PartitionDigestRequest request{
+            id.topic, id.partition, Offset(0), Offset(0), true
+        };
+        SEALANE_CO_TRY(
+            const auto response,
+            co_await send_digest_request(cluster, request, cluster.world().now() + timeout)
+        );
+        if (response.tier_problem.empty()) co_return Status{};
+        co_return fail(
+            ErrorCode::kKafkaStorageError,
+            "old records of " + id.to_string() + " cannot be read: " + response.tier_problem
+        );
+    };
+    co_return co_await for_each_index(cluster.world(), partitions.size(), kChangesAtOnce, check);
 }
 
 Task<Status> create_or_grow(ClusterClient& cluster, NewTopic topic, Instant deadline) {

@@ -22,6 +22,12 @@ using failover::LinkEnds;
     ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
 );
 
+// Has each leader check that its tier still has all objects. kKafkaStorageError names the first
+// partition for which it does not. A partition without a tier passes.
+[[nodiscard]] runtime::Task<Status> check_tiers(
+    ClusterClient& cluster, std::vector<TopicPartition> partitions, Duration timeout
+);
+
 // Creates the topic, or adds the partitions that it lacks.
 [[nodiscard]] runtime::Task<Status> create_or_grow(
     ClusterClient& cluster, NewTopic topic, Instant deadline

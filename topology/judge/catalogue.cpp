@@ -438,7 +438,7 @@ const std::vector<CatalogueRow> kRows{
      "Remove what delays the tier of {}, as the finding describes"},
     {kTierDamaged, "tier-damaged", {}, kProblem, Writes::kYes, 3,
      "An object of the tier is missing or damaged, so some old records cannot be read.",
-     "Restore the object in the tier of {}, or trim the topic as the finding describes"},
+     "Repair the tier of {} as the finding describes"},
     {kDiskSaturated, "disk-saturated", {}, kWarning, Writes::kYes, 7,
      "Disk operations wait for most of the time.",
      "Reduce the load of {}, or add capacity"},

@@ -9,6 +9,7 @@
 #include "common/link/fenced_ends.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "common/link/rejoin_steps.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
@@ -41,6 +42,7 @@ constexpr Duration kLookAtKafkaLink = 100ms;
 constexpr Duration kLookForCopies = 500ms;
 constexpr ResponseTimeout kLastLookAtLink{2s};
 constexpr ResponseTimeout kLogRespondsWithin{5s};
+constexpr ResponseTimeout kTierRespondsWithin{20s};
 constexpr Duration kMirrorNoticesRejoin = 5s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
@@ -93,8 +95,11 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
     co_return judge_closeness(link, status, dropped);
 }
 
-// The error names a log that its leader does not serve, or serves only to readers.
-Task<Status> check_bound_logs(client::ClusterClient& cluster, const LinkStatus& state) {
+// The error names a log that its leader does not serve, or serves only to readers. A tier that
+// fails counts only at the standby, because at the primary it is a reason to switch over.
+Task<Status> check_bound_logs(
+    client::ClusterClient& cluster, const LinkStatus& state, bool is_standby
+) {
     const auto soon = [&cluster] { return cluster.world().now() + kLogRespondsWithin; };
     SEALANE_CO_CHECK(co_await cluster.refresh_all(soon()));
     std::map<TopicPartition, client::StartAt> logs;
@@ -117,6 +122,12 @@ Task<Status> check_bound_logs(client::ClusterClient& cluster, const LinkStatus& 
         for (const client::BrokerCondition& one : conditions) {
             if (one.kind == kafka::condition::kDiskStalled && is_about_node(one, leader))
                 co_return fail(ErrorCode::kKafkaStorageError, one.message);
+            const bool is_about_tier = one.kind == kafka::condition::kTierUnreachable ||
+                                       one.kind == kafka::condition::kTierDamaged;
+            if (is_standby && is_about_tier)
+                SEALANE_CO_CHECK(co_await client::check_tiers(
+                    cluster, std::vector(led.begin(), led.end()), kTierRespondsWithin
+                ));
             for (const auto& [topic, index] : one.partitions)
                 if (const TopicPartition log{topic, index};
                     one.kind == kafka::condition::kLogOffline && led.contains(log))
@@ -132,7 +143,7 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
     for (const std::string* side : {&link.from.value, &link.to.value}) {
         const std::string& name = *side;
         SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
-        const Status online = co_await check_bound_logs(*cluster, state);
+        const Status online = co_await check_bound_logs(*cluster, state, name == link.to.value);
         if (online || online.error().code() == ErrorCode::kClusterAuthorizationFailed) continue;
         std::string text = "a switchover needs every log of " + name + ": " +
                            online.error().to_string() +

@@ -6,6 +6,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/link/rejoin_steps.hpp"
 #include "topology/links/earlier_expiry.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_status.hpp"
@@ -75,7 +76,11 @@ struct ComparedSettings {
     ) {
         if (topics.empty()) co_return ComparedSettings{};
         const std::vector<std::string> keys{
-            "cleanup.policy", "message.timestamp.type", "retention.bytes", "retention.ms"
+            "cleanup.policy",
+            "message.timestamp.type",
+            "remote.storage.enable",
+            "retention.bytes",
+            "retention.ms"
         };
         auto settings = co_await client::read_topic_settings(
             cluster, std::move(topics), keys, cluster.world().now() + timeout
@@ -87,6 +92,9 @@ struct ComparedSettings {
     }
     [[nodiscard]] bool has_append_times(const std::string& topic) const {
         return has(topic, "message.timestamp.type", "LogAppendTime");
+    }
+    [[nodiscard]] bool is_tiered(const std::string& topic) const {
+        return has(topic, "remote.storage.enable", "true");
     }
     [[nodiscard]] bool has(const std::string& topic, const char* key, const char* word) const {
         const client::TopicSettings* const settings = of(topic);
@@ -168,6 +176,7 @@ class LinkVerification {
         }
         if (link_.kind == LinkKind::kAggregate && !kept_)
             SEALANE_CO_CHECK(co_await read_positions(topics));
+        SEALANE_CO_CHECK(co_await check_tiers());
         SEALANE_CO_CHECK(co_await set_windows(times));
         // After the positions, because the mirror notes its rules before it appends.
         if (rules_ != nullptr) SEALANE_CO_CHECK(co_await rules_->load(target_, deadline()));
@@ -212,6 +221,8 @@ class LinkVerification {
         Offset position{0};  // of an aggregate link into Sealane, before any end was looked up
         std::optional<EqualBatches> known = std::nullopt;  // by digests, within `sides`
         std::int64_t reported = 0;                         // its share of reported_
+        bool is_tiered_at_source = false;
+        bool is_tiered_at_target = false;
 
         [[nodiscard]] std::int64_t offsets_to_read() const {
             if (known && known->covers(sides.common_extent())) return 0;
@@ -294,7 +305,9 @@ class LinkVerification {
                 verdict.target = {name, partition.id};
                 verdict.target_exists =
                     std::cmp_less(partition.id.value, partitions_at_target[name]);
-                jobs_.push_back({sides, std::move(verdict), since});
+                Job& job = jobs_.emplace_back(sides, std::move(verdict), since);
+                job.is_tiered_at_source = at_source.is_tiered(topic.name);
+                job.is_tiered_at_target = job.verdict.target_exists && at_target.is_tiered(name);
             }
         }
         co_return Status{};
@@ -343,6 +356,30 @@ class LinkVerification {
             if (by_source.contains(source))
                 by_source.at(source)->verdict.target.partition = copy.partition;
         co_return Status{};
+    }
+
+    // Digests are equal without the tier's batches, and a read of those would only wait.
+    Task<Status> check_tiers() {
+        std::vector<TopicPartition> sources;
+        std::vector<TopicPartition> targets;
+        for (const Job& job : jobs_) {
+            if (job.is_tiered_at_source) sources.push_back(job.verdict.source);
+            if (job.is_tiered_at_target) targets.push_back(job.verdict.target);
+        }
+        SEALANE_CO_CHECK(co_await check_tier_of(source_, link_.from.value, std::move(sources)));
+        co_return co_await check_tier_of(target_, link_.to.value, std::move(targets));
+    }
+
+    // A cluster that does not serve this request gives no digests either, so its records are read.
+    Task<Status> check_tier_of(
+        client::ClusterClient& cluster, std::string name, std::vector<TopicPartition> partitions
+    ) {
+        const Status intact =
+            co_await client::check_tiers(cluster, std::move(partitions), timeout_);
+        if (intact || intact.error().code() == ErrorCode::kUnsupportedVersion ||
+            intact.error().code() == ErrorCode::kClusterAuthorizationFailed)
+            co_return Status{};
+        co_return fail(intact.error().in(name));
     }
 
     Task<Status> set_windows(VerifiedTimes times) {

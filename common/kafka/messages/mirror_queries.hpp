@@ -130,11 +130,14 @@ struct PartitionDigestRequest {
     PartitionId partition_index{};
     Offset start_offset{};
     Offset end_offset{};
+    // Asks for TierProblem instead of a digest, which does not need the tier's batches.
+    bool checks_tier = false;
     static void fields(auto& io, auto& m) {
         io.field("TopicName", m.topic_name, Since{0});
         io.field("PartitionIndex", m.partition_index, Since{0});
         io.field("StartOffset", m.start_offset, Since{0});
         io.field("EndOffset", m.end_offset, Since{0});
+        io.field("ChecksTier", m.checks_tier, Since{0}, Tagged{0});
     }
     friend bool operator==(const PartitionDigestRequest&, const PartitionDigestRequest&) = default;
 };
@@ -155,6 +158,7 @@ struct PartitionDigestResponse {
     std::int64_t byte_count = 0;
     // Below it the batches may have been rewritten by compaction: not to be compared.
     Offset rewritten_to{0};
+    std::string tier_problem = {};  // why some tiered records cannot be read
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -167,6 +171,7 @@ struct PartitionDigestResponse {
         io.field("BatchCount", m.batch_count, Since{0});
         io.field("ByteCount", m.byte_count, Since{0});
         io.field("RewrittenTo", m.rewritten_to, Since{0});
+        io.field("TierProblem", m.tier_problem, Since{0}, Tagged{0});
     }
     friend bool operator==(const PartitionDigestResponse&, const PartitionDigestResponse&) =
         default;

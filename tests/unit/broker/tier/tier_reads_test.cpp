@@ -1,5 +1,6 @@
 // Clients read a tiered topic as if all of it were on the disk.
 
+#include "common/link/range_reader.hpp"
 #include "tests/unit/broker/tier/tiered_cluster.hpp"
 
 namespace sealane::broker {
@@ -231,6 +232,73 @@ TEST_F(TierReads, WithAnotherKeyAreReportedBeforeAnybodyAsks) {
     restart_with(other + "\n" + own);
     EXPECT_TRUE(tier_conditions(broker).empty());
     EXPECT_EQ(consume(), written_);
+}
+
+TEST_F(TierReads, OfASingleBatchWaitForItsDownload) {
+    use_folders();
+    begin(1);
+    write_and_tier(30);
+    folder(leader()).faults.latency = 1500ms;
+    const Instant began = client_world_.now();
+    run([&]() -> runtime::Task<void> {
+        client::ClusterClient cluster(client_world_, client_options());
+        const auto fetched = co_await client::fetch_batch(
+            cluster, {kTopic, PartitionId(0)}, Offset(3), client::Isolation::kReadUncommitted, 120s
+        );
+        EXPECT_TRUE(fetched) << fetched.error().to_string();
+        EXPECT_GT(client_world_.now() - began, 1s);
+        co_await cluster.stop();
+    });
+}
+
+TEST_F(TierReads, AreNotNeededToFindMissingHiddenOrShortObjects) {
+    begin(1);
+    write_and_tier(60);
+    const std::vector<std::string> keys = objects(".log.");
+    const auto expect_damage = [&](const std::function<void()>& harm) {
+        const auto saved = bucket_.objects;
+        harm();
+        ASSERT_TRUE(run_until([&] { return !tier_conditions(leader()).empty(); }));
+        EXPECT_EQ(tier_conditions(leader())[0].kind, "tier-damaged");
+        bucket_.objects.insert(saved.begin(), saved.end());
+        for (const std::string& key : keys) bucket_.add(key, saved.at(key).rbegin()->second);
+        EXPECT_TRUE(run_until([&] { return tier_conditions(leader()).empty(); }));
+    };
+    expect_damage([&] { bucket_.objects.erase(keys[1]); });
+    expect_damage([&] { bucket_.add(keys[2], std::nullopt); });
+    expect_damage([&] { bucket_.objects[keys[3]].rbegin()->second->pop_back(); });
+    // Several versions and an old delete marker are no damage.
+    pass(30s);
+    EXPECT_TRUE(tier_conditions(leader()).empty());
+    EXPECT_EQ(consume(), written_);
+}
+
+TEST_F(TierReads, OfOneForbiddenObjectStopNeitherOtherReadsNorUploads) {
+    begin(1);
+    write_and_tier(30);
+    const Offset second = stored().first_end;
+    bucket_.forbidden.insert(objects(".log.").front());
+    const Offset end = led().log_end();
+    for (int i = 0; i < 20; ++i) {
+        EXPECT_EQ(fetch(Offset(0)).error_code, ErrorCode::kKafkaStorageError);
+        EXPECT_EQ(fetch(second).error_code, ErrorCode::kNone);
+        write(3);
+        pass(400ms);
+    }
+    EXPECT_GT(led().local_start().offset, end);
+    ASSERT_FALSE(tier_conditions(leader()).empty());
+    EXPECT_THAT(tier_conditions(leader())[0].message, HasSubstr("AccessDenied"));
+}
+
+TEST_F(TierReads, OfAnArchivedObjectNameItsOffsets) {
+    begin(1);
+    write_and_tier(30);
+    bucket_.refusal = {403, "InvalidObjectState"};
+    bucket_.refused_prefix = objects(".log.").front();
+    EXPECT_EQ(fetch(Offset(0)).error_code, ErrorCode::kKafkaStorageError);
+    ASSERT_EQ(tier_conditions(leader()).size(), 1U);
+    EXPECT_THAT(tier_conditions(leader())[0].message, HasSubstr("offsets 0 to"));
+    EXPECT_THAT(tier_conditions(leader())[0].message, HasSubstr("archive class"));
 }
 
 TEST_F(TierReads, OfAMissingObjectAreReportedUntilItIsBackOrGivenUp) {

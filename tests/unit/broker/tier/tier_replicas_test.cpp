@@ -219,8 +219,55 @@ TEST_F(TierReplicas, KeepTheirSegmentsIfTheStoreDoesNotReturnThem) {
     // As a lifecycle rule would.
     bucket_.objects.erase(objects(".log.").front());
     set_topic_config("local.retention.bytes", "4096");
-    pass(30s);
-    for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(replica(i)->local_start().offset, Offset(0));
+    // The leader uploads the segment again, and only then does it leave the disks.
+    wait_until_tiered(Offset(20));
+    EXPECT_EQ(consume(), written_);
+    EXPECT_TRUE(run_until([&] {
+        return tier_conditions(0).empty() && tier_conditions(1).empty() &&
+               tier_conditions(2).empty();
+    }));
+}
+
+TEST_F(TierReplicas, UploadTheLastSegmentAgainIfTheNextUploadMissesIt) {
+    configs_["local.retention.bytes"] = "-1";
+    begin();
+    write(40);
+    ASSERT_TRUE(run_until([&] { return stored().end > Offset(30); }));
+    for (const std::string& key : objects(".index.")) bucket_.objects.erase(key);
+    for (const std::string& key : objects(".log.")) bucket_.objects.erase(key);
+    let_lead(follower());
+    set_topic_config("local.retention.bytes", "4096");
+    write_and_tier(30);
+    EXPECT_EQ(consume(), written_);
+}
+
+TEST_F(TierReplicas, ThatWereAwayWhileTheTierWasRemovedDoNotLeadWithAGap) {
+    configs_["local.retention.bytes"] = "-1";
+    configs_["remote.log.delete.on.disable"] = "true";
+    for (const auto& node : nodes_) node->config.tier.upload_rate = 2000;
+    begin();
+    write(40);
+    ASSERT_TRUE(run_until([&] { return stored().end > Offset(30); }));
+    // Only this replica deletes its segments, because only it is told to.
+    const std::size_t away = follower();
+    PartitionPtr eager = replica(away);
+    ASSERT_TRUE(run_until([&] { return eager->tier()->extent().end == stored().end; }));
+    nodes_[away]->tasks->spawn_on(eager->owner(), [&] {
+        return dynamic_cast<TieredPartition&>(*eager->tier()).maintain(client_world_.wall(), true);
+    });
+    ASSERT_TRUE(run_until([&] { return eager->local_start().offset > Offset(30); }));
+    eager.reset();
+    kill(away);
+    set_topic_config("remote.storage.enable", "false");
+    ASSERT_TRUE(run_until([&] { return !stored().has_segments(); }));
+    set_topic_config("remote.storage.enable", "true");
+    ASSERT_TRUE(run_until([&] { return stored().has_segments(); }));
+    set_topic_config("remote.log.copy.disable", "true");
+    start(away);
+    wait_serving(away);
+    wait_in_sync(away);
+    let_lead(away);
+    EXPECT_LT(stored().end, Offset(30));
     EXPECT_EQ(consume(), written_);
 }
 

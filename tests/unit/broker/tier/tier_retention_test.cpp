@@ -175,6 +175,86 @@ TEST_F(TierRetention, TurnsTheTierOffOnlyWithAConfirmation) {
     EXPECT_EQ(consume(start), from(start));
 }
 
+TEST_F(TierRetention, RefusesCompactionUntilTheTierIsRemoved) {
+    begin(1);
+    write_and_tier(30);
+    set_topic_config("remote.log.delete.on.disable", "true");
+    s3_.crash();
+    for (const auto& node : nodes_) node->config.tier.interval = 1h;
+    const std::size_t only = leader();
+    stop(only);
+    start(only);
+    wait_for_leader();
+    set_topic_config("remote.storage.enable", "false");
+    EXPECT_THAT(
+        try_topic_config("cleanup.policy", "compact").error().detail(),
+        HasSubstr("while its tier has records")
+    );
+    ASSERT_TRUE(run_until([&] { return !stored().has_segments(); }, 2h));
+    EXPECT_TRUE(try_topic_config("cleanup.policy", "compact"));
+}
+
+TEST_F(TierRetention, KeepsLocalRecordsAfterAnUploadThatOutlivesTheRemovalOfTheTier) {
+    configs_["local.retention.bytes"] = "-1";
+    configs_["remote.log.delete.on.disable"] = "true";
+    for (const auto& node : nodes_) node->config.tier.upload_rate = 500;
+    begin(1);
+    write(40);
+    ASSERT_TRUE(run_until([&] { return stored().has_segments(); }, 2min));
+    set_topic_config("remote.storage.enable", "false");
+    ASSERT_TRUE(run_until([&] { return !stored().has_segments(); }));
+    set_topic_config("remote.storage.enable", "true");
+    ASSERT_TRUE(run_until([&] { return stored().end > Offset(20); }, 5min));
+    EXPECT_EQ(led().log_start(), Offset(0));
+    EXPECT_EQ(consume(), written_);
+}
+
+TEST_F(TierRetention, OfOtherTopicsContinuesWhileAFolderHangs) {
+    use_folders();
+    begin(1);
+    write_and_tier(30);
+    const std::size_t only = leader();
+    stop(only);
+    folder(only).faults.hangs = true;
+    start(only);
+    wait_for_leader();
+    set_topic_config("retention.bytes", "5000");
+    pass(5s);
+    const TopicPartition other{"other", PartitionId(0)};
+    administer([&](client::Admin& admin, Instant deadline) {
+        client::NewTopic topic{other.topic, 3, 1, {{"retention.ms", "1000"}}};
+        return admin.create_topic(topic, deadline);
+    });
+    PartitionPtr local;
+    ASSERT_TRUE(run_until([&] {
+        for (std::int32_t i = 0; i < 3 && !local; ++i)
+            local = services(only).partitions.find(other.topic, PartitionId(i));
+        return local && local->leads();
+    }));
+    nodes_[only]->tasks->spawn_on(local->owner(), [&]() -> runtime::Task<void> {
+        EXPECT_TRUE(co_await local->append(next_batch().bytes(), AppendOrigin::kCoordinator));
+    });
+    EXPECT_TRUE(run_until([&] { return local->log_start() > Offset(0); }));
+    pass(1min);
+    ASSERT_FALSE(tier_conditions(only).empty());
+    EXPECT_THAT(tier_conditions(only)[0].message, HasSubstr("/folder does not respond"));
+    folder(only).faults.hangs = false;
+    EXPECT_TRUE(run_until([&] { return led().log_start() > Offset(0); }));
+    local.reset();
+}
+
+TEST_F(TierRetention, RollsLessOftenAsTheCatalogueGrows) {
+    configs_["local.retention.ms"] = "100";
+    value_bytes_ = 10;
+    begin(1);
+    for (int i = 0; i < 600; ++i) {
+        write(1);
+        pass(1s);
+    }
+    EXPECT_GT(stored().generation, 300);
+    EXPECT_LT(stored().generation, 350);
+}
+
 TEST_F(TierRetention, LocalLimitsMeanNothingWithoutATierAtEveryBroker) {
     nodes_[1]->config.tier.store = {};
     configs_.erase("remote.storage.enable");

@@ -41,6 +41,15 @@ class TieredCluster : public OneTopicCluster {
         }
     }
 
+    // Each broker gets a folder of its own instead, so the topic must have one replica.
+    void use_folders() {
+        for (const auto& node : nodes_) {
+            node->config.tier.store = {"/folder"};
+            node->disk.mount("/folder");
+        }
+    }
+    simulation::Disk& folder(std::size_t index) { return nodes_[index]->disk.at("/folder"); }
+
     void start_brokers() {
         s3_.start();
         for (std::size_t i = 0; i < nodes_.size(); ++i) start(i);

@@ -3,10 +3,12 @@
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/incomplete_copies.hpp"
+#include "common/link/rejoin_steps.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/salvage_replay.hpp"
+#include "topology/verify/link_verifier.hpp"
 
 #include <gmock/gmock.h>
 
@@ -145,43 +147,69 @@ TEST(CompleteStandby, MakesUpForASegmentThatEitherClusterHasLost) {
     });
 }
 
-// Returns how many files it has removed.
-int remove_files_below(simulation::Disk& disk, const std::string& folder) {
-    int removed = 0;
+// Of the files below the folder whose names contain the text, in the order of their names.
+Texts files_below(simulation::Disk& disk, const std::string& folder, const std::string& part = "") {
+    Texts paths;
     for (const runtime::DirectoryEntry& entry : must(disk.list(folder))) {
         const std::string path = folder + "/" + entry.name;
-        if (entry.is_directory) {
-            removed += remove_files_below(disk, path);
-        } else {
-            must(disk.remove(path));
-            ++removed;
-        }
+        if (entry.is_directory)
+            std::ranges::copy(files_below(disk, path, part), std::back_inserter(paths));
+        else if (entry.name.contains(part))
+            paths.push_back(path);
     }
-    return removed;
+    std::ranges::sort(paths);
+    return paths;
+}
+
+constexpr const char* kTierKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+
+std::function<void(broker::BrokerConfig&)> with_tier(std::string key) {
+    return [key = std::move(key)](broker::BrokerConfig& config) {
+        config.tier.store.url = "/tier";
+        config.tier.store.key = key;
+        config.tier.interval = 1s;
+        config.retention_check_interval = 1s;
+    };
+}
+
+// Returns the values, which only the tiers of the two clusters have then.
+Task<Texts> write_to_tiers(ThreeSites& sites) {
+    sites.change_broker = with_tier(kTierKey);
+    for (const std::string host : {"tokyo-1", "korea-1"}) {
+        co_await sites.apply(host, &SiteProcess::crash);
+        co_await sites.apply(host, &SiteProcess::start);
+        co_await sites.sleep(5s);
+        co_await reconnect(sites);
+        co_await await_sync_from(sites, "korea");
+    }
+    must(co_await configure_orders(sites, "korea", "remote.storage.enable", "true"));
+    must(co_await configure_orders(sites, "korea", "local.retention.ms", "1000"));
+    Texts values;
+    for (int i = 0; i < 3; ++i) {
+        values.push_back("tiered " + std::to_string(i));
+        co_await write_at_korea(sites, Texts(1, values.back()));
+        co_await sites.sleep(10s);
+    }
+    co_return values;
+}
+
+void lose_segment(ThreeSites& sites, const std::string& host, std::size_t index) {
+    must(sites.disk(host).remove(files_below(sites.disk(host), "/tier", ".log.").at(index)));
+}
+
+Task<Status> check_tier_of(ThreeSites& sites, std::string site) {
+    return client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s);
 }
 
 TEST(CompleteStandby, MakesUpForATierThatEitherClusterHasLost) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        sites.change_broker = [](broker::BrokerConfig& config) {
-            config.tier.store.url = "/tier";
-            config.tier.interval = 1s;
-            config.retention_check_interval = 1s;
-        };
-        for (const std::string host : {"tokyo-1", "korea-1"}) {
-            co_await sites.apply(host, &SiteProcess::crash);
-            co_await sites.apply(host, &SiteProcess::start);
-            co_await sites.sleep(5s);
-            co_await reconnect(sites);
-            co_await await_sync_from(sites, "korea");
-        }
-        must(co_await configure_orders(sites, "korea", "remote.storage.enable", "true"));
-        must(co_await configure_orders(sites, "korea", "local.retention.ms", "1000"));
-        const Texts values = co_await write_segments(sites);
+        const Texts values = co_await write_to_tiers(sites);
         const auto lose_tier = [&sites](std::string host) -> Task<PairStatus> {
             co_await sites.sleep(30s);
             EXPECT_EQ(sites.gauge(host, "sealane_tier_local_bytes"), std::vector{0.0});
             co_await sites.apply(host, &SiteProcess::crash);
-            EXPECT_GT(remove_files_below(sites.disk(host), "/tier"), 0);
+            for (const std::string& path : files_below(sites.disk(host), "/tier"))
+                must(sites.disk(host).remove(path));
             co_await sites.apply(host, &SiteProcess::start);
             co_await sites.sleep(10s);
             co_await reconnect(sites);
@@ -203,6 +231,62 @@ TEST(CompleteStandby, MakesUpForATierThatEitherClusterHasLost) {
         co_await sites.sleep(5s);
         co_await rejoin_pair(sites, "tokyo");
         EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
+    });
+}
+
+TEST(CompleteStandby, IsNotEmptiedForAPrimaryWhoseTierLacksASegmentThatNobodyHasRead) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_to_tiers(sites);
+        lose_segment(sites, "korea-1", 1);
+        lose_segment(sites, "tokyo-1", 2);
+        EXPECT_FALSE(co_await check_tier_of(sites, "tokyo"));
+        const Link& link = *sites.topology.find_link("tokyo->korea");
+        const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+        EXPECT_THAT(plan.cuts, ::testing::IsEmpty());
+        EXPECT_EQ(sites.gauge("korea-1", "sealane_tier_damaged_partitions"), std::vector{1.0});
+    });
+}
+
+TEST(CompleteStandby, WithAMissingSegmentFailsAVerificationAndDoesNotTakeOver) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_to_tiers(sites);
+        const auto verify = [&sites] {
+            return verify_link(
+                sites.cluster("korea"),
+                sites.cluster("tokyo"),
+                link_to_tokyo(sites),
+                [](std::int64_t) {},
+                sites.soon(),
+                VerifyBy::kDigests
+            );
+        };
+        EXPECT_EQ(must(co_await verify()).different(), 0);
+        lose_segment(sites, "tokyo-1", 1);
+        co_await sites.sleep(1s);
+        const auto verdict = co_await verify();
+        EXPECT_THAT(verdict ? "" : verdict.error().detail(), HasSubstr("tokyo: old records of"));
+        co_await sites.sleep(10s);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_EQ(co_await time_to_takeover(sites), 90s);
+    });
+}
+
+TEST(CompleteStandby, WithAnotherKeyForItsTierStopsASwitchover) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_to_tiers(sites);
+        const auto restart_with = [&sites](std::string key) -> Task<void> {
+            sites.change_broker = with_tier(std::move(key));
+            co_await sites.apply("tokyo-1", &SiteProcess::crash);
+            co_await sites.apply("tokyo-1", &SiteProcess::start);
+            co_await sites.sleep(10s);
+            co_await reconnect(sites);
+            co_await await_sync_from(sites, "korea");
+        };
+        co_await restart_with("QUJDREVGR0hJSktMTU5PUFFSU1RVVldYWVowMTIzNDU=");
+        const auto plan = co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon());
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("old records of orders-0"));
+        co_await restart_with(kTierKey);
+        EXPECT_TRUE(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
     });
 }
 
