@@ -105,9 +105,7 @@ void judge_impossible_backups(Judgement& judgement);
 void judge_weak_backups(Judgement& judgement);
 
 // tier_rules.cpp
-void judge_impossible_tiers(Judgement& judgement);
-void judge_tier_folders(Judgement& judgement);
-void judge_untiered_standbys(Judgement& judgement);
+[[nodiscard]] std::span<const Rule> tier_rules();  // they follow all others
 
 // reach_rules.cpp
 void judge_unreachable_listeners(Judgement& judgement);

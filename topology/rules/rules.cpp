@@ -765,44 +765,22 @@ constexpr std::array kRules{
         "standby.",
         judge_links_behind_far_standby
     },
-    Rule{
-        "T082",
-        kError,
-        "tiered storage that cannot work",
-        "A store's key and credentials belong to one security domain. A backup's lifecycle rule "
-        "would delete a tier's objects. A pair's standby without a tier would fill its disks.",
-        "Give each domain a store for its tiers, on Kubernetes in a bucket. Give all clusters of a "
-        "pair a `tier`, or none.",
-        judge_impossible_tiers
-    },
-    Rule{
-        "T083",
-        kWarning,
-        "a tier in a folder that several hosts must share",
-        "Each broker reads the segments that other brokers have uploaded.",
-        "Mount one shared file system on all hosts, or use a bucket.",
-        judge_tier_folders
-    },
-    Rule{
-        "T084",
-        kWarning,
-        "a standby that keeps a tiered topic on its disks",
-        "A link replicates a topic's retention, but not the settings of its tier.",
-        "Give the standby a tier, and set remote.storage.enable and a local retention in the "
-        "link's `topic_config.override`. If its disks are large enough, set the value false there.",
-        judge_untiered_standbys
-    },
 };
 
 }  // namespace
 
 std::span<const Rule> all_rules() {
-    return kRules;
+    static const std::vector<Rule> kAll = [] {
+        std::vector<Rule> all(kRules.begin(), kRules.end());
+        std::ranges::copy(tier_rules(), std::back_inserter(all));
+        return all;
+    }();
+    return kAll;
 }
 
 const Rule* find_rule(std::string_view id) {
-    const auto found = std::ranges::find(kRules, id, &Rule::id);
-    return found == kRules.end() ? nullptr : &*found;
+    const auto found = std::ranges::find(all_rules(), id, &Rule::id);
+    return found == all_rules().end() ? nullptr : &*found;
 }
 
 }  // namespace sealane::topology

@@ -1,10 +1,11 @@
 // Tiered storage: the stores that clusters name as their tier.
 
-#include "common/config/scalar.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/tier_store.hpp"
 #include "topology/rules/rule_functions.hpp"
+
+#include <array>
 
 namespace sealane::topology {
 namespace {
@@ -69,7 +70,8 @@ void judge_tiers_of_pair(Judgement& judgement, const Pair& pair) {
 
 bool enables_tier(const std::map<std::string, std::string>& settings) {
     const auto found = settings.find("remote.storage.enable");
-    return found != settings.end() && config::parse_bool(found->second).value_or(false);
+    return found != settings.end() &&
+           (found->second == "true" || found->second == "True" || found->second == "TRUE");
 }
 
 // A cluster may also get its store from `options`, and Apache Kafka from its own files.
@@ -105,8 +107,6 @@ std::size_t count_broker_hosts(const Cluster& cluster) {
     }
     return hosts.size();
 }
-
-}  // namespace
 
 void judge_impossible_tiers(Judgement& judgement) {
     const Topology& topology = judgement.topology();
@@ -154,6 +154,42 @@ void judge_untiered_standbys(Judgement& judgement) {
             "give it a tier, and set remote.storage.enable in the link's `topic_config.override`"
         );
     }
+}
+
+constexpr std::array kTierRules{
+    Rule{
+        "T082",
+        Severity::kError,
+        "tiered storage that cannot work",
+        "A store's key and credentials belong to one security domain. A backup's lifecycle rule "
+        "would delete a tier's objects. A pair's standby without a tier would fill its disks.",
+        "Give each domain a store for its tiers, on Kubernetes in a bucket. Give all clusters of a "
+        "pair a `tier`, or none.",
+        judge_impossible_tiers
+    },
+    Rule{
+        "T083",
+        Severity::kWarning,
+        "a tier in a folder that several hosts must share",
+        "Each broker reads the segments that other brokers have uploaded.",
+        "Mount one shared file system on all hosts, or use a bucket.",
+        judge_tier_folders
+    },
+    Rule{
+        "T084",
+        Severity::kWarning,
+        "a standby that keeps a tiered topic on its disks",
+        "A link replicates a topic's retention, but not the settings of its tier.",
+        "Give the standby a tier, and set remote.storage.enable and a local retention in the "
+        "link's `topic_config.override`. If its disks are large enough, set the value false there.",
+        judge_untiered_standbys
+    },
+};
+
+}  // namespace
+
+std::span<const Rule> tier_rules() {
+    return kTierRules;
 }
 
 }  // namespace sealane::topology
