@@ -148,11 +148,11 @@ struct TierConfig {
     Duration interval = std::chrono::seconds(10);
     std::int64_t upload_rate = INT64_MAX;  // bytes per second
     std::int64_t download_rate = INT64_MAX;
-    // These three are no settings. Objects stay so long after the last catalogue that named them,
-    // and after the deletion of their topic.
+    // Objects stay so long after the last catalogue that named them, and after the deletion of
+    // their topic.
     Duration unnamed_lifetime = std::chrono::hours(24);
     Duration deleted_lifetime = std::chrono::hours(7 * 24);
-    std::size_t memory_bytes = 128U << 20U;  // for downloaded records
+    std::size_t memory_bytes = 128U << 20U;  // for downloaded records; it is no setting
 
     [[nodiscard]] bool has_store() const { return !store.url.empty(); }
 };

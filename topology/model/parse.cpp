@@ -190,7 +190,9 @@ void read_options(ObjectReader& r, std::vector<BrokerOption>& options, bool has_
                 inner.problems().add(entry.value.mark, path, "an option has one plain value");
                 return;
             }
-            if (is_rendered(entry.key) || (has_tier && entry.key.starts_with("sealane.tier."))) {
+            const bool is_about_store =
+                entry.key.starts_with("sealane.tier.") && !entry.key.ends_with(".delete.delay.ms");
+            if (is_rendered(entry.key) || (has_tier && is_about_store)) {
                 inner.problems().add(
                     entry.key_mark, path, "this option is derived from the topology", "leave it out"
                 );

@@ -152,6 +152,16 @@ TEST(TierRender, APairWithATierAtOneSideIsRefused) {
     );
 }
 
+TEST(TierRender, TheLifetimesOfObjectsAreOptions) {
+    const auto topology = two_clusters_with_store(
+        "tier: cold, hosts: [a1], options: {sealane.tier.delete.delay.ms: 60000}",
+        "tier: cold, hosts: [b1]"
+    );
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const std::string file = testing::processes_without_keys(*topology).at(0).wanted.at(0).content;
+    EXPECT_EQ(broker::parse_broker_config(file, "a")->tier.unnamed_lifetime, 1min);
+}
+
 TEST(TierRender, ApacheKafkaAndContradictingOptionsAreRefused) {
     for (const auto& [cluster, problem] :
          {std::pair{"kind: kafka, bootstrap: ['k:9092'], tier: cold", "configures its own storage"},
