@@ -5,12 +5,16 @@
 #include "broker/api/local_call.hpp"
 #include "broker/api/mentions.hpp"
 #include "broker/api/mutation_quota.hpp"
+#include "broker/api/own_clients.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/errors/error_map.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/base/own_topics.hpp"
+#include "common/config/drill_topic.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/config/scalar.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/topics.hpp"
 
@@ -76,6 +80,24 @@ bool is_deleted_copy(const Services& services, const std::string& topic) {
            !services.may_create(*image, topic);
 }
 
+// A mirror only follows a deletion at its source, and a wide pattern must not stop drills or the
+// removal of a link.
+Status check_not_protected(
+    const BrokerConfig& config, const RequestContext& context, const std::string& topic
+) {
+    if (is_trusted_mirror(context) || config::is_reserved_topic(topic) ||
+        config::is_drill_topic(topic))
+        return {};
+    for (const std::string& pattern : config.protected_topics)
+        if (config::glob_matches(pattern, topic))
+            return fail(
+                ErrorCode::kPolicyViolation,
+                "the topic is protected from deletion; first remove " + pattern +
+                    " from the cluster's setting sealane.topic.protected"
+            );
+    return {};
+}
+
 Task<Status> delete_one(
     Services& services,
     const RequestContext& context,
@@ -90,6 +112,7 @@ Task<Status> delete_one(
     SEALANE_CO_TRY(const Image::TopicPtr topic, find_topic(services, name));
     result->name = topic->name;
     result->topic_id = topic->id;
+    SEALANE_CO_CHECK(check_not_protected(services.config, context, topic->name));
     if (topic->name == kAuditTopic && services.config.audit_enable)
         co_return fail(
             ErrorCode::kPolicyViolation, "the audit log stays while sealane.audit.enable is true"

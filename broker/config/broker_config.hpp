@@ -175,6 +175,7 @@ struct BrokerConfig {
     bool auto_create_topics = true;
     std::int32_t num_partitions = 1;  // of topics created without a count
     bool delete_topic_enable = true;
+    std::vector<std::string> protected_topics;  // globs
     bool audit_enable = false;  // a file that names super users turns it on by default
     TopicConfig topic_defaults;
     TopicLimits topic_limits;

@@ -88,6 +88,7 @@ inline constexpr auto kPairBrokerSettings = std::to_array<std::string_view>({
     "sealane.topic.max.partitions",
     "sealane.topic.max.replication.factor",
     "sealane.topic.min.replication.factor",
+    "sealane.topic.protected",
     "socket.request.max.bytes",
     "ssl.enabled.protocols",
     "ssl.principal.mapping.rules",

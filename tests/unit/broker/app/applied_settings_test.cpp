@@ -173,6 +173,24 @@ TEST_F(AppliedSettings, LimitsRefuseClientsButNotTheClustersOwnTopics) {
     EXPECT_EQ(add("u", 4, 1), kNone);
 }
 
+TEST_F(AppliedSettings, ProtectedTopicsAreDeletedOnlyByAMirrorOrAfterTheirRelease) {
+    const auto remove = [this](const std::string& name) {
+        kafka::DeleteTopicsRequest request;
+        request.topics.emplace_back().name = name;
+        return ask(0, request).responses.at(0).error_code;
+    };
+    for (const char* const name : {"orders.eu", "orders.us", "payments", "scratch"})
+        ASSERT_EQ(add(name, 1, 1), kNone);
+    set(kBrokerResource, "", "sealane.topic.protected", "orders.*,payments");
+    EXPECT_EQ(remove("orders.eu"), kPolicyViolation);
+    EXPECT_EQ(remove("payments"), kPolicyViolation);
+    EXPECT_EQ(remove("scratch"), kNone);
+    set(kBrokerResource, "", "sealane.topic.protected", "orders.*");
+    EXPECT_EQ(remove("payments"), kNone);
+    client_.client_id = "sealane-mirror-east";
+    EXPECT_EQ(remove("orders.us"), kNone);
+}
+
 TEST_F(AppliedSettings, ForwardingBrokerMutesAClientThatCannotBeRefused) {
     RequestQuotas& quotas = services(0).quotas;
     kafka::CreateTopicsResponse response;
