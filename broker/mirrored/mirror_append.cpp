@@ -5,11 +5,13 @@
 // The shards that own the partitions append in parallel.
 
 #include "broker/api/by_owner.hpp"
+#include "broker/log/directory/disk_space.hpp"
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/root_append.hpp"
 #include "broker/replication/first_writes.hpp"
 #include "broker/replication/set_aside_records.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "common/runtime/on_shard.hpp"
 
 #include <algorithm>
@@ -294,6 +296,15 @@ Task<void> prepare_mirrored_logs(
     );
 }
 
+// A restore is faster than the uploads. It waits before the disk is full, because a full disk takes
+// replicas out of the ISR, and stops the other topics.
+bool restore_waits_for_tier(const LinkState& link, Partition& partition) {
+    const TopicConfig& config = partition.config();
+    return link.name.starts_with(kafka::kRestoreLinkPrefix) && config.remote_storage &&
+           !config.remote_copy_disabled && partition.log().segment_count() > 2 &&
+           partition.directory().disk().budget().is_short_for_tier();
+}
+
 Task<Appended> append_partition(
     MirrorServices& mirror,
     const LinkState& link,
@@ -319,6 +330,12 @@ Task<Appended> append_partition(
     // The way to this shard and earlier partitions took time: a promotion may have begun meanwhile.
     if (done = target.check(); !done) {
         refuse(result.answer, done.error().code(), done.error().detail());
+        co_return result;
+    }
+    if (restore_waits_for_tier(link, **led)) {
+        refuse(
+            result.answer, ErrorCode::kKafkaStorageError, "the disk waits for uploads to the tier"
+        );
         co_return result;
     }
     const TopicPartition id{topic, asked.partition_index};

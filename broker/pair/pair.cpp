@@ -31,7 +31,6 @@ constexpr Duration kConfirmationTimeout = 30s;
 // second.
 constexpr Duration kAwaitFarViewFor = 2s;
 constexpr Duration kAskPeersEvery = 500ms;
-constexpr Duration kLookForDamage = 5s;
 constexpr Duration kFollowRoleAgain = 500ms;
 
 // A pair's log has the partitions and settings of the cluster's own topic of that kind.
@@ -55,6 +54,7 @@ void Pair::start() {
     changes_.start();
     tasks.on_stop([this] { changes_.wake(); });
     tasks.spawn([this] { return confirm(); });
+    if (services_.config.tier.has_store()) tasks.spawn([this] { return ask_peers_for_damage(); });
     tasks.spawn([this] {
         return settle_images(
             services_.metadata,
@@ -280,24 +280,6 @@ std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
     return ids;
 }
 
-// Damage changes no metadata, so describe() repeats this.
-void Pair::look_for_damaged_copy() {
-    const auto is_damaged_copy = [this](const auto& entry) {
-        return entry.second->is_damaged_anywhere() && entry.second->leads() &&
-               std::ranges::any_of(
-                   config().links,
-                   [&](const std::string& link) {
-                       return is_synchronous_copy(*image_, link, entry.first.topic);
-                   }
-               ) &&
-               follows_log_start(LinkTable::of(*image_), entry.first.topic);
-    };
-    const bool has_one =
-        !role_.is_primary && std::ranges::any_of(services_.partitions.all(), is_damaged_copy);
-    if (std::exchange(has_damaged_copy_, has_one) != has_one) own_view_.reset();
-    next_look_for_damage_ = services_.world.now() + kLookForDamage;
-}
-
 void Pair::encode_view(ViewRole shown) {
     const PairRole role{shown.is_primary, role_.authority};
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
@@ -314,7 +296,7 @@ void Pair::encode_view(ViewRole shown) {
             return standby_restart(*image_, link) == StandbyRestart::kNeedsJoin;
         });
     look_for_damaged_copy();
-    view.needs_join |= has_damaged_copy_;
+    view.needs_join |= !role_.is_primary && (damage_.is_here || damage_.is_at_a_peer);
     view.certificate_is_invalid = own_view_has_invalid_certificate_ = certificate_.is_invalid();
     view.is_impaired = own_view_is_impaired_ = !health_.blocked().text.empty();
     auto bytes = kafka::encode(view, 0);
@@ -331,6 +313,8 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
     response.route = static_cast<std::int8_t>(route);
     if (now.other) response.other_view_age_ms = to_ms(now.other_age);
     response.is_rebuilt = is_rebuilt();
+    if (services_.world.now() >= damage_.next_look) look_for_damaged_copy();
+    response.has_damaged_copy = damage_.is_here;
     if (route == PairRoute::kRedirect && other_)
         response.deleted_at_primary = other_->deleted_topics;
     // A new pair has no primary either if only its second cluster has topics.
@@ -363,7 +347,7 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
         return response;
     }
     const ViewRole shown{is_primary && is_current_primary(now), is_primary && is_writer(now)};
-    if (services_.world.now() >= next_look_for_damage_) look_for_damaged_copy();
+    damage_.view_wanted_at = services_.world.now();
     if (!own_view_ || own_view_role_ != shown) encode_view(shown);
     response.stamp = own_stamp_;
     if (request.known_stamp != own_stamp_) response.view = own_view_;

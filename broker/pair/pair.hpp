@@ -90,6 +90,7 @@ class Pair {
         friend bool operator==(const ViewRole&, const ViewRole&) = default;
     };
     void look_for_damaged_copy();
+    [[nodiscard]] runtime::Task<void> ask_peers_for_damage();
     void encode_view(ViewRole shown);
     [[nodiscard]] std::vector<Uuid> deleted_topics(PairRole role) const;  // as in PairView
     [[nodiscard]] runtime::Task<bool> follow_role();
@@ -134,8 +135,13 @@ class Pair {
     ViewRole own_view_role_;
     bool own_view_has_invalid_certificate_ = false;
     bool own_view_is_impaired_ = false;
-    bool has_damaged_copy_ = false;
-    Instant next_look_for_damage_;
+    struct DamagedCopies {
+        bool is_here = false;  // among the partitions that this broker leads
+        bool is_at_a_peer = false;
+        Instant next_look;
+        Instant view_wanted_at;
+    };
+    DamagedCopies damage_;
     std::int64_t own_stamp_ = 0;
 
     HeardView other_{ViewFrom::kPartner};

@@ -65,18 +65,17 @@ ObjectTally::ObjectTally(std::span<const TieredSegment> segments, std::uint64_t 
         }
 }
 
-void ObjectTally::add(std::string_view key, std::uint64_t size, bool is_delete_marker) {
+void ObjectTally::add(std::string_view key, std::uint64_t size) {
     const auto id = id_in_key(key);
     const auto sum = id ? sums_.find(*id) : sums_.end();
     // A folder may also hold the temporary file of a write, or a copy that a person has made.
     if (sum == sums_.end() || !parse_decimal(key.substr(key.rfind('.') + 1))) return;
     sum->second.listed += size;
-    sum->second.has_delete_marker |= is_delete_marker;
 }
 
 bool ObjectTally::is_complete(const TieredSegment& segment) const {
     const Sum& sum = sums_.at(segment.id);
-    return sum.listed == sum.wanted && !sum.has_delete_marker;
+    return sum.listed == sum.wanted;
 }
 
 SweepPlan::SweepPlan(const TierCommit& current, WallTime cutoff)

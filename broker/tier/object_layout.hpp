@@ -59,8 +59,7 @@ struct TierStream {
 class ObjectTally {
  public:
     ObjectTally(std::span<const TieredSegment> segments, std::uint64_t envelope_overhead);
-    void add(std::string_view key, std::uint64_t size, bool is_delete_marker);
-    // False may also mean that a bucket has several versions of an object.
+    void add(std::string_view key, std::uint64_t size);
     [[nodiscard]] bool is_complete(const TieredSegment& segment) const;
     [[nodiscard]] bool is_absent(const TieredSegment& segment) const {
         return sums_.at(segment.id).listed == 0;
@@ -70,7 +69,6 @@ class ObjectTally {
     struct Sum {
         std::uint64_t wanted = 0;
         std::uint64_t listed = 0;
-        bool has_delete_marker = false;
     };
     std::map<TierObjectId, Sum> sums_;
 };

@@ -122,6 +122,7 @@ void Tier::start() {
     repeat(config_.interval, [this] { return commit_all(); });
     repeat(config_.interval, [this] { return maintain_all(); });
     repeat(config_.interval, [this] { return probe_some(); });
+    repeat(config_.interval, [this] { return take_inventories(); });
     repeat(config_.interval, [this] { return sweep_all(); });
 }
 
@@ -234,7 +235,7 @@ Task<void> Tier::maintain_all() {
     std::set<const LogDirectory*> short_of_space;
     co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
         for (LogDirectory* directory : services_.partitions.store().online())
-            if (directory->fullness().is_full || directory->disk().budget().is_filling())
+            if (directory->fullness().is_full || directory->disk().budget().is_short_for_tier())
                 short_of_space.insert(directory);
         co_return;
     });
@@ -262,6 +263,22 @@ Task<void> Tier::probe_some() {
     std::ranges::sort(intact, {}, &Partition::id);
     const PartitionPtr& chosen = intact[round % intact.size()];
     co_await runtime::on_shard(world_, chosen->owner(), [&] { return tier_of(*chosen).probe(); });
+}
+
+// One at a time, so that the listings after a start leave the store's requests to the readers.
+Task<void> Tier::take_inventories() {
+    runtime::Locked<std::vector<std::weak_ptr<Partition>>> shared;
+    co_await for_each_partition([&](const PartitionPtr& partition) -> Task<void> {
+        if (tier_of(*partition).is_inventory_due()) shared.lock()->push_back(partition);
+        co_return;
+    });
+    std::vector<std::weak_ptr<Partition>> due;
+    shared.lock()->swap(due);
+    for (const std::weak_ptr<Partition>& one : due)
+        if (const PartitionPtr partition = one.lock(); partition != nullptr && !tasks_.stopping())
+            (void)co_await runtime::on_shard(world_, partition->owner(), [&] {
+                return tier_of(*partition).check_intact();
+            });
 }
 
 Task<void> Tier::sweep_all() {

@@ -38,6 +38,7 @@ class Tier {
     [[nodiscard]] runtime::Task<void> commit_all();
     [[nodiscard]] runtime::Task<void> maintain_all();
     [[nodiscard]] runtime::Task<void> probe_some();
+    [[nodiscard]] runtime::Task<void> take_inventories();
     [[nodiscard]] runtime::Task<void> sweep_all();
     [[nodiscard]] runtime::Task<Status> sweep_deleted_topics();
     [[nodiscard]] runtime::Task<Result<kafka::CommitTierResponse>> send(

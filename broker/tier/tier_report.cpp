@@ -33,40 +33,56 @@ bool is_of_pair(const BrokerConfig& config, std::string_view topic) {
 }
 
 std::string remedy_for(
-    const BrokerConfig& config, const Partition& partition, const TierDamage& damage
+    const BrokerConfig& config, const Partition& partition, const TieredPartition& tier
 ) {
     const TopicPartition& id = partition.id();
-    if (damage.may_be_other_store)
+    const TierDamage& damage = *tier.troubles().damage;
+    if (damage.lost == TierDamage::Lost::kEverything)
         return "This broker finds no object of the partition. Check that all brokers have the same "
                "sealane.tier.url, and that a folder is mounted and shared";
     if (partition.awaits_tier())
         return "The partition has no leader until the object is restored. To give up the tier of "
                "all its topic's partitions instead, set remote.log.delete.on.disable=true and "
                "remote.storage.enable=false";
-    if (damage.offsets.from >= partition.local_start().offset)
-        return partition.leads()
-                   ? "This broker has those records on its disk, and uploads them again"
-                   : "This broker has those records on its disk, and uploads them "
-                     "again if you make it the partition's leader";
+    if (tier.has_lost_segment_on_disk())
+        return concat(
+            "This broker has the records on its disk, and uploads them again",
+            partition.leads() ? "" : " if you make it the partition's leader"
+        );
+    const std::string restore =
+        damage.lost == TierDamage::Lost::kCatalogue
+            ? "Restore the object; if the store has moved, copy its objects again"
+            : "Restore the object";
+    // A trim must spare the records that are on the disk.
+    const Offset lost_end = std::min(damage.offsets.to, partition.local_start().offset);
     // The pair's other clusters would follow a trim, and delete the intact copies.
     if (is_of_pair(config, id.topic))
-        return "Restore the object, or use the copy of the pair's other cluster, as `sealane "
-               "status` advises";
+        return concat(
+            restore,
+            ". Or use the copy of the pair's other cluster, as `sealane status` "
+            "advises. Only if it names the partition at both clusters, trim that to offset ",
+            lost_end > partition.log_start() ? lost_end.value : damage.offsets.to.value
+        );
+    if (lost_end <= partition.log_start())
+        return restore +
+               ". This broker's disk has all records, so you can instead turn "
+               "remote.storage.enable off, and on again when the finding is gone";
     return concat(
-        "Restore the object. If no copy is left, give up all earlier records with: sealane topic "
+        restore,
+        ". If no copy is left, give up all earlier records with: sealane topic "
         "trim ",
         id.topic,
-        " --cluster=CLUSTER",
-        " --partition=",
+        " --cluster=CLUSTER --partition=",
         id.partition.value,
         " --offset=",
-        damage.offsets.to.value
+        lost_end.value
     );
 }
 
 std::string describe_damage(
-    const BrokerConfig& config, const Partition& partition, const TierDamage& damage
+    const BrokerConfig& config, const Partition& partition, const TieredPartition& tier
 ) {
+    const TierDamage& damage = *tier.troubles().damage;
     return concat(
         "the tier cannot supply offsets ",
         damage.offsets.from.value,
@@ -77,7 +93,7 @@ std::string describe_damage(
         ": ",
         damage.cause.detail(),
         ". ",
-        remedy_for(config, partition, damage)
+        remedy_for(config, partition, tier)
     );
 }
 
@@ -148,7 +164,7 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
         if (is_damaged && ++damages <= kMostNamedDamages) {
             conditions.push_back(
                 {std::string(kafka::condition::kTierDamaged),
-                 describe_damage(services_.config, *partition, *troubles.damage),
+                 describe_damage(services_.config, *partition, tier_of(*partition)),
                  {named(*partition)}}
             );
         } else if (is_damaged) {

@@ -360,11 +360,12 @@ Task<Status> TierStore::probe_all(TierStream stream) {
     co_return Status{};
 }
 
-Task<Status> TierStore::for_each_object(std::string prefix, store::Store::ObjectVisitor visit) {
-    // Credentials that cannot list or delete stop neither reads nor uploads.
+Task<Status> TierStore::for_each_current_object(
+    std::string prefix, store::Store::ObjectVisitor visit
+) {
     std::optional<Outage> own;
     co_return co_await at_home([&] {
-        return request(own, prefix, [&] { return store_->for_each_object(prefix, visit); });
+        return request(own, prefix, [&] { return store_->for_each_current_object(prefix, visit); });
     });
 }
 
@@ -375,7 +376,11 @@ Task<Result<std::vector<store::StoredObject>>> TierStore::list(
     const auto visit = [&](store::StoredObject object) {
         if (is_wanted(object.key)) found.push_back(std::move(object));
     };
-    SEALANE_CO_CHECK(co_await for_each_object(std::move(prefix), visit));
+    // Credentials that cannot list or delete stop neither reads nor uploads.
+    std::optional<Outage> own;
+    SEALANE_CO_CHECK(co_await at_home([&] {
+        return request(own, prefix, [&] { return store_->for_each_object(prefix, visit); });
+    }));
     co_return found;
 }
 

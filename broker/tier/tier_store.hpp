@@ -57,7 +57,7 @@ class TierStore {
         return backup::envelope_overhead(keys_);
     }
     // The functions of these two are called on the store's shard.
-    [[nodiscard]] runtime::Task<Status> for_each_object(
+    [[nodiscard]] runtime::Task<Status> for_each_current_object(
         std::string prefix, store::Store::ObjectVisitor visit
     );
     [[nodiscard]] runtime::Task<Result<std::vector<store::StoredObject>>> list(

@@ -14,6 +14,8 @@ constexpr int kInventoriesInLifetime = 4;
 // An inventory stays valid for so many times its duration. So frequent requests do not keep a large
 // partition's listing running, and those for a small one get a new result.
 constexpr int kInventoryValidity = 10;
+constexpr Duration kLongestInventoryValidity = 5min;
+constexpr int kRoundsAfterFailedInventory = 6;
 
 }  // namespace
 
@@ -23,9 +25,10 @@ Task<Status> TieredPartition::probe_catalogue(TierCommit commit) {
     if (intact || intact.error().code() != ErrorCode::kCorrupt) co_return intact;
     bool has_objects = false;
     const auto note_object = [&has_objects](const store::StoredObject&) { has_objects = true; };
-    (void)co_await context_.store.for_each_object(folder_.prefix, note_object);
+    (void)co_await context_.store.for_each_current_object(folder_.prefix, note_object);
+    const auto lost = has_objects ? TierDamage::Lost::kCatalogue : TierDamage::Lost::kEverything;
     if (commit == commit_)
-        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error(), !has_objects};
+        troubles_.damage = TierDamage{{commit.start, commit.end}, intact.error(), lost};
     co_return fail(ErrorCode::kKafkaStorageError, intact.error().detail());
 }
 
@@ -45,12 +48,19 @@ Task<Status> TieredPartition::take_inventory() {
     inventory_.is_running = true;
     const Status done = co_await check_store();
     const Instant now = context_.world.now();
-    inventory_ = {
-        .valid_until = done ? now + kInventoryValidity * (now - began) : now,
-        .next = done ? now + context_.config.unnamed_lifetime / kInventoriesInLifetime : now,
-    };
+    inventory_ = {.next = now + kRoundsAfterFailedInventory * context_.config.interval};
+    if (done)
+        inventory_ = {
+            .valid_until =
+                now + std::min(kInventoryValidity * (now - began), kLongestInventoryValidity),
+            .next = now + context_.config.unnamed_lifetime / kInventoriesInLifetime,
+        };
     inventory_ended_.notify_all();
     co_return done;
+}
+
+bool TieredPartition::is_inventory_due() const {
+    return partition_.leads() && !troubles_.damage && context_.world.now() >= inventory_.next;
 }
 
 Task<Status> TieredPartition::check_intact() {
@@ -83,9 +93,6 @@ Task<void> TieredPartition::probe() {
         if (co_await take_inventory() && troubles_.damage &&
             troubles_.damage->offsets.from == known->offsets.from)
             troubles_.damage.reset();
-    } else if (partition_.leads() && !inventory_.is_running &&
-               context_.world.now() >= inventory_.next) {
-        spawn([this]() -> Task<void> { (void)co_await take_inventory(); });
     } else if (const TierCommit commit = commit_;
                commit.has_segments() && commit.end > partition_.log_start()) {
         // The store notes it if the keys do not fit.

@@ -60,16 +60,20 @@ void TieredPartition::upload_if_due() {
     spawn([this] { return run_uploads(); });
 }
 
+bool TieredPartition::has_lost_segment_on_disk() const {
+    return has_lost_records() && troubles_.damage->lost == TierDamage::Lost::kSegments &&
+           std::max(troubles_.damage->offsets.from, partition_.log_start()) >= local_start();
+}
+
 bool TieredPartition::may_upload_again() const {
-    const std::optional<TierDamage>& damage = troubles_.damage;
-    return damage && !damage->may_be_other_store && damage->offsets.from >= local_start() &&
-           partition_.leads() && !partition_.damage() && !is_cutting_ && !replacement_ &&
+    return partition_.leads() && has_lost_segment_on_disk() && !partition_.damage() &&
+           !partition_.config().remote_copy_disabled && !is_cutting_ && !replacement_ &&
            proposed_generation_ <= commit_.generation;
 }
 
 // The new segment takes the place of the lost one, so the catalogue never has a gap.
 Task<Status> TieredPartition::upload_again() {
-    const Offset from = troubles_.damage->offsets.from;
+    const Offset from = std::max(troubles_.damage->offsets.from, partition_.log_start());
     SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit_));
     const std::vector<TieredSegment>& all = tiered.catalogue().segments;
     const std::size_t index = tiered.catalogue().index_of(from);
@@ -81,10 +85,13 @@ Task<Status> TieredPartition::upload_again() {
     }
     const auto slot = co_await context_.uploads.borrow(1);
     std::optional<TieredSegment> previous;
-    if (index > 0) previous = all[index - 1];
-    SEALANE_CO_TRY(const auto again, co_await upload_after(previous, {lost.from, lost.end}));
-    if (!again || again->segment.from != lost.from || again->segment.end != lost.end ||
-        again->segment.digest != lost.digest)
+    if (index > 0 && lost.from > partition_.log_start()) previous = all[index - 1];
+    const OffsetRange range{std::max(lost.from, partition_.log_start()), lost.end};
+    SEALANE_CO_TRY(const auto again, co_await upload_after(previous, range));
+    // The digest covers records that a trim has deleted since.
+    const bool is_trimmed = range.from > lost.from;
+    if (!again || again->segment.end != lost.end ||
+        (!is_trimmed && (again->segment.from != lost.from || again->segment.digest != lost.digest)))
         co_return fail(ErrorCode::kKafkaStorageError, "the disk has other batches there");
     replacement_ = Replacement{lost, again->segment};
     log_lines_.warning(

@@ -73,8 +73,10 @@ auto TieredLog::with_files(const TieredSegment& entry, bool needs_indexes, Work 
         done = fail(outcome.error());
     }
     const Error& cause = done.error();
-    if (cause.code() != ErrorCode::kKafkaStorageError)
-        damage_ = TierDamage{{entry.from, entry.end}, cause};
+    const bool begins_known_row = damage_ && damage_->lost == TierDamage::Lost::kSegments &&
+                                  damage_->offsets.from == entry.from;
+    if (cause.code() != ErrorCode::kKafkaStorageError && !begins_known_row)
+        damage_ = TierDamage{{entry.from, entry.end}, cause, TierDamage::Lost::kSegments};
     co_return fail(ErrorCode::kKafkaStorageError, cause.detail());
 }
 
@@ -173,22 +175,25 @@ Task<Status> TieredLog::check_objects(OffsetRange range) const {
     co_return Status{};
 }
 
-// The listing only names suspects, because it may be older than an object, or list its versions.
+// The listing only spares requests: a segment that it does not show whole is asked for.
 Task<Status> TieredLog::take_inventory(Offset from) const {
     const std::span<const TieredSegment> all = overlapping({from, catalogue_->end()});
     if (all.empty()) co_return Status{};
     ObjectTally tally(all, store_.envelope_overhead());
     const auto count = [&tally](const store::StoredObject& object) {
-        tally.add(object.key, object.size, object.is_delete_marker);
+        tally.add(object.key, object.size);
     };
-    SEALANE_CO_CHECK(co_await store_.for_each_object(folder_.prefix, count));
+    const Status listed = co_await store_.for_each_current_object(folder_.prefix, count);
     for (auto entry = all.begin(); entry != all.end(); ++entry) {
-        if (tally.is_complete(*entry)) continue;
+        // An archived object is listed like any other, and a lifecycle rule takes the oldest first.
+        if (entry != all.begin() && tally.is_complete(*entry)) continue;
         const Status found = co_await probe_objects(*entry);
         if (found) continue;
         if (!damage_ || damage_->offsets.from != entry->from) co_return found;
-        // One finding covers a whole row of segments, as a lifecycle rule leaves it.
-        while (++entry != all.end() && tally.is_absent(*entry)) damage_->offsets.to = entry->end;
+        // One finding covers a whole row of segments.
+        damage_->offsets.to = entry->end;
+        while (listed && ++entry != all.end() && tally.is_absent(*entry))
+            damage_->offsets.to = entry->end;
         co_return found;
     }
     // The oldest segment needs the oldest key.

@@ -22,10 +22,15 @@ struct TieredBatches {
 };
 
 struct TierDamage {
+    enum class Lost : std::uint8_t {
+        kSegments,
+        kCatalogue,
+        kEntries,     // the catalogue ends below the local start
+        kEverything,  // of the partition, so this broker may have the wrong store
+    };
     OffsetRange offsets;
     Error cause;
-    // The store has nothing at all of the partition, so this broker may have the wrong one.
-    bool may_be_other_store = false;
+    Lost lost;
 };
 
 class TieredLog {

@@ -80,7 +80,8 @@ Task<Result<TieredLog>> TieredPartition::open(TierCommit commit) {
 // probe() finds out whether the store has other objects.
 void TieredPartition::note_missing_catalogue(const TierCommit& commit, const Error& cause) {
     if (!troubles_.damage || troubles_.damage->offsets.to != commit.end)
-        troubles_.damage = TierDamage{{commit.start, commit.end}, cause, true};
+        troubles_.damage =
+            TierDamage{{commit.start, commit.end}, cause, TierDamage::Lost::kEverything};
 }
 
 Error TieredPartition::note_gap(Offset needed_end) {
@@ -89,7 +90,7 @@ Error TieredPartition::note_gap(Offset needed_end) {
     const Error gap(
         ErrorCode::kKafkaStorageError, "neither the disk nor the tier's catalogue has them"
     );
-    troubles_.damage = TierDamage{{from, needed_end}, gap};
+    troubles_.damage = TierDamage{{from, needed_end}, gap, TierDamage::Lost::kEntries};
     return gap;
 }
 

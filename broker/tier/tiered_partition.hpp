@@ -47,9 +47,9 @@ class TieredPartition final : public PartitionTier {
     [[nodiscard]] const TierCommit& commit() const { return commit_; }
 
     // tiered_checks.cpp
-    // Checks that the store has the catalogue, or the segment that was found damaged. A leader also
-    // takes an inventory of all objects if one is due.
+    // Checks that the store has the catalogue, or the segment that was found damaged.
     [[nodiscard]] runtime::Task<void> probe();
+    [[nodiscard]] bool is_inventory_due() const;
     runtime::Task<Status> check_intact() override;
 
     struct Waiting {
@@ -79,6 +79,8 @@ class TieredPartition final : public PartitionTier {
 
     // tiered_commits.cpp
     void upload_if_due();
+    // Whether the disk has the records of the first segment that the store has lost.
+    [[nodiscard]] bool has_lost_segment_on_disk() const;
     // Stores the next catalogue if there is a reason for one. Call on_commit() with the outcome.
     [[nodiscard]] runtime::Task<std::optional<kafka::CommitTierRequest::Partition>> prepare_commit(
     );
@@ -132,7 +134,6 @@ class TieredPartition final : public PartitionTier {
 
     [[nodiscard]] Offset next_upload_start() const;
     [[nodiscard]] std::optional<OffsetRange> due_upload();
-    // Whether the disk has the records of an object that the store has lost.
     [[nodiscard]] bool may_upload_again() const;
     [[nodiscard]] runtime::Task<Status> upload_again();
     [[nodiscard]] runtime::Task<void> run_uploads();

@@ -25,6 +25,8 @@ constexpr std::size_t kJoinedRunBytes = 1U << 20U;
 constexpr std::size_t kLoadLanes = 6;
 constexpr Duration kLoadRequestTimeout = 30s;
 constexpr Duration kLoadWithoutProgress = 60s;
+// The target may first have to upload a whole segment.
+constexpr Duration kTieredLoadWithoutProgress = 15min;
 // After that, a link that a broker does not know has been deleted.
 constexpr Duration kLoadLinkKnownWithin = 5s;
 
@@ -78,6 +80,11 @@ Result<BufferSlice> without_sequences(const BufferSlice& run) {
         kafka::patch(kafka::writable(batch.view()), cleared);
     }
     return copy;
+}
+
+bool is_tiered(const PlannedTopic& topic) {
+    const auto setting = topic.settings.find("remote.storage.enable");
+    return setting != topic.settings.end() && setting->second == "true";
 }
 
 struct LoadLane {
@@ -197,15 +204,20 @@ class LogLoader {
     }
 
     Task<Status> append_waiting(const LoadLane& own) {
-        Instant deadline = world_.now() + kLoadWithoutProgress;
+        const Duration timeout = std::ranges::any_of(plan_.topics, is_tiered)
+                                     ? kTieredLoadWithoutProgress
+                                     : kLoadWithoutProgress;
+        Instant deadline = world_.now() + timeout;
         Instant link_known_by = Instant::never();
         client::Backoff backoff = target_.retry_backoff();
         while (true) {
             std::map<BrokerId, std::vector<LoadedPartition*>> by_leader;
             for (LoadedPartition* const partition : own.partitions) {
                 if (!partition->has_work()) continue;
+                // The last error must be that of the append.
+                const Instant found_by = std::max(deadline, world_.now() + kLoadRequestTimeout);
                 SEALANE_CO_TRY(
-                    const client::Leader leader, co_await target_.leader(partition->id, deadline)
+                    const client::Leader leader, co_await target_.leader(partition->id, found_by)
                 );
                 by_leader[leader.broker].push_back(partition);
             }
@@ -219,7 +231,7 @@ class LogLoader {
                 });
             co_await requests.join();
             if (sent) {
-                deadline = world_.now() + kLoadWithoutProgress;
+                deadline = world_.now() + timeout;
                 link_known_by = Instant::never();
                 backoff.reset();
                 continue;

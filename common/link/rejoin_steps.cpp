@@ -81,9 +81,10 @@ Task<Result<kafka::PartitionDigestResponse>> read_digest(
     );
 }
 
-Task<Status> check_tiers(
+Task<Result<TierProblems>> check_tiers(
     ClusterClient& cluster, std::vector<TopicPartition> partitions, Duration timeout
 ) {
+    TierProblems problems;
     const auto check = [&](std::size_t i) -> Task<Status> {
         const TopicPartition& id = partitions[i];
         const kafka::PartitionDigestRequest request{
@@ -93,13 +94,15 @@ Task<Status> check_tiers(
             const auto response,
             co_await send_digest_request(cluster, request, cluster.world().now() + timeout)
         );
-        if (response.tier_problem.empty()) co_return Status{};
-        co_return fail(
-            ErrorCode::kKafkaStorageError,
-            "old records of " + id.to_string() + " cannot be read: " + response.tier_problem
-        );
+        if (!response.tier_problem.empty())
+            problems[id] =
+                "cannot read old records of " + id.to_string() + ": " + response.tier_problem;
+        co_return Status{};
     };
-    co_return co_await for_each_index(cluster.world(), partitions.size(), kChangesAtOnce, check);
+    SEALANE_CO_CHECK(
+        co_await for_each_index(cluster.world(), partitions.size(), kChangesAtOnce, check)
+    );
+    co_return problems;
 }
 
 Task<Status> create_or_grow(ClusterClient& cluster, NewTopic topic, Instant deadline) {

@@ -22,9 +22,10 @@ using failover::LinkEnds;
     ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
 );
 
-// Has each leader check that its tier still has all objects. kKafkaStorageError names the first
-// partition for which it does not. A partition without a tier passes.
-[[nodiscard]] runtime::Task<Status> check_tiers(
+// Has each leader check that its tier still has all objects. A partition without a tier passes.
+// Each text continues a sentence that begins with the cluster's name.
+using TierProblems = std::map<TopicPartition, std::string>;
+[[nodiscard]] runtime::Task<Result<TierProblems>> check_tiers(
     ClusterClient& cluster, std::vector<TopicPartition> partitions, Duration timeout
 );
 

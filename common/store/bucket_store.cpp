@@ -79,12 +79,19 @@ class BucketStore final : public Store {
     }
 
     Task<Status> for_each_object(std::string prefix, ObjectVisitor visit) override {
+        return visit_listing(std::move(prefix), true, std::move(visit));
+    }
+
+    Task<Status> for_each_current_object(std::string prefix, ObjectVisitor visit) override {
+        return visit_listing(std::move(prefix), false, std::move(visit));
+    }
+
+    Task<Status> visit_listing(std::string prefix, bool with_versions, ObjectVisitor visit) {
         prefix = prefix_ + prefix;
-        bool with_versions = true;
         std::set<QueryParameters> asked;
         for (QueryParameters next; asked.insert(next).second;) {
             auto page = co_await list_page(prefix, with_versions, next);
-            if (!page && next.empty() && refuses_versions(page.error())) {
+            if (!page && with_versions && next.empty() && refuses_versions(page.error())) {
                 with_versions = false;
                 page = co_await list_page(prefix, with_versions, next);
             }

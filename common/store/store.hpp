@@ -51,6 +51,12 @@ class Store {
     [[nodiscard]] virtual runtime::Task<Status> for_each_object(
         std::string prefix, ObjectVisitor visit
     ) = 0;
+    // Leaves out what a read would not find: earlier versions, and deleted objects.
+    [[nodiscard]] virtual runtime::Task<Status> for_each_current_object(
+        std::string prefix, ObjectVisitor visit
+    ) {
+        return for_each_object(std::move(prefix), std::move(visit));
+    }
     [[nodiscard]] virtual bool lists_newest_version_first() const { return false; }
     [[nodiscard]] virtual runtime::Task<BucketRules> rules() { co_return BucketRules{}; }
     // Succeeds if the object is absent.

@@ -79,6 +79,7 @@ enum class FindingKind : std::uint8_t {
     kPrimaryUnknown,
     kPrimaryDiskFull,
     kPrimaryLogDamaged,
+    kBothDamaged,
     kCannotCommit,
     kNotServing,
     kNoListener,

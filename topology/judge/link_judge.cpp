@@ -172,19 +172,26 @@ class LinkJudge {
         if (status_.has(FindingKind::kSourceReplaced) || status_.has(FindingKind::kSourceEmptied))
             return {};
         Status compared;
-        if (status_.state == LinkState::kRunning && !status_.is_taken() && !link_.pair.empty())
-            compared = compare_pair_logs();
+        const bool follows = status_.state == LinkState::kRunning && !status_.is_taken();
+        if (follows && !link_.pair.empty()) compared = compare_pair_logs();
+        // Only the link to a far standby reads from either of two clusters.
+        if (follows && !link_.far_pair.empty() && link_.or_from)
+            compared = find_diverged_log({"link rejoin", {link_.name.value}});
         judge_link_offsets(link_, status_);
         return compared;
     }
 
-    Status compare_pair_logs() {
+    Status find_diverged_log(const SuggestedCommand& rejoin) {
         SEALANE_TRY(const std::string diverged, part(&LinkSurvey::diverged_log));
-        const SuggestedCommand rejoin = suggested_rejoin(link_);
         if (!diverged.empty())
             status_.add(
                 {FindingKind::kLogsDiverged, "", diverged + ", run: " + rejoin.text(), rejoin}
             );
+        return {};
+    }
+
+    Status compare_pair_logs() {
+        SEALANE_CHECK(find_diverged_log(suggested_rejoin(link_)));
         // The advice to delete a coordinator log is safe only if the topics are in order.
         if (status_.verdict == LinkHealth::kBroken) return {};
         SEALANE_TRY(const std::string log, part(&LinkSurvey::foreign_pair_log));

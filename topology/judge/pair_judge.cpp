@@ -75,11 +75,22 @@ void compare_broker_lists(
 }
 
 // The link's status reports a damaged log of the standby.
-std::optional<StatusFinding> damage_at_primary(const PairBroker& broker, const PairStatus& status) {
+std::optional<StatusFinding> damage_at_primary(
+    const PairBroker& broker,
+    const PairStatus& status,
+    const std::function<bool()>& is_standby_damaged
+) {
     if (!broker.pair || !broker.damaged_log) return std::nullopt;
     const auto& log = *broker.damaged_log;
     if (!log) return failed_check("its logs are intact", log.error());
     if (!*log) return std::nullopt;
+    if (is_standby_damaged())
+        return StatusFinding{
+            FindingKind::kBothDamaged,
+            status.primary,
+            (*log)->to_string() + " is damaged at the primary, and " + status.standby +
+                " has damage too. Give up no records unless the same partition is damaged there"
+        };
     const SuggestedCommand leave{"pair switchover", {status.pair, status.standby}};
     return StatusFinding{
         FindingKind::kPrimaryLogDamaged,
@@ -332,6 +343,14 @@ class PairJudge {
             );
     }
 
+    [[nodiscard]] bool is_standby_damaged() {
+        if (inquiry_.survey().silence(status_.standby) != nullptr) return false;
+        const auto& brokers = inquiry_.part(&PairSiteSurvey::brokers, outward_, status_.standby);
+        return brokers && std::ranges::any_of(*brokers, [](const PairBroker& broker) {
+                   return broker.pair && broker.pair->has_damaged_copy;
+               });
+    }
+
     // Brokers with the same problem share a line.
     void judge_brokers(std::size_t side) {
         const std::string& name = pair_.clusters.at(side).value;
@@ -347,7 +366,9 @@ class PairJudge {
                 count_broker(*broker.pair, side);
             StatusFindings found =
                 judge_pair_broker(broker.pair, pair_, side, name == status_.primary);
-            if (auto damage = damage_at_primary(broker, status_); damage && name == status_.primary)
+            if (auto damage =
+                    damage_at_primary(broker, status_, [this] { return is_standby_damaged(); });
+                damage && name == status_.primary)
                 found.push_back(*std::move(damage));
             for (const StatusFinding& one : found) {
                 std::string& names = by_problem.try_emplace(one.text, one, "").first->second.second;

@@ -219,7 +219,8 @@ Task<Result<StandbyLogs>> read_standby_logs(
     client::ClusterClient& target,
     const Link& link,
     const LinkStatus& state,
-    Instant deadline
+    Instant deadline,
+    ReadLogs which
 ) {
     std::set<std::string> copies;
     for (const kafka::MirrorLinkTopic& bound : state.bound) {
@@ -243,7 +244,9 @@ Task<Result<StandbyLogs>> read_standby_logs(
         SEALANE_CO_CHECK(co_await source.refresh_all(deadline));
     std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
     for (const auto& [id, there] : positions) {
-        if (there.error_code != ErrorCode::kNone) continue;
+        if (there.error_code != ErrorCode::kNone ||
+            (which == ReadLogs::kDamaged && !there.is_damaged))
+            continue;
         logs[id] = {.copy = there, .has_original = has_original(id)};
         const auto leader = source.metadata().leader(id);
         if (leader && there.log_end_offset > there.log_start_offset &&
@@ -290,8 +293,10 @@ Task<Result<std::string>> find_diverged_partition(
     const LinkStatus& state,
     Instant deadline
 ) {
+    // Other parts of the survey show how a far standby's intact logs differ.
+    const ReadLogs which = link.pair.empty() ? ReadLogs::kDamaged : ReadLogs::kAll;
     SEALANE_CO_TRY(
-        const auto logs, co_await read_standby_logs(source, target, link, state, deadline)
+        const auto logs, co_await read_standby_logs(source, target, link, state, deadline, which)
     );
     for (const auto& [id, log] : logs) {
         if (log.starts_late && log.copy.is_damaged)

@@ -48,12 +48,14 @@ struct StandbyLog {
 };
 using StandbyLogs = std::map<TopicPartition, StandbyLog>;
 
+enum class ReadLogs : std::uint8_t { kAll, kDamaged };
 [[nodiscard]] runtime::Task<Result<StandbyLogs>> read_standby_logs(
     client::ClusterClient& source,
     client::ClusterClient& target,
     const Link& link,
     const LinkStatus& state,
-    Instant deadline
+    Instant deadline,
+    ReadLogs which = ReadLogs::kAll
 );
 
 // Describes the first of those logs that needs a rejoin, and what that achieves; empty if

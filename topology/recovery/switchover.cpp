@@ -95,10 +95,25 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
     co_return judge_closeness(link, status, dropped);
 }
 
+Task<Status> check_tier(client::ClusterClient& cluster, std::set<TopicPartition> logs) {
+    SEALANE_CO_TRY(
+        const auto problems,
+        co_await client::check_tiers(
+            cluster, std::vector(logs.begin(), logs.end()), kTierRespondsWithin
+        )
+    );
+    if (problems.empty()) co_return Status{};
+    co_return fail(ErrorCode::kKafkaStorageError, "it " + problems.begin()->second);
+}
+
 // The error names a log that its leader does not serve, or serves only to readers. A tier that
-// fails counts only at the standby, because at the primary it is a reason to switch over.
+// fails counts only at the standby, because at the primary it is a reason to switch over. The logs
+// that are damaged in the primary's tier go into `suspects`, and the standby must have those whole.
 Task<Status> check_bound_logs(
-    client::ClusterClient& cluster, const LinkStatus& state, bool is_standby
+    client::ClusterClient& cluster,
+    const LinkStatus& state,
+    bool is_standby,
+    std::set<TopicPartition>& suspects
 ) {
     const auto soon = [&cluster] { return cluster.world().now() + kLogRespondsWithin; };
     SEALANE_CO_CHECK(co_await cluster.refresh_all(soon()));
@@ -124,26 +139,29 @@ Task<Status> check_bound_logs(
                 co_return fail(ErrorCode::kKafkaStorageError, one.message);
             const bool is_about_tier = one.kind == kafka::condition::kTierUnreachable ||
                                        one.kind == kafka::condition::kTierDamaged;
-            if (is_standby && is_about_tier)
-                SEALANE_CO_CHECK(co_await client::check_tiers(
-                    cluster, std::vector(led.begin(), led.end()), kTierRespondsWithin
-                ));
+            if (is_standby && is_about_tier) suspects.insert(led.begin(), led.end());
+            for (const auto& [topic, index] : one.partitions)
+                if (one.kind == kafka::condition::kTierDamaged && led.contains({topic, index}))
+                    suspects.insert({topic, index});
             for (const auto& [topic, index] : one.partitions)
                 if (const TopicPartition log{topic, index};
                     one.kind == kafka::condition::kLogOffline && led.contains(log))
                     co_return fail(ErrorCode::kKafkaStorageError, log.to_string() + " is offline");
         }
     }
-    co_return Status{};
+    if (!is_standby) co_return Status{};
+    co_return co_await check_tier(cluster, suspects);
 }
 
 // A switchover needs every log on both clusters, including a pair's groups and transactions.
 Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const LinkStatus& state) {
     if (link.has_kafka()) co_return Status{};
+    std::set<TopicPartition> suspects;
     for (const std::string* side : {&link.from.value, &link.to.value}) {
         const std::string& name = *side;
         SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
-        const Status online = co_await check_bound_logs(*cluster, state, name == link.to.value);
+        const Status online =
+            co_await check_bound_logs(*cluster, state, name == link.to.value, suspects);
         if (online || online.error().code() == ErrorCode::kClusterAuthorizationFailed) continue;
         std::string text = "a switchover needs every log of " + name + ": " +
                            online.error().to_string() +

@@ -223,6 +223,7 @@ class LinkVerification {
         std::int64_t reported = 0;                         // its share of reported_
         bool is_tiered_at_source = false;
         bool is_tiered_at_target = false;
+        std::vector<std::string> tier_problems = {};  // such a partition is not compared
 
         [[nodiscard]] std::int64_t offsets_to_read() const {
             if (known && known->covers(sides.common_extent())) return 0;
@@ -366,20 +367,26 @@ class LinkVerification {
             if (job.is_tiered_at_source) sources.push_back(job.verdict.source);
             if (job.is_tiered_at_target) targets.push_back(job.verdict.target);
         }
-        SEALANE_CO_CHECK(co_await check_tier_of(source_, link_.from.value, std::move(sources)));
-        co_return co_await check_tier_of(target_, link_.to.value, std::move(targets));
+        SEALANE_CO_TRY(const auto at_source, co_await tier_problems(source_, std::move(sources)));
+        SEALANE_CO_TRY(const auto at_target, co_await tier_problems(target_, std::move(targets)));
+        for (Job& job : jobs_) {
+            if (const auto found = at_source.find(job.verdict.source); found != at_source.end())
+                job.tier_problems.push_back(link_.from.value + " " + found->second);
+            if (const auto found = at_target.find(job.verdict.target); found != at_target.end())
+                job.tier_problems.push_back(link_.to.value + " " + found->second);
+        }
+        co_return Status{};
     }
 
     // A cluster that does not serve this request gives no digests either, so its records are read.
-    Task<Status> check_tier_of(
-        client::ClusterClient& cluster, std::string name, std::vector<TopicPartition> partitions
+    Task<Result<client::TierProblems>> tier_problems(
+        client::ClusterClient& cluster, std::vector<TopicPartition> partitions
     ) {
-        const Status intact =
-            co_await client::check_tiers(cluster, std::move(partitions), timeout_);
-        if (intact || intact.error().code() == ErrorCode::kUnsupportedVersion ||
-            intact.error().code() == ErrorCode::kClusterAuthorizationFailed)
-            co_return Status{};
-        co_return fail(intact.error().in(name));
+        auto found = co_await client::check_tiers(cluster, std::move(partitions), timeout_);
+        if (!found && (found.error().code() == ErrorCode::kUnsupportedVersion ||
+                       found.error().code() == ErrorCode::kClusterAuthorizationFailed))
+            found.emplace();
+        co_return found;
     }
 
     Task<Status> set_windows(VerifiedTimes times) {
@@ -420,6 +427,7 @@ class LinkVerification {
     Task<Status> compare_all_digests() {
         const auto compare = [this](std::size_t i) -> Task<Status> {
             Job& job = jobs_[i];
+            if (!job.tier_problems.empty()) co_return Status{};
             job.known = co_await compare_digests(
                 job.sides, job.verdict.source, job.verdict.target, progress_of(job)
             );
@@ -549,6 +557,8 @@ class LinkVerification {
     }
 
     Task<Status> verify(Job& job) {
+        for (const std::string& problem : job.tier_problems) job.verdict.differs(problem);
+        if (!job.tier_problems.empty()) co_return Status{};
         const PartitionVerdict fresh = job.verdict;
         Status status;
         for (int i = 0; i < kLooks; ++i) {

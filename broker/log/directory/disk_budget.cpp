@@ -131,6 +131,12 @@ std::optional<std::chrono::seconds> DiskBudget::time_until_full() const {
     return std::chrono::seconds(static_cast<std::int64_t>(seconds));
 }
 
+bool DiskBudget::is_short_for_tier() const {
+    constexpr std::uint64_t kShortShare = 4;
+    return state_ != DiskState::kWritable || available_bytes() < facts_.total_bytes / kShortShare ||
+           is_filling();
+}
+
 bool DiskBudget::is_filling() const {
     if (state_ != DiskState::kWritable) return false;
     if (facts_.free_inodes < facts_.total_inodes / kFillingShare) return true;

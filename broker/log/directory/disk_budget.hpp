@@ -70,6 +70,9 @@ class DiskBudget {
     // Whether an operator should act: less than 10 % of the bytes or inodes are available, or less
     // than half is and the disk will be full within 6 hours.
     [[nodiscard]] bool is_filling() const;
+    // Whether segments that the tier has should leave the disk early: it is filling, or less than a
+    // quarter is available.
+    [[nodiscard]] bool is_short_for_tier() const;
 
  private:
     struct Sample {

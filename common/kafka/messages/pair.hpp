@@ -279,6 +279,7 @@ struct DescribePairResponse {
     // The synchronous topics in which the producer's open transaction commits offsets.
     std::vector<std::string> offset_topics = {};
     FarReport far = {};
+    bool has_damaged_copy = false;  // this broker of a standby leads one
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -299,6 +300,7 @@ struct DescribePairResponse {
         io.field("Pending", m.pending, Since{0}, Tagged{530});
         io.field("OffsetTopics", m.offset_topics, Since{0}, Tagged{531});
         io.field("Far", m.far, Since{0}, Tagged{990});
+        io.field("HasDamagedCopy", m.has_damaged_copy, Since{0}, Tagged{991});
     }
     friend bool operator==(const DescribePairResponse&, const DescribePairResponse&) = default;
 };

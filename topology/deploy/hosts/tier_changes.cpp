@@ -1,9 +1,13 @@
 #include "topology/deploy/hosts/tier_changes.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/topic_settings.hpp"
 #include "common/identity/sha256.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/deploy/hosts/dropped_disks.hpp"
 #include "topology/deploy/short_list.hpp"
+#include "topology/links/cluster_access.hpp"
 
 namespace sealane::topology {
 
@@ -46,12 +50,52 @@ Task<Result<std::set<std::string>>> read_tiered_topics(
     runtime::World& world, const Topology& topology, const ProcessFacts& broker
 ) {
     SEALANE_CO_TRY(const auto disks, co_await describe_disks_of(world, topology, broker));
+    for (const auto& condition : disks.conditions)
+        if (condition.kind == kafka::condition::kLogOffline ||
+            condition.kind == kafka::condition::kDiskOffline)
+            co_return fail(ErrorCode::kKafkaStorageError, "some of its logs are offline");
     std::set<std::string> topics;
     for (const auto& directory : disks.results)
         for (const auto& topic : directory.topics)
             for (const auto& partition : topic.partitions)
                 if (partition.tiered_bytes > 0) topics.insert(topic.name);
     co_return topics;
+}
+
+// A copy lacks what is uploaded after it, and the newest catalogue is needed for all records.
+Task<std::string> refusal_of_move(
+    runtime::World& world,
+    const Topology& topology,
+    const PlannedProcess& one,
+    std::set<std::string> tiered
+) {
+    constexpr ResponseTimeout kTierSettingsTimeout{10s};
+    const std::string key = "remote.log.copy.disable";
+    auto options = client_options(topology, *topology.find_cluster(one.process.cluster));
+    if (!options ||
+        one.configured.value("sealane.tier.url") == one.rendered.value("sealane.tier.url"))
+        co_return "";
+    client::ClusterClient cluster(world, *std::move(options));
+    auto settings = co_await client::read_topic_settings(
+        cluster,
+        std::vector(tiered.begin(), tiered.end()),
+        std::vector(1, key),
+        world.now() + kTierSettingsTimeout
+    );
+    co_await cluster.stop();
+    if (settings)
+        std::erase_if(tiered, [&](const std::string& topic) {
+            return (*settings)[topic][key].value == "true";
+        });
+    if (tiered.empty()) co_return "";
+    co_return concat(
+        one.name,
+        " may still upload ",
+        short_list(tiered),
+        " to its old tier, so a copy would be incomplete. Set ",
+        key,
+        "=true for those topics, wait a minute, copy the objects again, and rerun the command"
+    );
 }
 
 }  // namespace
@@ -76,13 +120,15 @@ std::string tier_refusal(const PlannedProcess& one, const Result<std::set<std::s
 Task<void> check_tier_changes(
     runtime::World& world, DeploymentPlan& planned, const std::set<std::string>& moved
 ) {
-    std::set<std::string> settled = moved;
+    std::set<std::string> settled;
     for (std::size_t i = 0; i < planned.hosts.processes.size(); ++i) {
         const PlannedProcess& one = planned.hosts.processes[i];
         if (settled.contains(one.process.cluster) || obstacle_to_reading(one).empty()) continue;
         const ProcessFacts& broker = planned.situation.processes.at(i);
-        std::string refusal =
-            tier_refusal(one, co_await read_tiered_topics(world, planned.topology, broker));
+        const auto tiered = co_await read_tiered_topics(world, planned.topology, broker);
+        std::string refusal = tier_refusal(one, tiered);
+        if (!refusal.empty() && moved.contains(broker.cluster))
+            refusal = tiered ? co_await refusal_of_move(world, planned.topology, one, *tiered) : "";
         if (refusal.empty()) continue;
         planned.situation.conflicts.push_back(std::move(refusal));
         settled.insert(one.process.cluster);

@@ -11,7 +11,8 @@ namespace sealane::topology {
     const PlannedProcess& one, const Result<std::set<std::string>>& tiered
 );
 
-// Adds conflicts to the plan's situation, except for the clusters whose objects were `moved`.
+// Adds conflicts to the plan's situation. The clusters whose objects were `moved` need only have
+// stopped their uploads.
 [[nodiscard]] runtime::Task<void> check_tier_changes(
     runtime::World& world, DeploymentPlan& planned, const std::set<std::string>& moved
 );

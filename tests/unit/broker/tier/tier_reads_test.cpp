@@ -295,8 +295,8 @@ TEST_F(TierReads, OfAnArchivedObjectNameItsOffsets) {
     write_and_tier(30);
     bucket_.refusal = {403, "InvalidObjectState"};
     bucket_.refused_prefix = objects(".log.").front();
+    ASSERT_TRUE(run_until([&] { return !tier_conditions(leader()).empty(); }));
     EXPECT_EQ(fetch(Offset(0)).error_code, ErrorCode::kKafkaStorageError);
-    ASSERT_EQ(tier_conditions(leader()).size(), 1U);
     EXPECT_THAT(tier_conditions(leader())[0].message, HasSubstr("offsets 0 to"));
     EXPECT_THAT(tier_conditions(leader())[0].message, HasSubstr("archive class"));
 }

@@ -217,8 +217,12 @@ TEST_F(TierReplicas, KeepTheirSegmentsIfTheStoreDoesNotReturnThem) {
     bucket_.refusal.reset();
     ASSERT_TRUE(run_until([&] { return stored().end > Offset(30); }));
     // As a lifecycle rule would.
+    set_topic_config("remote.log.copy.disable", "true");
     bucket_.objects.erase(objects(".log.").front());
     set_topic_config("local.retention.bytes", "4096");
+    pass(30s);
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(replica(i)->local_start().offset, Offset(0));
+    set_topic_config("remote.log.copy.disable", "false");
     // The leader uploads the segment again, and only then does it leave the disks.
     wait_until_tiered(Offset(20));
     EXPECT_EQ(consume(), written_);
@@ -239,6 +243,25 @@ TEST_F(TierReplicas, UploadTheLastSegmentAgainIfTheNextUploadMissesIt) {
     set_topic_config("local.retention.bytes", "4096");
     write_and_tier(30);
     EXPECT_EQ(consume(), written_);
+}
+
+TEST_F(TierReplicas, AreAdvisedToTrimOnlyWhatTheDiskLacksAndUploadTheRestAgain) {
+    begin(1);
+    write_and_tier(20);
+    set_topic_config("local.retention.bytes", "-1");
+    const Offset local = led().local_start().offset;
+    write(40);
+    ASSERT_TRUE(run_until([&] { return stored().end > local + 30; }));
+    for (const char* const kind : {".log.", ".index."})
+        for (const std::string& key : objects(kind)) bucket_.objects.erase(key);
+    pass(30s);
+    ASSERT_EQ(tier_conditions(leader()).size(), 1U);
+    const std::string advice = tier_conditions(leader())[0].message;
+    EXPECT_THAT(advice, testing::EndsWith("--offset=" + std::to_string(local.value)));
+    trim(local + 2);
+    set_topic_config("local.retention.bytes", "4096");
+    write_and_tier(20);
+    EXPECT_EQ(consume(local + 2), std::vector(written_.begin() + local.value + 2, written_.end()));
 }
 
 TEST_F(TierReplicas, ThatWereAwayWhileTheTierWasRemovedDoNotLeadWithAGap) {

@@ -173,14 +173,20 @@ std::function<void(broker::BrokerConfig&)> with_tier(std::string key) {
 }
 
 // Returns the values, which only the tiers of the two clusters have then.
-Task<Texts> write_to_tiers(ThreeSites& sites) {
+Task<Texts> write_to_tiers(ThreeSites& sites, int brokers = 1) {
     sites.change_broker = with_tier(kTierKey);
-    for (const std::string host : {"tokyo-1", "korea-1"}) {
-        co_await sites.apply(host, &SiteProcess::crash);
-        co_await sites.apply(host, &SiteProcess::start);
-        co_await sites.sleep(5s);
-        co_await reconnect(sites);
-        co_await await_sync_from(sites, "korea");
+    for (const std::string site : {"tokyo", "korea"}) {
+        const auto folder = std::make_shared<simulation::Disk>();
+        folder->is_remote = true;
+        for (int id = 1; id <= brokers; ++id) {
+            const std::string host = site + "-" + std::to_string(id);
+            co_await sites.apply(host, &SiteProcess::crash);
+            sites.disk(host).mounts["/tier"] = folder;
+            co_await sites.apply(host, &SiteProcess::start);
+            co_await sites.sleep(5s);
+            co_await reconnect(sites);
+            co_await await_sync_from(sites, "korea");
+        }
     }
     must(co_await configure_orders(sites, "korea", "remote.storage.enable", "true"));
     must(co_await configure_orders(sites, "korea", "local.retention.ms", "1000"));
@@ -194,11 +200,13 @@ Task<Texts> write_to_tiers(ThreeSites& sites) {
 }
 
 void lose_segment(ThreeSites& sites, const std::string& host, std::size_t index) {
-    must(sites.disk(host).remove(files_below(sites.disk(host), "/tier", ".log.").at(index)));
+    simulation::Disk& folder = sites.disk(host).at("/tier");
+    must(folder.remove(files_below(folder, "/tier", ".log.").at(index)));
 }
 
-Task<Status> check_tier_of(ThreeSites& sites, std::string site) {
-    return client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s);
+Task<bool> is_tier_intact(ThreeSites& sites, std::string site) {
+    co_return must(co_await client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s))
+        .empty();
 }
 
 TEST(CompleteStandby, MakesUpForATierThatEitherClusterHasLost) {
@@ -208,8 +216,8 @@ TEST(CompleteStandby, MakesUpForATierThatEitherClusterHasLost) {
             co_await sites.sleep(30s);
             EXPECT_EQ(sites.gauge(host, "sealane_tier_local_bytes"), std::vector{0.0});
             co_await sites.apply(host, &SiteProcess::crash);
-            for (const std::string& path : files_below(sites.disk(host), "/tier"))
-                must(sites.disk(host).remove(path));
+            simulation::Disk& folder = sites.disk(host).at("/tier");
+            for (const std::string& path : files_below(folder, "/tier")) must(folder.remove(path));
             co_await sites.apply(host, &SiteProcess::start);
             co_await sites.sleep(10s);
             co_await reconnect(sites);
@@ -239,11 +247,26 @@ TEST(CompleteStandby, IsNotEmptiedForAPrimaryWhoseTierLacksASegmentThatNobodyHas
         co_await write_to_tiers(sites);
         lose_segment(sites, "korea-1", 1);
         lose_segment(sites, "tokyo-1", 2);
-        EXPECT_FALSE(co_await check_tier_of(sites, "tokyo"));
+        EXPECT_FALSE(co_await is_tier_intact(sites, "tokyo"));
         const Link& link = *sites.topology.find_link("tokyo->korea");
         const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
         EXPECT_THAT(plan.cuts, ::testing::IsEmpty());
         EXPECT_EQ(sites.gauge("korea-1", "sealane_tier_damaged_partitions"), std::vector{1.0});
+        co_await sites.sleep(6s);
+        const PairStatus status = co_await sites.status();
+        EXPECT_TRUE(status.has(FindingKind::kBothDamaged));
+        EXPECT_THAT(pair_status_text({status}), ::testing::Not(HasSubstr("sealane switchover")));
+    });
+}
+
+TEST(CompleteStandby, IsCheckedBeforeItReplacesAPrimaryWithADamagedTier) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_to_tiers(sites);
+        lose_segment(sites, "korea-1", 1);
+        lose_segment(sites, "tokyo-1", 2);
+        EXPECT_FALSE(co_await is_tier_intact(sites, "korea"));
+        const auto plan = co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon());
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("old records of orders-0"));
     });
 }
 
@@ -263,9 +286,39 @@ TEST(CompleteStandby, WithAMissingSegmentFailsAVerificationAndDoesNotTakeOver) {
         EXPECT_EQ(must(co_await verify()).different(), 0);
         lose_segment(sites, "tokyo-1", 1);
         co_await sites.sleep(1s);
-        const auto verdict = co_await verify();
-        EXPECT_THAT(verdict ? "" : verdict.error().detail(), HasSubstr("tokyo: old records of"));
+        Texts differences;
+        const LinkVerdict verdict = must(co_await verify());
+        for (const PartitionVerdict& one : verdict.partitions)
+            std::ranges::copy(one.differences, std::back_inserter(differences));
+        EXPECT_THAT(
+            differences, ::testing::ElementsAre(HasSubstr("tokyo cannot read old records"))
+        );
         co_await sites.sleep(10s);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_EQ(co_await time_to_takeover(sites), 90s);
+    });
+}
+
+TEST(CompleteStandby, LeavesSyncWhicheverOfItsBrokersLeadsTheDamagedPartition) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        co_await write_to_tiers(sites, 3);
+        // The mirror takes the view from the first broker.
+        client::ClusterClient& tokyo = sites.cluster("tokyo");
+        if (must(co_await tokyo.leader(kOrders, sites.soon())).broker == BrokerId(1)) {
+            co_await sites.apply("tokyo-1", &SiteProcess::crash);
+            co_await sites.sleep(15s);
+            co_await sites.apply("tokyo-1", &SiteProcess::start);
+            co_await sites.sleep(10s);
+        }
+        co_await sites.apply("tokyo-mirror", &SiteProcess::crash);
+        co_await sites.apply("tokyo-mirror", &SiteProcess::start);
+        co_await reconnect(sites);
+        co_await await_sync_from(sites, "korea");
+        lose_segment(sites, "tokyo-1", 1);
+        co_await sites.sleep(1s);
+        EXPECT_FALSE(co_await is_tier_intact(sites, "tokyo"));
+        EXPECT_EQ(sites.gauge("tokyo-1", "sealane_tier_damaged_partitions"), std::vector{0.0});
+        co_await sites.sleep(20s);
         co_await sites.apply("korea", &SiteProcess::crash);
         EXPECT_EQ(co_await time_to_takeover(sites), 90s);
     });
