@@ -143,6 +143,15 @@ OnlyElsewhere count_only_elsewhere(
     return found;
 }
 
+Task<Result<kafka::MirrorLinksResponse>> read_links_of(
+    ClusterPool& pool, std::string name, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+    SEALANE_CO_TRY(auto links, co_await cluster->send_any(kafka::MirrorLinksRequest{}, deadline));
+    if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
+    co_return links;
+}
+
 Task<Result<OnlyElsewhere>> compare_with_cluster(
     ClusterPool& pool,
     std::string name,
@@ -152,14 +161,19 @@ Task<Result<OnlyElsewhere>> compare_with_cluster(
 ) {
     const bool is_sibling = compared.siblings.contains(name);
     SEALANE_CO_TRY(client::ClusterClient* const other, pool.get(name));
-    SEALANE_CO_TRY(
-        client::ClusterClient* const region, pool.get(is_sibling ? name : origins.cluster)
-    );
     const Instant deadline = pool.world().now() + kSiblingRegionTimeout;
     SEALANE_CO_TRY(TopicRoots theirs, co_await read_topic_roots(*other, origins.topic, deadline));
-    const kafka::MirrorLinksRequest request;
-    SEALANE_CO_TRY(const auto links, co_await region->send_any(request, deadline));
-    if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
+    SEALANE_CO_TRY(
+        auto links, co_await read_links_of(pool, is_sibling ? name : origins.cluster, deadline)
+    );
+    // A pair's rebuilt member has the records from the other member, and has never read a site.
+    const auto reads_a_site = [](const kafka::MirrorLinksResponse::Link& link) {
+        return link.kind == kafka::kAggregateLink && !link.topics.empty();
+    };
+    if (is_sibling && std::ranges::none_of(links.links, reads_a_site)) {
+        SEALANE_CO_TRY(auto own_links, co_await read_links_of(pool, origins.cluster, deadline));
+        links.links = std::move(own_links.links);
+    }
     if (is_sibling) co_return count_only_elsewhere(theirs, own, links, origins.topic);
     TopicRoots of_sites;
     std::map<std::string, std::int64_t> unattributed;

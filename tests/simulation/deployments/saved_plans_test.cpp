@@ -295,6 +295,13 @@ TEST(SavedDeployments, ATieredRegionRemembersWhatARestoredSiteHasLost) {
     expect_promises_kept("tier=yes; restore store1");
 }
 
+TEST(SavedDeployments, ARegionThatLagsBehindARebuiltPairMemberHasLostNothing) {
+    expect_promises_kept(
+        "regions=2; pair=first-region; pair-mode=synchronous; east-mirrors=2; "
+        "topic-config=relay-only; line=lingering; rebuild east"
+    );
+}
+
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
     EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);
