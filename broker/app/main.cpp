@@ -9,6 +9,7 @@
 #include "broker/app/node_health.hpp"
 #include "broker/config/ignored_effects.hpp"
 #include "broker/config/settings.hpp"
+#include "broker/tier/tier_download.hpp"
 #include "common/base/version.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
@@ -30,6 +31,7 @@
 #include <climits>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <poll.h>
 #include <span>
@@ -55,6 +57,9 @@ DEFINE_bool(
     "rebuild a lost metadata quorum from this stopped node: shows what may be lost, and asks"
 );
 DEFINE_bool(yes, false, "confirm --recover_quorum without being asked");
+DEFINE_string(
+    download_tier, "", "DIRECTORY: add the tiered records to this copy of a set-aside log, and end"
+);
 DEFINE_bool(config_reference, false, "print every configuration key and end");
 DEFINE_string(log_level, "info", "level, also by module: info,broker.log=debug");
 DECLARE_bool(help);
@@ -370,6 +375,21 @@ Task<int> recover_quorum(
     co_return complain(done.error());
 }
 
+Task<int> download_tier(runtime::World& world, const broker::BrokerConfig& config) {
+    std::error_code unknown;
+    const std::string directory = std::filesystem::canonical(FLAGS_download_tier, unknown);
+    if (unknown)
+        co_return complain({ErrorCode::kBadConfig, FLAGS_download_tier + ": " + unknown.message()});
+    const auto bytes = co_await broker::download_tier(world, config, directory);
+    if (!bytes) co_return complain(bytes.error());
+    std::printf(
+        "Downloaded %s bytes. To print the records, run: sealane cluster read-set-aside %s\n",
+        std::to_string(*bytes).c_str(),
+        directory.c_str()
+    );
+    co_return kStopped;
+}
+
 // A second shard costs about a fifth more CPU time for each batch, so of two CPUs, one is left to
 // the disk threads and the kernel. More than eight shards have not been measured.
 runtime::ShardId shard_count_of(const sealane::broker::BrokerConfig& config) {
@@ -448,6 +468,7 @@ int main(int argc, char** argv) {
     asio_runtime::keep_freed_memory(world);
     return world.run([&world, &config, &file, &watchdog_sink](asio_runtime::StopSignal& stop) {
         if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
+        if (!FLAGS_download_tier.empty()) return download_tier(world, *config);
         return serve(world, *config, file, watchdog_sink, stop);
     });
 }

@@ -152,8 +152,9 @@ void Tier::add_conditions(std::vector<Condition>& conditions) const {
     if (const auto& failure = store_.key_failure())
         conditions.push_back(
             {std::string(kafka::condition::kTierUnreachable),
-             failure->detail() + ". Give sealane.tier.key.file the keys with which the tier was "
-                                 "written, and restart the broker",
+             failure->detail() +
+                 ". Add the keys with which the tier was written to "
+                 "sealane.tier.key.file, keep its present lines, and restart the broker",
              {}}
         );
     Condition behind{std::string(kafka::condition::kTierBehind), {}, {}};

@@ -27,6 +27,7 @@ struct CleanupRules {
     bool compacts = false;
     std::optional<std::int64_t> retention_ms;  // empty without a limit
     std::optional<std::int64_t> retention_bytes;
+    bool is_tiered = false;
 };
 
 CleanupRules cleanup_rules(std::map<std::string, std::string> settings) {
@@ -36,7 +37,12 @@ CleanupRules cleanup_rules(std::map<std::string, std::string> settings) {
         if (value < 0 || !policy.contains("delete")) return std::nullopt;
         return value;
     };
-    return {policy.contains("compact"), limit("retention.ms"), limit("retention.bytes")};
+    return {
+        policy.contains("compact"),
+        limit("retention.ms"),
+        limit("retention.bytes"),
+        config::parse_bool(settings["remote.storage.enable"]).value_or(false)
+    };
 }
 
 bool is_lower_limit(std::optional<std::int64_t> after, std::optional<std::int64_t> before) {
@@ -121,6 +127,8 @@ Task<Result<HarmLines>> harm_of_settings(
             " are deleted where a partition exceeds retention.bytes=",
             *after.retention_bytes
         ));
+    if (before.is_tiered && !after.is_tiered)
+        lines.push_back(concat("Of ", records, ", all that are in the tier are given up"));
     if (after.compacts && !before.compacts)
         lines.push_back(concat("Of ", records, ", compaction keeps only the latest of each key"));
     co_return lines;
@@ -128,7 +136,8 @@ Task<Result<HarmLines>> harm_of_settings(
 
 bool changes_cleanup(const TopicSettings& change) {
     return change.config.contains("retention.ms") || change.config.contains("retention.bytes") ||
-           change.config.contains("cleanup.policy");
+           change.config.contains("cleanup.policy") ||
+           change.config.contains("remote.storage.enable");
 }
 
 HarmLines refused_clients_text(

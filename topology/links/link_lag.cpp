@@ -300,7 +300,12 @@ Task<Result<std::string>> find_diverged_partition(
     );
     for (const auto& [id, log] : logs) {
         if (log.starts_late && log.copy.is_damaged)
-            co_return concat(id.to_string(), ": damaged at ", link.to.value, ". To copy it again");
+            co_return concat(
+                id.to_string(),
+                ": damaged at ",
+                link.to.value,
+                ". To copy it again if you cannot repair it there"
+            );
         if (log.starts_late)
             co_return concat(
                 id.to_string(),

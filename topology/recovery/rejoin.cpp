@@ -429,7 +429,7 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         if (cut.start_offset == kafka::kCopyAgain)
             text += "  " + TopicPartition{cut.topic, cut.partition_index}.to_string() +
                     " is emptied at " + old +
-                    " and copied again, because its older records differ\n";
+                    " and copied again, because its older records differ or are damaged\n";
     for (const std::string& line : plan.differences) text += "  " + line + "\n";
     if (is_standby_rejoin(plan))
         return text + old + " is truncated to what it shares with " + now +

@@ -2,6 +2,7 @@
 // the files, so it also works while the cluster is down.
 
 #include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "common/runtime/damaged_file.hpp"
 #include "topology/cli/cluster/cluster_command.hpp"
@@ -117,6 +118,37 @@ class SetAsidePrinter {
     std::uint64_t printed_ = 0;
 };
 
+// The broker's file log-bounds has the local start as `log_start`, and the log's as `tier_start`.
+Task<Status> check_nothing_is_only_in_tier(runtime::FileSystem& files, std::string directory) {
+    constexpr std::uint64_t kLargestBounds = 64U << 10U;
+    const auto bounds =
+        co_await runtime::read_file(files, directory + "/log-bounds", kLargestBounds);
+    if (!bounds || co_await files.open(directory + "/tier-downloaded", runtime::OpenMode::kRead))
+        co_return Status{};
+    const auto value_of = [text = bounds->text()](std::string_view key) -> std::int64_t {
+        const std::size_t at = text.find(key);
+        if (at == std::string_view::npos) return -1;
+        const std::string_view rest = text.substr(at + key.size());
+        return config::parse_int(rest.substr(0, rest.find('\n'))).value_or(-1);
+    };
+    const std::int64_t start = value_of("\ntier_start: ");
+    const std::int64_t local_start = value_of("\nlog_start: ");
+    if (start < 0 || start >= local_start) co_return Status{};
+    co_return fail(
+        ErrorCode::kNotFound,
+        concat(
+            "offsets ",
+            start,
+            " to ",
+            local_start - 1,
+            " are only in the tier, which keeps those of a deleted topic for seven days by "
+            "default. "
+            "Copy the directory to a disk with room for them, and run: sealane-broker "
+            "--config=/etc/sealane/broker.yaml --download_tier=COPY"
+        )
+    );
+}
+
 Task<Result<ExitCode>> read_set_aside(CommandContext context) {
     const std::string& directory = context.invocation.arguments.front();
     const auto entries = co_await context.world.files().list(directory);
@@ -128,6 +160,7 @@ Task<Result<ExitCode>> read_set_aside(CommandContext context) {
     for (const auto& entry : *entries) {
         if (entry.name.ends_with(".log")) segments.push_back(directory + "/" + entry.name);
     }
+    std::ranges::sort(segments);
     const auto partition = set_aside_partition(directory);
     if (segments.empty() && !partition)
         co_return fail(
@@ -152,6 +185,12 @@ Task<Result<ExitCode>> read_set_aside(CommandContext context) {
         print_error(
             {ErrorCode::kCorrupt, concat(damaged, " damaged bytes of ", segment, " were skipped")}
         );
+        code = ExitCode::kFailed;
+    }
+    if (const Status whole =
+            co_await check_nothing_is_only_in_tier(context.world.files(), directory);
+        !whole) {
+        print_error(whole.error());
         code = ExitCode::kFailed;
     }
     const auto is_journal_marker = [](const runtime::DirectoryEntry& entry) {
@@ -179,7 +218,7 @@ CommandSpec read_set_aside_command() {
             "one line of JSON, as in `topic consume --output=json`. A transactional record also "
             "says whether its\n"
             "transaction is committed, aborted or unknown. The exit code is 1 if damaged bytes "
-            "were skipped.",
+            "were skipped,\nor if some records are only in the tier.",
         .flags = {},
         .arguments_min = 1,
         .arguments_max = 1,

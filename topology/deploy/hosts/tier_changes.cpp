@@ -33,6 +33,10 @@ std::string obstacle_to_reading(const PlannedProcess& one) {
     const std::string new_url = one.rendered.value("sealane.tier.url");
     if (one.trouble || one.is_retired || old_url.empty() || !one.has_data()) return {};
     if (new_url != old_url) return new_url.empty() ? "without a tier" : "from " + new_url;
+    if (const std::string endpoint = one.rendered.value("sealane.tier.endpoint");
+        endpoint != one.configured.value("sealane.tier.endpoint"))
+        return "if " + (endpoint.empty() ? "the default endpoint" : endpoint) +
+               " is another server";
     const std::string old_key = one.configured.value("sealane.tier.key.file");
     const std::string new_key = one.rendered.value("sealane.tier.key.file");
     if (old_key.empty() != new_key.empty())
@@ -111,7 +115,8 @@ std::string tier_refusal(const PlannedProcess& one, const Result<std::set<std::s
         one.configured.value("sealane.tier.url"),
         ", and could not read them ",
         obstacle,
-        ". Keep the cluster's `tier`, and the store's `url` and keys. If the file's store and keys "
+        ". Keep the cluster's `tier`, and the store's address and keys. If the file's store and "
+        "keys "
         "do give it all of its objects, pass --tier-moved=",
         one.process.cluster
     );

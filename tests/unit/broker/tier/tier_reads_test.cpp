@@ -39,7 +39,7 @@ TEST_F(TierReads, ReturnEveryRecordAfterItHasLeftTheDisks) {
     EXPECT_EQ(list_offset(kafka::kEarliestTimestamp).offset, Offset(0));
     EXPECT_EQ(list_offset(-4).offset, led().local_start().offset);
     EXPECT_EQ(list_offset(-5).offset, stored().end - 1);
-    EXPECT_LE(led().describe().size_bytes, 3 * segment_bytes_);
+    EXPECT_TRUE(run_until([&] { return led().describe().size_bytes <= 3 * segment_bytes_; }));
     for (const std::string& key : objects(".log."))
         EXPECT_THAT(*bucket_.current(key), testing::Not(HasSubstr("....."))) << "not encrypted";
 }

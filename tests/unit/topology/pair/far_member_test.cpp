@@ -118,6 +118,33 @@ TEST(FarMember, AWriterFollowsSwitchoversAmongAllThreeMembers) {
     });
 }
 
+TEST(FarMember, WithADamagedTierIsCopiedAgainByItsRejoin) {
+    play_member([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        sites.change_broker = [](broker::BrokerConfig& config) {
+            config.tier.store.url = "/tier";
+            config.tier.interval = 1s;
+        };
+        for (const std::string host : {"region-1", "tokyo-1", "korea-1"}) {
+            co_await sites.apply(host, &SiteProcess::crash);
+            co_await sites.apply(host, &SiteProcess::start);
+            co_await sites.sleep(20s);
+        }
+        co_await reconnect(sites);
+        must(co_await configure_orders(sites, "korea", "remote.storage.enable", "true"));
+        must(co_await configure_orders(sites, "korea", "local.retention.ms", "1000"));
+        co_await op.write("korea", "b");
+        co_await sites.sleep(20s);
+        const Texts values = co_await values_at(sites, "korea", kOrders);
+        co_await sites.apply("region", &SiteProcess::crash);
+        sites.disk("region-1").remove_tree("/tier");
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await op.expect_status({"damaged at region"});
+        EXPECT_EQ(co_await op.rejoin(kToFar), 0);
+        co_await op.expect_everywhere(values);
+    });
+}
+
 TEST(FarMember, LeaderEpochsRiseThoughNoRecordShowsThemToTheNextPrimary) {
     play_member([](ThreeSites& sites, FarOperator& op) -> Task<void> {
         LeaderEpoch epoch = kNoLeaderEpoch;
