@@ -299,10 +299,9 @@ Task<void> prepare_mirrored_logs(
 // A restore is faster than the uploads. It waits before the disk is full, because a full disk takes
 // replicas out of the ISR, and stops the other topics.
 bool restore_waits_for_tier(const LinkState& link, Partition& partition) {
-    const TopicConfig& config = partition.config();
-    return link.name.starts_with(kafka::kRestoreLinkPrefix) && config.remote_storage &&
-           !config.remote_copy_disabled && partition.log().segment_count() > 2 &&
-           partition.directory().disk().budget().is_short_for_tier();
+    return link.name.starts_with(kafka::kRestoreLinkPrefix) && partition.tier() != nullptr &&
+           partition.directory().disk().budget().is_short_for_tier() &&
+           partition.tier()->will_free_space();
 }
 
 Task<Appended> append_partition(

@@ -54,6 +54,9 @@ class PartitionTier {
     [[nodiscard]] virtual runtime::Task<std::vector<SegmentFacts>> segments_if_expiring(WallTime now
     ) = 0;
 
+    // Whether a disk that is short of space will lose some of this leader's records to the tier.
+    [[nodiscard]] virtual bool will_free_space() const = 0;
+
     // Whether the tier has records that this log lacks or contradicts, so that it must not lead.
     [[nodiscard]] virtual bool is_ahead_of_log() const = 0;
     // Whether the tier ends below the local start. It was cut or removed while this replica was

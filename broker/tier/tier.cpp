@@ -17,6 +17,8 @@ namespace {
 
 constexpr std::size_t kUploadsAtOnce = 4;
 constexpr std::size_t kPartitionsAtOnce = 8;  // of each shard
+// On a disk that is short of space, the active segments of all tiered replicas get an eighth of it.
+constexpr std::uint64_t kActiveSegmentsPartOfDisk = 8;
 constexpr Duration kLookForUploads = 1s;
 constexpr Duration kTierCommitTimeout = 10s;
 // A damaged segment is downloaded to see whether it has been put back.
@@ -232,16 +234,26 @@ Task<Status> Tier::announce() {
 
 Task<void> Tier::maintain_all() {
     if (partitions_.empty()) co_return;
-    std::set<const LogDirectory*> short_of_space;
+    std::map<const LogDirectory*, TieredPartition::DiskShare> disks;
     co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
-        for (LogDirectory* directory : services_.partitions.store().online())
-            if (directory->fullness().is_full || directory->disk().budget().is_short_for_tier())
-                short_of_space.insert(directory);
+        std::map<const LogDirectory*, std::uint64_t> replicas;
+        for (const PartitionPtr& partition : open_partitions()) ++replicas[&partition->directory()];
+        for (LogDirectory* directory : services_.partitions.store().online()) {
+            const DiskBudget& budget = directory->disk().budget();
+            const std::uint64_t share = budget.facts().total_bytes / kActiveSegmentsPartOfDisk /
+                                        std::max<std::uint64_t>(replicas[directory], 1);
+            disks[directory] = {
+                directory->fullness().is_full || budget.is_short_for_tier(),
+                static_cast<std::int64_t>(share)
+            };
+        }
         co_return;
     });
     const WallTime now = services_.partitions.context().cleanup_time();
     co_await for_each_partition([&](const PartitionPtr& partition) {
-        return tier_of(*partition).maintain(now, short_of_space.contains(&partition->directory()));
+        const auto disk = disks.find(&partition->directory());
+        return tier_of(*partition)
+            .maintain(now, disk == disks.end() ? TieredPartition::DiskShare{} : disk->second);
     });
 }
 

@@ -90,8 +90,14 @@ class TieredPartition final : public PartitionTier {
 
     // tiered_retention.cpp
     runtime::Task<std::vector<SegmentFacts>> segments_if_expiring(WallTime now) override;
+    struct DiskShare {
+        bool is_short = false;
+        // The size at which the active segment is rolled while the disk is short.
+        std::int64_t active_bytes = INT64_MAX;
+    };
     // Saves the commit, and applies local retention.
-    [[nodiscard]] runtime::Task<void> maintain(WallTime now, bool is_disk_short);
+    [[nodiscard]] runtime::Task<void> maintain(WallTime now, DiskShare disk);
+    [[nodiscard]] bool will_free_space() const override;
     [[nodiscard]] runtime::Task<void> sweep_if_due(WallTime now);
 
     // tiered_catch_up.cpp
@@ -153,7 +159,7 @@ class TieredPartition final : public PartitionTier {
     [[nodiscard]] runtime::Task<Status> cut(Cut what, Offset end);
     [[nodiscard]] runtime::Task<Status> cut_catalogue(Cut what, Offset end);
 
-    [[nodiscard]] runtime::Task<Status> apply_local_retention(WallTime now, bool is_disk_short);
+    [[nodiscard]] runtime::Task<Status> apply_local_retention(WallTime now);
     // Whether the local log has the same batches there as the tier.
     [[nodiscard]] runtime::Task<Result<bool>> agrees(const TieredLog& tiered, OffsetRange range);
     [[nodiscard]] runtime::Task<void> restore_tiered_part();
@@ -208,6 +214,7 @@ class TieredPartition final : public PartitionTier {
     bool runs_catch_up_ = false;
     bool is_restarting_ = false;
     Instant next_sweep_;
+    DiskShare disk_;
     std::optional<SegmentContents> saved_contents_;
     Troubles troubles_;
     ReadWindows windows_;

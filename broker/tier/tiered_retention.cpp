@@ -88,17 +88,19 @@ Task<Result<bool>> TieredPartition::agrees(const TieredLog& tiered, OffsetRange 
     co_return true;
 }
 
-Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_short) {
+Task<Status> TieredPartition::apply_local_retention(WallTime now) {
     const TopicConfig config = partition_.config();
     if (!config.remote_storage || context_.pauses_cleanup()) co_return Status{};
-    if (!config.remote_copy_disabled && !partition_.disk_full()) {
-        const LocalRetention own{
-            config.local_retention_ms < 0
-                ? -1
-                : std::max(config.local_retention_ms, least_age_of_roll_ms(commit_)),
-            std::max<std::int64_t>(config.local_retention_bytes, -1)
-        };
-        SEALANE_CO_CHECK(co_await log().roll_if_outlived(now, own));
+    if (!config.remote_copy_disabled) {
+        LocalRetention own{-1, std::max<std::int64_t>(config.local_retention_bytes, -1)};
+        if (config.local_retention_ms >= 0)
+            own.ms = std::max(config.local_retention_ms, least_age_of_roll_ms(commit_));
+        // Only sealed segments are uploaded, and the active ones alone can fill a disk.
+        if (disk_.is_short && (own.bytes < 0 || own.bytes > disk_.active_bytes))
+            own.bytes = disk_.active_bytes;
+        // A roll needs some space, which the deletions below may free.
+        const Status rolled = co_await log().roll_if_outlived(now, own);
+        if (!partition_.disk_full()) SEALANE_CO_CHECK(rolled);
         SEALANE_CO_CHECK(check_open());
     }
     const TierCommit commit = commit_;
@@ -107,7 +109,7 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_s
         is_cutting_)
         co_return Status{};
     const LocalRetention keep =
-        is_disk_short ? LocalRetention{.bytes = 0} : local_retention_of(config);
+        disk_.is_short ? LocalRetention{.bytes = 0} : local_retention_of(config);
     const Offset covered = std::min(commit.end, partition_.high_watermark());
     SEALANE_CO_TRY(const LocalStart start, co_await log().locally_expired_end(now, keep, covered));
     if (start.offset <= from) co_return Status{};
@@ -141,6 +143,17 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now, bool is_disk_s
     co_return co_await log().drop_tiered_segments(start, text_of_commit(commit_));
 }
 
+// Segments with an open transaction are not uploaded, and only further appends can end that.
+bool TieredPartition::will_free_space() const {
+    const TopicConfig& config = partition_.config();
+    if (!config.remote_storage || config.remote_copy_disabled || context_.pauses_cleanup())
+        return false;
+    const bool has_only_active = log().segment_count() == 1;
+    if (has_only_active) return std::cmp_greater(log().size_bytes(), disk_.active_bytes);
+    const std::optional<Offset> end = log().finished_end(local_start());
+    return !end || *end <= partition_.last_stable();
+}
+
 // The only replica has lost its first segments, or the file that says that the tier has them.
 Task<void> TieredPartition::restore_tiered_part() {
     if (!commit_.has_segments() || commit_.end < local_start() || !co_await context_.announce() ||
@@ -157,7 +170,8 @@ Task<void> TieredPartition::restore_tiered_part() {
     );
 }
 
-Task<void> TieredPartition::maintain(WallTime now, bool is_disk_short) {
+Task<void> TieredPartition::maintain(WallTime now, DiskShare disk) {
+    disk_ = disk;
     if (partition_.closed() || log().offline_cause() || runs_catch_up_) co_return;
     if (log().lacks_first_segments() && partition_.replica_count() == 1)
         co_return co_await restore_tiered_part();
@@ -177,7 +191,7 @@ Task<void> TieredPartition::maintain(WallTime now, bool is_disk_short) {
             SEALANE_CO_CHECK(co_await log().save_tier_commit(text_of_commit(commit_)));
             SEALANE_CO_CHECK(check_open());
         }
-        co_return co_await apply_local_retention(now, is_disk_short);
+        co_return co_await apply_local_retention(now);
     };
     const Status done = co_await steps();
     troubles_.upkeep = done ? std::nullopt : std::optional(done.error());

@@ -104,6 +104,19 @@ Offset next_of(
     return carried ? found->second.next : kNoOffset;
 }
 
+std::set<std::string> copies_with_originals(
+    client::ClusterClient& source, const LinkStatus& state
+) {
+    std::set<std::string> copies;
+    for (const kafka::MirrorLinkTopic& bound : state.bound) {
+        const client::TopicInfo* original = source.metadata().topic(bound.source_topic);
+        if (original != nullptr && original->id == bound.source_topic_id &&
+            bound.target_topic == bound.source_topic)
+            copies.insert(bound.target_topic);
+    }
+    return copies;
+}
+
 }  // namespace
 
 Task<Result<std::map<TopicPartition, PositionAtTarget>>> read_target_positions(
@@ -222,13 +235,7 @@ Task<Result<StandbyLogs>> read_standby_logs(
     Instant deadline,
     ReadLogs which
 ) {
-    std::set<std::string> copies;
-    for (const kafka::MirrorLinkTopic& bound : state.bound) {
-        const client::TopicInfo* original = source.metadata().topic(bound.source_topic);
-        if (original != nullptr && original->id == bound.source_topic_id &&
-            bound.target_topic == bound.source_topic)
-            copies.insert(bound.target_topic);
-    }
+    std::set<std::string> copies = copies_with_originals(source, state);
     StandbyLogs logs;
     if (copies.empty()) co_return logs;
     SEALANE_CO_TRY(

@@ -276,7 +276,8 @@ TEST_F(TierReplicas, ThatWereAwayWhileTheTierWasRemovedDoNotLeadWithAGap) {
     PartitionPtr eager = replica(away);
     ASSERT_TRUE(run_until([&] { return eager->tier()->extent().end == stored().end; }));
     nodes_[away]->tasks->spawn_on(eager->owner(), [&] {
-        return dynamic_cast<TieredPartition&>(*eager->tier()).maintain(client_world_.wall(), true);
+        return dynamic_cast<TieredPartition&>(*eager->tier())
+            .maintain(client_world_.wall(), {true});
     });
     ASSERT_TRUE(run_until([&] { return eager->local_start().offset > Offset(30); }));
     eager.reset();

@@ -132,6 +132,20 @@ TEST_F(TierRetention, DropsCoveredSegmentsEarlyWhenADiskFills) {
     EXPECT_EQ(consume(), written_);
 }
 
+TEST_F(TierRetention, RollsAnActiveSegmentThatFillsTheDisk) {
+    configs_["local.retention.bytes"] = "-1";
+    configs_["segment.bytes"] = "1073741824";
+    value_bytes_ = 50'000;
+    fetch_bytes_ = 1 << 20;
+    begin(1);
+    write(60);
+    pass(5s);
+    EXPECT_FALSE(stored().has_segments());
+    fill(leader(), 5000);
+    wait_until_tiered(Offset(60));
+    EXPECT_EQ(consume(), written_);
+}
+
 TEST_F(TierRetention, DeletesNothingWhileCleanupIsPaused) {
     begin();
     administer([](client::Admin& admin, Instant deadline) {

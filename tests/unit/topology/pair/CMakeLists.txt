@@ -15,7 +15,7 @@ sealane_test(topology_pair_clients_test
 sealane_test(topology_pair_loss_test
     SOURCES far_member_test.cpp far_follow_test.cpp far_standby_test.cpp survey_test.cpp
             confirmed_changes_test.cpp snapshot_test.cpp complete_standby_test.cpp status_test.cpp
-            proven_loss_test.cpp obedient_operator_test.cpp
+            proven_loss_test.cpp obedient_operator_test.cpp damaged_tier_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_status
     TIMEOUT 900)
