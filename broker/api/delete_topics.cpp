@@ -15,6 +15,7 @@
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/topics.hpp"
 
@@ -80,15 +81,18 @@ bool is_deleted_copy(const Services& services, const std::string& topic) {
            !services.may_create(*image, topic);
 }
 
-// A mirror only follows a deletion at its source, and a wide pattern must not stop drills or the
-// removal of a link.
+// A mirror only follows a deletion at its source. A wide pattern must not stop drills, the removal
+// of a link, the rejoin of a fenced cluster, or the abort of a restore.
 Status check_not_protected(
-    const BrokerConfig& config, const RequestContext& context, const std::string& topic
+    const Services& services, const RequestContext& context, const TopicState& known
 ) {
+    const std::string& topic = known.name;
+    const auto restore = known.configs.find(kafka::kUnfinishedRestore);
     if (is_trusted_mirror(context) || config::is_reserved_topic(topic) ||
-        config::is_drill_topic(topic))
+        config::is_drill_topic(topic) || services.is_fenced(topic) ||
+        (restore != known.configs.end() && restore->second != kafka::kNoRestore))
         return {};
-    for (const std::string& pattern : config.protected_topics)
+    for (const std::string& pattern : services.config.protected_topics)
         if (config::glob_matches(pattern, topic))
             return fail(
                 ErrorCode::kPolicyViolation,
@@ -112,7 +116,7 @@ Task<Status> delete_one(
     SEALANE_CO_TRY(const Image::TopicPtr topic, find_topic(services, name));
     result->name = topic->name;
     result->topic_id = topic->id;
-    SEALANE_CO_CHECK(check_not_protected(services.config, context, topic->name));
+    SEALANE_CO_CHECK(check_not_protected(services, context, *topic));
     if (topic->name == kAuditTopic && services.config.audit_enable)
         co_return fail(
             ErrorCode::kPolicyViolation, "the audit log stays while sealane.audit.enable is true"

@@ -375,12 +375,26 @@ Task<int> recover_quorum(
     co_return complain(done.error());
 }
 
-Task<int> download_tier(runtime::World& world, const broker::BrokerConfig& config) {
+Task<int> download_tier(
+    runtime::World& world, const broker::BrokerConfig& config, asio_runtime::StopSignal& stop
+) {
     std::error_code unknown;
     const std::string directory = std::filesystem::canonical(FLAGS_download_tier, unknown);
     if (unknown)
         co_return complain({ErrorCode::kBadConfig, FLAGS_download_tier + ": " + unknown.message()});
-    const auto bytes = co_await broker::download_tier(world, config, directory);
+    for (const std::string& data : config.log_dirs())
+        if ((directory + "/")
+                .starts_with((std::filesystem::weakly_canonical(data, unknown) / "").string()))
+            co_return complain(
+                {ErrorCode::kBadConfig,
+                 directory + " is in a data directory; first copy it to a disk with room for all "
+                             "of its records"}
+            );
+    runtime::TaskGroup tasks(world);
+    stop.on_request([&tasks] { tasks.stop(); });
+    const auto bytes = co_await broker::download_tier(world, config, directory, tasks);
+    stop.on_request(nullptr);
+    co_await tasks.stop_and_join();
     if (!bytes) co_return complain(bytes.error());
     std::printf(
         "Downloaded %s bytes. To print the records, run: sealane cluster read-set-aside %s\n",
@@ -468,7 +482,7 @@ int main(int argc, char** argv) {
     asio_runtime::keep_freed_memory(world);
     return world.run([&world, &config, &file, &watchdog_sink](asio_runtime::StopSignal& stop) {
         if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
-        if (!FLAGS_download_tier.empty()) return download_tier(world, *config);
+        if (!FLAGS_download_tier.empty()) return download_tier(world, *config, stop);
         return serve(world, *config, file, watchdog_sink, stop);
     });
 }

@@ -37,7 +37,7 @@ runtime::Task<void> Pair::ask_peers_for_damage() {
         const MetadataStore::ImagePtr image = services_.metadata.image();
         const bool is_needed =
             !role_.is_primary && services_.world.now() < damage_.view_wanted_at + kLookForDamage;
-        bool is_found = false;
+        bool is_found = false;  // a peer that is silent may still have its damage
         for (const auto& [id, broker] : image->brokers()) {
             if (!is_needed || is_found || id == services_.config.node_id || broker.fenced) continue;
             const auto response = co_await services_.peers.send(
@@ -46,7 +46,7 @@ runtime::Task<void> Pair::ask_peers_for_damage() {
                 kafka::DescribePairRequest{config().name},
                 services_.world.now() + kLookForDamage
             );
-            is_found = response && response->has_damaged_copy;
+            is_found = response ? response->has_damaged_copy : damage_.is_at_a_peer;
         }
         if (std::exchange(damage_.is_at_a_peer, is_found) != is_found) own_view_.reset();
     }

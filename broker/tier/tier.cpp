@@ -236,16 +236,23 @@ Task<void> Tier::maintain_all() {
     if (partitions_.empty()) co_return;
     std::map<const LogDirectory*, TieredPartition::DiskShare> disks;
     co_await runtime::on_every_shard(world_, [&]() -> Task<void> {
-        std::map<const LogDirectory*, std::uint64_t> replicas;
-        for (const PartitionPtr& partition : open_partitions()) ++replicas[&partition->directory()];
+        struct Use {
+            std::uint64_t replicas = 0;
+            std::uint64_t bytes = 0;
+        };
+        std::map<const LogDirectory*, Use> uses;
+        for (const PartitionPtr& partition : open_partitions()) {
+            ++uses[&partition->directory()].replicas;
+            uses[&partition->directory()].bytes += partition->log().size_bytes();
+        }
         for (LogDirectory* directory : services_.partitions.store().online()) {
             const DiskBudget& budget = directory->disk().budget();
-            const std::uint64_t share = budget.facts().total_bytes / kActiveSegmentsPartOfDisk /
-                                        std::max<std::uint64_t>(replicas[directory], 1);
-            disks[directory] = {
-                directory->fullness().is_full || budget.is_short_for_tier(),
-                static_cast<std::int64_t>(share)
-            };
+            TieredPartition::DiskShare& share = disks[directory];
+            share.is_short = directory->fullness().is_full || budget.is_short_for_tier();
+            // Where other data fill the disk, small segments would only lengthen the catalogues.
+            const std::uint64_t allowed = budget.facts().total_bytes / kActiveSegmentsPartOfDisk;
+            if (const Use use = uses[directory]; use.bytes > allowed)
+                share.active_bytes = static_cast<std::int64_t>(allowed / use.replicas);
         }
         co_return;
     });

@@ -6,8 +6,6 @@
 #include "broker/tier/tiered_log.hpp"
 #include "common/base/text.hpp"
 
-#include <filesystem>
-
 namespace sealane::broker {
 
 using runtime::Task;
@@ -104,25 +102,15 @@ Task<Result<std::uint64_t>> download_part(
 }  // namespace
 
 Task<Result<std::uint64_t>> download_tier(
-    runtime::World& world, const BrokerConfig& config, std::string directory
+    runtime::World& world,
+    const BrokerConfig& config,
+    std::string directory,
+    runtime::TaskGroup& tasks
 ) {
-    const auto as_folder = [](const std::string& path) {
-        return (std::filesystem::path(path) / "").lexically_normal().string();
-    };
-    for (const std::string& data : config.log_dirs())
-        if (as_folder(directory).starts_with(as_folder(data)))
-            co_return fail(
-                ErrorCode::kBadConfig,
-                directory +
-                    " is in a data directory; first copy it to a disk with room for all of "
-                    "its records"
-            );
     SEALANE_CO_TRY(TieredPart part, co_await read_tiered_part(world.files(), config, directory));
-    runtime::TaskGroup tasks(world);
     TierStore store(world, config.tier, tasks);
     const auto bytes = co_await download_part(world, store, std::move(part), std::move(directory));
     store.stop();
-    co_await tasks.stop_and_join();
     co_return bytes;
 }
 

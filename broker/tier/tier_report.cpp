@@ -44,7 +44,7 @@ std::string remedy_for(
         return "The partition has no leader until the object is restored. To give up the tier of "
                "all its topic's partitions instead, set remote.log.delete.on.disable=true and "
                "remote.storage.enable=false";
-    if (tier.has_lost_segment_on_disk())
+    if (tier.has_lost_segment_on_disk() || tier.has_lost_catalogue_on_disk())
         return concat(
             "This broker has the records on its disk, and uploads them again",
             partition.leads() ? "" : " if you make it the partition's leader"
@@ -61,12 +61,8 @@ std::string remedy_for(
             restore,
             ". Or use the copy of the pair's other cluster, as `sealane status` "
             "advises. Only if it names the partition at both clusters, trim that to offset ",
-            lost_end > partition.log_start() ? lost_end.value : damage.offsets.to.value
+            lost_end.value
         );
-    if (lost_end <= partition.log_start())
-        return restore +
-               ". This broker's disk has all records, so you can instead turn "
-               "remote.storage.enable off, and on again when the finding is gone";
     return concat(
         restore,
         ". If no copy is left, give up all earlier records with: sealane topic "

@@ -11,6 +11,7 @@ using runtime::Task;
 namespace {
 
 constexpr int kInventoriesInLifetime = 4;
+constexpr Duration kLongestInventoryPause = 6h;
 // An inventory stays valid for so many times its duration. So frequent requests do not keep a large
 // partition's listing running, and those for a small one get a new result.
 constexpr int kInventoryValidity = 10;
@@ -53,7 +54,10 @@ Task<Status> TieredPartition::take_inventory() {
         inventory_ = {
             .valid_until =
                 now + std::min(kInventoryValidity * (now - began), kLongestInventoryValidity),
-            .next = now + context_.config.unnamed_lifetime / kInventoriesInLifetime,
+            .next = now + std::min(
+                              context_.config.unnamed_lifetime / kInventoriesInLifetime,
+                              kLongestInventoryPause
+                          ),
         };
     inventory_ended_.notify_all();
     co_return done;

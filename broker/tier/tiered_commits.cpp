@@ -65,6 +65,15 @@ bool TieredPartition::has_lost_segment_on_disk() const {
            std::max(troubles_.damage->offsets.from, partition_.log_start()) >= local_start();
 }
 
+bool TieredPartition::has_lost_catalogue_on_disk() const {
+    return has_lost_records() && troubles_.damage->lost == TierDamage::Lost::kCatalogue &&
+           !has_tiered_part();
+}
+
+bool TieredPartition::may_begin_again() const {
+    return has_lost_catalogue_on_disk() && may_trim() && !partition_.config().remote_copy_disabled;
+}
+
 bool TieredPartition::may_upload_again() const {
     return partition_.leads() && has_lost_segment_on_disk() && !partition_.damage() &&
            !partition_.config().remote_copy_disabled && !is_cutting_ && !replacement_ &&
@@ -190,6 +199,12 @@ Task<Result<TierCommit>> TieredPartition::next_commit(TierCommit before) {
         uncommitted_.clear();
         co_return co_await store_catalogue({}, before, before.end);
     }
+    // The uploads then fill an empty catalogue.
+    if (may_begin_again()) {
+        uncommitted_.clear();
+        troubles_.damage.reset();
+        co_return co_await store_catalogue({}, before, start);
+    }
     // The objects of a commit that the cluster has forgotten may have been swept since.
     if (before.generation > stored_.generation && before.has_segments()) {
         const Status found =
@@ -238,8 +253,9 @@ Task<std::optional<kafka::CommitTierRequest::Partition>> TieredPartition::prepar
         std::erase_if(uncommitted_, [this](const UploadedSegment& one) {
             return one.segment.end <= partition_.log_start();
         });
-    const bool shrinks = commit_.has_segments() && may_trim() &&
-                         (is_being_removed() || commit_.first_end <= partition_.log_start());
+    const bool shrinks =
+        commit_.has_segments() && may_trim() &&
+        (is_being_removed() || may_begin_again() || commit_.first_end <= partition_.log_start());
     const bool is_unsettled =
         proposed_generation_ > commit_.generation || commit_.generation > stored_.generation;
     if (uncommitted_.empty() && !replacement_ && !shrinks && !is_unsettled) co_return std::nullopt;

@@ -81,6 +81,8 @@ class TieredPartition final : public PartitionTier {
     void upload_if_due();
     // Whether the disk has the records of the first segment that the store has lost.
     [[nodiscard]] bool has_lost_segment_on_disk() const;
+    // Whether the store has lost the catalogue, and the disk has all records.
+    [[nodiscard]] bool has_lost_catalogue_on_disk() const;
     // Stores the next catalogue if there is a reason for one. Call on_commit() with the outcome.
     [[nodiscard]] runtime::Task<std::optional<kafka::CommitTierRequest::Partition>> prepare_commit(
     );
@@ -149,6 +151,7 @@ class TieredPartition final : public PartitionTier {
     );
     [[nodiscard]] bool may_trim() const;
     [[nodiscard]] bool is_being_removed() const;
+    [[nodiscard]] bool may_begin_again() const;
     [[nodiscard]] runtime::Task<Result<TierCommit>> next_commit(TierCommit before);
     [[nodiscard]] runtime::Task<Result<TierCommit>> store_catalogue(
         const Catalogue& catalogue, TierCommit before, Offset empty_at

@@ -96,7 +96,8 @@ Task<Status> TieredPartition::apply_local_retention(WallTime now) {
         if (config.local_retention_ms >= 0)
             own.ms = std::max(config.local_retention_ms, least_age_of_roll_ms(commit_));
         // Only sealed segments are uploaded, and the active ones alone can fill a disk.
-        if (disk_.is_short && (own.bytes < 0 || own.bytes > disk_.active_bytes))
+        if (disk_.is_short && !troubles_.waiting &&
+            (own.bytes < 0 || own.bytes > disk_.active_bytes))
             own.bytes = disk_.active_bytes;
         // A roll needs some space, which the deletions below may free.
         const Status rolled = co_await log().roll_if_outlived(now, own);
@@ -148,6 +149,7 @@ bool TieredPartition::will_free_space() const {
     const TopicConfig& config = partition_.config();
     if (!config.remote_storage || config.remote_copy_disabled || context_.pauses_cleanup())
         return false;
+    if (troubles_.upload || troubles_.upkeep || troubles_.damage) return false;
     const bool has_only_active = log().segment_count() == 1;
     if (has_only_active) return std::cmp_greater(log().size_bytes(), disk_.active_bytes);
     const std::optional<Offset> end = log().finished_end(local_start());

@@ -8,6 +8,7 @@
 #include "topology/links/record_origins.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -36,7 +37,9 @@ RegionFeeds feeds_of_region(const std::vector<SiteRoute>& routes) {
 
 // Other Sealane clusters with a topic of this name.
 struct ComparedClusters {
-    std::set<std::string> siblings;  // they should have no record that the region's feeds lack
+    // These should have no record that the region's feeds lack. For each of their links, the value
+    // has the region's link from the same site.
+    std::map<std::string, std::map<std::string, std::string>> siblings;
     // The region feeds these. The value tells whether it has all the sites of their other regions.
     std::map<std::string, bool> later_tiers;
 };
@@ -69,7 +72,11 @@ ComparedClusters compared_clusters(
         if (std::ranges::all_of(*theirs, is_direct)) {
             if (std::ranges::all_of(*theirs, is_shared) &&
                 std::ranges::none_of(routes, has_refill_link))
-                compared.siblings.insert(name);
+                for (const SiteRoute& route : *theirs) {
+                    const Link& link = *route.links.front();
+                    compared.siblings[name][link.name.value] =
+                        feeds.at({link.from.value, route.topics})->name.value;
+                }
             continue;
         }
         std::erase_if(*theirs, is_direct);
@@ -152,6 +159,27 @@ Task<Result<kafka::MirrorLinksResponse>> read_links_of(
     co_return links;
 }
 
+// A pair's rebuilt member has a site's records from the other member before it has read that site.
+// The region's own link must then tell whether the site still has them.
+Task<Status> add_own_links(
+    ClusterPool& pool,
+    std::map<std::string, std::string> own_by_theirs,
+    const TopicOrigins& origins,
+    kafka::MirrorLinksResponse& links,
+    Instant deadline
+) {
+    for (const auto& link : links.links)
+        if (std::ranges::count(link.topics, origins.topic, &kafka::MirrorLinkTopic::target_topic) >
+            0)
+            own_by_theirs.erase(link.name);
+    if (own_by_theirs.empty()) co_return Status{};
+    SEALANE_CO_TRY(const auto own, co_await read_links_of(pool, origins.cluster, deadline));
+    for (const auto& link : own.links)
+        if (std::ranges::count(std::views::values(own_by_theirs), link.name) > 0)
+            links.links.push_back(link);
+    co_return Status{};
+}
+
 Task<Result<OnlyElsewhere>> compare_with_cluster(
     ClusterPool& pool,
     std::string name,
@@ -166,15 +194,12 @@ Task<Result<OnlyElsewhere>> compare_with_cluster(
     SEALANE_CO_TRY(
         auto links, co_await read_links_of(pool, is_sibling ? name : origins.cluster, deadline)
     );
-    // A pair's rebuilt member has the records from the other member, and has never read a site.
-    const auto reads_a_site = [](const kafka::MirrorLinksResponse::Link& link) {
-        return link.kind == kafka::kAggregateLink && !link.topics.empty();
-    };
-    if (is_sibling && std::ranges::none_of(links.links, reads_a_site)) {
-        SEALANE_CO_TRY(auto own_links, co_await read_links_of(pool, origins.cluster, deadline));
-        links.links = std::move(own_links.links);
+    if (is_sibling) {
+        SEALANE_CO_CHECK(
+            co_await add_own_links(pool, compared.siblings.at(name), origins, links, deadline)
+        );
+        co_return count_only_elsewhere(theirs, own, links, origins.topic);
     }
-    if (is_sibling) co_return count_only_elsewhere(theirs, own, links, origins.topic);
     TopicRoots of_sites;
     std::map<std::string, std::int64_t> unattributed;
     for (const auto& [origin, holders] : theirs) {
@@ -233,7 +258,8 @@ Task<void> add_sibling_losses(
 ) {
     if (SEALANE_MUTANT("uncompared-sibling")) co_return;
     const ComparedClusters compared = compared_clusters(pool.topology(), routes, origins.topic);
-    std::vector<std::string> names(compared.siblings.begin(), compared.siblings.end());
+    std::vector<std::string> names;
+    for (const auto& [name, links] : compared.siblings) names.push_back(name);
     if (origins.complete_until_ms() >= 0 && !SEALANE_MUTANT("uncompared-later-tier"))
         for (const auto& [name, has_same_sites] : compared.later_tiers) names.push_back(name);
     std::map<std::string, RootCounts> most;

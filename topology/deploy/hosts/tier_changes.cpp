@@ -9,6 +9,8 @@
 #include "topology/deploy/short_list.hpp"
 #include "topology/links/cluster_access.hpp"
 
+#include <array>
+
 namespace sealane::topology {
 
 using runtime::Task;
@@ -66,39 +68,49 @@ Task<Result<std::set<std::string>>> read_tiered_topics(
     co_return topics;
 }
 
-// A copy lacks what is uploaded after it, and the newest catalogue is needed for all records.
-Task<std::string> refusal_of_move(
-    runtime::World& world,
-    const Topology& topology,
-    const PlannedProcess& one,
-    std::set<std::string> tiered
-) {
-    constexpr ResponseTimeout kTierSettingsTimeout{10s};
-    const std::string key = "remote.log.copy.disable";
-    auto options = client_options(topology, *topology.find_cluster(one.process.cluster));
-    if (!options ||
-        one.configured.value("sealane.tier.url") == one.rendered.value("sealane.tier.url"))
-        co_return "";
-    client::ClusterClient cluster(world, *std::move(options));
-    auto settings = co_await client::read_topic_settings(
-        cluster,
-        std::vector(tiered.begin(), tiered.end()),
-        std::vector(1, key),
-        world.now() + kTierSettingsTimeout
+bool has_other_store(const PlannedProcess& one) {
+    return std::ranges::any_of(
+        std::array{"sealane.tier.url", "sealane.tier.endpoint"},
+        [&one](const char* key) { return one.configured.value(key) != one.rendered.value(key); }
     );
+}
+
+Task<Result<std::set<std::string>>> read_uploading_topics(client::ClusterClient& cluster) {
+    constexpr ResponseTimeout kTierSettingsTimeout{10s};
+    const Instant deadline = cluster.world().now() + kTierSettingsTimeout;
+    SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
+    const auto names = cluster.metadata().topic_names();
+    std::vector<std::string> keys{"remote.storage.enable", "remote.log.copy.disable"};
+    SEALANE_CO_TRY(
+        auto all,
+        co_await client::read_topic_settings(
+            cluster, std::vector(names.begin(), names.end()), keys, deadline
+        )
+    );
+    std::set<std::string> topics;
+    for (auto& [topic, settings] : all)
+        if (settings[keys[0]].value == "true" && settings[keys[1]].value != "true")
+            topics.insert(topic);
+    co_return topics;
+}
+
+// A copy lacks what is uploaded after it, and the newest catalogue is needed for all records. A
+// cluster that cannot be asked may be down because of its old store, so it is not refused.
+Task<std::string> refusal_of_move(
+    runtime::World& world, const Topology& topology, const PlannedProcess& one
+) {
+    auto options = client_options(topology, *topology.find_cluster(one.process.cluster));
+    if (!options || !has_other_store(one)) co_return "";
+    client::ClusterClient cluster(world, *std::move(options));
+    const auto uploading = co_await read_uploading_topics(cluster);
     co_await cluster.stop();
-    if (settings)
-        std::erase_if(tiered, [&](const std::string& topic) {
-            return (*settings)[topic][key].value == "true";
-        });
-    if (tiered.empty()) co_return "";
+    if (!uploading || uploading->empty()) co_return "";
     co_return concat(
         one.name,
         " may still upload ",
-        short_list(tiered),
-        " to its old tier, so a copy would be incomplete. Set ",
-        key,
-        "=true for those topics, wait a minute, copy the objects again, and rerun the command"
+        short_list(*uploading),
+        " to its old tier, so a copy would be incomplete. Set remote.log.copy.disable=true for "
+        "those topics, wait a minute, copy the objects again, and rerun the command"
     );
 }
 
@@ -132,11 +144,11 @@ Task<void> check_tier_changes(
         const ProcessFacts& broker = planned.situation.processes.at(i);
         const auto tiered = co_await read_tiered_topics(world, planned.topology, broker);
         std::string refusal = tier_refusal(one, tiered);
-        if (!refusal.empty() && moved.contains(broker.cluster))
-            refusal = tiered ? co_await refusal_of_move(world, planned.topology, one, *tiered) : "";
-        if (refusal.empty()) continue;
-        planned.situation.conflicts.push_back(std::move(refusal));
-        settled.insert(one.process.cluster);
+        const bool is_needed = !refusal.empty();
+        if (is_needed && moved.contains(broker.cluster))
+            refusal = co_await refusal_of_move(world, planned.topology, one);
+        if (!refusal.empty()) planned.situation.conflicts.push_back(std::move(refusal));
+        if (is_needed) settled.insert(one.process.cluster);
     }
 }
 

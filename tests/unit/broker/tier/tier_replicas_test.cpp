@@ -264,6 +264,30 @@ TEST_F(TierReplicas, AreAdvisedToTrimOnlyWhatTheDiskLacksAndUploadTheRestAgain) 
     EXPECT_EQ(consume(local + 2), std::vector(written_.begin() + local.value + 2, written_.end()));
 }
 
+TEST_F(TierReplicas, KeepWhatTheDiskHasWhenTheCatalogueIsLost) {
+    begin(1);
+    write_and_tier(20);
+    set_topic_config("local.retention.bytes", "-1");
+    write(40);
+    pass(5s);
+    const Offset local = led().local_start().offset;
+    ASSERT_GT(stored().end, local + 30);
+    const std::size_t only = leader();
+    stop(only);
+    for (const std::string& key : objects(".catalogue")) bucket_.objects.erase(key);
+    start(only);
+    wait_for_leader();
+    pass(30s);
+    ASSERT_EQ(tier_conditions(only).size(), 1U);
+    const std::string advice = tier_conditions(only)[0].message;
+    EXPECT_THAT(advice, testing::EndsWith("--offset=" + std::to_string(local.value)));
+    trim(local);
+    set_topic_config("local.retention.bytes", "4096");
+    write_and_tier(20);
+    EXPECT_EQ(consume(local), std::vector(written_.begin() + local.value, written_.end()));
+    EXPECT_TRUE(tier_conditions(only).empty());
+}
+
 TEST_F(TierReplicas, ThatWereAwayWhileTheTierWasRemovedDoNotLeadWithAGap) {
     configs_["local.retention.bytes"] = "-1";
     configs_["remote.log.delete.on.disable"] = "true";
