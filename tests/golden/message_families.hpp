@@ -41,6 +41,10 @@
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/kafka/messages/share_fetch.hpp"
+#include "common/kafka/messages/share_groups.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
+#include "common/kafka/messages/share_state.hpp"
 #include "common/kafka/messages/tier.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
@@ -97,6 +101,27 @@ using ConsumerGroups = MessageList<
     ConsumerGroupHeartbeatResponse,
     ConsumerGroupDescribeRequest,
     ConsumerGroupDescribeResponse>;
+using ShareGroups = MessageList<
+    ShareGroupHeartbeatRequest,
+    ShareGroupHeartbeatResponse,
+    ShareGroupDescribeRequest,
+    ShareGroupDescribeResponse,
+    ShareFetchRequest,
+    ShareFetchResponse,
+    ShareAcknowledgeRequest,
+    ShareAcknowledgeResponse,
+    DescribeShareGroupOffsetsRequest,
+    DescribeShareGroupOffsetsResponse,
+    AlterShareGroupOffsetsRequest,
+    AlterShareGroupOffsetsResponse,
+    DeleteShareGroupOffsetsRequest,
+    DeleteShareGroupOffsetsResponse,
+    ShareGroupKey,
+    ShareGroupValue,
+    SharePartitionKey,
+    SharePartitionValue,
+    StoreShareStateRequest,
+    StoreShareStateResponse>;
 using Offsets = MessageList<
     OffsetCommitRequest,
     OffsetCommitResponse,

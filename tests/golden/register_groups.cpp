@@ -6,6 +6,7 @@ void add_groups(std::vector<MessageUnderTest>& to) {
     add(to, Groups());
     add(to, GroupAdmin());
     add(to, ConsumerGroups());
+    add(to, ShareGroups());
     add(to, Offsets());
     add(to, ConsumerProtocol());
     add(to, GroupRecords());

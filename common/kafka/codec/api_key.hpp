@@ -78,9 +78,16 @@ enum class ApiKey : std::int16_t {
     kAssignReplicasToDirs = 73,
     kListConfigResources = 74,
     kDescribeTopicPartitions = 75,
+    kShareGroupHeartbeat = 76,
+    kShareGroupDescribe = 77,
+    kShareFetch = 78,
+    kShareAcknowledge = 79,
     kAddRaftVoter = 80,
     kRemoveRaftVoter = 81,
     kUpdateRaftVoter = 82,
+    kDescribeShareGroupOffsets = 90,
+    kAlterShareGroupOffsets = 91,
+    kDeleteShareGroupOffsets = 92,
 };
 
 inline constexpr std::int16_t kFirstPrivateApiKey = 1000;
@@ -95,7 +102,7 @@ struct ApiInfo {
 
 // Ascending by key. A broker advertises what it serves of this; Produce it advertises from 0.
 // clang-format off
-inline constexpr std::array<ApiInfo, 69> kKafkaApis{{
+inline constexpr std::array<ApiInfo, 76> kKafkaApis{{
     {ApiKey::kProduce, "Produce", 3, 13, 9},
     {ApiKey::kFetch, "Fetch", 4, 18, 12},
     {ApiKey::kListOffsets, "ListOffsets", 1, 10, 6},
@@ -162,9 +169,16 @@ inline constexpr std::array<ApiInfo, 69> kKafkaApis{{
     {ApiKey::kAssignReplicasToDirs, "AssignReplicasToDirs", 0, 0, 0},
     {ApiKey::kListConfigResources, "ListConfigResources", 0, 1, 0},
     {ApiKey::kDescribeTopicPartitions, "DescribeTopicPartitions", 0, 0, 0},
+    {ApiKey::kShareGroupHeartbeat, "ShareGroupHeartbeat", 1, 1, 0},
+    {ApiKey::kShareGroupDescribe, "ShareGroupDescribe", 1, 1, 0},
+    {ApiKey::kShareFetch, "ShareFetch", 1, 2, 0},
+    {ApiKey::kShareAcknowledge, "ShareAcknowledge", 1, 2, 0},
     {ApiKey::kAddRaftVoter, "AddRaftVoter", 0, 1, 0},
     {ApiKey::kRemoveRaftVoter, "RemoveRaftVoter", 0, 0, 0},
     {ApiKey::kUpdateRaftVoter, "UpdateRaftVoter", 0, 0, 0},
+    {ApiKey::kDescribeShareGroupOffsets, "DescribeShareGroupOffsets", 0, 1, 0},
+    {ApiKey::kAlterShareGroupOffsets, "AlterShareGroupOffsets", 0, 0, 0},
+    {ApiKey::kDeleteShareGroupOffsets, "DeleteShareGroupOffsets", 0, 0, 0},
 }};
 // clang-format on
 

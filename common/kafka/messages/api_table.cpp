@@ -11,7 +11,7 @@
 #include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/replica_logs.hpp"
-#include "common/kafka/messages/share_offsets.hpp"
+#include "common/kafka/messages/share_state.hpp"
 #include "common/kafka/messages/tier.hpp"
 
 #include <algorithm>
@@ -29,12 +29,6 @@ constexpr ApiInfo api_of_request() {
     return {Api::kKey, name, Api::kMinVersion, Api::kMaxVersion, Api::kFlexibleSince};
 }
 
-// Only Apache Kafka serves these.
-constexpr std::array kClientOnlyApis{
-    api_of_request<DescribeShareGroupOffsetsRequest>(),
-    api_of_request<AlterShareGroupOffsetsRequest>(),
-};
-
 constexpr std::array kPrivateApis{
     api_of_request<MirrorPositionsRequest>(),   api_of_request<MirrorAppendRequest>(),
     api_of_request<MirrorLinksRequest>(),       api_of_request<AlterMirrorLinkRequest>(),
@@ -45,7 +39,7 @@ constexpr std::array kPrivateApis{
     api_of_request<ReportReplicaLogsRequest>(), api_of_request<ReadStoredBatchesRequest>(),
     api_of_request<NodeStatusRequest>(),        api_of_request<DescribeClientsRequest>(),
     api_of_request<AccessPolicyRequest>(),      api_of_request<MirrorRootsRequest>(),
-    api_of_request<CommitTierRequest>(),
+    api_of_request<CommitTierRequest>(),        api_of_request<StoreShareStateRequest>(),
 };
 
 constexpr auto kAllApis = [] {
@@ -65,9 +59,6 @@ std::span<const ApiInfo> all_apis() {
 }
 
 std::optional<ApiInfo> find_api(std::int16_t key) {
-    for (const ApiInfo& api : kClientOnlyApis) {
-        if (api.key == ApiKey{key}) return api;
-    }
     if (key < kFirstPrivateApiKey) return find_kafka_api(key);
     for (const ApiInfo& api : kPrivateApis) {
         if (api.key == ApiKey{key}) return api;

@@ -116,6 +116,7 @@ struct PairView {
     bool has_settings = false;   // older brokers report neither defaults nor settings of topics
     std::vector<Setting> file_defaults = {};     // under the names that topics use
     std::vector<Setting> dynamic_defaults = {};  // under the names that brokers use
+    bool serves_share_groups = false;            // the cluster is at share.version 1
     // The rest is set only in a pair with a far standby. There, IsPrimary of a near cluster
     // compares it with its partner alone.
     std::int32_t far_turn = -1;  // as in failover::FarRole
@@ -146,6 +147,7 @@ struct PairView {
         io.field("FarTurn", m.far_turn, Since{0}, Tagged{1990});
         io.field("IsWriter", m.is_writer, Since{0}, Tagged{1991});
         io.field("MissingTopics", m.missing_topics, Since{0}, Tagged{1992});
+        io.field("ServesShareGroups", m.serves_share_groups, Since{0}, Tagged{2000});
     }
     friend bool operator==(const PairView&, const PairView&) = default;
 };

@@ -8,5 +8,7 @@ template struct MessageCodec<DescribeShareGroupOffsetsRequest>;
 template struct MessageCodec<DescribeShareGroupOffsetsResponse>;
 template struct MessageCodec<AlterShareGroupOffsetsRequest>;
 template struct MessageCodec<AlterShareGroupOffsetsResponse>;
+template struct MessageCodec<DeleteShareGroupOffsetsRequest>;
+template struct MessageCodec<DeleteShareGroupOffsetsResponse>;
 
 }  // namespace sealane::kafka
