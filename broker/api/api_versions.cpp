@@ -121,6 +121,7 @@ void add_api_versions(ApiRegistry& registry, Services& services) {
                 for (const auto& [key, api] : registry.entries()) {
                     if (controls && !is_served_by_controllers(api, key)) continue;
                     if (!may_use(api, key, rights)) continue;
+                    if (api.is_offered && !api.is_offered()) continue;
                     response.api_keys.push_back(row(key, api.versions, rights.node));
                 }
                 if (context.api_version >= kFeaturesSince)

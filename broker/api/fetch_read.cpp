@@ -256,7 +256,8 @@ Task<Status> FetchReader::read_records(
     limit = std::min(limit, static_cast<std::size_t>(std::max(target.max_bytes, 0)));
     data.read_from = target.read_from;
     const Offset from = std::max(target.offset, target.read_from);
-    const bool to_be_sent = asker_.context->connection != 0;  // else this process asks itself
+    // Without a connection, this process asks itself.
+    const bool to_be_sent = asker_.context->connection != 0 && !asker_.reads_headers;
     if (by_replica() && partition->is_only_in_tier(from))
         co_return fail(Error(ErrorCode::kOffsetMovedToTieredStorage));
     auto read = co_await partition->read(

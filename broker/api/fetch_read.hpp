@@ -24,6 +24,7 @@ struct FetchAsker {
     const RequestContext* context = nullptr;  // whose rights count; outlives the reader
     bool sees_unconfirmed = false;            // a replica, or the link of a pair
     bool copies_log = false;                  // a replica, or any link
+    bool reads_headers = false;               // of the batches, so the records must be in memory
 
     [[nodiscard]] Offset high_watermark(const Partition& partition) const {
         return sees_unconfirmed ? partition.high_watermark() : partition.readable_end();

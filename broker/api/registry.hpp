@@ -88,6 +88,8 @@ struct ApiEntry {
     // Of a controller API: whether this request is about the node that received it, and stays
     // there.
     std::function<bool(const RequestContext&, const BufferSlice& body)> is_local;
+    // ApiVersions leaves the API out while this returns false. Its handler must then refuse too.
+    std::function<bool()> is_offered;
     // Set for ApiVersions alone: the version-0 body for a version that is not served.
     std::function<BufferChain()> answer_unsupported;
 };
@@ -122,7 +124,10 @@ class ApiRegistry {
     template <class Request, class Handler>
     void add_cluster(ServedVersions versions, Handler handler) {
         add<Request>(versions, std::move(handler));
-        ApiEntry& entry = entries_.at(static_cast<std::int16_t>(kafka::ApiTraits<Request>::kKey));
+        keep_for_nodes(kafka::ApiTraits<Request>::kKey);
+    }
+    void keep_for_nodes(kafka::ApiKey key) {
+        ApiEntry& entry = entries_.at(static_cast<std::int16_t>(key));
         entry.is_cluster = true;
         entry.is_private = false;  // nodes of the cluster need not be mirrors
     }
@@ -164,6 +169,9 @@ class ApiRegistry {
         return ConnectionPlace{};
     }
 
+    void offer_if(kafka::ApiKey key, std::function<bool()> is_offered) {
+        entries_.at(static_cast<std::int16_t>(key)).is_offered = std::move(is_offered);
+    }
     // Requests for which `is_local` holds are not forwarded to the active controller.
     void keep_local(kafka::ApiKey key, decltype(ApiEntry::is_local) is_local) {
         entries_.at(static_cast<std::int16_t>(key)).is_local = std::move(is_local);

@@ -115,6 +115,10 @@ struct Services {
     std::function<std::int32_t(const PairConfig& pair)> far_turn = [](const PairConfig&) {
         return -1;
     };
+    // Whether both clusters of the pair serve share groups.
+    std::function<bool(const PairConfig& pair)> pair_has_share_groups = [](const PairConfig&) {
+        return false;
+    };
     // What an operator should know about this node: a full disk, offline logs.
     std::function<std::vector<kafka::DescribeLogDirsResponse::Condition>()> conditions = {};
     std::function<NodeFaults()> node_faults = [] { return NodeFaults{}; };
@@ -133,6 +137,7 @@ struct Services {
     // Called once, in order, when the metadata and all partitions are loaded and before clients are
     // let in. Handlers are registered before that: what needs the image starts here.
     std::vector<std::function<void()>> on_ready = {};
+    bool is_ready = false;  // those calls have begun
     // Called each time this node has become the active controller.
     std::vector<std::function<void()>> on_active = {};
     // Figures of what handlers hold (groups); added at registration, live as long as the registry.

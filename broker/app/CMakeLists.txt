@@ -11,7 +11,7 @@ sealane_handler_library(sealane_broker
             published_keys.cpp saturation_watch.cpp
     DEPS sealane_broker_api sealane_broker_api_cluster sealane_broker_api_configs sealane_broker_api_groups
          sealane_broker_api_security sealane_broker_api_transactions sealane_broker_audit sealane_broker_server
-         sealane_broker_disks sealane_broker_log sealane_broker_mirrored sealane_broker_pair sealane_certificate_watch sealane_broker_stepdown sealane_broker_tier sealane_broker_timed_file
+         sealane_broker_disks sealane_broker_log sealane_broker_mirrored sealane_broker_pair sealane_broker_queues sealane_certificate_watch sealane_broker_stepdown sealane_broker_tier sealane_broker_timed_file
          sealane_runtime_asio)
 # What --check_config looks into.
 sealane_library(sealane_broker_named_files

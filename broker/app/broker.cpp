@@ -36,6 +36,7 @@
 #include "broker/disks/log_dir_apis.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/pair/pair_listeners.hpp"
+#include "broker/queues/queues.hpp"
 #include "broker/replication/replication.hpp"
 #include "broker/replication/topic_traffic.hpp"
 #include "broker/server/server.hpp"
@@ -284,6 +285,7 @@ class Broker::Impl {
         register_cluster_apis(registry_, services_);
         register_log_dir_apis(registry_, services_, disks_);
         register_group_apis(registry_, services_);
+        queues_.register_apis(registry_);
         register_transaction_apis(registry_, services_);
         register_config_apis(registry_, services_);
         register_mirror_apis(registry_, services_);
@@ -310,6 +312,7 @@ class Broker::Impl {
             controller_duties_.on_connection_closed(connection);
             quotas_.forget(connection);
             clients_.close(connection);
+            queues_.on_connection_closed(connection);
         });
         services_.fetch_metadata_log = [this](
                                            RequestContext, kafka::FetchRequest request
@@ -575,6 +578,7 @@ class Broker::Impl {
         ));
         replication_.start();
         disks_.start();
+        services_.is_ready = true;
         for (std::size_t i = 0; i < services_.on_ready.size(); ++i) services_.on_ready[i]();
         SEALANE_CO_CHECK(co_await lifecycle_.go_live());
         addresses_.start(services_.cluster_id, inter_broker_listener_name(), [this] {
@@ -617,6 +621,7 @@ class Broker::Impl {
     Disks disks_{services_, disk_ports()};
     AuditLog audit_{services_};
     PairListeners pairs_{services_};
+    queues::Queues queues_{services_};
     ClientTable clients_{client_table_ports()};
     Server server_;
     Forwarding forwarding_;

@@ -18,6 +18,7 @@
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
@@ -380,6 +381,36 @@ void gather(const kafka::OffsetDeleteRequest& request, const auto& response, Cha
 }
 
 void gather(
+    const kafka::AlterShareGroupOffsetsRequest& request, const auto& response, ChangeSet& changes
+) {
+    for (const auto& topic : request.topics)
+        for (const auto& one : topic.partitions)
+            changes.add(
+                "group.reset",
+                request.group_id,
+                concat(
+                    topic.topic_name,
+                    "-",
+                    one.partition_index.value,
+                    " to offset ",
+                    one.start_offset.value
+                )
+            );
+    for (const auto& topic : response.responses)
+        for (const auto& partition : topic.partitions) changes.result(request.group_id, partition);
+    changes.fail_all(response.error_code);
+}
+
+void gather(
+    const kafka::DeleteShareGroupOffsetsRequest& request, const auto& response, ChangeSet& changes
+) {
+    for (const auto& topic : request.topics)
+        changes.add("group.delete-offsets", request.group_id, topic.topic_name);
+    for (const auto& topic : response.responses) changes.result(request.group_id, topic);
+    changes.fail_all(response.error_code);
+}
+
+void gather(
     const kafka::AlterReplicaLogDirsRequest& request, const auto& response, ChangeSet& changes
 ) {
     if (!request.lost_dir.empty())
@@ -480,8 +511,11 @@ void gather(const kafka::AccessPolicyRequest& request, const auto& response, Cha
 template <class Request>
 AuditEvents change_events(const AuditedExchange& exchange) {
     using Response = typename Request::Response;
-    // Mirrors follow the source's retention all the time.
-    if (std::is_same_v<Request, kafka::DeleteRecordsRequest> && exchange.by_mirror) return {};
+    // Mirrors follow the source's retention and start offsets all the time.
+    constexpr bool kIsRoutineOfMirrors =
+        std::is_same_v<Request, kafka::DeleteRecordsRequest> ||
+        std::is_same_v<Request, kafka::AlterShareGroupOffsetsRequest>;
+    if (kIsRoutineOfMirrors && exchange.by_mirror) return {};
     const auto request = audited_message<Request>(exchange.request, exchange.version);
     if (!request) return {};
     if constexpr (requires { request->validate_only; })
@@ -529,6 +563,8 @@ EventReader event_reader_of(kafka::ApiKey api) {
         OffsetCommitRequest,
         TxnOffsetCommitRequest,
         OffsetDeleteRequest,
+        AlterShareGroupOffsetsRequest,
+        DeleteShareGroupOffsetsRequest,
         InitProducerIdRequest,
         WriteTxnMarkersRequest,
         AlterReplicaLogDirsRequest,

@@ -122,6 +122,24 @@ struct ConsumerGroupOptions {
     std::string migration_policy = "bidirectional";
 };
 
+// A default for groups, and the bounds of what a single group may be given.
+struct BoundedDefault {
+    std::int32_t value = 0;
+    std::int32_t least = 0;
+    std::int32_t most = 0;
+};
+
+// Share groups (KIP-932), under Kafka's names group.share.*.
+struct ShareGroupOptions {
+    BoundedDefault session_timeout_ms{45'000, 45'000, 60'000};
+    BoundedDefault heartbeat_interval_ms{5'000, 5'000, 15'000};
+    BoundedDefault lock_duration_ms{30'000, 15'000, 60'000};
+    BoundedDefault delivery_limit{5, 2, 10};
+    BoundedDefault max_locks{2'000, 100, 4'000};
+    std::int32_t max_size = 200;
+    std::int32_t max_sessions = 2'000;
+};
+
 // Limits on the topics that clients create or grow. 0 means no limit.
 struct TopicLimits {
     std::int32_t min_replicas = 0;
@@ -205,6 +223,7 @@ struct BrokerConfig {
     std::int32_t group_initial_rebalance_delay_ms = 3'000;
     std::int32_t group_max_size = 1'000'000;
     ConsumerGroupOptions group_consumer;
+    ShareGroupOptions group_share;
     std::int64_t offsets_retention_ms = 7LL * 24 * 3600 * 1000;
     std::int32_t offset_metadata_max_bytes = 4096;
     std::optional<runtime::Endpoint> admin_address;  // metrics and health; none: not served

@@ -16,12 +16,14 @@ constexpr auto kIgnoredEffects = std::to_array<IgnoredEffect>({
     {"controller.quota.window.", "quotas always have 11 windows of 1 s"},
     {"quota.window.", "quotas always have 11 windows of 1 s"},
     {"delegation.token.", "clients cannot get or use delegation tokens"},
-    {"errors.deadletterqueue.", "share consumers are refused"},
-    {"group.share.", "share consumers are refused"},
+    {"errors.deadletterqueue.", "share groups have no dead-letter topics"},
+    {"group.share.",
+     "share groups are assigned at once by the assignor simple, and stored by the group coordinator"
+    },
     {"group.consumer.assignment.interval.ms", "assignments are computed at once"},
     {"group.coordinator.rebalance.protocols",
-     "classic and consumer groups are served, and no others; the feature level group.version=0 "
-     "turns the consumer protocol off"},
+     "classic, consumer and share groups are served, and no others; the feature levels "
+     "group.version=0 and share.version=0 turn the last two off"},
     {"group.streams.", "Kafka Streams must use group.protocol=classic"},
     {"log.flush.interval.", "sealane.flush decides when data is synced"},
     {"max.connection.creation.rate",

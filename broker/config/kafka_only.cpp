@@ -75,8 +75,8 @@ constexpr auto kWithoutMeaning = std::to_array<std::string_view>({
     "replication.quota.",
     "request_percentage",
     "telemetry.max.bytes",
-    // What there is not: storage plugins, share groups, groups of Streams' own protocol, tokens of
-    // Kafka.
+    // What there is not: storage plugins, dead-letter topics, a share coordinator, groups of
+    // Streams' own protocol, tokens of Kafka.
     "delegation.token.",
     "errors.deadletterqueue.",
     "follower.fetch.last.tiered.offset.enable",

@@ -47,4 +47,10 @@ namespace sealane::broker {
 // The words for an error_message field; none when there are none.
 [[nodiscard]] std::optional<std::string> wire_message(const Error& error);
 
+// For a response, or a part of one, that has both fields.
+void set_error(auto& response, const Error& error) {
+    response.error_code = wire_code(error);
+    response.error_message = wire_message(error);
+}
+
 }  // namespace sealane::broker

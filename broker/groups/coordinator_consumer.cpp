@@ -68,9 +68,10 @@ Result<CoordinatorCore::Group*> CoordinatorCore::consumer_group(
     Group* group = find(request.group_id);
     if (group != nullptr && is_consumer(*group)) return group;
     const bool is_joining = request.member_epoch == kJoiningEpoch;
-    if (group == nullptr && !is_joining)
+    const bool is_share_group = shares_.knows(request.group_id);
+    if (group == nullptr && !is_share_group && !is_joining)
         return fail(ErrorCode::kGroupIdNotFound, "Group " + request.group_id + " not found.");
-    if (group != nullptr && !is_joining)
+    if (is_share_group || !is_joining)
         return fail(
             ErrorCode::kGroupIdNotFound, "Group " + request.group_id + " is not a consumer group."
         );

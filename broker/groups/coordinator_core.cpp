@@ -15,6 +15,7 @@ constexpr std::size_t kMostTickRecords = 3000;
 
 void CoordinatorCore::apply(const CoordinatorRecord& record) {
     if (const auto* change = std::get_if<ConsumerRecord>(&record)) return apply_consumer(*change);
+    if (const auto* change = std::get_if<ShareRecord>(&record)) return shares_.apply(*change);
     if (const auto* change = std::get_if<GroupRecord>(&record)) {
         Group& group = groups_[change->group_id];
         group.id = change->group_id;
@@ -49,6 +50,7 @@ void CoordinatorCore::begin(Instant now) {
         ids.push_back(id);
     }
     for (const std::string& id : ids) touch(id);
+    shares_.begin(now);
 }
 
 void CoordinatorCore::handle(Clock clock, Ticket ticket, Request request, Effects& out) {
@@ -60,11 +62,14 @@ void CoordinatorCore::handle(Clock clock, Ticket ticket, Request request, Effect
 }
 
 Instant CoordinatorCore::next_wake() const {
-    return wakes_.empty() ? Instant::never() : wakes_.begin()->first;
+    return std::min(shares_.next_wake(), wakes_.empty() ? Instant::never() : wakes_.begin()->first);
 }
 
 void CoordinatorCore::tick(Clock clock, Effects& out) {
     const Step step{clock, out};
+    ShareGroups::Records of_shares;
+    shares_.tick(clock.now, of_shares);
+    add_records(std::move(of_shares), out);
     while (!wakes_.empty() && wakes_.begin()->first <= clock.now &&
            out.records.size() < kMostTickRecords) {
         const std::string id = wakes_.begin()->second;
@@ -150,6 +155,12 @@ void CoordinatorCore::fail_answer(Effects::Answer& answer, ErrorCode error) cons
         ConsumerHeartbeatReply refused;
         refused.error = error;
         *beat = std::move(refused);
+    } else if (auto* share = std::get_if<ShareHeartbeatReply>(&answer.reply)) {
+        if (share->error == ErrorCode::kNone) *share = {error};
+    } else if (auto* store = std::get_if<StoreSharesReply>(&answer.reply)) {
+        *store = {error, {}};
+    } else if (auto* change = std::get_if<ChangeSharesReply>(&answer.reply)) {
+        if (change->error == ErrorCode::kNone) *change = {error};
     }
     // A member that left has left, whether or not that was written.
 }
@@ -206,6 +217,7 @@ std::vector<CoordinatorRecord> CoordinatorCore::persisted() const {
         for (const auto& [partition, value] : group.offsets)
             all.emplace_back(OffsetRecord{id, partition, value});
     }
+    for (ShareRecord& record : shares_.persisted()) all.emplace_back(std::move(record));
     return all;
 }
 
@@ -218,12 +230,14 @@ std::vector<ListedGroup> CoordinatorCore::list() const {
             groups.push_back({id, group.live.protocol_type, name_of(group.live.state), "classic"});
         }
     }
+    for (const ShareGroups::Listed& group : shares_.list())
+        groups.push_back({std::string(group.group_id), "share", group.state, "share"});
     return groups;
 }
 
 std::size_t CoordinatorCore::members_of(const std::string& group_id) const {
     const auto found = groups_.find(group_id);
-    if (found == groups_.end()) return 0;
+    if (found == groups_.end()) return shares_.members_of(group_id);
     const Group& group = found->second;
     return group.live.members.size() + (group.consumer ? group.consumer->members().size() : 0);
 }
@@ -236,6 +250,10 @@ GroupCounts CoordinatorCore::counts() const {
         counts.members += group.live.members.size();
         if (group.consumer) counts.members += group.consumer->members().size();
         counts.offsets += group.offsets.size();
+    }
+    for (const ShareGroups::Listed& group : shares_.list()) {
+        ++counts.groups;
+        counts.members += group.members;
     }
     return counts;
 }

@@ -1,6 +1,6 @@
 #pragma once
 // The group coordinator of one __consumer_offsets partition, as a decider (Kafka's classic group
-// protocol and offset storage; KIP-62, 98, 345, 394, 496, 814, 848).
+// protocol and offset storage; KIP-62, 98, 345, 394, 496, 814, 848, 932).
 //
 // One step at a time: the shell calls handle() or tick(), appends Effects::records as one batch,
 // and only then takes the next step. When the append succeeded it calls apply() for each record;
@@ -16,6 +16,7 @@
 #include "broker/groups/coordinator_record.hpp"
 #include "broker/groups/group_config.hpp"
 #include "broker/groups/group_standing.hpp"
+#include "broker/groups/share/share_groups.hpp"
 
 #include <map>
 #include <set>
@@ -44,7 +45,8 @@ struct GroupCounts {
 
 class CoordinatorCore {
  public:
-    explicit CoordinatorCore(GroupConfig config) : config_(std::move(config)) {}
+    explicit CoordinatorCore(GroupConfig config)
+        : config_(std::move(config)), shares_(config_.share) {}
 
     // Replay: apply() every record of the log, then begin() once.
     void apply(const CoordinatorRecord& record);
@@ -74,14 +76,16 @@ class CoordinatorCore {
 
     // For a pair's log, before begin(). Offsets may name their topics by the other cluster's ids.
     void translate_topic_ids(const std::map<Uuid, Uuid>& ids);
-    // After a takeover and before begin(): lowers offsets to the ends of the replicas, and removes
-    // all members unless the takeover was lossless. Called like expire().
+    // After a takeover and before begin(): lowers offsets and the state of share groups to the ends
+    // of the replicas, and removes all members unless the takeover was lossless. Called like
+    // expire().
     void adapt(const PairTakeover& takeover, WallTime wall, std::size_t limit, Effects& out) const;
 
     // Reads.
     [[nodiscard]] bool knows(const std::string& group_id) const {
-        return groups_.contains(group_id);
+        return groups_.contains(group_id) || shares_.knows(group_id);
     }
+    [[nodiscard]] const ShareGroups& shares() const { return shares_; }
     struct FetchedOffset {
         TopicPartition partition;
         CommittedOffset value;
@@ -215,6 +219,12 @@ class CoordinatorCore {
         const ConsumerGroup& group, const CommitRequest& request
     );
     void consumer_append_failed(Step step, const ConsumerRecord& record);
+    // coordinator_share.cpp
+    void on_request(Step step, Ticket ticket, ShareHeartbeatRequest request);
+    void on_request(Step step, Ticket ticket, StoreSharesRequest request);
+    void on_request(Step step, Ticket ticket, const ResetSharesRequest& request);
+    void on_request(Step step, Ticket ticket, const DeleteSharesRequest& request);
+    static void add_records(ShareGroups::Records records, Effects& out);
     // coordinator_takeover.cpp
     static void remove_all_members(const Group& group, WallTime wall, Effects& out);
     static void lower_offsets(
@@ -228,7 +238,8 @@ class CoordinatorCore {
     void fail_answer(Effects::Answer& answer, ErrorCode error) const;
 
     GroupConfig config_;
-    std::map<std::string, Group> groups_;
+    ShareGroups shares_;
+    std::map<std::string, Group> groups_;  // all others
     std::set<std::pair<Instant, std::string>> wakes_;
     std::map<ProducerId, std::set<std::string>> pending_groups_;
     // How many offsets there are about each topic.

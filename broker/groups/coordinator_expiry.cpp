@@ -48,6 +48,9 @@ void CoordinatorCore::expire(WallTime wall, std::size_t limit, Effects& out) con
 }
 
 void CoordinatorCore::follow_topics(const TopicIds& ids, std::size_t limit, Effects& out) const {
+    ShareGroups::Records of_shares;
+    shares_.follow_topics(ids, limit, of_shares);
+    add_records(std::move(of_shares), out);
     const bool settled = std::ranges::all_of(topics_, [&ids](const auto& entry) {
         const auto& [name, id] = entry.first;
         return ids(name) == id;

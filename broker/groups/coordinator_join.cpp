@@ -22,6 +22,7 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, JoinRequest request) 
         step.out.answers.push_back({ticket, refused_join(error, request.member_id)});
     };
     if (request.group_id.empty()) return refuse(ErrorCode::kInvalidGroupId);
+    if (shares_.knows(request.group_id)) return refuse(ErrorCode::kInconsistentGroupProtocol);
     // A standby mirror must notice quickly that the active one is gone
     // (mirror/target/link_seat.hpp).
     const bool is_of_mirror =

@@ -30,8 +30,10 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, CommitRequest request
         step.out.answers.push_back({ticket, std::move(reply)});
         return;
     }
-    const ErrorCode checked =
-        request.ignores_members ? ErrorCode::kNone : check_commit(step, request);
+    ErrorCode checked =
+        shares_.knows(request.group_id) ? ErrorCode::kGroupIdNotFound : ErrorCode::kNone;
+    if (checked == ErrorCode::kNone && !request.ignores_members)
+        checked = check_commit(step, request);
     const bool retention_given = request.retention_ms >= 0;
     const Group* const group = find(request.group_id);
     for (CommitRequest::Entry& entry : request.entries) {
@@ -110,7 +112,9 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, DeleteGroupRequest re
     DeleteGroupReply reply;
     const Group* group = find(request.group_id);
     if (group == nullptr) {
-        reply.error = ErrorCode::kGroupIdNotFound;
+        ShareGroups::Records of_shares;
+        reply.error = shares_.delete_group(request.group_id, of_shares);
+        add_records(std::move(of_shares), step.out);
     } else if (group->live.state != GroupState::kEmpty || has_consumers(*group)) {
         reply.error = ErrorCode::kNonEmptyGroup;
     } else {

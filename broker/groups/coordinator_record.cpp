@@ -94,7 +94,9 @@ Result<EncodedRecord> encode(const OffsetRecord& record) {
     return encoded;
 }
 
-Result<EncodedRecord> encode(const ConsumerRecord& record) {
+// For a ConsumerRecord or a ShareRecord.
+template <class... Kinds>
+Result<EncodedRecord> encode(const std::variant<Kinds...>& record) {
     EncodedRecord encoded;
     SEALANE_TRY(encoded.key, encode_key(record));
     SEALANE_TRY(encoded.value, encode_value(record));
@@ -173,6 +175,8 @@ Result<std::optional<CoordinatorRecord>> decode_record(
         default:
             break;
     }
+    SEALANE_TRY(auto share, decode_share_record(framed_key.number, framed_key.body, value));
+    if (share) return std::optional<CoordinatorRecord>(*std::move(share));
     SEALANE_TRY(auto record, decode_consumer_record(framed_key.number, framed_key.body, value));
     if (!record) return std::optional<CoordinatorRecord>();
     return std::optional<CoordinatorRecord>(*std::move(record));

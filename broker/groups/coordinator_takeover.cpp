@@ -18,6 +18,7 @@ Offset end_at_takeover(const std::map<TopicPartition, Offset>& ends, const Topic
 
 void CoordinatorCore::translate_topic_ids(const std::map<Uuid, Uuid>& ids) {
     if (ids.empty()) return;
+    shares_.translate_topic_ids(ids);
     const auto translate = [&](const Group& group, Offsets& offsets) {
         for (auto& [partition, value] : offsets) {
             const auto own = ids.find(value.topic_id);
@@ -36,6 +37,12 @@ void CoordinatorCore::translate_topic_ids(const std::map<Uuid, Uuid>& ids) {
 void CoordinatorCore::adapt(
     const PairTakeover& takeover, WallTime wall, std::size_t limit, Effects& out
 ) const {
+    ShareGroups::Records of_shares;
+    const auto end_of = [&](const TopicPartition& which) {
+        return end_at_takeover(takeover.ends, which);
+    };
+    shares_.adapt(end_of, takeover.kind == PairTakeover::Kind::kLossless, limit, of_shares);
+    add_records(std::move(of_shares), out);
     for (const auto& [id, group] : groups_) {
         if (out.records.size() >= limit) return;
         if (takeover.kind != PairTakeover::Kind::kLossless) remove_all_members(group, wall, out);

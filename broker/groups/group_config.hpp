@@ -42,6 +42,13 @@ struct ConsumerGroupConfig {
     }
 };
 
+struct ShareGroupConfig {
+    std::int32_t max_size = 200;  // group.share.max.size
+    std::function<MemberTimeouts(std::string_view group)> timeouts_of = [](std::string_view) {
+        return MemberTimeouts{45'000, 5'000};
+    };
+};
+
 struct GroupConfig {
     std::int32_t min_session_timeout_ms = 6'000;            // group.min.session.timeout.ms
     std::int32_t max_session_timeout_ms = 1'800'000;        // group.max.session.timeout.ms
@@ -55,6 +62,7 @@ struct GroupConfig {
     // gains nothing from more than a few, and each costs files and a sync of its own.
     std::int32_t offsets_topic_partitions = 4;
     ConsumerGroupConfig consumer;
+    ShareGroupConfig share = {};
 };
 
 // How long a member that joins for the first time may wait for its first answer: it has no member

@@ -22,6 +22,11 @@ std::string dashed(const Uuid& uuid) {
     return text;
 }
 
+Result<ChangeSharesReply> with_error_lifted(Result<ChangeSharesReply> reply) {
+    if (reply && reply->error != ErrorCode::kNone) return fail(reply->error, reply->message);
+    return reply;
+}
+
 }  // namespace
 
 GroupCoordinator::GroupCoordinator(
@@ -80,6 +85,54 @@ runtime::Task<Result<ConsumerHeartbeatReply>> GroupCoordinator::consumer_heartbe
     // not be told to go on.
     SEALANE_CO_CHECK(co_await shard->confirm_leadership());
     co_return std::get<ConsumerHeartbeatReply>(std::move(reply));
+}
+
+runtime::Task<Result<ShareHeartbeatReply>> GroupCoordinator::share_heartbeat(
+    ShareHeartbeatRequest request
+) {
+    return ask<ShareHeartbeatReply>(std::move(request));
+}
+
+runtime::Task<Result<StoreSharesReply>> GroupCoordinator::store_shares(StoreSharesRequest request) {
+    const std::string first = request.partitions.at(0).key.group_id;
+    SEALANE_CO_TRY(const Shards::ShardPtr shard, co_await shards_.shard_of(first));
+    for (const auto& one : request.partitions)
+        if (partition_of(one.key.group_id) != partition_of(first))
+            co_return fail(ErrorCode::kNotCoordinator);
+    SEALANE_CO_TRY(Reply reply, co_await shard->submit(Request(std::move(request))));
+    // A request that wrote nothing has not shown that this node still coordinates the groups.
+    SEALANE_CO_CHECK(co_await shard->confirm_leadership());
+    auto& stored = std::get<StoreSharesReply>(reply);
+    if (stored.error_code != ErrorCode::kNone) co_return fail(stored.error_code);
+    co_return std::move(stored);
+}
+
+runtime::Task<Result<ChangeSharesReply>> GroupCoordinator::reset_shares(ResetSharesRequest request
+) {
+    co_return with_error_lifted(co_await ask<ChangeSharesReply>(std::move(request)));
+}
+
+runtime::Task<Result<ChangeSharesReply>> GroupCoordinator::delete_shares(DeleteSharesRequest request
+) {
+    co_return with_error_lifted(co_await ask<ChangeSharesReply>(std::move(request)));
+}
+
+runtime::Task<Result<std::optional<DescribedShareGroup>>> GroupCoordinator::describe_share(
+    std::string group_id
+) {
+    SEALANE_CO_TRY(const Shards::ShardPtr shard, co_await shards_.shard_of(group_id));
+    const auto look = [&](const CoordinatorCore& core) { return core.shares().describe(group_id); };
+    co_return co_await shard->read(look);
+}
+
+runtime::Task<Result<std::vector<ShareStart>>> GroupCoordinator::share_starts(
+    std::string group_id, std::shared_ptr<const TopicCatalog> catalog
+) {
+    SEALANE_CO_TRY(const Shards::ShardPtr shard, co_await shards_.shard_of(group_id));
+    const auto look = [&](const CoordinatorCore& core) {
+        return core.shares().starts(group_id, *catalog);
+    };
+    co_return co_await shard->read(look);
 }
 
 bool GroupCoordinator::counts(const TopicPartition& partition, const CommittedOffset& offset)
@@ -229,6 +282,9 @@ std::vector<GroupStanding> GroupCoordinator::standings() const {
                 for (const auto& found : core.all_committed(group.group_id))
                     if (counts(found.partition, found.value))
                         one.committed.emplace_back(found.partition, found.value.offset);
+                for (const ShareStart& start : core.shares().stored_starts(group.group_id))
+                    if (topic_.topic_id(start.partition.topic) == start.topic_id)
+                        one.committed.emplace_back(start.partition, start.offset);
             }
             return true;
         });

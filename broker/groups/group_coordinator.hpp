@@ -37,6 +37,22 @@ class GroupCoordinator : public runtime::MetricSource {
         ConsumerHeartbeatRequest request
     );
 
+    [[nodiscard]] runtime::Task<Result<ShareHeartbeatReply>> share_heartbeat(
+        ShareHeartbeatRequest request
+    );
+    // The errors of these three are in the Result, unless they concern single partitions or topics.
+    [[nodiscard]] runtime::Task<Result<StoreSharesReply>> store_shares(StoreSharesRequest request);
+    [[nodiscard]] runtime::Task<Result<ChangeSharesReply>> reset_shares(ResetSharesRequest request);
+    [[nodiscard]] runtime::Task<Result<ChangeSharesReply>> delete_shares(DeleteSharesRequest request
+    );
+    // Returns nothing for any other kind of group.
+    [[nodiscard]] runtime::Task<Result<std::optional<DescribedShareGroup>>> describe_share(
+        std::string group_id
+    );
+    [[nodiscard]] runtime::Task<Result<std::vector<ShareStart>>> share_starts(
+        std::string group_id, std::shared_ptr<const TopicCatalog> catalog
+    );
+
     // Writes a transaction's marker to a partition of __consumer_offsets.
     [[nodiscard]] runtime::Task<Status> end_transaction(PartitionId partition, TransactionEnd end);
     [[nodiscard]] Result<GroupTopics> pending_topics(PartitionId partition, ProducerId producer)

@@ -15,7 +15,7 @@ namespace sealane::broker {
 struct GroupStanding {
     std::string group_id;
     std::size_t members = 0;
-    std::vector<std::pair<TopicPartition, Offset>> committed;  // ascending
+    std::vector<std::pair<TopicPartition, Offset>> committed;  // ascending; or start offsets
 };
 
 using GroupTopics = std::map<std::string, std::set<std::string>>;  // by group

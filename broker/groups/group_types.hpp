@@ -7,6 +7,7 @@
 #include "broker/coordinator/shard_types.hpp"
 #include "broker/groups/consumer/consumer_types.hpp"
 #include "broker/groups/offset_origin.hpp"
+#include "broker/groups/share/share_types.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
@@ -167,7 +168,11 @@ using Request = std::variant<
     DeleteGroupRequest,
     DeleteOffsetsRequest,
     EndTransactionRequest,
-    ConsumerHeartbeatRequest>;
+    ConsumerHeartbeatRequest,
+    ShareHeartbeatRequest,
+    StoreSharesRequest,
+    ResetSharesRequest,
+    DeleteSharesRequest>;
 using Reply = std::variant<
     JoinReply,
     SyncReply,
@@ -177,7 +182,10 @@ using Reply = std::variant<
     DeleteGroupReply,
     DeleteOffsetsReply,
     EndTransactionReply,
-    ConsumerHeartbeatReply>;
+    ConsumerHeartbeatReply,
+    ShareHeartbeatReply,
+    StoreSharesReply,
+    ChangeSharesReply>;
 
 // Read-only answers.
 struct DescribedMember {
@@ -198,7 +206,7 @@ struct ListedGroup {
     std::string group_id;
     std::string protocol_type;
     std::string_view state;  // Kafka's name
-    std::string_view type;   // "classic" or "consumer"
+    std::string_view type;   // "classic", "consumer" or "share"
 };
 // Who asks for committed offsets: a member of a group of KIP-848 says so.
 struct OffsetReader {

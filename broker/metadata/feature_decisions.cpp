@@ -86,6 +86,7 @@ std::vector<kafka::FeatureLevelRecord> finalize_features(
     std::vector<kafka::FeatureLevelRecord> records;
     for (const KnownFeature& feature : kKnownFeatures) {
         if (image.features().contains(feature.name)) continue;
+        if (feature.is_new && !(image.brokers().empty() && image.features().empty())) continue;
         const bool everywhere = std::ranges::all_of(image.brokers(), [&](const auto& each) {
             return each.first == request.broker_id ||
                    has_level(each.second, feature.name, feature.max);

@@ -15,6 +15,9 @@ struct KnownFeature {
     std::string_view name;
     std::int16_t min = 0;
     std::int16_t max = 0;
+    // The last release lacks it, so finalizing it ends the possibility of a downgrade. Only a new
+    // cluster gets it without an operator.
+    bool is_new = false;
 };
 
 // What clients look at before they use an epoch for each transaction (KIP-890).
@@ -24,6 +27,10 @@ inline constexpr std::string_view kTransactionFeature = "transaction.version";
 // know their records would lose them.
 inline constexpr std::string_view kGroupFeature = "group.version";
 inline constexpr std::int16_t kGroupLevel = 1;
+
+// Share groups (KIP-932). Level 2 would add dead-letter topics.
+inline constexpr std::string_view kShareFeature = "share.version";
+inline constexpr std::int16_t kShareLevel = 1;
 
 // Consoles derive a cluster's Kafka version from this feature. Level 25 is 4.0-IV3, the release
 // whose group and transaction protocols are served. The level is reported, and never stored.
@@ -40,7 +47,12 @@ inline constexpr std::string_view kTierFeature = "sealane.tier";
 inline constexpr std::array kKnownFeatures{
     KnownFeature{kTransactionFeature, 0, 2},
     KnownFeature{kGroupFeature, 0, kGroupLevel},
+    KnownFeature{kShareFeature, 0, kShareLevel, true},
 };
+
+[[nodiscard]] inline bool has_share_groups(const Image& image) {
+    return image.feature_level(kShareFeature) >= kShareLevel;
+}
 
 // Whether the broker that registers can work at this level.
 [[nodiscard]] bool has_level(

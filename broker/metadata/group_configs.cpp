@@ -29,12 +29,10 @@ ConfigOverrides inherited_group_configs(const Image& image, std::string_view gro
     return own_group_configs(image, of_pair->key);
 }
 
-GroupTimeouts timeouts_of_group(
-    const Image& image, const ConsumerGroupOptions& broker, std::string_view group
-) {
+ConfigOverrides group_configs(const Image& image, std::string_view group) {
     ConfigOverrides configs = own_group_configs(image, group);
     configs.merge(inherited_group_configs(image, group));
-    return group_timeouts(broker, configs);
+    return configs;
 }
 
 std::set<std::string> configured_groups(const Image& image) {
@@ -55,7 +53,7 @@ Status check_group_resource(std::string_view group) {
 
 Result<Records> configure_group(
     const Image& image,
-    const ConsumerGroupOptions& broker,
+    const BrokerConfig& broker,
     std::string_view group,
     const ConfigChanges& changes
 ) {
@@ -93,21 +91,8 @@ Result<Records> configure_group(
         records.emplace_back(std::move(record));
     }
     configs.merge(inherited_group_configs(image, group));
-    const GroupTimeouts timeouts = group_timeouts(broker, configs);
-    if (timeouts.heartbeat_ms < timeouts.session_ms) return records;
-    return fail(
-        ErrorCode::kInvalidConfig,
-        concat(
-            kGroupHeartbeatSetting,
-            " (",
-            timeouts.heartbeat_ms,
-            ") must be less than ",
-            kGroupSessionSetting,
-            " (",
-            timeouts.session_ms,
-            ")"
-        )
-    );
+    SEALANE_CHECK(check_group_timeouts(broker, configs));
+    return records;
 }
 
 }  // namespace sealane::broker

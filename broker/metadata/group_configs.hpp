@@ -15,9 +15,8 @@ namespace sealane::broker {
 // A pair's group inherits from the cluster's group of the same name, so that an application keeps
 // its settings when it moves to the pair listener.
 [[nodiscard]] ConfigOverrides inherited_group_configs(const Image& image, std::string_view group);
-[[nodiscard]] GroupTimeouts timeouts_of_group(
-    const Image& image, const ConsumerGroupOptions& broker, std::string_view group
-);
+// The group's own settings, and those that it inherits.
+[[nodiscard]] ConfigOverrides group_configs(const Image& image, std::string_view group);
 [[nodiscard]] std::set<std::string> configured_groups(const Image& image);
 
 // Fails with kInvalidRequest for an empty name.
@@ -25,7 +24,7 @@ namespace sealane::broker {
 // Sets or clears keys. It fails with kInvalidRequest, kInvalidConfig or kPolicyViolation.
 [[nodiscard]] Result<Records> configure_group(
     const Image& image,
-    const ConsumerGroupOptions& broker,
+    const BrokerConfig& broker,
     std::string_view group,
     const ConfigChanges& changes
 );

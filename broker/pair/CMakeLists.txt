@@ -3,7 +3,7 @@ sealane_core_library(sealane_broker_pair_core
     DEPS sealane_broker_api_core sealane_broker_config sealane_broker_coordinator_core sealane_broker_failover_core sealane_broker_metadata_core sealane_kafka)
 sealane_seldom(sealane_broker_pair_core)
 sealane_handler_library(sealane_broker_pair
-    SOURCES pair_data_apis.cpp pair_sync.cpp
+    SOURCES pair_data_apis.cpp pair_share_apis.cpp pair_sync.cpp
     SELDOM confirmed_apis.cpp creation_gate.cpp pair_changes.cpp pair_damage.cpp
            pair.cpp pair_members.cpp pair_admin_apis.cpp pair_coordinator_apis.cpp pair_discovery_apis.cpp pair_listeners.cpp listener_certificate.cpp pair_gate.cpp pair_identities.cpp
            pair_config_apis.cpp pair_partition_apis.cpp pair_security_apis.cpp view_settings.cpp shown_ids.cpp

@@ -380,6 +380,7 @@ kafka::UpdatePairResponse Pair::update(const kafka::UpdatePairRequest& request) 
     if (!role_.is_primary || !sync_.state().is_behind(other_->seen_mark)) is_confirmed_ = true;
     changed_.notify_all();
     identities_.on_other_view();
+    remember_partner_shares();
     if (has_far_standby() && other_->is_primary) follow_epochs_of(*other_);
     return response;
 }

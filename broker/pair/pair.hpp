@@ -52,6 +52,8 @@ class Pair {
     [[nodiscard]] std::vector<kafka::PairView::Broker> standby_brokers();
     // This cluster's turn on the far link; -1 without a far standby.
     [[nodiscard]] std::int32_t far_turn();
+    // Whether the other cluster can take share groups over. pair_share_apis.cpp has it.
+    [[nodiscard]] bool has_share_groups() const;
 
     [[nodiscard]] kafka::DescribePairResponse describe(const kafka::DescribePairRequest& request);
     [[nodiscard]] kafka::UpdatePairResponse update(const kafka::UpdatePairRequest& request);
@@ -98,6 +100,7 @@ class Pair {
     // A lease from the standby or the witness proves that no failover has happened.
     [[nodiscard]] bool holds_lease();
     [[nodiscard]] runtime::Task<bool> is_served_by_a_peer();
+    void remember_partner_shares();
 
     [[nodiscard]] bool has_far_standby() const { return !config().far_link.empty(); }
     void read_far_role(const LinkTable& links, const FenceTable& fences);
@@ -149,6 +152,7 @@ class Pair {
     failover::FarRole far_role_;
     bool awaits_far_view_ = true;
     bool is_storing_epoch_ = false;
+    bool is_storing_shares_ = false;
     // The least authority of this cluster once it takes over. Its own records may give less,
     // because a cluster that was rebuilt does not know the epochs of its outgoing link.
     std::int32_t authority_after_takeover_ = 0;

@@ -86,9 +86,11 @@ struct PairApis {
 void add_pair_discovery_apis(const PairApis& apis);  // where brokers, leaders and coordinators are
 void add_pair_data_apis(const PairApis& apis);       // what leaders serve
 void add_pair_coordinator_apis(const PairApis& apis);  // groups and transactions
-void add_pair_admin_apis(const PairApis& apis);        // creating, growing and deleting topics
-void add_pair_config_apis(const PairApis& apis);       // settings of topics and brokers
-void add_pair_partition_apis(const PairApis& apis);    // replicas, elections and reassignments
-void add_pair_security_apis(const PairApis& apis);     // users, ACLs and quotas
+void add_pair_share_apis(const PairApis& apis
+);  // what leaders serve to share groups; after those two
+void add_pair_admin_apis(const PairApis& apis);      // creating, growing and deleting topics
+void add_pair_config_apis(const PairApis& apis);     // settings of topics and brokers
+void add_pair_partition_apis(const PairApis& apis);  // replicas, elections and reassignments
+void add_pair_security_apis(const PairApis& apis);   // users, ACLs and quotas
 
 }  // namespace sealane::broker

@@ -8,6 +8,8 @@
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/kafka/messages/share_groups.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
 
@@ -115,6 +117,17 @@ void add_group_administration(const PairApis& apis) {
         groups_elsewhere(request.group_ids, response.groups);
         return response;
     });
+    apis.add_at_primary<kafka::ShareGroupDescribeRequest>([](const auto& request) {
+        kafka::ShareGroupDescribeResponse response;
+        groups_elsewhere(request.group_ids, response.groups);
+        return response;
+    });
+    apis.add_at_primary<kafka::DescribeShareGroupOffsetsRequest>([](const auto& request) {
+        kafka::DescribeShareGroupOffsetsResponse response;
+        for (const auto& group : request.groups)
+            response.groups.push_back({group.group_id, {}, kCoordinatedElsewhere});
+        return response;
+    });
     apis.add_at_primary<kafka::DeleteGroupsRequest>([](const auto& request) {
         kafka::DeleteGroupsResponse response;
         groups_elsewhere(request.groups_names, response.results);
@@ -165,6 +178,9 @@ void add_pair_coordinator_apis(const PairApis& apis) {
         kafka::JoinGroupRequest,
         kafka::HeartbeatRequest,
         kafka::ConsumerGroupHeartbeatRequest,
+        kafka::ShareGroupHeartbeatRequest,
+        kafka::AlterShareGroupOffsetsRequest,
+        kafka::DeleteShareGroupOffsetsRequest,
         kafka::SyncGroupRequest,
         kafka::LeaveGroupRequest,
         kafka::OffsetDeleteRequest,

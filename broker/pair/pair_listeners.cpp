@@ -26,6 +26,7 @@ void add_client_apis(Pair& pair, ApiRegistry& registry) {
     add_pair_discovery_apis(apis);
     add_pair_data_apis(apis);
     add_pair_coordinator_apis(apis);
+    add_pair_share_apis(apis);
     // The handlers above add only reads of process-wide state, so they run where the ordinary ones
     // do.
     for (const auto& [key, ordinary] : services.registry.entries())
@@ -171,6 +172,9 @@ void PairListeners::register_apis(ApiRegistry& ordinary) {
     if (listeners_.empty()) return;
     services_.far_turn = [this](const PairConfig& pair) {
         return listeners_.at(pair.name).pair->far_turn();
+    };
+    services_.pair_has_share_groups = [this](const PairConfig& pair) {
+        return listeners_.at(pair.name).pair->has_share_groups();
     };
     add_private_api<kafka::DescribePairRequest>(ordinary, &Pair::describe);
     add_private_api<kafka::UpdatePairRequest>(ordinary, &Pair::update);

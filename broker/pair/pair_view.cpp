@@ -2,6 +2,7 @@
 
 #include "broker/api/cluster_view.hpp"
 #include "broker/coordinator/key_partition.hpp"
+#include "broker/metadata/feature_decisions.hpp"
 #include "common/config/pair_logs.hpp"
 
 #include <algorithm>
@@ -131,6 +132,7 @@ PairView make_pair_view(
     view.is_primary = role.is_primary;
     view.authority = role.authority;
     view.brokers = pair_brokers(image, pair, listener);
+    view.serves_share_groups = has_share_groups(image);
     view.has_coordinator_logs = image.topic(config::pair_groups_log(pair.name)) != nullptr;
     if (!role.is_primary) return view;
     for (const auto& [name, topic] : image.topics()) {

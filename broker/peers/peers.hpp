@@ -36,6 +36,7 @@ enum class PeerLane : std::uint8_t {
     kTransactions,  // questions to transaction coordinators: short
     kMarkers,       // transaction markers, which wait for replication
     kAudit,         // audit events, for which no other request may wait
+    kShareState,    // the state of share groups, which waits for replication
     kSecondDisk,    // this and the following numbers: as kReplication, for further data directories
 };
 

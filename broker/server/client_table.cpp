@@ -9,6 +9,8 @@
 #include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/produce.hpp"
+#include "common/kafka/messages/share_fetch.hpp"
+#include "common/kafka/messages/share_groups.hpp"
 
 #include <algorithm>
 
@@ -48,6 +50,11 @@ void ClientTable::record(const RequestContext& context, AnyMessage& request) {
         add_name(usage, usage.groups, request.as<kafka::HeartbeatRequest>().group_id);
     } else if (key == kConsumerGroupHeartbeat) {
         add_name(usage, usage.groups, request.as<kafka::ConsumerGroupHeartbeatRequest>().group_id);
+    } else if (key == kShareGroupHeartbeat) {
+        add_name(usage, usage.groups, request.as<kafka::ShareGroupHeartbeatRequest>().group_id);
+    } else if (key == kShareFetch) {
+        for (const auto& topic : request.as<kafka::ShareFetchRequest>().topics)
+            add_name(usage, usage.reads, "", topic.topic_id);
     } else if (key == kOffsetCommit) {
         add_name(usage, usage.groups, request.as<kafka::OffsetCommitRequest>().group_id);
     } else if (key == kApiVersions && usage.identity.library.empty()) {

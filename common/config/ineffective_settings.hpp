@@ -23,19 +23,19 @@ inline constexpr auto kIneffectiveSettings = [] {
     constexpr std::string_view kTuning = "it tunes a part of Kafka that Sealane does not have";
     constexpr std::string_view kFlush = "sealane.flush decides when data is synced";
     constexpr std::string_view kCopyLag = "sealed segments are uploaded at once";
-    constexpr std::string_view kShare = "Sealane does not serve share groups";
+    constexpr std::string_view kDeadLetters = "share groups have no dead-letter topics";
     constexpr std::string_view kFormat = "batches are always stored and served in format 2";
     constexpr std::string_view kAtOnce = "assignments are computed at once";
     return std::to_array<IneffectiveSetting>({
-        {kTopic, "errors.deadletterqueue.", kShare},
+        {kTopic, "errors.deadletterqueue.", kDeadLetters},
         {kTopic, "flush.", kFlush},
         {kTopic, "remote.copy.lag.", kCopyLag},
         {kTopic, "message.downconversion.enable", kFormat},
         {kTopic, "message.format.version", kFormat},
         {kTopic, "preallocate", kTuning},
         {kGroup, "consumer.assignment.interval.ms", kAtOnce},
-        {kGroup, "errors.deadletterqueue.", kShare},
-        {kGroup, "share.", kShare},
+        {kGroup, "errors.deadletterqueue.", kDeadLetters},
+        {kGroup, "share.assignment.interval.ms", kAtOnce},
         {kGroup, "streams.", "Kafka Streams must use group.protocol=classic with Sealane"},
         {kBroker, "background.threads", kTuning},
         {kBroker, "group.coordinator.cached.buffer.max.bytes", kTuning},

@@ -62,6 +62,8 @@ folders:
   broker/groups: {allow: [common/base, common/kafka, common/runtime, broker/coordinator], external: [boost]}
   broker/server: {allow: [common/base, common/identity, common/kafka, common/runtime, common/telemetry, broker/config, broker/api], external: [boost]}
   broker/api: {allow: [broker/errors, common/base, common/config, common/identity, common/kafka, common/runtime, broker/config, broker/quotas, broker/log, broker/transactions, broker/replication, broker/metadata, broker/coordinator, broker/groups, broker/peers, broker/quorum], external: [boost]}
+  # The leader's side of share groups. It shares the decisions about a snapshot with the group coordinator.
+  broker/queues: {allow: [common/base, common/config, common/kafka, common/runtime, broker/api, broker/config, broker/errors, broker/groups, broker/log, broker/metadata, broker/replication]}
   broker/stepdown: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/metadata, broker/peers], external: [boost]}
   broker/disks: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/log, broker/metadata, broker/replication, broker/stepdown], external: [boost]}
   broker/audit: {allow: [common/audit, common/base, common/identity, common/kafka, common/runtime, broker/api, broker/config, broker/peers]}

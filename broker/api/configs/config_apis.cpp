@@ -25,7 +25,7 @@ Result<Records> decide(
     }
     if (alteration.resource_type == kGroupResource) {
         SEALANE_TRY(const ConfigChanges changes, alteration.decide(own_group_configs(image, name)));
-        return configure_group(image, services.config.group_consumer, name, changes);
+        return configure_group(image, services.config, name, changes);
     }
     if (alteration.resource_type != kTopicResource) {
         return fail(

@@ -210,7 +210,7 @@ std::vector<DescribedConfig> describe_group_configs(
 ) {
     const ConfigOverrides own = own_group_configs(image, group);
     const ConfigOverrides inherited = inherited_group_configs(image, group);
-    const GroupTimeouts capped = timeouts_of_group(image, broker.group_consumer, group);
+    const ConfigOverrides all = group_configs(image, group);
     std::vector<DescribedConfig> configs;
     for (const Setting& setting : per_group_settings()) {
         const std::string_view key = setting.name();
@@ -226,8 +226,8 @@ std::vector<DescribedConfig> describe_group_configs(
             ));
         chain.push_back(synonym(key, std::string(setting.unkept), ConfigSource::kDefault));
         DescribedConfig& config = configs.emplace_back(shown(named, std::move(chain), options));
-        if (key == kGroupSessionSetting) config.value = std::to_string(capped.session_ms);
-        if (key == kGroupHeartbeatSetting) config.value = std::to_string(capped.heartbeat_ms);
+        if (const auto capped = bounded_group_value(broker, all, key))
+            config.value = std::to_string(*capped);
     }
     return configs;
 }

@@ -15,23 +15,6 @@ constexpr std::int16_t kMemberTypes = 1;
 constexpr std::int8_t kClassicMember = 0;
 constexpr std::int8_t kConsumerMember = 1;
 
-// Partitions of topics that exist.
-ConsumerGroupDescribeResponse::Assignment shown(
-    const Image& image, const groups::PartitionSet& partitions
-) {
-    ConsumerGroupDescribeResponse::Assignment assignment;
-    auto& topics = assignment.topic_partitions;
-    for (const groups::TopicIdPartition& each : partitions) {
-        if (topics.empty() || topics.back().topic_id != each.topic) {
-            const auto topic = image.topic(each.topic);
-            if (topic == nullptr) continue;
-            topics.push_back({each.topic, topic->name, {}});
-        }
-        topics.back().partitions.push_back(each.partition);
-    }
-    return assignment;
-}
-
 ConsumerGroupDescribeResponse::Member shown(
     const Image& image, const groups::DescribedConsumerMember& described, std::int16_t version
 ) {
@@ -45,8 +28,9 @@ ConsumerGroupDescribeResponse::Member shown(
     answer.client_host = member.metadata.client_host;
     answer.subscribed_topic_names = member.metadata.topics;
     if (!member.metadata.pattern.empty()) answer.subscribed_topic_regex = member.metadata.pattern;
-    answer.assignment = shown(image, keys_of(member.current.assigned));
-    answer.target_assignment = shown(image, described.target);
+    using Assignment = ConsumerGroupDescribeResponse::Assignment;
+    answer.assignment = named_assignment<Assignment>(image, keys_of(member.current.assigned));
+    answer.target_assignment = named_assignment<Assignment>(image, described.target);
     if (version >= kMemberTypes)
         answer.member_type = member.metadata.classic ? kClassicMember : kConsumerMember;
     return answer;

@@ -23,17 +23,6 @@ groups::PartitionSet partitions_of(
     return all;
 }
 
-ConsumerGroupHeartbeatResponse::Assignment assignment_of(const groups::PartitionSet& partitions) {
-    ConsumerGroupHeartbeatResponse::Assignment assignment;
-    auto& topics = assignment.topic_partitions;
-    for (const groups::TopicIdPartition& each : partitions) {
-        if (topics.empty() || topics.back().topic_id != each.topic)
-            topics.emplace_back().topic_id = each.topic;
-        topics.back().partitions.push_back(each.partition);
-    }
-    return assignment;
-}
-
 Task<Reply<ConsumerGroupHeartbeatResponse>> heartbeat(
     GroupServicesPtr services, RequestContext context, ConsumerGroupHeartbeatRequest wire
 ) {
@@ -86,7 +75,9 @@ Task<Reply<ConsumerGroupHeartbeatResponse>> heartbeat(
     response.member_id = std::move(reply->member_id);
     response.member_epoch = reply->member_epoch;
     response.heartbeat_interval_ms = reply->heartbeat_interval_ms;
-    if (reply->assignment) response.assignment = assignment_of(*reply->assignment);
+    if (reply->assignment)
+        response.assignment =
+            wire_assignment<ConsumerGroupHeartbeatResponse::Assignment>(*reply->assignment);
     co_return response;
 }
 

@@ -1,6 +1,7 @@
 // Registers the group APIs and runs the coordinator with the broker.
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/share_groups_offered.hpp"
 #include "broker/metadata/group_configs.hpp"
 #include "common/base/assert.hpp"
 
@@ -36,13 +37,20 @@ groups::GroupConfig group_config(const Services& services, const PairConfig* pai
     const ConsumerGroupOptions& consumer = config.group_consumer;
     made.consumer.session_timeout_ms = consumer.session_timeout_ms;
     made.consumer.heartbeat_interval_ms = consumer.heartbeat_interval_ms;
-    made.consumer.group_timeouts = [&services, pair](std::string_view group) {
+    const auto settings_of = [&services, pair](std::string_view group) {
         const std::string name =
             pair == nullptr ? std::string(group) : config::PairKey{pair->name, group}.qualified();
-        const GroupTimeouts own =
-            timeouts_of_group(*services.metadata.image(), services.config.group_consumer, name);
+        return group_configs(*services.metadata.image(), name);
+    };
+    made.consumer.group_timeouts = [&config, settings_of](std::string_view group) {
+        const GroupTimeouts own = group_timeouts(config, settings_of(group));
         return groups::MemberTimeouts{own.session_ms, own.heartbeat_ms};
     };
+    made.share.timeouts_of = [&config, settings_of](std::string_view group) {
+        const GroupTimeouts own = share_settings(config, settings_of(group)).timeouts;
+        return groups::MemberTimeouts{own.session_ms, own.heartbeat_ms};
+    };
+    made.share.max_size = config.group_share.max_size;
     made.consumer.max_size = consumer.max_size;
     made.consumer.pattern_refresh_ms = consumer.regex_refresh_interval_ms;
     const std::string& policy = consumer.migration_policy;
@@ -79,6 +87,25 @@ std::vector<GroupStanding> all_standings(const GroupCoordinators& all) {
         }
     }
     return standings;
+}
+
+void add_share_group_apis(ApiRegistry& registry, const GroupCoordinatorsPtr& all) {
+    add_share_member_apis(registry, all);
+    add_share_offset_apis(registry, all);
+    add_store_share_state(registry, all);
+    registry.run_on(kafka::kStoreShareStateApi, RunsOn::kFirstShard);
+    using enum kafka::ApiKey;
+    for (const kafka::ApiKey key :
+         {kShareGroupHeartbeat,
+          kShareGroupDescribe,
+          kDescribeShareGroupOffsets,
+          kAlterShareGroupOffsets,
+          kDeleteShareGroupOffsets}) {
+        registry.run_on(key, RunsOn::kFirstShard);
+        registry.offer_if(key, [&services = all->own()->broker] {
+            return offers_share_groups(services, nullptr);
+        });
+    }
 }
 
 }  // namespace
@@ -119,6 +146,7 @@ void register_group_apis(ApiRegistry& registry, Services& services) {
     add_list_groups(registry, shared);
     add_delete_groups(registry, shared);
     add_txn_offset_commit(registry, shared);
+    add_share_group_apis(registry, shared);
     using enum kafka::ApiKey;
     for (const kafka::ApiKey frequent :
          {kConsumerGroupHeartbeat,

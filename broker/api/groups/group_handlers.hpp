@@ -5,6 +5,7 @@
 #include "broker/api/coordinator_set.hpp"
 #include "broker/api/coordinator_topic.hpp"
 #include "broker/api/groups/image_catalog.hpp"
+#include "broker/api/groups/wire_assignment.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/registry.hpp"
 #include "broker/api/security/access.hpp"
@@ -44,6 +45,9 @@ void add_offset_delete(ApiRegistry& registry, GroupCoordinatorsPtr all);
 void add_describe_groups(ApiRegistry& registry, GroupCoordinatorsPtr all);
 void add_list_groups(ApiRegistry& registry, GroupCoordinatorsPtr all);
 void add_delete_groups(ApiRegistry& registry, GroupCoordinatorsPtr all);
+void add_share_member_apis(ApiRegistry& registry, const GroupCoordinatorsPtr& all);
+void add_share_offset_apis(ApiRegistry& registry, const GroupCoordinatorsPtr& all);
+void add_store_share_state(ApiRegistry& registry, const GroupCoordinatorsPtr& all);
 
 // An application that moves from an ordinary listener to a pair listener keeps its offsets. As
 // long as the pair's coordinator does not know a group, readers get the offsets that the cluster's
@@ -55,6 +59,10 @@ using FetchedOffsets = std::vector<groups::CoordinatorCore::FetchedOffset>;
 // Copies those offsets. Call it before a request that may create the group. It fails with
 // COORDINATOR_LOAD_IN_PROGRESS while the group still reads the pair's topics on ordinary listeners.
 [[nodiscard]] runtime::Task<Status> migrate_group(GroupServicesPtr services, std::string group_id);
+// The same for the start offsets of a share group.
+[[nodiscard]] runtime::Task<Status> migrate_share_group(
+    GroupServicesPtr services, std::string group_id
+);
 
 // The error for a request of a group's member. A member that arrives from another cluster is
 // unknown here, and clients rejoin on UNKNOWN_MEMBER_ID but stop on GROUP_ID_NOT_FOUND.

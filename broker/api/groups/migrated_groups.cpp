@@ -2,11 +2,12 @@
 // coordinator asks the cluster's own one about them, as an administrator would.
 
 #include "broker/api/groups/group_handlers.hpp"
-#include "broker/api/local_call.hpp"
-#include "broker/peers/peers.hpp"
+#include "broker/api/node_call.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/group_admin.hpp"
 #include "common/kafka/messages/offsets.hpp"
+#include "common/kafka/messages/share_groups.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 
 #include <algorithm>
 
@@ -36,15 +37,9 @@ Task<Result<typename Request::Response>> ask_own_coordinator(
 ) {
     const BrokerId node =
         coordinator_place(*broker.metadata.image(), groups::kOffsetsTopic, group_id).leader;
-    const Instant now = broker.world.now();
-    Result<typename Request::Response> response = fail(ErrorCode::kCoordinatorNotAvailable);
-    if (node == broker.config.node_id) {
-        response = co_await local_call({broker.registry, node, broker.world}, std::move(request));
-    } else if (node != kNoBroker) {
-        response = co_await broker.peers.send(
-            node, PeerLane::kBroker, std::move(request), now + kOwnCoordinatorTimeout
-        );
-    }
+    auto response = co_await call_node(
+        broker, node, PeerLane::kBroker, std::move(request), kOwnCoordinatorTimeout
+    );
     if (!response) SEALANE_CO_CHECK(check_own_coordinator(response.error().code()));
     co_return response;
 }
@@ -148,6 +143,53 @@ Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
     co_return Status{};
 }
 
+Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
+    const auto is_in_pair = [&services](const std::string& topic) {
+        return services->pair->has_topic(topic);
+    };
+    const kafka::ShareGroupDescribeRequest describe{{group_id}};
+    SEALANE_CO_TRY(
+        const auto described, co_await ask_own_coordinator(services->broker, group_id, describe)
+    );
+    const auto& group = described.groups.at(0);
+    if (group.error_code == ErrorCode::kGroupIdNotFound) co_return Status{};
+    SEALANE_CO_CHECK(check_own_coordinator(group.error_code));
+    for (const auto& member : group.members)
+        if (std::ranges::any_of(member.subscribed_topic_names, is_in_pair))
+            co_return fail(migration_waits("the group still has members on ordinary listeners"));
+    const kafka::DescribeShareGroupOffsetsRequest read{{{group_id, std::nullopt}}};
+    SEALANE_CO_TRY(
+        const auto starts, co_await ask_own_coordinator(services->broker, group_id, read)
+    );
+    SEALANE_CO_CHECK(check_own_coordinator(starts.groups.at(0).error_code));
+    groups::ResetSharesRequest request{group_id, {}, true};
+    for (const auto& topic : starts.groups.at(0).topics)
+        for (const auto& one : topic.partitions)
+            if (is_in_pair(topic.topic_name))
+                request.starts.push_back(
+                    {{topic.topic_name, one.partition_index}, topic.topic_id, one.start_offset}
+                );
+    SEALANE_CO_CHECK(co_await services->coordinator.reset_shares(std::move(request)));
+    co_return Status{};
+}
+
+using CopyGroup = Task<Status> (*)(GroupServicesPtr services, std::string group_id);
+
+Task<Status> migrate_with(CopyGroup copy, GroupServicesPtr services, std::string group_id) {
+    SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
+    if (!may) co_return Status{};
+    Status copied = co_await copy(services, group_id);
+    runtime::World& world = services->broker.world;
+    if (copied || world.now() < services->next_migration_notice) co_return copied;
+    services->next_migration_notice = world.now() + kMigrationNoticeEvery;
+    world.log("broker.pair")
+        .warning(
+            "a group cannot move to the pair yet",
+            {{"pair", services->pair->name}, {"group", group_id}, {"why", copied.error()}}
+        );
+    co_return copied;
+}
+
 }  // namespace
 
 Task<Result<std::optional<FetchedOffsets>>> offsets_before_migration(
@@ -160,18 +202,11 @@ Task<Result<std::optional<FetchedOffsets>>> offsets_before_migration(
 }
 
 Task<Status> migrate_group(GroupServicesPtr services, std::string group_id) {
-    SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
-    if (!may) co_return Status{};
-    Status copied = co_await copy_own_offsets(services, group_id);
-    runtime::World& world = services->broker.world;
-    if (copied || world.now() < services->next_migration_notice) co_return copied;
-    services->next_migration_notice = world.now() + kMigrationNoticeEvery;
-    world.log("broker.pair")
-        .warning(
-            "a group cannot move to the pair yet",
-            {{"pair", services->pair->name}, {"group", group_id}, {"why", copied.error()}}
-        );
-    co_return copied;
+    return migrate_with(copy_own_offsets, std::move(services), std::move(group_id));
+}
+
+Task<Status> migrate_share_group(GroupServicesPtr services, std::string group_id) {
+    return migrate_with(copy_own_start_offsets, std::move(services), std::move(group_id));
 }
 
 }  // namespace sealane::broker

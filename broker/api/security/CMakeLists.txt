@@ -7,5 +7,5 @@ sealane_library(sealane_broker_access
 sealane_handler_library(sealane_broker_api_security
     SOURCES access_policy.cpp access_rules.cpp cluster_rules.cpp config_rules.cpp consumer_group_rules.cpp data_rules.cpp
             fake_salt.cpp group_rules.cpp metadata_rules.cpp offset_rules.cpp
-            security_apis.cpp topic_rules.cpp transaction_rules.cpp security_target.cpp
+            security_apis.cpp share_group_rules.cpp topic_rules.cpp transaction_rules.cpp security_target.cpp
     DEPS sealane_broker_api sealane_broker_access sealane_sasl)

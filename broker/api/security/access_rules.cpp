@@ -15,6 +15,7 @@ void guard_apis(ApiRegistry& registry, Services& services) {
     guard_config_apis(registry, services);
     guard_group_apis(registry, services);
     guard_consumer_group_apis(registry, services);
+    guard_share_group_apis(registry, services);
     guard_offset_apis(registry, services);
     guard_transaction_apis(registry, services);
     guard_cluster_apis(registry, services);

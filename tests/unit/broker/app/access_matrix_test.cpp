@@ -20,6 +20,9 @@
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"
+#include "common/kafka/messages/share_fetch.hpp"
+#include "common/kafka/messages/share_groups.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
 #include "common/kafka/messages/voters.hpp"
@@ -268,6 +271,22 @@ void add_groups(Table& table) {
     table.whole<kafka::OffsetDeleteRequest>(0, kGroup, in_group);
 }
 
+void add_share_groups(Table& table) {
+    const auto in_group = [](auto& r) { r.group_id = "g"; };
+    table.whole<kafka::ShareGroupHeartbeatRequest>(1, kGroup, in_group);
+    table.whole<kafka::ShareFetchRequest>(2, kGroup, in_group);
+    table.whole<kafka::ShareAcknowledgeRequest>(2, kGroup, in_group);
+    table.whole<kafka::AlterShareGroupOffsetsRequest>(0, kGroup, in_group);
+    table.whole<kafka::DeleteShareGroupOffsetsRequest>(0, kGroup, in_group);
+    const auto first_group = [](const auto& a) { return a.groups.at(0).error_code; };
+    table.add<kafka::ShareGroupDescribeRequest>(
+        1, kGroup, [](auto& r) { r.group_ids = {"g"}; }, first_group
+    );
+    table.add<kafka::DescribeShareGroupOffsetsRequest>(
+        1, kGroup, [](auto& r) { r.groups.emplace_back().group_id = "g"; }, first_group
+    );
+}
+
 void add_producers(Table& table) {
     table.whole<kafka::InitProducerIdRequest>(5, kCluster, [](auto& r) {
         r.transactional_id.reset();
@@ -381,6 +400,7 @@ TEST_F(AccessTest, EveryApiDeniesWhoHasNoRights) {
     add_data(table);
     add_topics(table);
     add_groups(table);
+    add_share_groups(table);
     add_producers(table);
     add_cluster(table);
     with_broker([&](Broker& broker) -> Task<void> {

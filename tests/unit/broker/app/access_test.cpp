@@ -10,7 +10,9 @@
 #include "common/kafka/messages/metadata.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/producers.hpp"
+#include "common/kafka/messages/share_offsets.hpp"
 #include "tests/unit/broker/app/access_fixture.hpp"
+#include "tests/unit/broker/queues/share_member.hpp"
 
 namespace sealane::broker {
 namespace {
@@ -194,6 +196,39 @@ TEST_F(AccessTest, GroupsAndTheirTopicsAreFiltered) {
         EXPECT_EQ((co_await raw.call(kafka::ListGroupsRequest{}, 4)).groups.size(), 1U);
         co_await revoke_everything(broker);
         EXPECT_TRUE((co_await raw.call(kafka::ListGroupsRequest{}, 4)).groups.empty());
+    });
+}
+
+TEST_F(AccessTest, AShareSessionLosesATopicWithItsAcl) {
+    with_broker([this](Broker& broker) -> Task<void> {
+        using queues::testing::error_of;
+        constexpr ErrorCode kDenied = ErrorCode::kTopicAuthorizationFailed;
+        RawClient raw = co_await client(broker);
+        co_await topic_of_somebody(broker, raw, "jobs");
+        co_await permit(broker, Type::kGroup, "workers", Op::kRead);
+        queues::testing::ShareMember member{
+            "m", "jobs", broker.services().metadata.image()->topic("jobs")->id
+        };
+        EXPECT_EQ((co_await raw.call(member.join(), 1)).error_code, kDenied);
+        co_await permit(broker, Type::kTopic, "jobs", Op::kRead);
+        while (is_retriable((co_await raw.call(member.join(), 1)).error_code)) {
+        }
+        EXPECT_EQ(error_of(co_await raw.call(member.fetch(0), 2)), ErrorCode::kNone);
+
+        co_await revoke_everything(broker);
+        co_await permit(broker, Type::kGroup, "workers", Op::kRead);
+        EXPECT_EQ(error_of(co_await raw.call(member.fetch(0), 2)), kDenied);
+        EXPECT_EQ(
+            error_of(co_await raw.call(member.acknowledge(queues::testing::kAccept, 0, 0), 2)),
+            kDenied
+        );
+        const kafka::DescribeShareGroupOffsetsRequest describe{{{"workers", std::nullopt}}};
+        EXPECT_TRUE((co_await raw.call(describe, 1)).groups.at(0).topics.empty());
+        EXPECT_EQ((co_await raw.call(member.leave(), 1)).error_code, ErrorCode::kNone);
+        const kafka::AlterShareGroupOffsetsRequest reset{
+            "workers", {{"jobs", {{PartitionId(0), Offset(0)}}}}
+        };
+        EXPECT_EQ(error_of(co_await raw.call(reset, 0)), kDenied);
     });
 }
 

@@ -148,10 +148,10 @@ TEST_F(AppliedSettings, GroupHasItsOwnTimeouts) {
     EXPECT_EQ(heartbeat("a b", slow.member_epoch).heartbeat_interval_ms, 5000);
     const auto image = services(0).metadata.image();
     EXPECT_EQ(configured_groups(*image), std::set<std::string>{"a b"});
-    EXPECT_EQ(timeouts_of_group(*image, {}, "pair:p:a b").session_ms, 60'000);
-    EXPECT_EQ(
-        timeouts_of_group(*image, {.max_session_timeout_ms = 50'000}, "a b").session_ms, 50'000
-    );
+    BrokerConfig broker;
+    EXPECT_EQ(group_timeouts(broker, group_configs(*image, "pair:p:a b")).session_ms, 60'000);
+    broker.group_consumer.max_session_timeout_ms = 50'000;
+    EXPECT_EQ(group_timeouts(broker, group_configs(*image, "a b")).session_ms, 50'000);
 }
 
 TEST_F(AppliedSettings, LimitsRefuseClientsButNotTheClustersOwnTopics) {

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/fetch.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "tests/unit/broker/app/broker_fixture.hpp"
+#include "tests/unit/broker/queues/share_member.hpp"
 
 namespace sealane::broker {
 namespace {
@@ -20,6 +21,27 @@ kafka::AlterClientQuotasRequest limit(
 
 Task<ErrorCode> set(RawClient& raw, kafka::AlterClientQuotasRequest request) {
     co_return (co_await raw.call(std::move(request), 1)).entries.at(0).error_code;
+}
+
+TEST_F(BrokerTest, ShareFetchesCountAgainstTheQuotaOfConsumers) {
+    with_broker([this](Broker& broker) -> Task<void> {
+        RawClient raw = co_await client(broker);
+        co_await make_topic(raw, "t");
+        queues::testing::ShareMember member{
+            "m", "t", broker.services().metadata.image()->topic("t")->id
+        };
+        while (is_retriable((co_await raw.call(member.join(), 1)).error_code)) {
+        }
+        EXPECT_EQ(
+            co_await set(raw, limit("client-id", "test", "consumer_byte_rate", 50)),
+            ErrorCode::kNone
+        );
+        EXPECT_EQ((co_await raw.call(member.fetch(0), 2)).throttle_time_ms, 0);
+        (void)co_await raw.call(produce_request("t", batch_bytes(100, world_.wall())), 9);
+        const auto response = co_await raw.call(member.fetch(10'000), 2);
+        EXPECT_EQ(queues::testing::jobs_in(response).size(), 100U);
+        EXPECT_GT(response.throttle_time_ms, 0);
+    });
 }
 
 TEST_F(BrokerTest, ProducersAboveTheirQuotaAreToldAndMuted) {

@@ -47,6 +47,25 @@ TEST(FeatureDecisions, ALevelIsFinalizedWhenEveryBrokerHasIt) {
     EXPECT_EQ(cluster.level(), kNewest);
 }
 
+TEST(FeatureDecisions, AnUpgradedClusterGetsShareGroupsOnlyFromItsOperator) {
+    const auto join_upgraded = [](Features& cluster) {
+        auto request = cluster.start_of(1);
+        request.features.push_back({kName, 0, kNewest});
+        request.features.push_back({std::string(kShareFeature), 0, kShareLevel});
+        cluster.register_broker(request);
+    };
+    Features fresh;
+    join_upgraded(fresh);
+    EXPECT_TRUE(has_share_groups(fresh.image));
+    Features old;
+    old.join(1, kNewest);
+    EXPECT_EQ(old.update("share.version", 1, kUpgrade), ErrorCode::kInvalidUpdateVersion);
+    join_upgraded(old);
+    EXPECT_FALSE(has_share_groups(old.image));
+    EXPECT_EQ(old.update("share.version", 1, kUpgrade), ErrorCode::kNone);
+    EXPECT_TRUE(has_share_groups(old.image));
+}
+
 TEST(FeatureDecisions, AnOperatorsChoiceStays) {
     Features cluster;
     cluster.join(1, 2);
@@ -81,7 +100,7 @@ TEST(FeatureDecisions, LevelsMustBeKnownHereAndToEveryBroker) {
     cluster.join(1, 2);
     EXPECT_EQ(cluster.update(kName, 3, kUpgrade), ErrorCode::kInvalidUpdateVersion);
     EXPECT_EQ(cluster.update(kName, -1, kUpgrade), ErrorCode::kInvalidUpdateVersion);
-    EXPECT_EQ(cluster.update("share.version", 1, kUpgrade), ErrorCode::kInvalidUpdateVersion);
+    EXPECT_EQ(cluster.update("streams.version", 1, kUpgrade), ErrorCode::kInvalidUpdateVersion);
     Features old;
     old.join(1, 1);
     EXPECT_EQ(old.update(kName, 2, kUpgrade), ErrorCode::kInvalidUpdateVersion);

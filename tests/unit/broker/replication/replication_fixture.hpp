@@ -36,6 +36,7 @@ class ReplicationTest : public BrokerCluster {
         }
     }
     std::size_t in_sync(std::size_t seen_from) {
+        if (seen_from == nodes_.size()) return 0;  // leader() has found none
         const auto* partition = serves(seen_from) ? state(seen_from, kTopic) : nullptr;
         return partition == nullptr ? 0 : partition->isr.size();
     }

@@ -7,7 +7,7 @@ sealane_test(topology_pair_test
 sealane_test(topology_pair_clients_test
     SOURCES moved_clients_test.cpp pair_identity_test.cpp pair_listener_test.cpp pair_coordinators_test.cpp synchronous_test.cpp
             automatic_failover_test.cpp handover_test.cpp live_drill_test.cpp administration_test.cpp pair_removal_test.cpp slow_responses_test.cpp
-            leader_change_test.cpp replication_factor_test.cpp
+            leader_change_test.cpp replication_factor_test.cpp share_groups_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery sealane_topology_verify
          sealane_broker_config_file sealane_mirror_config_file sealane_topology_plan sealane_topology_deploy sealane_topology_drill
     TIMEOUT 900)

@@ -72,6 +72,7 @@ class BrokerInMemory : public ::testing::Test {
         context.client_id = "tester";
         context.client_address = "10.0.0.1:1234";
         context.listener = "PLAINTEXT";
+        context.received = world_.now();
         const auto body = kafka::encode(request, version);
         EXPECT_TRUE(body) << (body ? "" : body.error().to_string());
         auto reply = co_await entry->handler(context, *body);

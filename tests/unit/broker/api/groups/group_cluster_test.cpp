@@ -46,6 +46,7 @@ class GroupsOfTwoBrokers : public BrokerInMemory {
             request.rack = std::nullopt;
             request.features.push_back({"transaction.version", 0, 2});
             request.features.push_back({"group.version", 0, 1});
+            request.features.push_back({"share.version", 0, 1});
             Uuid directory;
             directory.bytes[3] = 9;
             request.log_dirs = {directory};

@@ -380,13 +380,14 @@ TEST_F(TransactionApis, ClientsLearnThatEachTransactionMayHaveAnEpoch) {
     request.client_software_name = "test";
     request.client_software_version = "1";
     const auto answer = ask(request, 4);
-    ASSERT_EQ(answer.finalized_features.size(), 3U);
+    ASSERT_EQ(answer.finalized_features.size(), 4U);
     EXPECT_EQ(answer.finalized_features[0].name, "group.version");
     EXPECT_EQ(answer.finalized_features[0].max_version_level, 1);
-    EXPECT_EQ(answer.finalized_features[1].name, "transaction.version");
-    EXPECT_EQ(answer.finalized_features[1].max_version_level, 2);
-    EXPECT_EQ(answer.finalized_features[2].name, "metadata.version");
-    EXPECT_EQ(answer.finalized_features[2].max_version_level, 25);
+    EXPECT_EQ(answer.finalized_features[1].name, "share.version");
+    EXPECT_EQ(answer.finalized_features[2].name, "transaction.version");
+    EXPECT_EQ(answer.finalized_features[2].max_version_level, 2);
+    EXPECT_EQ(answer.finalized_features[3].name, "metadata.version");
+    EXPECT_EQ(answer.finalized_features[3].max_version_level, 25);
     // Version 3 cannot express the features whose levels begin at 0.
     const auto old = ask(request, 3).supported_features;
     ASSERT_EQ(old.size(), 1U);

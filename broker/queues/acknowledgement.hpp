@@ -1,0 +1,34 @@
+#pragma once
+// What a member of a share group says about the records that it holds.
+
+#include "common/base/result.hpp"
+#include "common/kafka/messages/share_fetch.hpp"
+
+#include <span>
+#include <vector>
+
+namespace sealane::broker::queues {
+
+// The numbers are those of the protocol.
+enum class AcknowledgeType : std::int8_t {
+    kGap = 0,
+    kAccept = 1,
+    kRelease = 2,
+    kReject = 3,
+    kRenew = 4
+};
+
+struct Acknowledgement {
+    Offset first;
+    Offset last;
+    AcknowledgeType type = AcknowledgeType::kAccept;
+    friend bool operator==(const Acknowledgement&, const Acknowledgement&) = default;
+};
+
+// Returns ascending ranges that do not overlap. It fails with kInvalidRequest if the batches are
+// not like that, or have a type above `highest`.
+[[nodiscard]] Result<std::vector<Acknowledgement>> read_acknowledgements(
+    std::span<const kafka::AcknowledgementBatch> batches, AcknowledgeType highest
+);
+
+}  // namespace sealane::broker::queues
