@@ -7,6 +7,7 @@
 #include "common/client/group_request.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/offsets.hpp"
+#include "common/kafka/messages/share_groups.hpp"
 
 namespace sealane::client {
 
@@ -37,17 +38,17 @@ using kafka::DescribeGroupsResponse;
 
 // In the form of classic groups: what those who ask want to know is in both.
 DescribeGroupsResponse::DescribedGroup as_classic(
-    const kafka::ConsumerGroupDescribeResponse::DescribedGroup& group
+    const auto& group, std::string_view protocol_type
 ) {
     DescribeGroupsResponse::DescribedGroup shown;
     shown.group_id = group.group_id;
     shown.group_state = group.group_state;
-    shown.protocol_type = "consumer";
+    shown.protocol_type = protocol_type;
     shown.protocol_data = group.assignor_name;
     for (const auto& member : group.members) {
         auto& to = shown.members.emplace_back();
         to.member_id = member.member_id;
-        to.group_instance_id = member.instance_id;
+        if constexpr (requires { member.instance_id; }) to.group_instance_id = member.instance_id;
         to.client_id = member.client_id;
         to.client_host = member.client_host;
         std::vector<TopicPartition> assigned;
@@ -59,13 +60,15 @@ DescribeGroupsResponse::DescribedGroup as_classic(
     return shown;
 }
 
-// A group of the consumer protocol (KIP-848). Nothing: it is none, or the cluster knows none.
-Task<std::optional<DescribeGroupsResponse::DescribedGroup>> describe_consumer_group(
-    ClusterClient& cluster, std::string group, Instant deadline
+// For a group of KIP-848 or a share group. Returns nothing if the group is of another kind, or if
+// the cluster does not serve the request.
+template <class Request>
+Task<std::optional<DescribeGroupsResponse::DescribedGroup>> describe_with(
+    ClusterClient& cluster, std::string group, std::string_view protocol_type, Instant deadline
 ) {
-    kafka::ConsumerGroupDescribeRequest request;
+    Request request;
     request.group_ids.push_back(group);
-    const auto judge = [](const kafka::ConsumerGroupDescribeResponse& answer) {
+    const auto judge = [](const typename Request::Response& answer) {
         return answer.groups.empty() ? ErrorCode::kNone : answer.groups[0].error_code;
     };
     const auto answer = co_await send_to_coordinator(
@@ -73,7 +76,7 @@ Task<std::optional<DescribeGroupsResponse::DescribedGroup>> describe_consumer_gr
     );
     if (!answer || answer->groups.empty() || judge(*answer) != ErrorCode::kNone)
         co_return std::nullopt;
-    co_return as_classic(answer->groups[0]);
+    co_return as_classic(answer->groups[0], protocol_type);
 }
 
 }  // namespace
@@ -98,8 +101,14 @@ Task<Result<kafka::DescribeGroupsResponse::DescribedGroup>> Admin::describe_grou
     const bool unknown = answer.groups[0].error_code == ErrorCode::kGroupIdNotFound ||
                          answer.groups[0].group_state == "Dead";
     if (unknown) {
-        auto consumers = co_await describe_consumer_group(cluster_, group, deadline);
-        if (consumers) co_return *std::move(consumers);
+        auto other = co_await describe_with<kafka::ConsumerGroupDescribeRequest>(
+            cluster_, group, "consumer", deadline
+        );
+        if (!other)
+            other = co_await describe_with<kafka::ShareGroupDescribeRequest>(
+                cluster_, group, "share", deadline
+            );
+        if (other) co_return *std::move(other);
     }
     if (answer.groups[0].error_code != ErrorCode::kNone)
         co_return fail(

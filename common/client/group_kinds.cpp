@@ -93,6 +93,14 @@ GroupTypes types_of_groups(const std::vector<kafka::ListGroupsResponse::ListedGr
     return types;
 }
 
+GroupKind kind_of_described(const kafka::DescribeGroupsResponse::DescribedGroup& group) {
+    return classify_group("", group.protocol_type).kind;
+}
+
+bool is_assigned_partitions(const kafka::DescribeGroupsResponse::DescribedGroup& group) {
+    return group.protocol_type == "consumer" || group.protocol_type == "share";
+}
+
 std::optional<GroupObstacle> obstacle_for_group(
     const std::string& group,
     const GroupType& type,
@@ -166,6 +174,14 @@ Task<std::map<std::string, Result<GroupOffsets>>> fetch_group_offsets(
     co_return found;
 }
 
+Task<Result<GroupOffsets>> fetch_offsets_of(
+    ClusterClient& cluster, std::string group, GroupKind kind, Instant deadline
+) {
+    if (kind == GroupKind::kShare)
+        return fetch_start_offsets(cluster, std::move(group), UnsetStart::kOmit, deadline);
+    return fetch_committed(cluster, std::move(group), std::nullopt, deadline);
+}
+
 Task<Status> set_group_offsets(
     ClusterClient& cluster,
     std::string group,
@@ -184,6 +200,28 @@ Task<Status> set_group_offsets(
     outsider.only_over = std::move(only_over);
     return commit_offsets(
         cluster, std::move(group), std::move(offsets), std::move(outsider), deadline
+    );
+}
+
+Task<Status> delete_start_offsets(
+    ClusterClient& cluster, std::string group, std::vector<std::string> topics, Instant deadline
+) {
+    kafka::DeleteShareGroupOffsetsRequest request{group, {}};
+    for (std::string& topic : topics) request.topics.push_back({std::move(topic)});
+    const auto judge = [](const kafka::DeleteShareGroupOffsetsResponse& response) {
+        for (const auto& topic : response.responses)
+            if (topic.error_code != ErrorCode::kNone) return topic.error_code;
+        return response.error_code;
+    };
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await send_to_coordinator(
+            cluster, {.group = group, .deadline = deadline}, std::move(request), judge
+        )
+    );
+    if (judge(response) == ErrorCode::kNone) co_return Status{};
+    co_return fail(
+        refusal_of(judge(response), response.error_message, "start offsets of share group " + group)
     );
 }
 

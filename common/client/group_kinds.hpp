@@ -27,6 +27,11 @@ using GroupTypes = std::map<std::string, GroupType>;  // by group; an absent one
 [[nodiscard]] GroupTypes types_of_groups(
     const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed
 );
+// These two take what Admin::describe_group() returns.
+[[nodiscard]] GroupKind kind_of_described(const kafka::DescribeGroupsResponse::DescribedGroup& group
+);
+[[nodiscard]] bool is_assigned_partitions(const kafka::DescribeGroupsResponse::DescribedGroup& group
+);
 
 // What keeps the clients of a group from simply continuing at another cluster.
 struct GroupObstacle {
@@ -53,6 +58,10 @@ enum class UnsetStart : std::uint8_t { kOmit, kZero };
     UnsetStart unset,
     Instant deadline
 );
+// The same for one group. It leaves out the start offsets that are not set.
+[[nodiscard]] runtime::Task<Result<GroupOffsets>> fetch_offsets_of(
+    ClusterClient& cluster, std::string group, GroupKind kind, Instant deadline
+);
 
 // Creates an absent group. The cluster refuses a group that has members.
 [[nodiscard]] runtime::Task<Status> set_group_offsets(
@@ -62,6 +71,11 @@ enum class UnsetStart : std::uint8_t { kOmit, kZero };
     GroupOffsets offsets,
     Instant deadline,
     std::shared_ptr<Connection> only_over = nullptr  // as in GroupCall
+);
+
+// A share group loses the start offsets of whole topics, and must have no members.
+[[nodiscard]] runtime::Task<Status> delete_start_offsets(
+    ClusterClient& cluster, std::string group, std::vector<std::string> topics, Instant deadline
 );
 
 }  // namespace sealane::client

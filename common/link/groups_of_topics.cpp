@@ -22,7 +22,7 @@ bool has_members(const kafka::ListGroupsResponse::ListedGroup& group) {
 bool is_assigned(
     const kafka::DescribeGroupsResponse::DescribedGroup& group, const std::set<std::string>& topics
 ) {
-    if (group.protocol_type != "consumer") return false;
+    if (!is_assigned_partitions(group)) return false;
     for (const auto& member : group.members) {
         const auto assigned = decode_assignment(member.member_assignment);
         for (const TopicPartition& partition : assigned.value_or(std::vector<TopicPartition>()))

@@ -193,8 +193,8 @@ Task<Status> set_groups_back(ClusterClient& old_primary, LinkEnds ends, Instant 
     const Duration timeout = deadline - old_primary.world().now();
     const auto commit = [&](std::size_t i) -> Task<Status> {
         const auto& [name, offsets] = commits[i];
-        const Status done = co_await commit_offsets(
-            old_primary, name, offsets, {}, old_primary.world().now() + timeout
+        const Status done = co_await set_group_offsets(
+            old_primary, name, groups.at(name).kind, offsets, old_primary.world().now() + timeout
         );
         co_return done ? done : fail(done.error().in("group " + name));
     };

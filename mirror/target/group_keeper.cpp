@@ -65,6 +65,12 @@ Task<Result<bool>> keeps_local_offsets(HalfContext& context, Instant deadline) {
     co_return true;
 }
 
+client::GroupObstacle one_way_obstacle(const std::string& group, const std::string& target) {
+    const std::string_view why =
+        "because its start offsets can be replicated in only one direction";
+    return {true, concat("share group ", group, " cannot continue at ", target, ", ", why)};
+}
+
 }  // namespace
 
 GroupKeeper::GroupKeeper(LinkBoard& board)
@@ -79,6 +85,7 @@ void GroupKeeper::forget_source() {
     journal_.forget();
     settings_.forget_source();
     types_.clear();
+    both_ways_.clear();
     // A group that was deleted meanwhile is never reported again, so nothing else would end its
     // error. The names stay until the first report, because replicated ACLs depend on them.
     for (auto& [group, status] : status_)
@@ -108,6 +115,8 @@ Status GroupKeeper::on_groups(const Groups& groups) {
         GroupStatus& status = status_[group.name];
         status.group = group.name;
         status.target_group = target_group(group.name);
+        both_ways_.erase(group.name);
+        if (group.both_ways && !group.start_offsets.empty()) both_ways_.insert(group.name);
         if (group.type.empty()) {
             types_.erase(group.name);
             status.obstacle.clear();
@@ -202,6 +211,7 @@ Task<void> GroupKeeper::follow() {
         if (at_source_.contains(group)) return false;
         board_.context.cluster.forget_coordinator(group);
         types_.erase(entry.first);
+        both_ways_.erase(entry.first);
         budget_.release(entry.first);
         return true;
     });
@@ -243,12 +253,15 @@ Task<void> GroupKeeper::find_obstacles() {
     if (types_.empty()) co_return;
     client::Admin admin(board_.context.cluster);
     const auto served = co_await admin.api_versions(std::nullopt, board_.world().now() + kPatience);
-    if (!served) co_return;
+    const std::string& target = board_.context.half.cluster;
     for (const auto& [group, type] : types_) {
         const auto status = status_.find(group);
-        if (status == status_.end()) continue;
-        auto obstacle =
-            client::obstacle_for_group(group, type, board_.context.half.cluster, *served);
+        // A start offset has no place for the origin that keeps a commit from travelling back.
+        const bool would_return =
+            type.kind == client::GroupKind::kShare && (is_sibling() || both_ways_.contains(group));
+        if (status == status_.end() || (!served && !would_return)) continue;
+        auto obstacle = would_return ? one_way_obstacle(group, target)
+                                     : client::obstacle_for_group(group, type, target, *served);
         if (!reads_copies(group)) obstacle.reset();
         status->second.obstacle = obstacle ? obstacle->text : "";
         status->second.loses_position = obstacle && obstacle->loses_position;

@@ -116,6 +116,7 @@ class GroupKeeper {
     std::set<std::string> compacted_;      // those of them that the source compacts
     std::set<std::string> merged_topics_;  // those with records of several sites
     client::GroupTypes types_;
+    std::set<std::string> both_ways_;  // the share groups that a reverse link replicates too
     bool has_new_type_ = false;
     bool awaits_report_ = false;  // the first one of a session
     EarlierRecords earlier_{board_.context.cluster};

@@ -78,7 +78,8 @@ def test_every_topic_and_group_setting_is_applied_or_reported(stage, defaults, a
     described = json.loads(sealane("group", "config", "g", "--all", "--json"))["settings"]
     assert {one["name"]: one["value"] for one in described} == defaults["group"]
     output = sealane("group", "config", "g", *(f"{key}={value}" for key, value in defaults["group"].items()))
-    assert set(defaults["group"]) - reported(output) == {"consumer.heartbeat.interval.ms", "consumer.session.timeout.ms"}
+    of_share_groups = {key for key in defaults["group"] if key.startswith("share.")} - {"share.assignment.interval.ms"}
+    assert set(defaults["group"]) - reported(output) == {"consumer.heartbeat.interval.ms", "consumer.session.timeout.ms"} | of_share_groups
     assert re.search(r"consumer.session.timeout.ms +group +45000", sealane("group", "config", "g"))
     assert "group.consumer.max.session.timeout.ms" in sealane("group", "config", "g", "consumer.session.timeout.ms=2m")
     assert "did you mean" in sealane("group", "config", "g", "--unset=consumer.sesion.timeout.ms")
@@ -90,8 +91,7 @@ def test_a_quota_may_be_a_fraction(workspace, address):
 
 
 @pytest.mark.long
-def test_share_and_streams_groups_are_refused(stage, address):
+def test_streams_groups_are_refused(stage, address):
     jars = maven("java4", *JAVA4_SOURCES) / "jars" / "*"
-    output = run(*kafka_jars.java("-cp", jars, CLIENTS / "java4" / "OtherGroups.java", address, stage.work / "state"))
-    assert "does not support the share group protocol" in output
+    output = run(*kafka_jars.java("-cp", jars, CLIENTS / "java4" / "StreamsGroup.java", address, stage.work / "state"))
     assert "does not support the STREAMS group protocol" in output

@@ -11,17 +11,11 @@ from harness.kafka_jars import SHARE_GROUPS, set_up_broker
 from harness.waiting import wait_for
 from support.estate import Estate
 from support.kafka_sites import OTHER, SECONDS, KafkaSites
-from support.share_relay import ShareRelay
+from support.share_relay import ShareRelay, switch_off_share_groups
+from support.share_workers import configure, start_offsets
 
 LINK = {"from": "east", "to": "west", "kind": "replica", "topics": ["orders*", "drill.*"], "groups": ["*"]}
 JOBS, WORKERS, ISOLATION, SET_ON_GROUP = "shop.jobs", "shop.workers", {"share.isolation.level": "read_committed"}, 8
-
-
-def configure(address, group, key, value):
-    operation = admin.AlterConfigOpType.SET if value else admin.AlterConfigOpType.DELETE
-    resource = admin.ConfigResource("group", group, incremental_configs=[admin.ConfigEntry(key, value, incremental_operation=operation)])
-    client = admin.AdminClient({"bootstrap.servers": address})
-    client.incremental_alter_configs([resource])[resource].result()
 
 
 def wait_settings(address, group, wanted):
@@ -103,8 +97,12 @@ def test_a_restore_sets_start_offsets_and_settings_or_names_the_group(workspace)
     assert (code, "group novel cannot" in output, "workers cannot" in output) == (3, True, False), output
     wait_next_job(west, "workers", 40)
     wait_settings(west.broker, "workers", {"share.auto.offset.reset": "earliest"})
-    code, output = workspace.sealane("backup", "restore", str(workspace.path("backups/vault")), f"--key-file={workspace.path('vault.key')}",
-                                     "--yes", "-b", workspace.broker("sealane").start().address())
+    restore = "backup", "restore", str(workspace.path("backups/vault")), f"--key-file={workspace.path('vault.key')}", "--yes", "-b"
+    with_groups, without = (workspace.broker(name).start().address() for name in ("with", "without"))
+    assert "workers cannot" not in workspace.sealane(*restore, with_groups)[1]
+    assert start_offsets(workspace, with_groups, "workers") == {0: 40}
+    switch_off_share_groups(without)
+    code, output = workspace.sealane(*restore, without)
     assert (code, "share group workers cannot" in output) == (3, True), output
 
 

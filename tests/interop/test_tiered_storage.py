@@ -13,6 +13,7 @@ from harness.cluster import Cluster
 from harness.s3 import set_up_server
 from harness.tier import EARLIEST, EARLIEST_LOCAL, LATEST, LATEST_TIERED, TierBucket, leaders_offsets, local_bytes, wait_only_in_tier
 from harness.waiting import wait_for
+from support import share_workers
 
 TOPIC = "history"
 INTERVAL_MS = 100
@@ -142,6 +143,15 @@ def test_history_is_read_whole_from_the_bucket_and_after_a_restart(cluster, buck
     writer.write(50)
     assert_history(cluster, writer.written)
     assert not cluster.errors()
+
+
+def test_a_share_group_works_through_the_history_in_the_bucket(cluster):
+    cluster.create_topic(TOPIC, 2, TIERED.items(), replicas=3)
+    writer = Writer(cluster, partitions=2)
+    writer.write(1500)
+    wait_only_in_tier(cluster, TOPIC)
+    share_workers.configure(cluster.bootstrap, share_workers.GROUP, "share.auto.offset.reset", "earliest")
+    assert_same([sorted(share_workers.work_off(cluster.bootstrap, TOPIC, 3000))], [sorted(writer.written[0] + writer.written[1])])
 
 
 def test_aborted_records_stay_hidden_in_the_bucket_and_where_the_tiers_meet(cluster):

@@ -4,6 +4,21 @@
 
 namespace sealane::topology {
 
+runtime::Task<OffsetsByGroup> read_group_offsets(
+    client::ClusterClient& cluster,
+    std::vector<std::string> names,
+    const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed,
+    Instant deadline
+) {
+    return client::fetch_group_offsets(
+        cluster,
+        std::move(names),
+        client::types_of_groups(listed),
+        client::UnsetStart::kOmit,
+        deadline
+    );
+}
+
 runtime::Task<PartitionLags> read_partition_lags(
     client::ClusterClient& cluster, const OffsetsByGroup& groups, Instant deadline
 ) {

@@ -2,12 +2,20 @@
 // The consumer lag of groups, for commands and the console.
 
 #include "common/client/consumer_lag.hpp"
-#include "common/client/groups_committed.hpp"
+#include "common/client/group_kinds.hpp"
 
 namespace sealane::topology {
 
 using PartitionLags = std::map<TopicPartition, Result<client::PartitionLag>>;
 using OffsetsByGroup = std::map<std::string, Result<client::GroupOffsets>>;
+
+// The committed offsets of those groups, or the start offsets of the share groups among them.
+[[nodiscard]] runtime::Task<OffsetsByGroup> read_group_offsets(
+    client::ClusterClient& cluster,
+    std::vector<std::string> names,
+    const std::vector<kafka::ListGroupsResponse::ListedGroup>& listed,
+    Instant deadline
+);
 
 [[nodiscard]] runtime::Task<PartitionLags> read_partition_lags(
     client::ClusterClient& cluster, const OffsetsByGroup& groups, Instant deadline

@@ -44,7 +44,7 @@ json::array member_rows(
             {"partitions", nullptr}
         };
         const auto assigned = client::decode_assignment(member.member_assignment);
-        if (assigned && group.protocol_type == "consumer") {
+        if (assigned && client::is_assigned_partitions(group)) {
             row["partitions"] = assigned->size();
             for (const TopicPartition& partition : *assigned) owners[partition] = member.client_id;
         }
@@ -75,7 +75,7 @@ Task<Result<json::object>> answer_groups(ConsoleState& state, telemetry::HttpReq
     const std::string match = request.parameter("match");
     for (const auto& group : listed)
         if (group.group_id.contains(match)) names.push_back(group.group_id);
-    OffsetsByGroup committed = co_await client::fetch_all_committed(*cluster, names, deadline);
+    OffsetsByGroup committed = co_await read_group_offsets(*cluster, names, listed, deadline);
     if (const std::string topic = request.parameter("topic"); !topic.empty())
         narrow_to_topic(committed, topic);
     const PartitionLags ends = co_await read_partition_lags(*cluster, committed, deadline);
@@ -107,8 +107,12 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
     const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*cluster);
     SEALANE_CO_TRY(const auto group, co_await admin.describe_group(name, deadline));
-    const OffsetsByGroup committed =
-        co_await client::fetch_all_committed(*cluster, {name}, deadline);
+    const OffsetsByGroup committed{
+        {name,
+         co_await client::fetch_offsets_of(
+             *cluster, name, client::kind_of_described(group), deadline
+         )}
+    };
     const auto& offsets = committed.at(name);
     if (!offsets) co_return fail(offsets.error());
     const PartitionLags ends = co_await read_partition_lags(*cluster, committed, deadline);

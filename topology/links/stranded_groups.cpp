@@ -49,10 +49,15 @@ Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
         co_await groups_of_topics(old_primary, std::move(topics), note_hidden, deadline)
     );
     std::set<std::string> names;
-    for (const auto& [name, group] : groups)
+    client::GroupTypes types;
+    for (const auto& [name, group] : groups) {
         if (!group.has_members) names.insert(name_at_new(name));
+        types[name_at_new(name)].kind = group.kind;
+    }
     const std::vector<std::string> empty(names.begin(), names.end());
-    const auto at_new = co_await client::fetch_all_committed(new_primary, empty, deadline);
+    const auto at_new = co_await client::fetch_group_offsets(
+        new_primary, empty, types, client::UnsetStart::kOmit, deadline
+    );
     for (const auto& [name, group] : groups) {
         const std::string there = name_at_new(name);
         if (group.has_members || (at_new.at(there) && is_further(group.offsets, *at_new.at(there))))

@@ -1,4 +1,4 @@
-"""A relay that adds the start offsets of share groups, and groups of other types, to a broker that stands in for Apache Kafka."""
+"""A relay that adds the start offsets of share groups, and groups of other types, to a stand-in for Apache Kafka at share.version 0."""
 import contextlib
 import io
 import socket
@@ -6,7 +6,9 @@ import socketserver
 import struct
 import threading
 
-LIST_GROUPS, API_VERSIONS, DESCRIBE_OFFSETS, ALTER_OFFSETS = 16, 18, 90, 91
+from harness.wire import Wire
+
+LIST_GROUPS, API_VERSIONS, UPDATE_FEATURES, DESCRIBE_OFFSETS, ALTER_OFFSETS = 16, 18, 57, 90, 91
 NO_ERROR = b"\0\0\0"  # the code, and a null message
 
 
@@ -21,6 +23,14 @@ def array(items):
 def extended(frame, at, items):
     """Adds items to the compact array that begins at that byte."""
     return frame[:at] + bytes([frame[at] + len(items)]) + array(items)[1:] + frame[at + 1:]
+
+
+def switch_off_share_groups(broker):
+    """Lowers share.version to 0 with UpdateFeatures 0, so that the broker offers none of their APIs."""
+    updates = array([compact("share.version") + struct.pack(">h?", 0, True)])
+    with Wire(broker, timeout=30) as wire:
+        response = wire.request(UPDATE_FEATURES, 0, b"\0" + struct.pack(">i", 30_000) + updates + b"\0")
+    assert response.endswith(NO_ERROR + b"\0\0"), response
 
 
 def read_text(body):
@@ -42,6 +52,7 @@ class ShareRelay(socketserver.ThreadingTCPServer):
 
     def __init__(self, broker):
         super().__init__(("127.0.0.1", 0), None)
+        switch_off_share_groups(broker)
         self.broker, self.starts, self.types = broker, {}, {}
         self.access = {"bootstrap": broker, "address_map": {broker: f"127.0.0.1:{self.server_address[1]}"}}
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()

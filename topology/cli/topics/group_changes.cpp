@@ -2,6 +2,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/text_file.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -21,19 +22,35 @@ namespace {
 
 using runtime::Task;
 
-// Members would commit where they are and undo what is set.
-Task<Status> check_empty(ClusterSession& session, const std::string& group) {
+struct FoundGroup {
+    client::GroupKind kind = client::GroupKind::kConsumer;
+    std::size_t members = 0;
+    client::GroupOffsets offsets = {};
+};
+
+// An absent group counts as an empty consumer group.
+Task<Result<FoundGroup>> find_group(ClusterSession& session, std::string group) {
     client::Admin admin(session.cluster);
-    const auto found = co_await admin.describe_group(group, session.deadline);
-    if (!found && found.error().code() != ErrorCode::kGroupIdNotFound)
-        co_return fail(found.error());
-    if (found && !found->members.empty())
-        co_return fail(
-            ErrorCode::kNonEmptyGroup,
-            "group " + printable(group) + " has " + std::to_string(found->members.size()) +
-                " member(s), which would keep their current positions: stop them first"
-        );
-    co_return Status{};
+    const auto described = co_await admin.describe_group(group, session.deadline);
+    if (!described && described.error().code() != ErrorCode::kGroupIdNotFound)
+        co_return fail(described.error());
+    FoundGroup found;
+    if (described) found = {client::kind_of_described(*described), described->members.size()};
+    SEALANE_CO_TRY(
+        found.offsets,
+        co_await client::fetch_offsets_of(session.cluster, group, found.kind, session.deadline)
+    );
+    co_return found;
+}
+
+// Members would commit where they are and undo what is set.
+Status check_empty(const std::string& group, const FoundGroup& found) {
+    if (found.members == 0) return {};
+    return fail(
+        ErrorCode::kNonEmptyGroup,
+        "group " + printable(group) + " has " + std::to_string(found.members) +
+            " member(s), which would keep their current positions: stop them first"
+    );
 }
 
 // What the group has read, or the topics that were named: of a new group, all partitions.
@@ -188,12 +205,9 @@ Result<PartitionOffsets> chosen_offsets(
 }
 
 Task<Result<PartitionOffsets>> offsets_to_copy(ClusterSession& session, std::string group) {
-    SEALANE_CO_TRY(
-        const auto committed,
-        co_await client::fetch_committed(session.cluster, group, std::nullopt, session.deadline)
-    );
+    SEALANE_CO_TRY(const FoundGroup found, co_await find_group(session, group));
     PartitionOffsets all;
-    for (const auto& [id, offset] : committed) all.emplace(id, offset.offset);
+    for (const auto& [id, offset] : found.offsets) all.emplace(id, offset.offset);
     co_return chosen_offsets(session.context.invocation, all, "group " + printable(group));
 }
 
@@ -260,13 +274,10 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& group = invocation.arguments.front();
     SEALANE_CO_TRY(const ResetTarget wanted, reset_target(session.context));
-    SEALANE_CO_CHECK(co_await check_empty(session, group));
-    SEALANE_CO_TRY(
-        const auto committed,
-        co_await client::fetch_committed(session.cluster, group, std::nullopt, session.deadline)
-    );
+    SEALANE_CO_TRY(const FoundGroup found, co_await find_group(session, group));
+    SEALANE_CO_CHECK(check_empty(group, found));
     PartitionOffsets now;
-    for (const auto& [partition, offset] : committed) now.emplace(partition, offset.offset);
+    for (const auto& [partition, offset] : found.offsets) now.emplace(partition, offset.offset);
     SEALANE_CO_TRY(
         const PartitionOffsets then, co_await offsets_after_reset(session, group, now, wanted)
     );
@@ -278,7 +289,9 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     std::map<TopicPartition, client::CommittedOffset> offsets;
     for (const auto& [partition, offset] : then) offsets[partition].offset = offset;
     SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
-    SEALANE_CO_CHECK(co_await client::commit_offsets(session.cluster, group, offsets, {}, limit));
+    SEALANE_CO_CHECK(
+        co_await client::set_group_offsets(session.cluster, group, found.kind, offsets, limit)
+    );
     note("group " + printable(group) + " in " + session.name + " is set");
     if (invocation.json())
         print_json(boost::json::object{
@@ -292,13 +305,16 @@ Task<Result<ExitCode>> delete_offsets(ClusterSession& session) {
     const std::string& group = invocation.arguments.front();
     const std::vector<std::string> topics = invocation.list("topic");
     if (topics.empty()) co_return fail(ErrorCode::kBadConfig, "name the topics with --topic=TOPIC");
-    SEALANE_CO_TRY(
-        const auto committed,
-        co_await client::fetch_committed(session.cluster, group, std::nullopt, session.deadline)
-    );
+    SEALANE_CO_TRY(const FoundGroup found, co_await find_group(session, group));
+    const bool is_share_group = found.kind == client::GroupKind::kShare;
+    if (is_share_group && invocation.has("partition"))
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "a share group loses the offsets of whole topics, so leave out --partition"
+        );
     std::vector<TopicPartition> chosen;
     Table table({"TOPIC", "PARTITION", "COMMITTED"});
-    for (const auto& [id, offset] : committed) {
+    for (const auto& [id, offset] : found.offsets) {
         if (std::ranges::count(topics, id.topic) == 0 ||
             !is_chosen_partition(invocation, id.partition))
             continue;
@@ -319,7 +335,10 @@ Task<Result<ExitCode>> delete_offsets(ClusterSession& session) {
         co_return *no;
     SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
     client::Admin admin(session.cluster);
-    SEALANE_CO_CHECK(co_await admin.delete_group_offsets(group, chosen, limit));
+    SEALANE_CO_CHECK(co_await (
+        is_share_group ? client::delete_start_offsets(session.cluster, group, topics, limit)
+                       : admin.delete_group_offsets(group, chosen, limit)
+    ));
     note(
         count_text(std::ssize(chosen)) + " offset(s) of group " + printable(group) +
         " deleted in " + session.name

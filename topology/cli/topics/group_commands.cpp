@@ -45,7 +45,7 @@ Task<Result<ExitCode>> show_groups(ClusterSession& session) {
                               ? session.deadline
                               : session.context.world.now() + kGroupLagTimeout;
     const OffsetsByGroup committed =
-        co_await client::fetch_all_committed(session.cluster, names, limit);
+        co_await read_group_offsets(session.cluster, names, groups, limit);
     const PartitionLags ends = co_await read_partition_lags(session.cluster, committed, limit);
     Table table({"GROUP", "STATE", "PROTOCOL", "LAG"});
     boost::json::array rows;
@@ -82,6 +82,8 @@ struct GroupDetails {
     kafka::DescribeGroupsResponse::DescribedGroup group;
     // Those that are assigned to a member, or have a committed offset.
     std::map<TopicPartition, GroupPartition> partitions;
+    std::vector<std::int64_t>
+        assigned;  // for each member; those of a share group have partitions in common
 };
 
 Task<Result<GroupDetails>> read_group_details(ClusterSession& session, std::string name) {
@@ -90,18 +92,22 @@ Task<Result<GroupDetails>> read_group_details(ClusterSession& session, std::stri
     SEALANE_CO_TRY(details.group, co_await admin.describe_group(name, session.deadline));
     SEALANE_CO_TRY(
         const auto committed,
-        co_await client::fetch_committed(session.cluster, name, std::nullopt, session.deadline)
+        co_await client::fetch_offsets_of(
+            session.cluster, name, client::kind_of_described(details.group), session.deadline
+        )
     );
     client::CommittedOffsets asked;
     for (const auto& [partition, offset] : committed) {
         details.partitions[partition].committed = offset.offset;
         asked[partition] = {offset.offset};
     }
+    details.assigned.resize(details.group.members.size());
     for (std::size_t i = 0; i < details.group.members.size(); ++i) {
         const auto assigned = client::decode_assignment(details.group.members[i].member_assignment);
-        if (!assigned || details.group.protocol_type != "consumer") continue;
+        if (!assigned || !client::is_assigned_partitions(details.group)) continue;
         for (const TopicPartition& partition : *assigned) {
             details.partitions[partition].member = i;
+            ++details.assigned[i];
             asked.try_emplace(partition);
         }
     }
@@ -115,7 +121,6 @@ std::string group_tables(const GroupDetails& details) {
     std::vector<std::string> columns{"TOPIC", "PARTITION", "COMMITTED", "END", "LAG"};
     if (!members.empty()) columns.insert(columns.end(), {"HOST", "MEMBER"});
     Table offsets(columns);
-    std::vector<std::int64_t> owned(members.size());
     for (const auto& [id, partition] : details.partitions) {
         const auto& [committed, member, end] = partition;
         std::vector<std::string> cells{
@@ -125,10 +130,8 @@ std::string group_tables(const GroupDetails& details) {
             end ? count_text(end->end.value) : end.error().to_string(),
             end && committed ? count_text(end->records.at(*committed)) : "-"
         };
-        if (member) {
+        if (member)
             cells.insert(cells.end(), {members[*member].client_host, members[*member].member_id});
-            ++owned[*member];
-        }
         cells.resize(columns.size(), "-");
         offsets.row(std::move(cells));
     }
@@ -139,7 +142,7 @@ std::string group_tables(const GroupDetails& details) {
             {members[i].member_id,
              members[i].client_id,
              members[i].client_host,
-             count_text(owned[i])}
+             count_text(details.assigned[i])}
         );
     return offsets.text() + "\n" + owners.text();
 }

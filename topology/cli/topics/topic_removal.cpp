@@ -92,7 +92,7 @@ Task<std::string> unread_records_text(ClusterSession& session, std::set<std::str
     std::vector<std::string> names;
     for (const auto& group : *groups) names.push_back(group.group_id);
     OffsetsByGroup committed =
-        co_await client::fetch_all_committed(session.cluster, names, deadline);
+        co_await read_group_offsets(session.cluster, names, *groups, deadline);
     const auto is_kept = [&topics](const auto& entry) {
         return !topics.contains(entry.first.topic);
     };

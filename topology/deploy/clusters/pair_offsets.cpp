@@ -1,6 +1,7 @@
 #include "topology/deploy/clusters/pair_offsets.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 
 namespace sealane::topology {
@@ -10,14 +11,14 @@ using runtime::Task;
 
 // Returns what the operator should know about the group, or an empty text.
 Task<Result<std::string>> copy_group_offsets(
-    client::ClusterClient& cluster, std::string from, std::string to, Instant deadline
+    client::ClusterClient& cluster,
+    std::string from,
+    std::string to,
+    client::GroupKind kind,
+    Instant deadline
 ) {
-    SEALANE_CO_TRY(
-        auto offsets, co_await client::fetch_committed(cluster, from, std::nullopt, deadline)
-    );
-    SEALANE_CO_TRY(
-        const auto own, co_await client::fetch_committed(cluster, to, std::nullopt, deadline)
-    );
+    SEALANE_CO_TRY(auto offsets, co_await client::fetch_offsets_of(cluster, from, kind, deadline));
+    SEALANE_CO_TRY(const auto own, co_await client::fetch_offsets_of(cluster, to, kind, deadline));
     std::string ahead;
     for (const auto& [partition, committed] : own) {
         const auto found = offsets.find(partition);
@@ -29,8 +30,9 @@ Task<Result<std::string>> copy_group_offsets(
     }
     if (offsets.empty()) co_return ahead;
     const Status done =
-        co_await client::commit_offsets(cluster, to, std::move(offsets), {}, deadline);
-    if (!done && done.error().code() == ErrorCode::kUnknownMemberId)
+        co_await client::set_group_offsets(cluster, to, kind, std::move(offsets), deadline);
+    if (!done && (done.error().code() == ErrorCode::kUnknownMemberId ||
+                  done.error().code() == ErrorCode::kNonEmptyGroup))
         co_return "keeps its own offsets, because it has members on the ordinary listeners";
     SEALANE_CO_CHECK(done);
     co_return "continues from the pair's offsets" + (ahead.empty() ? "" : ", but " + ahead);
@@ -47,7 +49,9 @@ Task<Status> copy_pair_offsets(
         const auto key = config::PairKey::parse(group.group_id);
         if (!key || key->pair != pair) continue;
         const std::string name(key->key);
-        const auto outcome = co_await copy_group_offsets(cluster, group.group_id, name, deadline);
+        const client::GroupKind kind = client::classify_group(group.group_type).kind;
+        const auto outcome =
+            co_await copy_group_offsets(cluster, group.group_id, name, kind, deadline);
         if (!outcome) co_return fail(outcome.error().in("copying the offsets of group " + name));
         if (!outcome->empty()) progress.done("group " + name + " " + *outcome);
     }
