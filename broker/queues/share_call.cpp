@@ -230,15 +230,20 @@ Task<void> ShareCall::fetch() {
 
 Task<void> ShareCall::acquire_on(runtime::ShardId shard) {
     for (Part& part : parts_on(shard, parts_)) {
-        if (demand_.records <= 0) co_return;
+        if (demand_.records <= 0 || (demand_.has_records && demand_.bytes == 0)) co_return;
         if (!part.needs_visit()) continue;
         auto partition = find_led(part);
         if (!partition) {
             part.fetched = fail(partition.error());
             continue;
         }
+        auto share = state_.partitions.at(shard).open(group_, *partition, settings_);
+        if (!share) {
+            part.fetched = fail(share.error());
+            continue;
+        }
         part.partition = *std::move(partition);
-        part.share = state_.partitions.at(shard).open(group_, part.partition, settings_);
+        part.share = *std::move(share);
         part.log_changes = part.partition->visible_changes().changes();
         part.openings = part.share->openings().changes();
         part.acquired = {};

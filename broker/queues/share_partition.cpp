@@ -50,13 +50,20 @@ SharePartition::SharePartition(
     : shard_(shard),
       group_(std::move(group)),
       partition_(std::move(partition)),
-      settings_(settings) {}
+      settings_(settings) {
+    ++shard_.unloaded;
+}
 
 Task<void> SharePartition::run() {
     Status status = co_await load();
-    if (status) status = co_await serve();
+    const bool is_loaded = status.has_value();
+    if (is_loaded) {
+        --shard_.unloaded;
+        status = co_await serve();
+    }
     close(status.error());
     if (!is_outdated()) (void)co_await services_.tasks.sleep(kRefusalLasts);
+    if (!is_loaded) --shard_.unloaded;
 }
 
 void SharePartition::close(Error cause) {

@@ -31,6 +31,7 @@ class SharePartition {
         Services& services;
         StateChannel channel;
         WindowTally tally;
+        std::size_t unloaded = 0;  // those that are loading, or were refused
     };
     SharePartition(
         Shard& shard, GroupName group, PartitionPtr partition, const ShareSettings& settings

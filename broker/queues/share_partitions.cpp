@@ -2,7 +2,12 @@
 
 namespace sealane::broker::queues {
 
-SharePartitionPtr SharePartitions::open(
+namespace {
+// Each has a claim in the queue that also takes the acknowledgements, even if its group is unknown.
+constexpr std::size_t kMostUnloadedShares = 4096;
+}  // namespace
+
+Result<SharePartitionPtr> SharePartitions::open(
     const GroupName& group, const PartitionPtr& partition, const ShareSettings& settings
 ) {
     SEALANE_ASSERT(partition->leads());
@@ -10,6 +15,10 @@ SharePartitionPtr SharePartitions::open(
     if (SharePartitionPtr known = find(key.first, key.second);
         known != nullptr && !known->is_outdated())
         return known;
+    if (shard_.unloaded >= kMostUnloadedShares)
+        return fail(
+            ErrorCode::kKafkaStorageError, "The broker is loading too many share partitions."
+        );
     auto fresh = std::make_shared<SharePartition>(shard_, group, partition, settings);
     all_[key] = fresh;
     shard_.services.tasks.spawn_on(partition->owner(), [this, key, fresh] {

@@ -12,8 +12,9 @@ class SharePartitions {
  public:
     explicit SharePartitions(Services& services) : shard_(services) {}
 
-    // This node must lead the partition. It begins to load if it is new.
-    [[nodiscard]] SharePartitionPtr open(
+    // This node must lead the partition. It begins to load if it is new. That fails retriably while
+    // too many are loading.
+    [[nodiscard]] Result<SharePartitionPtr> open(
         const GroupName& group, const PartitionPtr& partition, const ShareSettings& settings
     );
     // Returns null if it is not open.

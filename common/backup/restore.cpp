@@ -415,11 +415,13 @@ class Restoration {
     }
 
     Task<Result<bool>> has_offsets(
-        std::string group, std::map<TopicPartition, client::CommittedOffset> offsets
+        std::string group,
+        client::GroupKind kind,
+        std::map<TopicPartition, client::CommittedOffset> offsets
     ) {
         SEALANE_CO_TRY(
             const auto committed,
-            co_await client::fetch_committed(target_, std::move(group), std::nullopt, soon())
+            co_await client::fetch_offsets_of(target_, std::move(group), kind, soon())
         );
         co_return std::ranges::all_of(offsets, [&committed](const auto& wanted) {
             const auto found = committed.find(wanted.first);
@@ -452,8 +454,9 @@ class Restoration {
                 offsets[partition->first] = {offset, kNoLeaderEpoch, saved.metadata};
                 listed += concat(" ", partition->first.to_string(), "=", offset.value);
             }
+            const client::GroupKind kind = client::classify_group(group.type).kind;
             if (is_promoted) {
-                const auto same = co_await has_offsets(group.name, offsets);
+                const auto same = co_await has_offsets(group.name, kind, offsets);
                 if (!same) all = fail(same.error());
                 if (same && !*same)
                     refused_.push_back(concat(
@@ -465,7 +468,6 @@ class Restoration {
                     ));
                 co_return;
             }
-            const client::GroupKind kind = client::classify_group(group.type).kind;
             const Status done =
                 co_await client::set_group_offsets(target_, group.name, kind, offsets, soon());
             if (done) co_return;

@@ -42,11 +42,19 @@ std::optional<config::PairKey> pair_group(
 // that the cluster's group of that name has kept from before the applications moved to the pair.
 void merge_pair_group(
     std::map<std::string, Result<client::GroupOffsets>>& committed,
+    client::GroupTypes& types,
     const std::string& listed_name,
     const std::string& name
 ) {
     const auto of_pair = committed.extract(listed_name);
     if (of_pair.empty()) return;
+    const auto is_share = [&types](const std::string& group) {
+        return types.contains(group) && types.at(group).kind == client::GroupKind::kShare;
+    };
+    // Commits and start offsets do not mix.
+    if (is_share(listed_name) != is_share(name)) committed.erase(name);
+    types.erase(name);
+    if (const auto type = types.extract(listed_name)) types[name] = type.mapped();
     Result<client::GroupOffsets>& merged = committed[name];
     if (!of_pair.mapped()) merged = of_pair.mapped();
     if (!merged) return;
@@ -445,7 +453,7 @@ Task<Status> SourceSession::tell_groups() {
         context_.world.now() + kPatience
     );
     for (const auto& [listed_name, name] : of_pairs) {
-        merge_pair_group(committed, listed_name, name);
+        merge_pair_group(committed, group_types_, listed_name, name);
         context_.cluster.forget_coordinator(listed_name);  // no later round knows this name
     }
     co_return co_await report_offsets(committed, with_members);

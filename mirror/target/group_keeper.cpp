@@ -238,7 +238,11 @@ Task<void> GroupKeeper::follow() {
 }
 
 client::GroupKind GroupKeeper::kind_of(const std::string& group) const {
-    const auto found = types_.find(group);
+    // add_groups_of_pair() adds a group once more, under the name that the target's pair has for
+    // it.
+    const auto of_pair = config::PairKey::parse(group);
+    const auto found =
+        types_.find(of_pair && !types_.contains(group) ? std::string(of_pair->key) : group);
     return found == types_.end() ? client::GroupKind::kConsumer : found->second.kind;
 }
 
@@ -455,7 +459,7 @@ Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
     client::GroupTypes types;
     for (const auto& [target, group] : by_target) {
         asked.push_back(target);
-        if (types_.contains(group)) types.emplace(target, types_.at(group));
+        types.emplace(target, client::GroupType{kind_of(group)});
     }
     const auto committed = co_await client::fetch_group_offsets(
         board_.context.cluster,

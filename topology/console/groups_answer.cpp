@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/consumer_lag.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
 #include "common/client/groups_committed.hpp"
 #include "common/config/pair_logs.hpp"
@@ -60,6 +61,24 @@ json::array worst(std::string_view by, json::array rows, std::size_t most) {
         return value.is_int64() ? -value.as_int64() : 1;
     };
     return first_by(key, std::move(rows), most);
+}
+
+// `copies` has the target's name for each of `names`.
+Task<std::pair<OffsetsByGroup, OffsetsByGroup>> read_both_sides(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    std::vector<kafka::ListGroupsResponse::ListedGroup> listed,
+    std::vector<std::string> names,
+    std::vector<std::string> copies,
+    Instant deadline
+) {
+    client::GroupTypes types = client::types_of_groups(listed);
+    for (std::size_t i = 0; i < names.size(); ++i)
+        if (types.contains(names[i])) types[copies[i]] = types.at(names[i]);
+    const auto unset = client::UnsetStart::kOmit;
+    auto here = co_await client::fetch_group_offsets(source, names, types, unset, deadline);
+    auto there = co_await client::fetch_group_offsets(target, copies, types, unset, deadline);
+    co_return std::pair(std::move(here), std::move(there));
 }
 
 }  // namespace
@@ -167,8 +186,8 @@ Task<Result<json::object>> answer_link_groups(ConsoleState& state, telemetry::Ht
             copies.push_back(link->group_prefix + plain);
         }
     }
-    const OffsetsByGroup here = co_await client::fetch_all_committed(*source, names, deadline);
-    const OffsetsByGroup there = co_await client::fetch_all_committed(*target, copies, deadline);
+    const auto [here, there] =
+        co_await read_both_sides(*source, *target, listed, names, copies, deadline);
     const bool same_offsets = link->kind == LinkKind::kReplica;
     json::array rows;
     for (std::size_t i = 0; i < names.size(); ++i) {

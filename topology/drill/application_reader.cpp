@@ -3,6 +3,7 @@
 #include "common/client/access_rights.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/admin_cluster.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/client/groups_committed.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/link/kafka_fence.hpp"
@@ -49,7 +50,9 @@ Task<Status> read_primary_groups(
         group.is_connect_cluster = one.protocol_type == "connect";
         names.push_back(one.group_id);
     }
-    const auto committed = co_await client::fetch_all_committed(*primary, names, deadline);
+    const auto committed = co_await client::fetch_group_offsets(
+        *primary, names, client::types_of_groups(listed), client::UnsetStart::kZero, deadline
+    );
     for (const auto& [name, offsets] : committed) {
         if (!offsets) co_return fail(offsets.error().in("group " + name));
         for (const auto& [partition, offset] : *offsets)

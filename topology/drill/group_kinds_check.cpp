@@ -1,6 +1,7 @@
 #include "topology/drill/group_kinds_check.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/config/pair_logs.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/mirror_page.hpp"
@@ -119,9 +120,15 @@ class GroupKindsCheck {
 Task<Result<GroupsOfOtherKinds>> read_other_kinds(
     client::ClusterClient& primary,
     client::ClusterClient& standby,
+    const Link& link,
     client::GroupTypes types,
     Instant deadline
 ) {
+    // A pair's own links replicate its groups with their log.
+    std::erase_if(types, [&link](const auto& entry) {
+        const auto of_pair = config::PairKey::parse(entry.first);
+        return of_pair && of_pair->pair == link.pair;
+    });
     std::vector<std::string> names;
     for (const auto& [name, type] : types)
         if (type.kind != client::GroupKind::kCoordination) names.push_back(name);
@@ -133,6 +140,15 @@ Task<Result<GroupsOfOtherKinds>> read_other_kinds(
     groups.at_primary = co_await client::fetch_group_offsets(
         primary, names, types, client::UnsetStart::kZero, deadline
     );
+    // Other links replicate a pair's group under the name that its applications use.
+    for (std::string& name : names) {
+        const auto of_pair = config::PairKey::parse(name);
+        if (!of_pair) continue;
+        const std::string plain(of_pair->key);
+        groups.at_primary.insert_or_assign(plain, groups.at_primary.extract(name).mapped());
+        types.insert_or_assign(plain, types.extract(name).mapped());
+        name = plain;
+    }
     groups.at_standby = co_await client::fetch_group_offsets(
         standby, names, types, client::UnsetStart::kOmit, deadline
     );
@@ -170,8 +186,9 @@ Task<GroupFacts> read_group_facts(
     std::set<std::string> known;
     if (const auto listed = co_await client::Admin(primary).list_groups(deadline)) {
         for (const auto& group : *listed) known.insert(group.group_id);
-        facts.kinds =
-            co_await read_other_kinds(primary, standby, client::types_of_groups(*listed), deadline);
+        facts.kinds = co_await read_other_kinds(
+            primary, standby, link, client::types_of_groups(*listed), deadline
+        );
     } else {
         facts.kinds = fail(listed.error());
     }

@@ -30,11 +30,20 @@ using ShareStarts = std::vector<groups::ShareStart>;
 constexpr std::int16_t kShareLagSince = 1;
 constexpr Duration kShareLagTimeout = 3s;
 
+// A pair that has stopped serving share groups still tells their start offsets, so that links,
+// backups and the pair's removal keep them.
 Status check_share_group_id(const GroupServices& services, const std::string& group_id) {
-    SEALANE_CHECK(check_share_groups(services.broker, services.pair));
+    SEALANE_CHECK(check_share_groups(services.broker, nullptr));
     if (group_id.empty() || group_id.size() > groups::kMostShareIdBytes)
         return fail(ErrorCode::kInvalidGroupId);
     return {};
+}
+
+// A change makes the group known to a pair, which would then never fetch its other start offsets.
+Task<Status> prepare_share_change(GroupServicesPtr services, std::string group_id) {
+    SEALANE_CO_CHECK(check_share_group_id(*services, group_id));
+    SEALANE_CO_CHECK(check_share_groups(services->broker, services->pair));
+    co_return co_await migrate_share_group(std::move(services), std::move(group_id));
 }
 
 // A partition whose leader does not respond is left out.
@@ -149,7 +158,7 @@ Task<Reply<AlterShareGroupOffsetsResponse>> alter_share_offsets(
 ) {
     const GroupServicesPtr services = all->route(context, wire.group_id);
     AlterShareGroupOffsetsResponse response;
-    if (const Status checked = check_share_group_id(*services, wire.group_id); !checked) {
+    if (const Status checked = co_await prepare_share_change(services, wire.group_id); !checked) {
         set_error(response, checked.error());
         co_return response;
     }
@@ -180,7 +189,7 @@ Task<Reply<DeleteShareGroupOffsetsResponse>> delete_share_offsets(
 ) {
     const GroupServicesPtr services = all->route(context, wire.group_id);
     DeleteShareGroupOffsetsResponse response;
-    if (const Status checked = check_share_group_id(*services, wire.group_id); !checked) {
+    if (const Status checked = co_await prepare_share_change(services, wire.group_id); !checked) {
         set_error(response, checked.error());
         co_return response;
     }

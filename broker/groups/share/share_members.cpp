@@ -9,6 +9,7 @@ namespace sealane::broker::groups {
 namespace {
 
 constexpr std::size_t kMostSubscribedTopics = 10'000;
+constexpr std::size_t kMostSubscriptionBytes = 256U << 10U;
 
 Status check_share_heartbeat(const ShareHeartbeatRequest& request) {
     const auto invalid = [](std::string why) {
@@ -28,6 +29,12 @@ Status check_share_heartbeat(const ShareHeartbeatRequest& request) {
     if (request.topics && request.topics->size() > kMostSubscribedTopics)
         return invalid(
             concat("A member may subscribe to at most ", kMostSubscribedTopics, " topics.")
+        );
+    std::size_t bytes = 0;
+    if (request.topics)
+        for (const std::string& name : *request.topics) bytes += name.size();
+    if (bytes > kMostSubscriptionBytes)
+        return invalid(concat("A subscription may have at most ", kMostSubscriptionBytes, " bytes.")
         );
     return {};
 }
@@ -160,7 +167,8 @@ void ShareGroups::persist(const std::string& group_id, const Group& group, Recor
     value.epoch = group.epoch;
     value.has_members = group.is_in_use();
     for (const auto& [name, topic] : group.subscribed)
-        add_topic(value, {name, topic.first, topic.second});
+        add_topic(value, {name, topic.first, value.may_lack_topics ? 0 : topic.second});
+    if (!group.subscribed.empty()) value.may_lack_topics = false;
     if (value != group.stored) out.emplace_back(ShareGroupRecord{{group_id}, std::move(value)});
 }
 

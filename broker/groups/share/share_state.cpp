@@ -187,6 +187,10 @@ void ShareGroups::adapt(const EndOf& end_of, bool is_lossless, std::size_t limit
                 .topic_id = stored.topic_id,
                 .snapshot = truncated(stored.snapshot, end_of(partition))
             };
+            // They may show the leader an earlier truncation, of which the coordinator knows
+            // nothing.
+            value.snapshot.last_epoch = stored.snapshot.last_epoch;
+            value.snapshot.last_epoch_start = stored.snapshot.last_epoch_start;
             if (value != stored)
                 out.emplace_back(share_partition_record(id, partition, std::move(value)));
         }
@@ -195,6 +199,7 @@ void ShareGroups::adapt(const EndOf& end_of, bool is_lossless, std::size_t limit
         // The first snapshot of a partition may have been lost.
         kafka::ShareGroupValue value = *group.stored;
         for (StoredTopic& topic : value.topics) topic.initial_partitions = 0;
+        value.may_lack_topics = true;
         if (value != group.stored) out.emplace_back(ShareGroupRecord{{id}, std::move(value)});
     }
 }

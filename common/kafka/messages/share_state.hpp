@@ -76,11 +76,15 @@ struct ShareGroupValue {
     std::int32_t epoch = 0;
     bool has_members = false;
     std::vector<Topic> topics = {};  // those that the group has read or may read, ascending by name
+    // A failover may have lost a subscription. The topics of the next member start at their first
+    // record.
+    bool may_lack_topics = false;
 
     static void fields(auto& io, auto& m) {
         io.field("Epoch", m.epoch, Since{0});
         io.field("HasMembers", m.has_members, Since{0});
         io.field("Topics", m.topics, Since{0});
+        io.field("MayLackTopics", m.may_lack_topics, Since{0});
     }
     friend bool operator==(const ShareGroupValue&, const ShareGroupValue&) = default;
 };

@@ -1,7 +1,10 @@
 #include "topology/deploy/clusters/far_changes.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/admin.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/far_role.hpp"
 #include "topology/base/response_timeout.hpp"
@@ -29,7 +32,10 @@ class FarComparison {
             if (loses_far_standby(topology_, link) && link.to == link.far_standby)
                 co_await check_removal(link);
         for (const Pair& pair : topology_.pairs)
-            if (pair.far && keeps_link_names(pair)) co_await check_far_cluster(pair);
+            if (pair.far && keeps_link_names(pair)) {
+                co_await check_far_cluster(pair);
+                co_await check_share_groups(pair);
+            }
     }
 
  private:
@@ -178,6 +184,29 @@ class FarComparison {
         } else if (const auto topics = co_await read(far, ordinary_topics_of)) {
             check_topics(pair, *report, *topics);
         }
+    }
+
+    // Only the primary lists the pair's groups.
+    Task<void> check_share_groups(const Pair& pair) {
+        std::set<std::string> names;
+        for (const Text& member : pair.clusters) {
+            if (!out_.clusters.contains(member.value)) continue;
+            client::Admin admin(**pool_.get(member.value));
+            const auto listed = co_await admin.list_groups(pool_.world().now() + kFarLookTimeout);
+            if (!listed) continue;
+            for (const auto& [name, type] : client::types_of_groups(*listed))
+                if (const auto key = config::PairKey::parse(name);
+                    key && key->pair == pair.name.value && type.kind == client::GroupKind::kShare)
+                    names.emplace(key->key);
+        }
+        if (names.empty()) co_return;
+        out_.refusals.push_back(concat(
+            "a pair with a far standby serves no share groups, and pair ",
+            pair.name.value,
+            " has ",
+            short_list(names),
+            ". Delete those groups, or replicate the pair with an ordinary replica link instead"
+        ));
     }
 
     // As a new member it would serve the pair's clients without their users, ACLs and offsets.

@@ -17,7 +17,11 @@ Task<Result<std::string>> copy_group_offsets(
     client::GroupKind kind,
     Instant deadline
 ) {
-    SEALANE_CO_TRY(auto offsets, co_await client::fetch_offsets_of(cluster, from, kind, deadline));
+    const client::GroupTypes types{{from, {kind}}};
+    auto of_pair = co_await client::fetch_group_offsets(
+        cluster, std::vector(1, from), types, client::UnsetStart::kZero, deadline
+    );
+    SEALANE_CO_TRY(auto offsets, std::move(of_pair.at(from)));
     SEALANE_CO_TRY(const auto own, co_await client::fetch_offsets_of(cluster, to, kind, deadline));
     std::string ahead;
     for (const auto& [partition, committed] : own) {

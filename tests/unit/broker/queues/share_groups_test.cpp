@@ -190,6 +190,32 @@ TEST_F(ShareCoordinator, ATakeoverTruncatesEveryRangeAndTranslatesTopicIds) {
     EXPECT_TRUE(store(2, 0, {}, 1).starts_at_first_record);
 }
 
+TEST_F(ShareCoordinator, ATakeoverKeepsTheEpochThatShowsAnEarlierTruncation) {
+    (void)beat("ann");
+    (void)store(1, 0);
+    (void)store(1, 1, {Offset(100), {}, LeaderEpoch(1), Offset(0)});
+    Effects effects;
+    core_.adapt(
+        {PairTakeover::Kind::kLossy, {{{"jobs", PartitionId(0)}, Offset(80)}}, {}}, {}, 100, effects
+    );
+    append(effects);
+    EXPECT_EQ(
+        store(2, 0).snapshot, (kafka::ShareSnapshot{Offset(80), {}, LeaderEpoch(1), Offset(0)})
+    );
+}
+
+TEST_F(ShareCoordinator, ASubscriptionThatAFailoverMayHaveLostStartsAtTheFirstRecord) {
+    ShareHeartbeatRequest earlier = heartbeat("ann", kJoiningEpoch);
+    earlier.topics = {{"other"}};
+    (void)ask<ShareHeartbeatReply>(earlier);
+    Effects effects;
+    core_.adapt({PairTakeover::Kind::kLossy, {}, {}}, {}, 100, effects);
+    append(effects);
+    change_coordinator();
+    (void)beat("ann");
+    EXPECT_TRUE(store(1, 0).starts_at_first_record);
+}
+
 TEST_F(ShareCoordinator, StateGoesWithItsTopicButNeverExpires) {
     EXPECT_EQ(reset_to(7), ErrorCode::kNone);
     Effects effects;

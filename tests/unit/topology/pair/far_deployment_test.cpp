@@ -4,6 +4,7 @@
 #include "common/backup/pair_epoch.hpp"
 #include "common/backup/restore.hpp"
 #include "common/client/access_rights.hpp"
+#include "common/client/group_kinds.hpp"
 #include "tests/unit/mirror/backup/simulated_s3.hpp"
 #include "tests/unit/topology/pair/far_operator.hpp"
 #include "topology/deploy/clusters/far_changes.hpp"
@@ -405,6 +406,29 @@ TEST(FarDeployment, ANewFarStandbyMustNotHaveThePairsTopics) {
         EXPECT_THAT(
             (co_await changes_for(sites, file_with("", kMember))).refusals,
             ElementsAre(HasSubstr("would cover orders at its far standby region"))
+        );
+    });
+}
+
+TEST(FarDeployment, APairsShareGroupNeedsAnOrdinaryLinkWhichKeepsItsKind) {
+    ThreeSites(1, 1, kFarLinks).play([](ThreeSites& sites) -> Task<void> {
+        FarOperator op{sites};
+        co_await op.write("korea", "a");
+        co_await op.write("korea", "b");
+        client::GroupOffsets starts;
+        starts[kOrders].offset = Offset(1);
+        const auto kind = client::GroupKind::kShare;
+        must(co_await client::set_group_offsets(
+            sites.cluster("korea"), "pair:shop:workers", kind, starts, sites.soon()
+        ));
+        co_await sites.sleep(15s);
+        auto copied = must(co_await client::fetch_offsets_of(
+            sites.cluster("region"), "workers", kind, sites.soon()
+        ));
+        EXPECT_EQ(copied[kOrders].offset, Offset(1));
+        EXPECT_THAT(
+            (co_await changes_for(sites, file_with(kFarLinks, kMember))).refusals,
+            ElementsAre(HasSubstr("serves no share groups, and pair shop has workers"))
         );
     });
 }

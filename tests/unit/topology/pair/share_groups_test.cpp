@@ -1,4 +1,5 @@
 // Share groups through switchovers, failovers and the migration to a pair.
+#include "common/client/group_kinds.hpp"
 #include "common/client/group_request.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
@@ -172,6 +173,23 @@ TEST(PairShareGroups, AGroupMovesToThePairWithItsStartOffsetsWhenItsOldMembersHa
         EXPECT_NE(co_await early.join(), ErrorCode::kNone);
         co_await early.stop();
         co_await old.leave();
+        co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
+    });
+}
+
+TEST(PairShareGroups, AResetOfAnotherTopicMovesTheGroupToThePairFirst) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        QueueWorker old(pair, "source", kOrdinaryPort);
+        co_await start_working(pair, old);
+        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await old.leave();
+        client::ClusterClient& source = pair.bench.cluster("source");
+        must(co_await client::Admin(source).create_topic({"orders2", 1, -1, {}}, pair.soon()));
+        client::GroupOffsets starts;
+        starts[{"orders2", PartitionId(0)}].offset = Offset(0);
+        must(co_await client::set_group_offsets(
+            source, "pair:shop:workers", client::GroupKind::kShare, starts, pair.soon()
+        ));
         co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
     });
 }
