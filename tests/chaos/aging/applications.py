@@ -18,6 +18,7 @@ from .region import PRIMARY, SITES, STANDBY, TIMEOUT
 
 LOGS, ORDERS, REPORTS = KEPT = "app.logs", "app.orders", "app.reports"  # the pair never deletes their records
 RECENT, SESSIONS = "app.recent", "app.sessions"  # limited by retention.bytes; compacted
+UNCOMPACTED = (*KEPT, RECENT)
 PARTITIONS = {LOGS: 3, ORDERS: 1, REPORTS: 1, RECENT: 1, SESSIONS: 1}
 STEP_SECONDS = 0.15
 OFFSET_COMMIT = 8
@@ -179,7 +180,7 @@ class Workload:
         for cluster in (PRIMARY, *SITES):
             for topic, partitions in PARTITIONS.items():
                 if topic != REPORTS or cluster == PRIMARY:
-                    region.create_topic(cluster, topic, partitions, region.settings[topic])
+                    region.create_topic(cluster, topic, partitions, region.settings_at(cluster, topic))
 
     @property
     def steps(self):
@@ -238,6 +239,8 @@ class Workload:
             return topic in region.topics(STANDBY) and read(region.address(STANDBY), topic) == {site: values}
 
         wait_for(f"the standby has the records of {topic}", has_arrived, TIMEOUT, pause=0.5)
+        if region.tiers:
+            region.tier_topic(topic, days=0.5)  # the pair keeps the topic for three days
         groups = (f"{topic}-{attempt}" for attempt in itertools.count())
 
         def consume():

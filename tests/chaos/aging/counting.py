@@ -46,14 +46,16 @@ def wait_replicated(region, workload):
     wait_for("the standby has caught up", lambda: not problem(), TIMEOUT, problem, pause=0.5)
 
 
-def count_records(checks, region, workload):
-    def count(name, ask):
-        counts, differences = poll(ask, lambda result: not result[1], TIMEOUT / 2, 2)
-        checks.count(f"{name} has every record once and in order ({counts})", not differences, differences)
+def count(checks, name, ask):
+    counts, differences = poll(ask, lambda result: not result[1], TIMEOUT / 2, 2)
+    checks.count(f"{name} has every record once and in order ({counts})", not differences, differences)
 
+
+def count_records(checks, region, workload):
     for hub in (*HUBS, GLOBAL):
-        count(hub, lambda hub=hub: compare(workload, region.brokers[hub].address()))
-    address = region.workspace.broker("restored", "super.users: ['User:ANONYMOUS']\n").start(TIMEOUT).address()
+        count(checks, hub, lambda hub=hub: compare(workload, region.brokers[hub].address()))
+    tier = f"sealane.tier.url: {region.workspace.path('tier-restored')}\n" if region.tiers else ""
+    address = region.workspace.broker("restored", "super.users: ['User:ANONYMOUS']\n" + tier).start(TIMEOUT).address()
     suffixes = (f".{attempt}" for attempt in itertools.count())
 
     def restore():
@@ -62,4 +64,4 @@ def count_records(checks, region, workload):
         code, output = region.workspace.sealane("backup", "restore", *words, timeout=TIMEOUT)
         return compare(workload, address, suffix) if code == 0 else ("", f"the restore exited with {code}: {output[-600:]}")
 
-    count("the backup", restore)
+    count(checks, "the backup", restore)

@@ -4,13 +4,14 @@ import contextlib
 import dataclasses
 import os
 import pathlib
+import statistics
 import time
 from collections.abc import Callable
 
 from harness.waiting import wait_for
 
 from . import heap
-from .applications import KEPT, LOGS, RECENT, SESSIONS
+from .applications import LOGS, SESSIONS, UNCOMPACTED
 from .region import HUBS, PRIMARY, STORE, TIMEOUT
 
 KB, MB, MS = 1e3, 1e6, 1e-3
@@ -24,6 +25,7 @@ class Figure:
     title: str
     unit: str
     limit: Callable  # takes the figures of one process after a tenth of the run, and at its end
+    needs_tier: bool = False
 
 
 def scaled(key, factor, margin):
@@ -35,12 +37,17 @@ def cache_growth(early, late):
     return 2 * max(late["tail_cache"] - early["tail_cache"], 0)
 
 
+def tier_cache_growth(early, late):
+    """The cache of catalogues and indexes also takes long to fill. It has a limit of its own in MEASURED."""
+    return max(late["tier_cache"] - early["tier_cache"], 0)
+
+
 def heap_limit(early, late):
-    return early["heap"] + 3 * MB + cache_growth(early, late)
+    return early["heap"] + 3 * MB + cache_growth(early, late) + tier_cache_growth(early, late)
 
 
 def memory_limit(early, late):
-    return early["memory"] + 16 * MB + cache_growth(early, late) + late["copy_buffers"]
+    return early["memory"] + 16 * MB + cache_growth(early, late) + tier_cache_growth(early, late) + late["copy_buffers"]
 
 
 def side_files_limit(early, late):
@@ -53,6 +60,9 @@ COUNTED = [
     Figure("side_files", "files beside the segments", "kB", side_files_limit),
     # 40 bytes for each batch of at least 61. They are written late, so the first measurement may have none.
     Figure("digests", "digests", "kB", lambda early, late: late["segments"] * 40 / 61 + KB * late["segment_count"]),
+    Figure("tiered_busy", "tiered topics, under load", "kB", scaled("tiered_busy", 2, 300 * KB), needs_tier=True),
+    Figure("tiered", "tiered topics, when idle", "kB", scaled("tiered", 1.5, 20 * KB), needs_tier=True),
+    Figure("tiered_files", "files of tiered topics", "", scaled("tiered_files", 1, 15), needs_tier=True),
     Figure("journal", "journal", "MB", scaled("journal", 4, 16 * MB)),  # it doubles when a sync is slow
     Figure("compacted", "compacted topic", "kB", scaled("compacted", 1.5, 100 * KB)),
     Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 750 * KB)),
@@ -65,6 +75,7 @@ COUNTED = [
 ]
 MEASURED = [
     Figure("heap", "heap in use", "MB", heap_limit),
+    Figure("tier_cache", "the tier's cache", "MB", lambda early, late: 32 * 2**20, needs_tier=True),
     Figure("memory", "resident memory", "MB", memory_limit),
     Figure("start_memory", "resident memory after a start", "MB", scaled("start_memory", 1, 4 * MB)),
     Figure("idle", "idle CPU", "ms/s", scaled("idle", 2, 5 * MS)),
@@ -79,11 +90,13 @@ def file_sizes(directory):
                 yield pathlib.Path(folder, name).relative_to(directory), os.stat(f"{folder}/{name}").st_size
 
 
-def disk_usage(directory):
+def disk_usage(directory, is_tiered):
     usage = collections.Counter()
     for path, size in file_sizes(directory):
         topic = path.parts[0].rpartition("-")[0]
-        if topic in (*KEPT, RECENT):
+        if topic in UNCOMPACTED and is_tiered:
+            usage.update(tiered=size, tiered_files=1, tiered_segments=size if ".log" in path.suffixes else 0)
+        elif topic in UNCOMPACTED:
             usage[{".log": "segments", ".digest": "digests"}.get(path.suffix, "side_files")] += size
             usage["segment_count"] += path.suffix == ".log"
         elif topic == SESSIONS:
@@ -107,7 +120,10 @@ def descriptors(process):
 
 def counted(region):
     """Returns the figures of COUNTED for each process, and for the store."""
-    figures = {process.name: disk_usage(region.data[process.name]) for process in region.processes}
+    figures = {process.name: disk_usage(region.data[process.name], process.name in region.tiers) for process in region.processes}
+    for hub in HUBS:
+        remote = region.brokers[hub].metric("sealane_tier_remote_bytes", TIMEOUT) or 0
+        figures[hub]["records"] = figures[hub]["segments"] + remote
     for process in region.processes:
         lines = process.admin("/metrics", TIMEOUT).splitlines()
         series = sum(not line.startswith("#") and "_bucket{" not in line for line in lines)
@@ -117,8 +133,19 @@ def counted(region):
             figures[mirror.name]["groups"] = sum(len(link["groups"]) for link in region.links(mirror))
     objects = dict(file_sizes(region.store))
     generations = {(path.parts[0], path.parts[2]) for path in objects if len(path.parts) > 3}  # CLUSTER/KIND/GENERATION/OBJECT
-    figures[STORE] = collections.Counter(store=sum(objects.values()), generations=len(generations), backed_up=figures[PRIMARY]["segments"])
+    figures[STORE] = collections.Counter(store=sum(objects.values()), generations=len(generations), backed_up=figures[PRIMARY]["records"])
     return figures
+
+
+def tiered_bytes(region):
+    """Returns what the tiered topics take on each hub's disk."""
+    return {hub: disk_usage(region.data[hub], True)["tiered"] for hub in region.tiers}
+
+
+def add_busy_disks(figures, samples):
+    """`samples` has results of `tiered_bytes`. Their median ignores the stalls of a busy machine."""
+    for hub in samples[0]:
+        figures[hub]["tiered_busy"] = statistics.median(sample[hub] for sample in samples)
 
 
 def cpu_seconds(process):
@@ -131,10 +158,12 @@ def add_memory(region, figures):
         figures[process.name]["memory"] = process.memory_bytes()
     for name, broker in region.brokers.items():
         figures[name]["tail_cache"] = broker.metric("sealane_log_tail_cache_bytes", TIMEOUT)
+    for hub in region.tiers:
+        figures[hub]["tier_cache"] = region.brokers[hub].metric("sealane_tier_buffer_bytes", TIMEOUT)
     # The allocator keeps the buffers of a backup's full copies, which grow with the records up to a bound.
     for hub in HUBS:
-        figures[hub]["copy_buffers"] = min(4 * figures[hub]["segments"], 128 * MB)
-        figures[f"backup-{hub}"]["copy_buffers"] = min(16 * figures[hub]["segments"], 384 * MB)
+        figures[hub]["copy_buffers"] = min(4 * figures[hub]["records"], 128 * MB)
+        figures[f"backup-{hub}"]["copy_buffers"] = min(16 * figures[hub]["records"], 384 * MB)
 
 
 def add_idle(region, figures):

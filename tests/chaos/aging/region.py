@@ -12,6 +12,7 @@ HUBS = PRIMARY, STANDBY = "korea", "tokyo"
 SIBLING, GLOBAL = "osaka", "world"
 CLUSTERS = (*SITES, *HUBS, SIBLING, GLOBAL)
 PAIR, STORE, PATTERN = "region", "vault", "app.*"
+LOCAL_DAYS = 3  # the local retention of a tiered topic
 TIMEOUT = 240  # seconds; it outlasts the stalls of a busy machine
 TOPIC_ALREADY_EXISTS = 36
 
@@ -23,9 +24,10 @@ def free_address():
 class Region:
     """Each cluster has one broker and its own security domain. `day` is the length of a day in seconds."""
 
-    def __init__(self, workspace, day, settings):
-        """`settings` has those of each topic that the pair declares."""
+    def __init__(self, workspace, day, settings, is_tiered):
+        """`settings` has those of each topic that the pair declares. `is_tiered` gives each hub a tier in a folder."""
         self.workspace, self.day, self.settings = workspace, day, settings
+        self.tiers = {hub: workspace.path(f"tier-{hub}") for hub in HUBS if is_tiered}
         self.topology, self.store = workspace.path("topology.yaml"), workspace.path("store")
         for folder in ("data", "run", "store"):
             workspace.path(folder).mkdir()
@@ -40,15 +42,22 @@ class Region:
     def ms(self, days):
         return int(days * self.day * 1000)
 
+    def tier_settings(self, days):
+        return {"remote.storage.enable": "true", "local.retention.ms": self.ms(days)}
+
+    def settings_at(self, cluster, topic):
+        is_tiered = cluster in self.tiers and self.settings[topic].get("cleanup.policy") != "compact"
+        return self.settings[topic] | (self.tier_settings(LOCAL_DAYS) if is_tiered else {})
+
     def must(self, *words):
         return self.workspace.must(*words, f"--topology={self.topology}", timeout=TIMEOUT)
 
     def _describe(self):
         directions = [(source, target) for source in SITES + HUBS for target in HUBS if source != target]
         aggregates = [{"from": site, "to": PAIR, "kind": "aggregate", "topics": [PATTERN], "groups": [f"{site}-*"]} for site in SITES]
-        tiers = [*((site, SIBLING) for site in SITES), (SIBLING, GLOBAL)]
-        directions += tiers + [(hub, GLOBAL) for hub in HUBS]
-        for source, target in [*tiers, (PAIR, GLOBAL)]:
+        upward = [*((site, SIBLING) for site in SITES), (SIBLING, GLOBAL)]
+        directions += upward + [(hub, GLOBAL) for hub in HUBS]
+        for source, target in [*upward, (PAIR, GLOBAL)]:
             aggregates.append({"from": source, "to": target, "kind": "aggregate", "topics": list(self.settings)})
         # A broker keeps tombstones for 60 s after a full copy has read them, so the copies must be further apart.
         keep = max(self.ms(30), 240_000)
@@ -62,7 +71,7 @@ class Region:
             "clusters": [self._cluster(name) for name in CLUSTERS],
             "crossings": [{"from": source, "to": target, "topics": [PATTERN], "why": "test"} for source, target in directions],
             "pairs": [{"name": PAIR, "clusters": HUBS, "topics": [PATTERN], "clients": {"tls": "none", "ports": free_ports(2)}}],
-            "stores": [{"name": STORE, "url": str(self.store)}],
+            "stores": [{"name": STORE, "url": str(self.store)}, *({"name": path.name, "url": str(path)} for path in self.tiers.values())],
             "links": [*aggregates, backup],
             "mirrors": [{"domain": name, "admin": free_address()} for name in CLUSTERS],
         }  # fmt: skip
@@ -84,7 +93,10 @@ class Region:
         broker = {"id": 1, "admin": free_address(), "listeners": listeners}
         cluster = {"name": name, "domain": name, "datacenter": name, "options": options, "brokers": [broker]}
         if name in (PRIMARY, SIBLING, GLOBAL):
-            cluster["topics"] = [{"name": topic, "config": config} for topic, config in self.settings.items()]
+            cluster["topics"] = [{"name": topic, "config": self.settings_at(name, topic)} for topic in self.settings]
+        if name in self.tiers:
+            cluster["tier"] = self.tiers[name].name
+            options["remote.log.manager.task.interval.ms"] = self.ms(0.25)
         return cluster
 
     def _add(self, kind, name, folder, config):
@@ -140,6 +152,10 @@ class Region:
             return self._try("topic", "delete", topic, "--yes", f"--cluster={cluster}") or topic not in self.topics(cluster)
 
         wait_for(f"{cluster} deletes {topic}", delete, TIMEOUT, pause=1)
+
+    def tier_topic(self, topic, days):
+        words = [f"{name}={value}" for name, value in self.tier_settings(days).items()]
+        wait_for(f"the pair tiers {topic}", lambda: self._try("topic", "set", topic, *words, f"--cluster={PRIMARY}"), TIMEOUT, pause=1)
 
     def shorten_link_segments(self):
         """The link metadata topics, which hold the commit journals, would roll only every 4 hours."""
