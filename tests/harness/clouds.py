@@ -8,11 +8,13 @@ import http.client
 import http.server
 import json
 import os
+import re
 import ssl
 import threading
 import time
 import urllib.parse
 
+from .failures import check
 from .processes import Daemon, free_ports
 from .setting_up import npm
 
@@ -84,6 +86,12 @@ class MockCloud(WebServer):
     def __init__(self, certificate=None, host="127.0.0.1"):
         self.objects, self.tokens = {}, set()
         super().__init__(certificate, host)
+
+    def keys(self):
+        return list(self.objects)
+
+    def delete(self, key):
+        del self.objects[key]
 
     def respond(self, request):
         if request.path.startswith("/auth"):
@@ -185,14 +193,32 @@ class Azurite(Daemon):
         return self
 
     def create_container(self):
+        try:
+            return self.call("PUT", "", restype="container")[0] == 201
+        except OSError:
+            return False
+
+    def keys(self):
+        """Returns the first 5,000 keys."""
+        status, body = self.call("GET", "", comp="list", restype="container")
+        check(status == 200, f"Azurite does not list its container: {status} {body[:300]}")
+        return re.findall("<Name>(.*?)</Name>", body.decode())
+
+    def delete(self, key):
+        status, body = self.call("DELETE", f"/{key}")
+        check(status == 202, f"Azurite does not delete {key}: {status} {body[:300]}")
+
+    def call(self, method, path, **query):
+        """Returns the status and the body of a signed request. `path` is below the container."""
+        path = f"/tester/vault{path}"
         headers = {"x-ms-date": email.utils.formatdate(usegmt=True), "x-ms-version": "2021-12-02"}
-        lines = ["PUT", *[""] * 11, *map(":".join, headers.items()), "/tester/tester/vault", "restype:container"]
+        lines = [method, *[""] * 11, *map(":".join, headers.items()), f"/tester{path}", *map(":".join, sorted(query.items()))]
         signature = base64.b64encode(hmac.digest(base64.b64decode(self.key), "\n".join(lines).encode(), "sha256")).decode()
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
         try:
-            connection.request("PUT", "/tester/vault?restype=container", b"", headers | {"authorization": f"SharedKey tester:{signature}"})
-            return connection.getresponse().status == 201
-        except OSError:
-            return False
+            target = f"{path}?{urllib.parse.urlencode(query)}" if query else path
+            connection.request(method, target, b"", headers | {"authorization": f"SharedKey tester:{signature}"})
+            response = connection.getresponse()
+            return response.status, response.read()
         finally:
             connection.close()
