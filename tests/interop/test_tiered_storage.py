@@ -8,7 +8,7 @@ import time
 import confluent_kafka
 import pytest
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, OffsetSpec
-from harness import kcat
+from harness import kcat, questions
 from harness.cluster import Cluster
 from harness.s3 import set_up_server
 from harness.tier import EARLIEST, EARLIEST_LOCAL, LATEST, LATEST_TIERED, TierBucket, leaders_offsets, local_bytes, wait_only_in_tier
@@ -115,6 +115,10 @@ def configure(cluster, settings, topic=TOPIC):
 
 def leaders(cluster):
     return {part.name: (part.leader, part.epoch) for part in cluster.partitions() if not part.topic.startswith("__")}
+
+
+def quorum_epoch(cluster):
+    return cluster.ask(questions.quorum, cluster.nodes[cluster.controller()]).epoch
 
 
 def wait_for_leader(cluster, numbers):
@@ -287,6 +291,47 @@ def test_an_outage_of_the_bucket_delays_only_uploads_and_old_reads(cluster, buck
     wait_only_in_tier(cluster, TOPIC, 60)
     wait_for("health is good again", lambda: cluster.sealane("cluster", "health")[0] == 0, 30, lambda: health(cluster))
     assert leaders(cluster) == before
+    assert_history(cluster, writer.written)
+
+
+@pytest.mark.long  # a broker gives up on a silent request after two attempts of 30 s
+def test_a_bucket_that_hangs_blocks_neither_clients_nor_a_shutdown(cluster, bucket):
+    cluster.create_assigned(TOPIC, [1, 2, 3], TIERED.items())
+    writer = Writer(cluster)
+    writer.write(1000)
+    wait_only_in_tier(cluster, TOPIC)
+    before = leaders(cluster), quorum_epoch(cluster)
+
+    bucket.server.pause()
+    waiting = start_reading(cluster)
+    recent = writer.write(1000)
+
+    def serves_and_reports():
+        recent.extend(writer.write(5))
+        assert_history(cluster, [recent], offset=1000)
+        assert waiting.poll(0) is None, "the reader of old records got an error, or skipped them"
+        return re.search(rf"the tier's store fails: .*(timed out|too slow).*{TOPIC}-0 with its segment at offset 1000\b", health(cluster))
+
+    wait_for("health names the cause", serves_and_reports, 150, lambda: health(cluster), pause=1)
+    assert (leaders(cluster), quorum_epoch(cluster)) == before
+    assert not any(node.metric("sealane_tier_damaged_partitions") for node in cluster.all)
+
+    # The second leader stops while its first upload hangs, which would outlast the time that `stop` allows.
+    for _ in range(2):
+        leader = cluster.nodes[leaders(cluster)[f"{TOPIC}-0"][0]]
+        wait_for("the leader has a segment to upload", lambda leader=leader: leader.metric("sealane_tier_waiting_seconds") > 1)
+        leader.stop()
+        wait_for_leader(cluster, set(cluster.nodes) - {leader.number})
+        recent.extend(writer.write(100))
+        leader.start()
+        cluster.wait_whole()
+    assert_history(cluster, [recent], offset=1000)
+    assert waiting.poll(0) is None
+
+    bucket.server.resume()
+    assert_same(read_to_end(waiting, 60), writer.written)
+    wait_only_in_tier(cluster, TOPIC, 60)
+    wait_for("health is good again", lambda: cluster.sealane("cluster", "health")[0] == 0, 30, lambda: health(cluster))
     assert_history(cluster, writer.written)
 
 
