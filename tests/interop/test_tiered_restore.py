@@ -93,6 +93,7 @@ def assert_restored(cluster, sizes):
 CASES = {
     "one_broker": Sizes(brokers=1),
     "three_replicas": Sizes(brokers=3),
+    "active_segments_fill_the_disk": Sizes(brokers=1, segment_mib=32),
 }
 
 
