@@ -1,8 +1,6 @@
 """A bucket for a cluster's tier, and where a tiered partition's two logs start."""
 import struct
-import time
 
-from .clocks import MovableClock
 from .questions import Reader
 from .s3 import S3Server
 from .waiting import wait_for
@@ -11,8 +9,7 @@ from .workspace import Workspace
 
 EARLIEST, LATEST, EARLIEST_LOCAL, LATEST_TIERED = -2, -1, -4, -5
 BUCKET = "tier"
-LONGEST_LIFETIME_HOURS, SWEEP_PERIOD_HOURS = 7 * 24, 6
-SECONDS_BETWEEN_JUMPS = 2  # a jump of the clock times out the requests in flight
+SHORTEST_DELETE_DELAY_MS = 10_000
 
 
 class TierBucket:
@@ -37,21 +34,6 @@ class TierBucket:
         """Yields the contents of every object."""
         for key, _ in self.server.versions(BUCKET):
             yield self.server.must("GET", f"/{BUCKET}/{key}")
-
-
-class SweepingClock(MovableClock):
-    """A clock for single brokers, by which the lifetimes of all existing objects are over. No setting shortens those."""
-
-    def __init__(self, directory):
-        super().__init__(directory)
-        self.advance(LONGEST_LIFETIME_HOURS + 1)
-        self.moved = time.monotonic()
-
-    def hasten(self):
-        """Makes the next sweeps due. Call it while waiting for them, because a broker schedules them only once it leads."""
-        if time.monotonic() - self.moved >= SECONDS_BETWEEN_JUMPS:
-            self.advance(SWEEP_PERIOD_HOURS)
-            self.moved = time.monotonic()
 
 
 def list_offset(wire, topic, partition, timestamp):

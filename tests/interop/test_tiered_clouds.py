@@ -3,7 +3,7 @@ import re
 
 import pytest
 from harness.clouds import Azurite
-from harness.tier import SweepingClock, wait_only_in_tier
+from harness.tier import SHORTEST_DELETE_DELAY_MS, wait_only_in_tier
 from harness.waiting import wait_for
 from test_stores import DOWNLOADS, URLS, mocked
 from test_tiered_storage import INTERVAL_MS, TIERED, TOPIC, Writer, assert_history, health, start_reading
@@ -63,12 +63,11 @@ def test_a_cloud_keeps_the_history_until_it_is_swept(workspace, start_cluster, k
     assert of_kind(server.keys(), "log") == segments[:2] + segments[3:], "expired objects stay for a day"
 
     broker.stop()
-    clock = SweepingClock(workspace.directory)
-    broker.env = clock.env
+    cluster.settings += f"sealane.tier.delete.delay.ms: {SHORTEST_DELETE_DELAY_MS}\n"
+    cluster.configure(broker.number)
     broker.start()
 
     def is_swept():
-        clock.hasten()
         keys = server.keys()
         logs, indexes, catalogues = (of_kind(keys, one) for one in ("log", "index", "catalogue"))
         return logs == segments[3:] and len(indexes) == len(logs) and len(catalogues) == 1

@@ -5,6 +5,7 @@ import yaml
 from harness import questions
 from harness.processes import free_ports
 from harness.services import Broker, Mirror
+from harness.tier import SHORTEST_DELETE_DELAY_MS
 from harness.waiting import wait_for
 
 SITES = ("seoul", "busan", "daegu")
@@ -97,6 +98,8 @@ class Region:
         if name in self.tiers:
             cluster["tier"] = self.tiers[name].name
             options["remote.log.manager.task.interval.ms"] = self.ms(0.25)
+            options["sealane.tier.delete.delay.ms"] = max(day, SHORTEST_DELETE_DELAY_MS)
+            options["sealane.tier.topic.delete.delay.ms"] = max(week, SHORTEST_DELETE_DELAY_MS)
         return cluster
 
     def _add(self, kind, name, folder, config):

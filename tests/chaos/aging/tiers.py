@@ -1,7 +1,6 @@
 """Judges what the hubs' tiers hold."""
 import collections
 
-from harness.tier import SweepingClock
 from harness.waiting import poll, wait_for
 
 from .applications import PARTITIONS, RECENT, UNCOMPACTED
@@ -47,29 +46,20 @@ def store_limits(region, hub, found):
 
 
 def judge_stores(checks, region, workload):
-    """Stops the region, and lets the hubs sweep with clocks that are a week ahead. No sweep is due within a run."""
+    """Waits for the sweeps of the last expired objects. Then it stops the region, and counts the hubs' records again."""
     def excess(hub, found):
         return [name for name, limit in store_limits(region, hub, found).items() if found[name] > limit]
 
-    def look(folder):
-        clock.hasten()
-        return contents(folder)
-
-    for process in reversed(region.processes):
-        process.stop()
-    before = {hub: contents(folder) for hub, folder in region.tiers.items()}
-    clock = SweepingClock(region.workspace.directory)
-    for hub in region.tiers:
-        region.brokers[hub].env = clock.env
-        region.brokers[hub].start()
     for hub, folder in region.tiers.items():
-        found = poll(lambda folder=folder: look(folder), lambda found, hub=hub: not excess(hub, found), TIMEOUT, 1)
-        print(f"\n{f'the tier of {hub}':26}{'before':>14}{'swept':>14}{'limit':>14}")
+        found = poll(lambda folder=folder: contents(folder), lambda found, hub=hub: not excess(hub, found), TIMEOUT, 1)
+        print(f"\n{f'the tier of {hub}':26}{'swept':>14}{'limit':>14}")
         for name, limit in store_limits(region, hub, found).items():
-            print(f"  {name + (' (bytes)' if name in BYTES else ''):24}{before[hub][name]:14,}{found[name]:14,}{limit:14,}")
+            print(f"  {name + (' (bytes)' if name in BYTES else ''):24}{found[name]:14,}{limit:14,}")
         above = ", ".join(excess(hub, found))
         checks.count(f"bounded: the tier of {hub}, with {found['segments']:,} segments", not above, f"above the limit: {above}")
+    for process in reversed(region.processes):
+        process.stop()  # a hub's cache would hide a deleted index
     for hub in region.tiers:
-        region.brokers[hub].stop()  # its cache would hide a deleted index
         region.brokers[hub].start()
+    for hub in region.tiers:
         count(checks, f"after the sweep, {hub}", lambda hub=hub: compare(workload, region.brokers[hub].address()))
