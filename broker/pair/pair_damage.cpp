@@ -1,6 +1,7 @@
 // A standby with a damaged copy asks for a join, which fails until the copy is repaired. So it does
 // not take over by itself. Damage changes no metadata, so the brokers look for it now and then.
 
+#include "broker/failover/standby.hpp"
 #include "broker/failover/sync_table.hpp"
 #include "broker/pair/pair.hpp"
 #include "broker/peers/peers.hpp"

@@ -192,8 +192,8 @@ Task<Status> TieredLog::take_inventory(Offset from) const {
         if (!damage_ || damage_->offsets.from != entry->from) co_return found;
         // One finding covers a whole row of segments.
         damage_->offsets.to = entry->end;
-        while (listed && ++entry != all.end() && tally.is_absent(*entry))
-            damage_->offsets.to = entry->end;
+        for (auto next = entry + 1; listed && next != all.end() && tally.is_absent(*next); ++next)
+            damage_->offsets.to = next->end;
         co_return found;
     }
     // The oldest segment needs the oldest key.

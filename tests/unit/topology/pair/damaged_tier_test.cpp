@@ -69,8 +69,9 @@ void lose_segment(ThreeSites& sites, const std::string& host, std::size_t index)
 }
 
 Task<bool> is_tier_intact(ThreeSites& sites, std::string site) {
-    co_return must(co_await client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s))
-        .empty();
+    const client::TierProblems problems =
+        must(co_await client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s));
+    co_return problems == client::TierProblems{};
 }
 
 TEST(TieredStandby, MakesUpForATierThatEitherClusterHasLost) {
