@@ -7,7 +7,7 @@ sealane_library(sealane_config
     SOURCES codec.cpp object_reader.cpp text_file.cpp yaml.cpp yaml_text.cpp
     DEPS sealane_base sealane_config_values)
 target_link_libraries(sealane_config PRIVATE yaml-cpp)
-# What the mirror and the command line know about a link's topics. Brokers link neither library.
+# What is known about a link's topics. Brokers link only the first library, for a pair's retention.
 sealane_core_library(sealane_link_settings
     SOURCES link_option_table.cpp record_rules.cpp retention.cpp service_access.cpp topic_naming.cpp topic_policy.cpp
     DEPS sealane_config_values)

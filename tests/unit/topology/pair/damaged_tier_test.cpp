@@ -71,7 +71,8 @@ void lose_segment(ThreeSites& sites, const std::string& host, std::size_t index)
 Task<bool> is_tier_intact(ThreeSites& sites, std::string site) {
     const client::TierProblems problems =
         must(co_await client::check_tiers(sites.cluster(site), std::vector(1, kOrders), 20s));
-    co_return problems == client::TierProblems{};
+    const bool is_intact = problems.empty();
+    co_return is_intact;
 }
 
 TEST(TieredStandby, MakesUpForATierThatEitherClusterHasLost) {
