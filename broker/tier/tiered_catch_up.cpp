@@ -15,6 +15,19 @@ using runtime::Task;
 namespace {
 constexpr Duration kRetryCatchUp = 1s;
 constexpr std::size_t kReplayedAtOnce = 4U << 20U;
+
+// The first offset of the range that the two logs have from different leaders, or the range's end.
+Offset end_of_common_epochs(const EpochCache& one, const EpochCache& other, OffsetRange range) {
+    Offset end = range.to;
+    for (const EpochCache* epochs : {&one, &other}) {
+        for (const EpochStart& entry : epochs->entries()) {
+            const Offset at = std::max(entry.start, range.from);
+            const auto [low, high] = std::minmax({one.epoch_at(at), other.epoch_at(at)});
+            if (low != kNoLeaderEpoch && low != high) end = std::min(end, at);
+        }
+    }
+    return end;
+}
 }  // namespace
 
 bool TieredPartition::contradicts_tier() const {
@@ -118,11 +131,15 @@ Task<Status> TieredPartition::compare_untrusted_end() {
     if (from >= to) co_return Status{};
     const Offset first = std::max(from, commit_.start);
     SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit_));
-    SEALANE_CO_TRY(const bool is_same, co_await agrees(tiered, {first, to}));
+    const Offset common =
+        end_of_common_epochs(partition_.epochs(), tiered.catalogue().epoch_cache(), {first, to});
+    SEALANE_CO_TRY(const bool is_same, co_await agrees(tiered, {first, common}));
     if (log().trusted_end() != from || partition_.log_end() < to) co_return Status{};
     if (!is_same)
-        co_return partition_.retire_if(concat("it differs from the tier below offset ", to.value));
-    log().trust_to(to);
+        co_return partition_.retire_if(concat("it differs from the tier below offset ", common.value));
+    // A later leader has replaced the rest. The next fetch names that rest's epoch, so the leader
+    // reports the divergence, and the follower truncates as it does without a crash.
+    log().trust_to(common < to ? partition_.log_end() : to);
     co_return Status{};
 }
 

@@ -92,6 +92,33 @@ TEST_F(TierReplicas, CompareWhatACrashHasLeftWithTheTier) {
     EXPECT_EQ(consume(), written_);
 }
 
+TEST_F(TierReplicas, TruncateAnUncommittedTailThatTheTierHasReplaced) {
+    for (const auto& node : nodes_) node->config.checkpoint_interval = 1h;
+    begin();
+    set_topic_config("remote.log.copy.disable", "true");
+    write(30);
+    const std::size_t crashed = leader();
+    for (std::size_t i = 0; i < 3; ++i)
+        if (i != crashed) network_.cut(host(crashed), host(i));
+    at_leader([&](Partition& partition) -> runtime::Task<void> {
+        EXPECT_TRUE(co_await partition.append(next_batch().bytes(), AppendOrigin::kCoordinator));
+        EXPECT_TRUE(co_await partition.log().sync());
+    });
+    written_.pop_back();
+    kill(crashed);
+    network_.heal_all();
+    wait_for_leader();
+    set_topic_config("remote.log.copy.disable", "false");
+    write_and_tier(10);
+    start(crashed);
+    wait_serving(crashed);
+    wait_in_sync(crashed);
+    for (const auto& entry : nodes_[crashed]->disk.list("/data").value())
+        EXPECT_FALSE(entry.name.ends_with("-damaged")) << entry.name;
+    let_lead(crashed);
+    EXPECT_EQ(consume(), written_);
+}
+
 TEST_F(TierReplicas, ThatAreElectedUncleanlyKeepWhatTheTierHas) {
     configs_["unclean.leader.election.enable"] = "true";
     begin(2);
