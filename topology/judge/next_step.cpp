@@ -212,7 +212,7 @@ PlanningStep<RejoinFact, RejoinDecision> next_step(
                                    failover::is_later_takeover(state.ends, back.ends);
         if (back.is_abandoned() && !is_superseded)
             return rejoin_of_target(*reverse, back, RejoinStage::kNotBegun);
-        if (state.writes_at_target() && !facts.knows_of_abandonment)
+        if ((state.writes_at_target() || back.writes_at_target()) && !facts.knows_of_abandonment)
             return RejoinFact::kUnheardAbandonment;
     }
     const bool was_primary =

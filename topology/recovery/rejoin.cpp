@@ -253,17 +253,23 @@ Task<Result<RejoinDecision>> decide_rejoin(
 ) {
     const Link* const reverse = reverse_link(pool.topology(), link);
     RejoinFacts facts{std::move(state), pool.silent(link.from.value) != nullptr};
+    const auto fence_if_abandoned = [&](const Link& one,
+                                        const LinkStatus& its) -> Task<Result<bool>> {
+        if (!its.writes_at_target()) co_return false;
+        co_return co_await fence_abandoned_target(pool, one, its.authority_epoch, deadline);
+    };
     const auto fetch = [&](RejoinFact fact) -> Task<Status> {
         if (fact == RejoinFact::kReverseState) {
             SEALANE_CO_TRY(facts.reverse_state, co_await link_state(pool, *reverse, deadline));
             co_return Status{};
         }
+        // Either cluster may have abandoned the other, whichever link the operator has named.
+        SEALANE_CO_TRY(const bool of_target, co_await fence_if_abandoned(link, facts.state));
         SEALANE_CO_TRY(
-            const bool was_abandoned,
-            co_await fence_abandoned_target(pool, link, facts.state.authority_epoch, deadline)
+            const bool of_source, co_await fence_if_abandoned(*reverse, *facts.reverse_state)
         );
         facts.knows_of_abandonment = true;
-        if (!was_abandoned) co_return Status{};
+        if (!of_target && !of_source) co_return Status{};
         facts.reverse_state.reset();
         SEALANE_CO_TRY(facts.state, co_await link_state(pool, link, deadline));
         co_return Status{};

@@ -70,6 +70,26 @@ TEST(Abandon, DoesSoAfterAnEarlierFailbackToo) {
     });
 }
 
+TEST(Abandon, IsFoundByARejoinOfEitherLinkBeforeAMirrorReportsIt) {
+    for (const std::string named : {"link", "back"}) {
+        PairBench().run([&named](PairBench& b) -> Task<void> {
+            co_await replicate_orders(b);
+            co_await b.switch_over("link");
+            co_await b.switch_over("back");
+            co_await lose_one_after_the_other(b);
+            (void)co_await fail_over_to_source(b, {.force = true});
+            co_await b.write("source", kOrders, {"b"});
+            co_await b.stop_mirror();
+            co_await b.restart("target");
+            co_await b.rejoin(named);
+            co_await b.set_running(b.bench.mirror(), true);
+            co_await b.replicate();
+            EXPECT_EQ(co_await b.read("target", kOrders), (Texts{"a", "tail", "b"}));
+            EXPECT_EQ((co_await b.bench.read("target", kSalvagedOrders)), Texts{"abandoned"});
+        });
+    }
+}
+
 TEST(Abandon, OfAStandbyThatNeverTookOverLeavesTheNextFailoverIntact) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await replicate_orders(b);
