@@ -99,6 +99,17 @@ ShareHeartbeatReply ShareGroups::heartbeat(
     return reply;
 }
 
+ShareHeartbeatReply ShareGroups::recreate(const ShareHeartbeatRequest& request, Records& out) {
+    if (const Status valid = check_share_heartbeat(request); !valid)
+        return {valid.error().code(), valid.error().detail()};
+    kafka::ShareGroupValue value;
+    value.may_lack_topics = true;
+    out.emplace_back(ShareGroupRecord{{request.group_id}, std::move(value)});
+    return {
+        ErrorCode::kUnknownMemberId, "A failover has lost the group. The member must join again."
+    };
+}
+
 // Creates the group for a member that joins.
 Result<ShareGroups::Group*> ShareGroups::group_of_member(const ShareHeartbeatRequest& request) {
     SEALANE_CHECK(check_share_heartbeat(request));
