@@ -581,6 +581,29 @@ TEST(LastFailover, IsNotLosslessOnceItsPrimaryWasAbandoned) {
     });
 }
 
+TEST(AbandonedPrimary, RejoinsBeforeItsMirrorsAreBack) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "abandoned"));
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(3s);
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        const auto plan =
+            must(co_await plan_failover(*sites.pool, back, {true, true}, sites.soon()));
+        must(co_await run_failover(*sites.pool, plan, sites.soon()));
+        co_await sites.apply("tokyo-1", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        co_await reconnect(sites);
+        const auto rejoin = must(co_await plan_rejoin(*sites.pool, back, sites.soon()));
+        EXPECT_EQ(rejoin.parts.size(), 1U);
+        must(co_await run_rejoin(*sites.pool, rejoin, sites.soon()));
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await await_sync_from(sites, "korea");
+    });
+}
+
 TEST(LastFailover, IsNotCorrectedForATrimThatTheOldPrimarysSnapshotLacks) {
     for (const bool is_restored_first : {false, true}) {
         SCOPED_TRACE(is_restored_first);
