@@ -8,6 +8,7 @@
 #include "broker/api/own_clients.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/metadata/restore_mark.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/base/own_topics.hpp"
@@ -87,10 +88,9 @@ Status check_not_protected(
     const Services& services, const RequestContext& context, const TopicState& known
 ) {
     const std::string& topic = known.name;
-    const auto restore = known.configs.find(kafka::kUnfinishedRestore);
     if (is_trusted_mirror(context) || config::is_reserved_topic(topic) ||
         config::is_drill_topic(topic) || services.is_fenced(topic) ||
-        (restore != known.configs.end() && restore->second != kafka::kNoRestore))
+        restore_mark_of(known) != kafka::kNoRestore)
         return {};
     for (const std::string& pattern : services.config.protected_topics)
         if (config::glob_matches(pattern, topic))

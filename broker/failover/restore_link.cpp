@@ -1,6 +1,7 @@
 #include "broker/failover/restore_link.hpp"
 
 #include "broker/failover/standby.hpp"
+#include "broker/metadata/restore_mark.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
 #include "common/config/name_scope.hpp"
 
@@ -9,11 +10,6 @@
 
 namespace sealane::broker {
 namespace {
-
-std::string_view restore_mark_of(const TopicState& topic) {
-    const auto setting = topic.configs.find(kafka::kUnfinishedRestore);
-    return setting == topic.configs.end() ? kafka::kNoRestore : std::string_view(setting->second);
-}
 
 bool is_fixed_during_restore(std::string_view key) {
     return key == kafka::kUnfinishedRestore || key == "cleanup.policy" ||

@@ -16,7 +16,7 @@ constexpr std::int64_t kAsTotalRetention = -2;
 constexpr int kSweepsInLifetime = 4;
 constexpr Duration kCatalogueForRetentionWithin = 10s;
 
-// Each roll adds an entry to the catalogue, which every commit stores anew. So with each commit
+// Each roll adds an entry to the catalogue, which every commit stores again. So with each commit
 // after the first ones, an active segment may become a second older, up to an hour.
 std::int64_t least_age_of_roll_ms(const TierCommit& commit) {
     constexpr std::int64_t kFirstCommits = 300;

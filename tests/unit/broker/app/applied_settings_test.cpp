@@ -187,6 +187,10 @@ TEST_F(AppliedSettings, ProtectedTopicsAreDeletedOnlyByAMirrorOrAfterTheirReleas
     EXPECT_EQ(remove("scratch"), kNone);
     set(kBrokerResource, "", "sealane.topic.protected", "orders.*");
     EXPECT_EQ(remove("payments"), kNone);
+    // The abort of a restore deletes what it has loaded.
+    ASSERT_EQ(add("orders.restored", 1, 1), kNone);
+    set(kTopicResource, "orders.restored", "sealane.unfinished.restore", "new-offsets");
+    EXPECT_EQ(remove("orders.restored"), kNone);
     client_.client_id = "sealane-mirror-east";
     EXPECT_EQ(remove("orders.us"), kNone);
 }
