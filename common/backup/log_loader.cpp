@@ -4,6 +4,7 @@
 #include "common/base/crc32c.hpp"
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
@@ -80,11 +81,6 @@ Result<BufferSlice> without_sequences(const BufferSlice& run) {
         kafka::patch(kafka::writable(batch.view()), cleared);
     }
     return copy;
-}
-
-bool is_tiered(const PlannedTopic& topic) {
-    const auto setting = topic.settings.find("remote.storage.enable");
-    return setting != topic.settings.end() && setting->second == "true";
 }
 
 struct LoadLane {
@@ -204,6 +200,7 @@ class LogLoader {
     }
 
     Task<Status> append_waiting(const LoadLane& own) {
+        const auto is_tiered = [](const PlannedTopic& one) { return enables_tier(one.settings); };
         const Duration timeout = std::ranges::any_of(plan_.topics, is_tiered)
                                      ? kTieredLoadWithoutProgress
                                      : kLoadWithoutProgress;

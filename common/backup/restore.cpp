@@ -5,6 +5,7 @@
 #include "common/backup/restore_group.hpp"
 #include "common/backup/restore_mark.hpp"
 #include "common/base/text.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/admin_request.hpp"
@@ -39,9 +40,8 @@ std::map<std::string, std::string> settings_while_loading() {
 
 // A tiered topic may be larger than the disks, so it must upload while it is filled.
 std::map<std::string, std::string> tier_settings_while_loading(const PlannedTopic& topic) {
-    const auto enabled = topic.settings.find("remote.storage.enable");
-    if (enabled == topic.settings.end() || enabled->second != "true") return {};
-    std::map<std::string, std::string> settings{*enabled};
+    if (!enables_tier(topic.settings)) return {};
+    std::map<std::string, std::string> settings{{kTierSetting, "true"}};
     for (const char* const name : {"local.retention.ms", "local.retention.bytes", "segment.bytes"})
         if (const auto found = topic.settings.find(name); found != topic.settings.end())
             settings.insert(*found);

@@ -1,6 +1,7 @@
 #include "topology/deploy/harm.hpp"
 
 #include "common/base/text.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/runtime/at_once.hpp"
@@ -41,7 +42,7 @@ CleanupRules cleanup_rules(std::map<std::string, std::string> settings) {
         policy.contains("compact"),
         limit("retention.ms"),
         limit("retention.bytes"),
-        config::parse_bool(settings["remote.storage.enable"]).value_or(false)
+        enables_tier(settings[kTierSetting])
     };
 }
 
@@ -136,8 +137,7 @@ Task<Result<HarmLines>> harm_of_settings(
 
 bool changes_cleanup(const TopicSettings& change) {
     return change.config.contains("retention.ms") || change.config.contains("retention.bytes") ||
-           change.config.contains("cleanup.policy") ||
-           change.config.contains("remote.storage.enable");
+           change.config.contains("cleanup.policy") || change.config.contains(kTierSetting);
 }
 
 HarmLines refused_clients_text(

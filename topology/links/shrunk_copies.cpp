@@ -1,6 +1,7 @@
 #include "topology/links/shrunk_copies.hpp"
 
 #include "common/base/text.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/messages/cluster.hpp"
@@ -36,7 +37,7 @@ Task<Result<SettingsOfTopics>> read_retention(
 ) {
     if (topics.empty()) co_return SettingsOfTopics{};
     const std::vector<std::string> keys{
-        "cleanup.policy", "remote.storage.enable", "retention.bytes", "retention.ms"
+        "cleanup.policy", kTierSetting, "retention.bytes", "retention.ms"
     };
     co_return co_await client::read_topic_settings(
         cluster, {topics.begin(), topics.end()}, keys, deadline
@@ -50,7 +51,7 @@ bool is_uncompacted(SettingsOfTopics& settings, const std::string& topic) {
 // -1 if there is none, or if compaction or tiered storage can leave a log smaller than that.
 std::int64_t size_limit(client::TopicSettings settings) {
     if (settings["cleanup.policy"].value.contains("compact") ||
-        settings["remote.storage.enable"].value == "true")
+        enables_tier(settings[kTierSetting].value))
         return -1;
     return config::parse_int(settings["retention.bytes"].value).value_or(-1);
 }

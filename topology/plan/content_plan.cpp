@@ -1,5 +1,6 @@
 #include "topology/plan/content_plan.hpp"
 
+#include "common/base/tier_setting.hpp"
 #include "topology/base/suggested_command.hpp"
 
 #include <algorithm>
@@ -75,7 +76,7 @@ void plan_topic(
         settings.config[key] = value;
         text += (text.empty() ? "" : ", ") + key + " " +
                 (now != held.config.end() ? now->second + " " : "") + "-> " + value;
-        if (key == "remote.storage.enable" && value == "true")
+        if (key == kTierSetting && enables_tier(value))
             text += stored_local_retention(wanted, held);
     }
     if (!settings.config.empty())

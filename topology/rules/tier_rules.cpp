@@ -1,5 +1,6 @@
 // Tiered storage: the stores that clusters name as their tier.
 
+#include "common/base/tier_setting.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/tier_store.hpp"
@@ -68,12 +69,6 @@ void judge_tiers_of_pair(Judgement& judgement, const Pair& pair) {
         );
 }
 
-bool enables_tier(const std::map<std::string, std::string>& settings) {
-    const auto found = settings.find("remote.storage.enable");
-    return found != settings.end() &&
-           (found->second == "true" || found->second == "True" || found->second == "TRUE");
-}
-
 // A cluster may also get its store from `options`, and Apache Kafka from its own files.
 bool may_have_tier(const Cluster& cluster) {
     return cluster.tier || cluster.kind != ClusterKind::kSealane ||
@@ -139,7 +134,7 @@ void judge_untiered_standbys(Judgement& judgement) {
     for (const Link& link : topology.links) {
         const Cluster* const source = topology.find_cluster(link.from.value);
         if (link.kind != LinkKind::kReplica || !link.common_pair().empty() || source == nullptr ||
-            link.topic_policy.overrides.contains("remote.storage.enable"))
+            link.topic_policy.overrides.contains(kTierSetting))
             continue;
         const auto is_replicated = [&link](const WantedTopic& topic) {
             return enables_tier(topic.config) && link.topics.selects(topic.name.value);

@@ -1,5 +1,6 @@
 #include "topology/verify/link_verifier.hpp"
 
+#include "common/base/tier_setting.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
@@ -78,7 +79,7 @@ struct ComparedSettings {
         const std::vector<std::string> keys{
             "cleanup.policy",
             "message.timestamp.type",
-            "remote.storage.enable",
+            kTierSetting,
             "retention.bytes",
             "retention.ms"
         };
@@ -94,7 +95,9 @@ struct ComparedSettings {
         return has(topic, "message.timestamp.type", "LogAppendTime");
     }
     [[nodiscard]] bool is_tiered(const std::string& topic) const {
-        return has(topic, "remote.storage.enable", "true");
+        const client::TopicSettings* const settings = of(topic);
+        return settings != nullptr && settings->contains(kTierSetting) &&
+               enables_tier(settings->at(kTierSetting).value);
     }
     [[nodiscard]] bool has(const std::string& topic, const char* key, const char* word) const {
         const client::TopicSettings* const settings = of(topic);

@@ -1,6 +1,7 @@
 // sealane topic create, list, describe. Produce and consume are in topic_records.hpp.
 
 #include "common/base/printable.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/admin.hpp"
 #include "topology/cli/cluster/setting_changes.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -251,8 +252,9 @@ Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
             {client::ConfigResource::Type::kTopic, name}, session.deadline
         )
     );
-    const auto tier_setting = configs.find("remote.storage.enable");
-    const bool is_tiered = tier_setting != configs.end() && tier_setting->second.value == "true";
+    const auto tier_setting = configs.find(kTierSetting);
+    const bool is_tiered =
+        tier_setting != configs.end() && enables_tier(tier_setting->second.value.value_or(""));
     std::map<TopicPartition, TieredSizes> tiered;
     if (is_tiered) tiered = co_await read_tiered_sizes(session, topic);
     // An unavailable partition uses up the timeout, so the offsets are read last.

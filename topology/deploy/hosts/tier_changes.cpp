@@ -1,6 +1,7 @@
 #include "topology/deploy/hosts/tier_changes.hpp"
 
 #include "common/base/text.hpp"
+#include "common/base/tier_setting.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
@@ -80,7 +81,7 @@ Task<Result<std::set<std::string>>> read_uploading_topics(client::ClusterClient&
     const Instant deadline = cluster.world().now() + kTierSettingsTimeout;
     SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
     const auto names = cluster.metadata().topic_names();
-    std::vector<std::string> keys{"remote.storage.enable", "remote.log.copy.disable"};
+    std::vector<std::string> keys{kTierSetting, "remote.log.copy.disable"};
     SEALANE_CO_TRY(
         auto all,
         co_await client::read_topic_settings(
@@ -89,7 +90,7 @@ Task<Result<std::set<std::string>>> read_uploading_topics(client::ClusterClient&
     );
     std::set<std::string> topics;
     for (auto& [topic, settings] : all)
-        if (settings[keys[0]].value == "true" && settings[keys[1]].value != "true")
+        if (enables_tier(settings[keys[0]].value) && settings[keys[1]].value != "true")
             topics.insert(topic);
     co_return topics;
 }
