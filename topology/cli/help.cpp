@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace sealane::topology {
 namespace {
@@ -116,12 +117,44 @@ struct FlagGroup {
     std::vector<std::string> flags;
 };
 
+// The flags that several commands take and that none of `groups` has, sorted by name.
+std::vector<std::string> other_shared_flags(const std::vector<FlagGroup>& groups) {
+    std::map<std::string, int> takers;
+    for (const CommandSpec& command : command_table())
+        for (const std::string& name : command.flags) ++takers[name];
+    for (const FlagGroup& group : groups)
+        for (const std::string& name : group.flags) takers.erase(name);
+    std::vector<std::string> names;
+    for (const auto& [name, count] : takers)
+        if (count > 1) names.push_back(name);
+    return names;
+}
+
 std::vector<FlagGroup> flag_groups() {
-    return {
+    std::vector<FlagGroup> groups{
         {"Connection", "connection-flags", with_access()},
         {"Store", "store-flags", with_store_access({})},
     };
+    groups.push_back({"Other shared", "other-shared-flags", other_shared_flags(groups)});
+    return groups;
 }
+
+// The manual needs the details of these commands, because no guide has them. Those of the others
+// are only in the help and the manual page.
+constexpr auto kDetailedInReference = std::to_array<std::string_view>({
+    "cluster config set",
+    "cluster reassign apply",
+    "group reset",
+    "link renew",
+    "link resend",
+    "topic consume",
+    "topic produce",
+    "topology apply",
+    "topology drift",
+    "topology init",
+    "topology plan",
+    "user import",
+});
 
 std::string markdown_flags(const std::vector<std::string>& names) {
     std::string list;
@@ -154,7 +187,8 @@ std::string markdown_command(const CommandSpec& command) {
     if (!command.arguments.empty())
         text += fmt::format("\n`sealane {} {}`\n", command.words, command.arguments);
     text += "\n" + command.summary + ".\n";
-    if (!command.details.empty()) text += "\n" + command.details + "\n";
+    if (std::ranges::count(kDetailedInReference, std::string_view(command.words)) > 0)
+        text += "\n" + command.details + "\n";
     if (!command.flags.empty()) text += "\n" + markdown_command_flags(command);
     return text;
 }
@@ -223,7 +257,9 @@ std::string help_text(const std::vector<std::string>& words) {
 
 std::string reference_markdown() {
     std::string text =
-        "# Commands of `sealane`\n\nThis page is the output of `sealane reference`.\n";
+        "# Commands of `sealane`\n\n"
+        "This page is the output of `sealane reference`, and lists every command and flag.\n"
+        "`sealane help COMMAND` and `man sealane` describe each command in full.\n";
     text += "\n## Flags of every command\n\n" + markdown_flags(global_flags());
     for (const FlagGroup& group : flag_groups())
         text += fmt::format("\n## {} flags\n\n{}", group.name, markdown_flags(group.flags));
