@@ -1,7 +1,7 @@
 #pragma once
 // Checkpoint: what a range of manifests adds up to, so that readers can skip them. It has 32 parts,
 // which are manifests or smaller checkpoints. It holds nothing that the manifests lack, so its loss
-// costs only time. This is a stored format (ops/docs/reference/backup-format.md).
+// costs only time. This is a stored format (common/backup/README.md).
 
 #include "common/backup/manifest.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // The envelope around everything that a backup or a tier stores: format version, compression,
-// encryption and a digest. ops/docs/reference/backup-format.md describes the bytes.
+// encryption and a digest. common/backup/README.md describes the bytes.
 
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // What the envelopes of a backup hold: manifests and sections, in the flexible encoding of the
-// Kafka protocol. This is a stored format (ops/docs/reference/backup-format.md). A field that older
+// Kafka protocol. This is a stored format (common/backup/README.md). A field that older
 // readers may ignore is added as a tagged field; any other change needs a new kBackupFormat.
 //
 // A log is one unbroken copy of a partition, named by a random id. When the source truncates a
