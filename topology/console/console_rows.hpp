@@ -1,5 +1,5 @@
 #pragma once
-// Clusters and links as rows of the console (ops/docs/reference/console.md).
+// Clusters and links as rows of the console (http-api.md).
 
 #include "topology/cluster/cluster_findings.hpp"
 #include "topology/cluster/cluster_reader.hpp"

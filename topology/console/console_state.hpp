@@ -31,7 +31,7 @@ class ConsoleState {
     void start();
     [[nodiscard]] runtime::Task<void> stop();
 
-    // What GET /v1/state answers (ops/docs/reference/console.md).
+    // What GET /v1/state answers (http-api.md).
     [[nodiscard]] boost::json::object json();
     // The same, and then every change, until the page is gone.
     [[nodiscard]] runtime::Task<void> tell(telemetry::EventStream& page);
