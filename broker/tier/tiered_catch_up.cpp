@@ -136,7 +136,9 @@ Task<Status> TieredPartition::compare_untrusted_end() {
     SEALANE_CO_TRY(const bool is_same, co_await agrees(tiered, {first, common}));
     if (log().trusted_end() != from || partition_.log_end() < to) co_return Status{};
     if (!is_same)
-        co_return partition_.retire_if(concat("it differs from the tier below offset ", common.value));
+        co_return partition_.retire_if(
+            concat("it differs from the tier below offset ", common.value)
+        );
     // A later leader has replaced the rest. The next fetch names that rest's epoch, so the leader
     // reports the divergence, and the follower truncates as it does without a crash.
     log().trust_to(common < to ? partition_.log_end() : to);
