@@ -18,16 +18,15 @@ namespace sealane::broker {
     if (pair == nullptr || services.pair_has_share_groups(*pair)) return {};
     return fail(
         ErrorCode::kUnsupportedVersion,
-        "A pair serves share groups only if both clusters have share.version 1, and it has no far "
-        "standby."
+        "A pair serves share groups only if all its members have share.version 1. Upgrade all "
+        "brokers, and run sealane cluster upgrade finish for each member."
     );
 }
 
 // For ApiVersions. A broker that is starting cannot know yet, and a client keeps the response for
 // as long as its connection lasts. So only a known obstacle hides the APIs.
 [[nodiscard]] inline bool offers_share_groups(const Services& services, const PairConfig* pair) {
-    if (!services.is_ready) return pair == nullptr || pair->far_link.empty();
-    return check_share_groups(services, pair).has_value();
+    return !services.is_ready || check_share_groups(services, pair).has_value();
 }
 
 }  // namespace sealane::broker

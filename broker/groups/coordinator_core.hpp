@@ -74,8 +74,8 @@ class CoordinatorCore {
     // Called like expire().
     void follow_topics(const TopicIds& ids, std::size_t limit, Effects& out) const;
 
-    // For a pair's log, before begin(). `since` is the time of the takeover.
-    void inherit(const PairTakeover& takeover, WallTime since);
+    // For a pair's log, before begin(). Offsets may name their topics by the other cluster's ids.
+    void translate_topic_ids(const std::map<Uuid, Uuid>& ids);
     // After a takeover and before begin(): lowers offsets and the state of share groups to the ends
     // of the replicas, and removes all members unless the takeover was lossless. Called like
     // expire().
@@ -226,8 +226,6 @@ class CoordinatorCore {
     void on_request(Step step, Ticket ticket, const DeleteSharesRequest& request);
     static void add_records(ShareGroups::Records records, Effects& out);
     // coordinator_takeover.cpp
-    // Offsets may name their topics by the other cluster's ids.
-    void translate_topic_ids(const std::map<Uuid, Uuid>& ids);
     static void remove_all_members(const Group& group, WallTime wall, Effects& out);
     static void lower_offsets(
         const Group& group, const std::map<TopicPartition, Offset>& ends, Effects& out
@@ -241,7 +239,6 @@ class CoordinatorCore {
 
     GroupConfig config_;
     ShareGroups shares_;
-    WallTime expects_lost_groups_until_;
     std::map<std::string, Group> groups_;  // all others
     std::set<std::pair<Instant, std::string>> wakes_;
     std::map<ProducerId, std::set<std::string>> pending_groups_;

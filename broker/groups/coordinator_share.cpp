@@ -18,15 +18,10 @@ void CoordinatorCore::add_records(ShareGroups::Records records, Effects& out) {
 
 void CoordinatorCore::on_request(Step step, Ticket ticket, ShareHeartbeatRequest request) {
     ShareGroups::Records records;
-    ShareHeartbeatReply reply;
-    if (groups_.contains(request.group_id)) {
-        reply = not_a_share_group<ShareHeartbeatReply>(request.group_id);
-    } else if (request.member_epoch > kJoiningEpoch && !shares_.knows(request.group_id) &&
-               step.clock.wall < expects_lost_groups_until_) {
-        reply = ShareGroups::recreate(request, records);
-    } else {
-        reply = shares_.heartbeat(step.clock.now, std::move(request), records);
-    }
+    ShareHeartbeatReply reply =
+        groups_.contains(request.group_id)
+            ? not_a_share_group<ShareHeartbeatReply>(request.group_id)
+            : shares_.heartbeat(step.clock.now, std::move(request), records);
     add_records(std::move(records), step.out);
     step.out.answers.push_back({ticket, std::move(reply)});
 }

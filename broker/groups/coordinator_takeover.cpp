@@ -16,14 +16,6 @@ Offset end_at_takeover(const std::map<TopicPartition, Offset>& ends, const Topic
 
 }  // namespace
 
-void CoordinatorCore::inherit(const PairTakeover& takeover, WallTime since) {
-    translate_topic_ids(takeover.topic_ids);
-    // Later, a member of an unknown group is more likely one that has missed the group's deletion.
-    constexpr Duration kMembersFollowWithin = 1h;
-    if (takeover.kind != PairTakeover::Kind::kLossless)
-        expects_lost_groups_until_ = {since.ms + to_ms(kMembersFollowWithin)};
-}
-
 void CoordinatorCore::translate_topic_ids(const std::map<Uuid, Uuid>& ids) {
     if (ids.empty()) return;
     shares_.translate_topic_ids(ids);

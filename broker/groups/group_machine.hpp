@@ -38,8 +38,8 @@ struct GroupMachine {
     ) {
         core.follow_topics(ids, limit, out);
     }
-    static void inherit(Core& core, const PairTakeover& takeover, WallTime since) {
-        core.inherit(takeover, since);
+    static void inherit(Core& core, const PairTakeover& takeover, WallTime /*since*/) {
+        core.translate_topic_ids(takeover.topic_ids);
     }
     static void adapt(
         Core& core, const PairTakeover& takeover, ShardClock clock, std::size_t limit, Effects& out

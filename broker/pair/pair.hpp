@@ -52,7 +52,7 @@ class Pair {
     [[nodiscard]] std::vector<kafka::PairView::Broker> standby_brokers();
     // This cluster's turn on the far link; -1 without a far standby.
     [[nodiscard]] std::int32_t far_turn();
-    // Whether the other cluster can take share groups over. pair_share_apis.cpp has it.
+    // Whether the other clusters can take share groups over. pair_share_apis.cpp has it.
     [[nodiscard]] bool has_share_groups() const;
 
     [[nodiscard]] kafka::DescribePairResponse describe(const kafka::DescribePairRequest& request);
@@ -100,6 +100,7 @@ class Pair {
     // A lease from the standby or the witness proves that no failover has happened.
     [[nodiscard]] bool holds_lease();
     [[nodiscard]] runtime::Task<bool> is_served_by_a_peer();
+    [[nodiscard]] bool partner_has_share_groups() const;
     void remember_partner_shares();
 
     [[nodiscard]] bool has_far_standby() const { return !config().far_link.empty(); }

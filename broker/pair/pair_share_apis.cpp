@@ -1,8 +1,8 @@
 // Share groups on a pair listener, and whether the pair has them.
 //
 // A cluster of version 0.4.0 would replicate their state, but could not serve their members after a
-// takeover. The coordinator logs do not move to a far standby at all. So a pair has share groups
-// only if it consists of two clusters that both have share.version 1.
+// takeover. So a pair has share groups only if all its members have share.version 1. A far standby
+// gets only their start offsets, over its link.
 
 #include "broker/api/share_groups_offered.hpp"
 #include "broker/pair/pair_apis.hpp"
@@ -90,16 +90,23 @@ Task<PairReply> pair_share_call(
 }  // namespace
 
 bool Pair::has_share_groups() const {
-    if (has_far_standby()) return false;
+    // A far standby that is being added, or is down, must not stop the workers. If it then lacks
+    // the level, its link is stalled.
+    if (across_ && !across_->serves_share_groups) return false;
+    return config().is_far || partner_has_share_groups();
+}
+
+bool Pair::partner_has_share_groups() const {
     return other_ ? other_->serves_share_groups
                   : remembers_partner_shares(services_.metadata.current(), config());
 }
 
 void Pair::remember_partner_shares() {
     const auto decide = [this](const Image& image) -> Result<Records> {
-        if (remembers_partner_shares(image, config()) == has_share_groups()) return Records{};
+        if (remembers_partner_shares(image, config()) == partner_has_share_groups())
+            return Records{};
         ExtensionRecord record{std::string(kPartnerSharesFamily), config().name, {}};
-        if (has_share_groups()) record.value = BufferSlice::copy_of("1");
+        if (partner_has_share_groups()) record.value = BufferSlice::copy_of("1");
         return Records{std::move(record)};
     };
     if (!services_.metadata.is_active() || is_storing_shares_ ||

@@ -13,13 +13,24 @@ using kafka::ShareGroupHeartbeatRequest;
 using kafka::ShareGroupHeartbeatResponse;
 using runtime::Task;
 
+// Later, a member of an unknown group is more likely one that has missed the group's deletion.
+bool has_just_taken_over(const Services& broker) {
+    constexpr Duration kMembersFollowWithin = 1h;
+    const std::optional<WallTime> takeover = broker.last_takeover();
+    return takeover && takeover->ms >= 0 &&
+           broker.world.wall().ms - takeover->ms < to_ms(kMembersFollowWithin);
+}
+
 Task<Result<groups::ShareHeartbeatReply>> beat_in_share_group(
     GroupServicesPtr services, RequestContext context, ShareGroupHeartbeatRequest wire
 ) {
     SEALANE_CO_CHECK(check_share_groups(services->broker, services->pair));
     const bool is_joining = wire.member_epoch == groups::kJoiningEpoch;
-    if (is_joining) SEALANE_CO_CHECK(co_await migrate_share_group(services, wire.group_id));
     groups::ShareHeartbeatRequest request;
+    request.may_have_moved =
+        wire.member_epoch > groups::kJoiningEpoch && has_just_taken_over(services->broker);
+    if (is_joining || request.may_have_moved)
+        SEALANE_CO_CHECK(co_await migrate_share_group(services, wire.group_id));
     request.group_id = std::move(wire.group_id);
     request.member_id = std::move(wire.member_id);
     request.member_epoch = wire.member_epoch;

@@ -25,11 +25,6 @@ class ShareGroups {
     [[nodiscard]] ShareHeartbeatReply heartbeat(
         Instant now, ShareHeartbeatRequest request, Records& out
     );
-    // For a member whose group a failover has lost. It must join again, and its topics then start
-    // at their first records.
-    [[nodiscard]] static ShareHeartbeatReply recreate(
-        const ShareHeartbeatRequest& request, Records& out
-    );
     // Removes the members whose sessions have expired. Call it no later than next_wake().
     void tick(Instant now, Records& out);
     [[nodiscard]] Instant next_wake() const { return next_wake_; }

@@ -70,6 +70,11 @@ ShareHeartbeatReply ShareGroups::heartbeat(
     Instant now, ShareHeartbeatRequest request, Records& out
 ) {
     const Result<Group*> found = group_of_member(request);
+    if (!found && found.error().code() == ErrorCode::kGroupIdNotFound && request.may_have_moved) {
+        // A new group would start at its latest records, and skip the jobs that wait.
+        out.emplace_back(ShareGroupRecord{{request.group_id}, {{.may_lack_topics = true}}});
+        return {ErrorCode::kUnknownMemberId, "A failover has lost the group. Join it again."};
+    }
     if (!found) return {found.error().code(), found.error().detail()};
     Group& group = **found;
     const std::uint64_t stamp = request.catalog->stamp();
@@ -97,17 +102,6 @@ ShareHeartbeatReply ShareGroups::heartbeat(
     };
     if (is_complete || request.member_epoch != group.epoch) reply.assignment = member.assignment;
     return reply;
-}
-
-ShareHeartbeatReply ShareGroups::recreate(const ShareHeartbeatRequest& request, Records& out) {
-    if (const Status valid = check_share_heartbeat(request); !valid)
-        return {valid.error().code(), valid.error().detail()};
-    kafka::ShareGroupValue value;
-    value.may_lack_topics = true;
-    out.emplace_back(ShareGroupRecord{{request.group_id}, std::move(value)});
-    return {
-        ErrorCode::kUnknownMemberId, "A failover has lost the group. The member must join again."
-    };
 }
 
 // Creates the group for a member that joins.

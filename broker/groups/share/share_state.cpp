@@ -200,6 +200,8 @@ void ShareGroups::adapt(const EndOf& end_of, bool is_lossless, std::size_t limit
         kafka::ShareGroupValue value = *group.stored;
         for (StoredTopic& topic : value.topics) topic.initial_partitions = 0;
         value.may_lack_topics = true;
+        // Its members may be at a far standby, whose link must be able to reset the group.
+        value.has_members = false;
         if (value != group.stored) out.emplace_back(ShareGroupRecord{{id}, std::move(value)});
     }
 }

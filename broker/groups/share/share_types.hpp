@@ -20,6 +20,8 @@ struct ShareHeartbeatRequest {
     std::string client_id;
     std::string client_host;
     std::shared_ptr<const TopicCatalog> catalog;
+    // The member may come from another cluster, whose group a failover has lost.
+    bool may_have_moved = false;
 };
 
 struct ShareHeartbeatReply {

@@ -186,8 +186,14 @@ class FarComparison {
         }
     }
 
-    // Only the primary lists the pair's groups.
+    // The pair would stop serving its workers. Only the primary lists the pair's groups.
     Task<void> check_share_groups(const Pair& pair) {
+        const std::string& far = pair.far->cluster.value;
+        if (!out_.clusters.contains(far)) co_return;
+        const auto served = co_await client::Admin(**pool_.get(far))
+                                .api_versions(std::nullopt, pool_.world().now() + kFarLookTimeout);
+        if (!served || !client::obstacle_for_group("", {client::GroupKind::kShare}, far, *served))
+            co_return;
         std::set<std::string> names;
         for (const Text& member : pair.clusters) {
             if (!out_.clusters.contains(member.value)) continue;
@@ -201,11 +207,14 @@ class FarComparison {
         }
         if (names.empty()) co_return;
         out_.refusals.push_back(concat(
-            "a pair with a far standby serves no share groups, and pair ",
+            "far standby ",
+            far,
+            " serves no share groups, and pair ",
             pair.name.value,
             " has ",
             short_list(names),
-            ". Delete those groups, or replicate the pair with an ordinary replica link instead"
+            ". First run: ",
+            SuggestedCommand{"cluster upgrade finish", {}, {{"cluster", far}}}.text()
         ));
     }
 

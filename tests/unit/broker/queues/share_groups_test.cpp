@@ -39,7 +39,7 @@ class ShareCoordinator : public ::testing::Test {
     template <class Expected>
     Expected ask(Request request) {
         Effects effects;
-        core_.handle({now_, wall_}, 1, std::move(request), effects);
+        core_.handle({now_, {}}, 1, std::move(request), effects);
         append(effects);
         return std::get<Expected>(effects.answers.at(0).reply);
     }
@@ -84,7 +84,6 @@ class ShareCoordinator : public ::testing::Test {
 
     std::shared_ptr<JobsCatalog> catalog_ = std::make_shared<JobsCatalog>();
     CoordinatorCore core_{GroupConfig{}};
-    WallTime wall_;
     Instant now_;
 };
 
@@ -176,7 +175,7 @@ TEST_F(ShareCoordinator, ATakeoverTruncatesEveryRangeAndTranslatesTopicIds) {
         {{{"jobs", PartitionId(0)}, Offset(5)}},
         {{uuid_of(1), uuid_of(9)}}
     };
-    core_.inherit(takeover, {});
+    core_.translate_topic_ids(takeover.topic_ids);
     catalog_->jobs.id = uuid_of(9);
     for (const bool writes : {true, false}) {
         Effects effects;
@@ -218,24 +217,14 @@ TEST_F(ShareCoordinator, ASubscriptionThatAFailoverMayHaveLostStartsAtTheFirstRe
 }
 
 TEST_F(ShareCoordinator, AGroupThatAFailoverHasLostStartsAtTheFirstRecord) {
-    core_.inherit({PairTakeover::Kind::kLossy, {}, {}}, WallTime{0});
-    wall_ = {to_ms(20s)};
-    EXPECT_EQ(beat("ann", 3).error, ErrorCode::kUnknownMemberId);
+    ShareHeartbeatRequest running = heartbeat("ann", 3);
+    EXPECT_EQ(ask<ShareHeartbeatReply>(running).error, ErrorCode::kGroupIdNotFound);
+    EXPECT_FALSE(core_.knows("g"));
+    running.may_have_moved = true;
+    EXPECT_EQ(ask<ShareHeartbeatReply>(running).error, ErrorCode::kUnknownMemberId);
     change_coordinator();
     EXPECT_EQ(beat("ann").error, ErrorCode::kNone);
     EXPECT_TRUE(store(1, 0).starts_at_first_record);
-}
-
-TEST_F(ShareCoordinator, NoGroupCountsAsLostWithoutARecentLossAndAnEarlierMember) {
-    core_.inherit({PairTakeover::Kind::kLossless, {}, {}}, WallTime{0});
-    wall_ = {to_ms(20s)};
-    EXPECT_EQ(beat("ann", 3).error, ErrorCode::kGroupIdNotFound);
-    core_.inherit({PairTakeover::Kind::kLossy, {}, {}}, WallTime{0});
-    wall_ = {to_ms(2h)};
-    EXPECT_EQ(beat("ann", 3).error, ErrorCode::kGroupIdNotFound);
-    wall_ = {to_ms(20s)};
-    EXPECT_EQ(beat("ann").error, ErrorCode::kNone);
-    EXPECT_FALSE(store(1, 0).starts_at_first_record);
 }
 
 TEST_F(ShareCoordinator, StateGoesWithItsTopicButNeverExpires) {

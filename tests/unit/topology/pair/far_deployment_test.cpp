@@ -5,6 +5,7 @@
 #include "common/backup/restore.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/client/group_kinds.hpp"
+#include "common/kafka/messages/cluster.hpp"
 #include "tests/unit/mirror/backup/simulated_s3.hpp"
 #include "tests/unit/topology/pair/far_operator.hpp"
 #include "topology/deploy/clusters/far_changes.hpp"
@@ -410,7 +411,7 @@ TEST(FarDeployment, ANewFarStandbyMustNotHaveThePairsTopics) {
     });
 }
 
-TEST(FarDeployment, APairsShareGroupNeedsAnOrdinaryLinkWhichKeepsItsKind) {
+TEST(FarDeployment, APairsShareGroupKeepsItsKindAndNeedsAFarStandbyThatServesIt) {
     ThreeSites(1, 1, kFarLinks).play([](ThreeSites& sites) -> Task<void> {
         FarOperator op{sites};
         co_await op.write("korea", "a");
@@ -426,6 +427,16 @@ TEST(FarDeployment, APairsShareGroupNeedsAnOrdinaryLinkWhichKeepsItsKind) {
             sites.cluster("region"), "workers", kind, sites.soon()
         ));
         EXPECT_EQ(copied[kOrders].offset, Offset(1));
+        EXPECT_THAT(
+            (co_await changes_for(sites, file_with(kFarLinks, kMember))).refusals, IsEmpty()
+        );
+        kafka::UpdateFeaturesRequest downgrade;
+        downgrade.feature_updates.push_back({"share.version", 0, false, 2});
+        EXPECT_EQ(
+            must(co_await sites.cluster("region").send_any(downgrade, sites.soon())).error_code,
+            ErrorCode::kNone
+        );
+        co_await sites.sleep(1s);
         EXPECT_THAT(
             (co_await changes_for(sites, file_with(kFarLinks, kMember))).refusals,
             ElementsAre(HasSubstr("serves no share groups, and pair shop has workers"))

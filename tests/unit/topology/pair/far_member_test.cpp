@@ -5,6 +5,7 @@
 #include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/metadata.hpp"
 #include "tests/unit/topology/pair/far_operator.hpp"
+#include "tests/unit/topology/pair/queue_worker.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/links/pair_access.hpp"
 #include "topology/links/pair_identities.hpp"
@@ -191,6 +192,68 @@ TEST(FarMember, GroupsKeepTheirOffsetsAndLoseTheirMembersInEachTurn) {
             co_await op.write(primary, "more");
         }
         co_await application.client.stop();
+    });
+}
+
+QueueWorker far_pair_worker(ThreeSites& sites, BrokerId leader) {
+    return {sites.world(), pair_client_options(sites.topology, sites.pair(), {}, {}), leader};
+}
+
+// Each worker leaves one job unfinished, and is still a member when the primary changes.
+TEST(FarMember, AShareGroupKeepsItsStartOffsetInEachTurn) {
+    play_member([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        QueueWorker first = far_pair_worker(sites, kKoreaNode);
+        EXPECT_EQ(co_await first.join(), ErrorCode::kNone);
+        EXPECT_EQ(co_await first.fetch(), Jobs{});
+        co_await op.write("korea", "a");
+        co_await first.stop();
+        std::int64_t next = 0;
+        for (const auto& [link, primary, node] :
+             {std::tuple(kToFar, "region", kRegionNode),
+              {"region->korea", "korea", kKoreaNode},
+              {"korea->tokyo", "tokyo", kTokyoNode},
+              {kToFar, "region", kRegionNode},
+              {"region->tokyo", "tokyo", kTokyoNode}}) {
+            SCOPED_TRACE(link);
+            must(co_await op.switch_over(link));
+            co_await op.write(primary, "more");
+            QueueWorker worker = far_pair_worker(sites, node);
+            EXPECT_EQ(co_await worker.continue_membership(), ErrorCode::kUnknownMemberId);
+            EXPECT_EQ(co_await worker.join(), ErrorCode::kNone);
+            const Jobs jobs = co_await worker.fetch();
+            EXPECT_THAT(
+                jobs, ::testing::ElementsAre(::testing::Key(next), ::testing::Key(next + 1))
+            );
+            EXPECT_EQ(co_await worker.accept(next, next), ErrorCode::kNone);
+            ++next;
+            co_await worker.stop();
+        }
+    });
+}
+
+TEST(FarMember, AShareGroupSkipsNoJobAtOffsetsThatAFailoverHasReused) {
+    play_member([](ThreeSites& sites, FarOperator& op) -> Task<void> {
+        QueueWorker first = far_pair_worker(sites, kKoreaNode);
+        EXPECT_EQ(co_await first.join(), ErrorCode::kNone);
+        EXPECT_EQ(co_await first.fetch(), Jobs{});
+        co_await sites.sleep(10s);
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        co_await op.write("korea", "lost");
+        EXPECT_EQ(co_await first.fetch(), (Jobs{{0, 1}}));
+        EXPECT_EQ(co_await first.accept(0, 0), ErrorCode::kNone);
+        co_await first.stop();
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        co_await sites.apply("region-m", &SiteProcess::start);
+        must(co_await op.fail_over(kToFar, {.force = true}));
+        co_await op.write("region", "new");
+        co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(20s);
+        EXPECT_EQ(co_await op.rejoin(kToFar), 1);
+        must(co_await op.switch_over("region->korea"));
+        QueueWorker second = far_pair_worker(sites, kKoreaNode);
+        EXPECT_EQ(co_await second.join(), ErrorCode::kNone);
+        EXPECT_EQ(co_await second.fetch(), (Jobs{{0, 1}}));
+        co_await second.leave();
     });
 }
 

@@ -1,72 +1,24 @@
 // Share groups through switchovers, failovers and the migration to a pair.
 #include "common/client/group_kinds.hpp"
-#include "common/client/group_request.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
-#include "tests/unit/broker/queues/share_member.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
+#include "tests/unit/topology/pair/queue_worker.hpp"
 
 namespace sealane::topology::testing {
 namespace {
 
-using broker::queues::testing::Jobs;
-using broker::queues::testing::ShareMember;
-
-// A member with a client of its own, at one listener of one cluster.
-class QueueWorker {
- public:
-    QueueWorker(ListeningPair& pair, const std::string& host, std::uint16_t port = kPairPort)
-        : pair_(pair),
-          node_(host == "target" && port == kPairPort ? kAtTarget : kAtSource),
-          cluster_(pair.world(), options_of(host, port)) {}
-
-    Task<ErrorCode> join() {
-        const auto topics = must(co_await cluster_.send_any(all_topics(), pair_.soon())).topics;
-        for (const auto& topic : topics)
-            if (topic.name == member_.topic) member_.topic_id = topic.topic_id;
-        co_return co_await heartbeat(member_.join());
-    }
-    Task<Jobs> fetch() {
-        co_return broker::queues::testing::jobs_in(must(co_await send(member_.fetch(2'000))));
-    }
-    Task<ErrorCode> accept(std::int64_t first, std::int64_t last) {
-        const auto request = member_.acknowledge(broker::queues::testing::kAccept, first, last);
-        co_return broker::queues::testing::error_of(must(co_await send(request)));
-    }
-    Task<void> leave() {
-        EXPECT_EQ(co_await heartbeat(member_.leave()), ErrorCode::kNone);
-        co_await stop();
-    }
-    Task<void> stop() { return cluster_.stop(); }
-
- private:
-    static client::ClientOptions options_of(const std::string& host, std::uint16_t port) {
-        client::ClientOptions options;
-        options.bootstrap.push_back({host, port, ""});
-        return options;
-    }
-    static kafka::MetadataRequest all_topics() {
-        kafka::MetadataRequest request;
-        request.topics.reset();
-        return request;
-    }
-    template <class Request>
-    Task<Result<typename Request::Response>> send(Request request) {
-        return cluster_.send_to(node_, client::Lane::kControl, std::move(request), pair_.soon());
-    }
-    Task<ErrorCode> heartbeat(kafka::ShareGroupHeartbeatRequest request) {
-        const client::GroupCall call{.group = request.group_id, .deadline = pair_.soon()};
-        const auto response = co_await client::send_to_coordinator(
-            cluster_, call, std::move(request), [](const auto& one) { return one.error_code; }
-        );
-        co_return response ? response->error_code : response.error().code();
-    }
-
-    ListeningPair& pair_;
-    BrokerId node_;
-    client::ClusterClient cluster_;
-    ShareMember member_{"worker", kOrders.topic, {}};
-};
+QueueWorker worker_at(
+    ListeningPair& pair, const std::string& host, std::uint16_t port = kPairPort
+) {
+    client::ClientOptions options;
+    options.bootstrap.push_back({host, port, ""});
+    return {
+        pair.world(),
+        std::move(options),
+        host == "target" && port == kPairPort ? kAtTarget : kAtSource
+    };
+}
 
 constexpr std::uint16_t kOrdinaryPort = 9092;
 
@@ -81,7 +33,7 @@ Task<void> start_working(ListeningPair& pair, QueueWorker& worker) {
 Task<void> expect_jobs(
     ListeningPair& pair, std::string host, Jobs expected, std::uint16_t port = kPairPort
 ) {
-    QueueWorker worker(pair, host, port);
+    QueueWorker worker = worker_at(pair, host, port);
     EXPECT_EQ(co_await worker.join(), ErrorCode::kNone);
     EXPECT_EQ(co_await worker.fetch(), expected);
     co_await worker.leave();
@@ -98,14 +50,14 @@ Task<bool> offers_queues(ListeningPair& pair, std::string host) {
 
 TEST(PairShareGroups, ASwitchoverKeepsSingleAcknowledgements) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        QueueWorker first(pair, "source");
+        QueueWorker first = worker_at(pair, "source");
         co_await start_working(pair, first);
         EXPECT_EQ(co_await first.accept(1, 1), ErrorCode::kNone);
         co_await pair.switch_over("link");
         EXPECT_EQ(co_await first.accept(0, 0), ErrorCode::kShareSessionNotFound);
         co_await first.stop();
 
-        QueueWorker second(pair, "target");
+        QueueWorker second = worker_at(pair, "target");
         EXPECT_EQ(co_await second.join(), ErrorCode::kNone);
         EXPECT_EQ(co_await second.fetch(), (Jobs{{0, 1}, {2, 1}}));
         EXPECT_EQ(co_await second.accept(2, 2), ErrorCode::kNone);
@@ -117,7 +69,7 @@ TEST(PairShareGroups, ASwitchoverKeepsSingleAcknowledgements) {
 
 TEST(PairShareGroups, AcknowledgementsOfLostJobsSkipNoNewOnes) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        QueueWorker worker(pair, "source");
+        QueueWorker worker = worker_at(pair, "source");
         co_await start_working(pair, worker);
         EXPECT_EQ(co_await worker.accept(1, 2), ErrorCode::kNone);
         co_await pair.stop_mirror();
@@ -136,11 +88,26 @@ TEST(PairShareGroups, AcknowledgementsOfLostJobsSkipNoNewOnes) {
     });
 }
 
+TEST(PairShareGroups, ARunningWorkerSkipsNoJobIfAFailoverHasLostItsGroup) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.stop_mirror();
+        QueueWorker first = worker_at(pair, "source");
+        co_await start_working(pair, first);
+        co_await pair.lose_primary();
+        co_await first.stop();
+        co_await pair.write("target", kOrders, {"waiting"});
+        QueueWorker moved = worker_at(pair, "target");
+        EXPECT_EQ(co_await moved.continue_membership(), ErrorCode::kUnknownMemberId);
+        co_await moved.stop();
+        co_await expect_jobs(pair, "target", {{0, 1}});
+    });
+}
+
 // The link does not replicate this group's state back, because only the old primary has the group.
 Task<void> rejoin_with_acknowledged_tail(ListeningPair& pair, std::int64_t first_accepted) {
     co_await pair.write("source", kOrders, {"before"});
     co_await pair.stop_mirror();
-    QueueWorker worker(pair, "source", kOrdinaryPort);
+    QueueWorker worker = worker_at(pair, "source", kOrdinaryPort);
     EXPECT_EQ(co_await worker.join(), ErrorCode::kNone);
     EXPECT_EQ(co_await worker.fetch(), Jobs{});
     co_await pair.write("source", kOrders, {"lost", "lost"});
@@ -166,10 +133,10 @@ TEST(PairShareGroups, ALeaderForgetsTheAcknowledgedRangesThatARejoinHasTruncated
 
 TEST(PairShareGroups, AGroupMovesToThePairWithItsStartOffsetsWhenItsOldMembersHaveLeft) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        QueueWorker old(pair, "source", kOrdinaryPort);
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
         co_await start_working(pair, old);
         EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
-        QueueWorker early(pair, "source");
+        QueueWorker early = worker_at(pair, "source");
         EXPECT_NE(co_await early.join(), ErrorCode::kNone);
         co_await early.stop();
         co_await old.leave();
@@ -179,7 +146,7 @@ TEST(PairShareGroups, AGroupMovesToThePairWithItsStartOffsetsWhenItsOldMembersHa
 
 TEST(PairShareGroups, AResetOfAnotherTopicMovesTheGroupToThePairFirst) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        QueueWorker old(pair, "source", kOrdinaryPort);
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
         co_await start_working(pair, old);
         EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
         co_await old.leave();
