@@ -5,6 +5,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_topics.hpp"
 
@@ -180,10 +181,15 @@ Task<Status> run_renewal(
     if (const auto unbound = co_await alter_link(pool, link, std::move(request), deadline);
         !unbound)
         co_return fail(unbound.error().in(copy.topic + " was not deleted"));
-    client::Admin admin(*target);
-    if (copy.exists && link.kind == LinkKind::kReplica)
-        SEALANE_CO_CHECK(co_await admin.delete_topic(copy.topic, deadline));
-    co_return Status{};
+    if (!copy.exists || link.kind != LinkKind::kReplica) co_return Status{};
+    const Status deleted = co_await client::Admin(*target).delete_topic(copy.topic, deadline);
+    if (deleted) co_return deleted;
+    co_return fail(
+        deleted.error().code(),
+        deleted.error().detail() + ". The old copy has left the link, and the new topic is " +
+            "replicated after: " +
+            SuggestedCommand{"topic delete", {copy.topic}, {{"cluster", link.to.value}}}.text()
+    );
 }
 
 std::string given_up(const Link& link, const OldCopy& copy) {

@@ -196,6 +196,26 @@ TEST(Salvage, OutlivesATopicThatTheNewPrimaryDeleted) {
     });
 }
 
+TEST(Salvage, LetsTheRejoinDeleteAProtectedTopicThatTheNewPrimaryDeleted) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", kOther.topic, 1);
+        client::Admin old(b.bench.cluster("source"));
+        must(co_await old.alter_configs(
+            {client::ConfigResource::Type::kBroker, ""},
+            {{.key = "sealane.topic.protected", .value = "orders*"}},
+            b.soon()
+        ));
+        co_await strand_orders(b);
+        EXPECT_FALSE(co_await old.delete_topic(kOther.topic, b.soon()));
+        co_await b.fail_over();
+        must(co_await client::Admin(b.bench.cluster("target")).delete_topic(kOther.topic, b.soon())
+        );
+        co_await b.rejoin();
+        EXPECT_FALSE(co_await old.describe_topic(kOther.topic, b.soon()));
+        EXPECT_EQ(co_await salvaged(b), kStranded);
+    });
+}
+
 TEST(Salvage, WritesOtherTopicsWhenOneRefusesItsRecords) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", kOther.topic, 1);

@@ -4,6 +4,7 @@
 #include "common/kafka/messages/cluster.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
 #include "tests/unit/topology/pair/queue_worker.hpp"
+#include "topology/deploy/clusters/pair_offsets.hpp"
 
 namespace sealane::topology::testing {
 namespace {
@@ -158,6 +159,18 @@ TEST(PairShareGroups, AResetOfAnotherTopicMovesTheGroupToThePairFirst) {
             source, "pair:shop:workers", client::GroupKind::kShare, starts, pair.soon()
         ));
         co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
+    });
+}
+
+TEST(PairShareGroups, KeepTheirStartOffsetsWhenThePairIsRemoved) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        QueueWorker worker = worker_at(pair, "source");
+        co_await start_working(pair, worker);
+        EXPECT_EQ(co_await worker.accept(0, 0), ErrorCode::kNone);
+        co_await worker.leave();
+        ProgressSink silent;
+        must(co_await copy_pair_offsets(pair.bench.cluster("source"), "shop", silent, pair.soon()));
+        co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}}, kOrdinaryPort);
     });
 }
 
