@@ -131,8 +131,13 @@ Task<Status> TieredPartition::compare_untrusted_end() {
     if (from >= to) co_return Status{};
     const Offset first = std::max(from, commit_.start);
     SEALANE_CO_TRY(const TieredLog tiered, co_await open(commit_));
+    // After a loss of metadata, equal epochs do not show that two logs are equal.
     const Offset common =
-        end_of_common_epochs(partition_.epochs(), tiered.catalogue().epoch_cache(), {first, to});
+        partition_.history().has_suspect_epochs()
+            ? to
+            : end_of_common_epochs(
+                  partition_.epochs(), tiered.catalogue().epoch_cache(), {first, to}
+              );
     SEALANE_CO_TRY(const bool is_same, co_await agrees(tiered, {first, common}));
     if (log().trusted_end() != from || partition_.log_end() < to) co_return Status{};
     if (!is_same)
