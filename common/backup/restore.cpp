@@ -482,6 +482,15 @@ class Restoration {
                     "; it starts at its auto.offset.reset unless you stop it and set them with "
                     "`sealane group reset`"
                 ));
+            else if (code == ErrorCode::kNonEmptyGroup)
+                refused_.push_back(concat(
+                    "share group ",
+                    group.name,
+                    " has members, so its start offsets were not set to",
+                    listed,
+                    "; it may skip the restored jobs unless you stop it and set them with "
+                    "`sealane group reset`"
+                ));
             else if (kind == client::GroupKind::kShare && is_wire_code(code) && !is_retriable(code))
                 refused_.push_back(concat(done.error().to_string(), "; the point has", listed));
             else

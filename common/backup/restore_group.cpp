@@ -10,8 +10,7 @@ std::string group_restore_step(const SavedGroup& group) {
     if (kind == client::GroupKind::kUnknown)
         return "warning: Sealane does not know the type, and has no position, of group ";
     if (group.offsets.empty()) return "set the settings of group ";
-    if (kind == client::GroupKind::kShare)
-        return "if the target serves share groups, set the start offsets of share group ";
+    if (kind == client::GroupKind::kShare) return "set the start offsets of share group ";
     return group.settings.empty() ? "set the offsets of group "
                                   : "set the offsets and settings of group ";
 }

@@ -172,6 +172,10 @@ def test_a_link_moves_the_start_offset_and_the_commands_change_it(workspace):
     assert start_offsets(workspace, target) == {}
     workspace.must("group", "delete", GROUP, "-b", target)
     assert GROUP not in workspace.must("group", "list", "-b", target)
+    workspace.must("group", "reset", GROUP, "--share", "--offset=97", f"--topic={JOBS}", "--yes", "-b", target)
+    workspace.must("group", "reset", "copy", f"--offset=group:{GROUP}", "--yes", "-b", target)
+    assert "(share group)" in workspace.must("group", "describe", "copy", "-b", target)
+    assert work_off(target, JOBS, 3) == ["97", "98", "99"]
 
 
 def test_links_in_both_directions_name_a_share_group_and_leave_it_alone(workspace):

@@ -26,6 +26,8 @@ struct FoundGroup {
     client::GroupKind kind = client::GroupKind::kConsumer;
     std::size_t members = 0;
     client::GroupOffsets offsets = {};
+
+    [[nodiscard]] bool is_share_group() const { return kind == client::GroupKind::kShare; }
 };
 
 // An absent group counts as an empty consumer group.
@@ -270,6 +272,17 @@ Task<Result<PartitionOffsets>> offsets_after_reset(
     co_return then;
 }
 
+// A new group is a share group with --share, or as the copy of one.
+Task<Result<client::GroupKind>> kind_after_reset(
+    ClusterSession& session, const FoundGroup& found, const ResetTarget& target
+) {
+    if (session.context.invocation.enabled("share")) co_return client::GroupKind::kShare;
+    const auto* const other = std::get_if<OffsetsOfGroup>(&target);
+    if (other == nullptr || !found.offsets.empty()) co_return found.kind;
+    SEALANE_CO_TRY(const FoundGroup copied, co_await find_group(session, other->name));
+    co_return copied.is_share_group() ? copied.kind : found.kind;
+}
+
 Task<Result<ExitCode>> reset(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& group = invocation.arguments.front();
@@ -281,7 +294,10 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     SEALANE_CO_TRY(
         const PartitionOffsets then, co_await offsets_after_reset(session, group, now, wanted)
     );
+    SEALANE_CO_TRY(const auto kind, co_await kind_after_reset(session, found, wanted));
     print(plan_of(now, then));
+    if (kind == client::GroupKind::kConsumer && now.empty())
+        note(printable(group) + " will be a consumer group; for a share group, add --share");
     const auto no = co_await confirm(
         session.context, "Group " + printable(group) + " will resume from these offsets."
     );
@@ -290,7 +306,7 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     for (const auto& [partition, offset] : then) offsets[partition].offset = offset;
     SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
     SEALANE_CO_CHECK(
-        co_await client::set_group_offsets(session.cluster, group, found.kind, offsets, limit)
+        co_await client::set_group_offsets(session.cluster, group, kind, offsets, limit)
     );
     note("group " + printable(group) + " in " + session.name + " is set");
     if (invocation.json())
@@ -306,7 +322,7 @@ Task<Result<ExitCode>> delete_offsets(ClusterSession& session) {
     const std::vector<std::string> topics = invocation.list("topic");
     if (topics.empty()) co_return fail(ErrorCode::kBadConfig, "name the topics with --topic=TOPIC");
     SEALANE_CO_TRY(const FoundGroup found, co_await find_group(session, group));
-    const bool is_share_group = found.kind == client::GroupKind::kShare;
+    const bool is_share_group = found.is_share_group();
     if (is_share_group && invocation.has("partition"))
         co_return fail(
             ErrorCode::kBadConfig,
@@ -330,7 +346,9 @@ Task<Result<ExitCode>> delete_offsets(ClusterSession& session) {
             );
     print(table.text());
     if (const auto no = co_await confirm(
-            session.context, "Without these offsets, consumers start where auto.offset.reset says."
+            session.context,
+            std::string("Without these offsets, consumers start where ") +
+                (is_share_group ? "share." : "") + "auto.offset.reset says."
         ))
         co_return *no;
     SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
@@ -352,7 +370,7 @@ std::vector<CommandSpec> group_changes() {
     return {
         {.words = "group reset",
          .arguments = "GROUP",
-         .summary = "Reset a consumer group's offsets",
+         .summary = "Reset the offsets of a consumer group or share group",
          .details =
              "Shows the group's current and new offsets, and asks for confirmation. The "
              "group must have no\n"
@@ -362,7 +380,8 @@ std::vector<CommandSpec> group_changes() {
              "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
              "With --cluster, it takes --force to create a group that has the name of a "
              "pair's group.",
-         .flags = with_access({"offset", "shift-by", "topic", "partition", "yes", "force"}),
+         .flags =
+             with_access({"offset", "shift-by", "topic", "partition", "share", "yes", "force"}),
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, reset); }},

@@ -3,6 +3,7 @@
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/consumer_lag.hpp"
+#include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
 #include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -174,10 +175,12 @@ Task<Result<ExitCode>> show_group(ClusterSession& session) {
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const GroupDetails details, co_await read_group_details(session, name));
     const auto& group = details.group;
+    const bool is_share = client::kind_of_described(group) == client::GroupKind::kShare;
     if (session.context.invocation.json()) {
         boost::json::object document{
             {"cluster", session.name},
             {"group", name},
+            {"is_share_group", is_share},
             {"state", group.group_state},
             {"members", group.members.size()}
         };
@@ -186,8 +189,8 @@ Task<Result<ExitCode>> show_group(ClusterSession& session) {
     } else {
         print(
             printable(name) + "  " + group.group_state + ", " +
-            std::to_string(group.members.size()) + " member(s) in " + session.name + "\n" +
-            group_tables(details)
+            std::to_string(group.members.size()) + " member(s) in " + session.name +
+            (is_share ? " (share group)\n" : "\n") + group_tables(details)
         );
     }
     co_return ExitCode::kOk;

@@ -105,7 +105,7 @@ CommandSpec group_config_command() {
     return {
         .words = "group config",
         .arguments = "GROUP [NAME=VALUE ...]",
-        .summary = "Show or change the settings of a consumer group",
+        .summary = "Show or change the settings of a consumer group or share group",
         .details =
             "sealane group config billing consumer.session.timeout.ms=60000\n"
             "The timeouts apply to members with group.protocol=consumer, from their next "
