@@ -80,6 +80,10 @@ struct Services {
     // Set if clients can arrive here from another cluster: when this cluster last became a primary.
     // The time is negative if it never did, or if an older version promoted it.
     std::function<std::optional<WallTime>()> last_takeover = [] { return std::nullopt; };
+    // Where the partition ended when this cluster took it over in the last 24 hours, in a failover
+    // that may have lost data. It is 0 if the partition did not exist here then.
+    std::function<std::optional<Offset>(const TopicPartition&)> end_at_recent_failover =
+        [](const TopicPartition&) { return std::nullopt; };
     // Whether what was appended is acknowledged still. Not where another cluster has taken the
     // topic over without waiting for the rest: kNotLeaderOrFollower.
     std::function<Status(const Image& image, std::string_view topic)> may_acknowledge =

@@ -7,7 +7,10 @@ namespace {
 
 template <class ShareReply>
 ShareReply not_a_share_group(const std::string& group_id) {
-    return {ErrorCode::kGroupIdNotFound, "Group " + group_id + " is not a share group."};
+    return {
+        ErrorCode::kGroupIdNotFound,
+        "Group " + group_id + " is not a share group. If it is no longer used, delete it."
+    };
 }
 
 }  // namespace

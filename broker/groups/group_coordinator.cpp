@@ -270,11 +270,11 @@ std::string GroupCoordinator::fresh_suffix() {
     return dashed(world_.random_uuid());
 }
 
-std::vector<GroupStanding> GroupCoordinator::standings() const {
+std::vector<GroupStanding> GroupCoordinator::standings(const TopicCatalog& catalog) const {
     std::vector<GroupStanding> all;
     for (const auto& [partition, shard] : shards_.all()) {
         if (!shard->loaded()) continue;
-        shard->shows([this, &all](const CoordinatorCore& core) {
+        shard->shows([this, &all, &catalog](const CoordinatorCore& core) {
             for (const ListedGroup& group : core.list()) {
                 GroupStanding& one = all.emplace_back();
                 one.group_id = group.group_id;
@@ -282,8 +282,8 @@ std::vector<GroupStanding> GroupCoordinator::standings() const {
                 for (const auto& found : core.all_committed(group.group_id))
                     if (counts(found.partition, found.value))
                         one.committed.emplace_back(found.partition, found.value.offset);
-                for (const ShareStart& start : core.shares().stored_starts(group.group_id))
-                    if (topic_.topic_id(start.partition.topic) == start.topic_id)
+                for (const ShareStart& start : core.shares().starts(group.group_id, catalog))
+                    if (start.offset != kNoOffset)
                         one.committed.emplace_back(start.partition, start.offset);
             }
             return true;

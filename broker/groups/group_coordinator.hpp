@@ -95,7 +95,7 @@ class GroupCoordinator : public runtime::MetricSource {
     [[nodiscard]] std::string fresh_suffix();
 
     // Of the groups that are loaded here.
-    [[nodiscard]] std::vector<GroupStanding> standings() const;
+    [[nodiscard]] std::vector<GroupStanding> standings(const TopicCatalog& catalog) const;
     void collect(runtime::MetricSink& sink) const override;
 
  private:

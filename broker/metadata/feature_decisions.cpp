@@ -1,5 +1,7 @@
 #include "broker/metadata/feature_decisions.hpp"
 
+#include "common/config/pair_logs.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -69,6 +71,20 @@ Status check_direction(std::int16_t now, const Update& update, UpgradeType type)
     return refused_level(update, "no such upgrade type");
 }
 
+// A member cannot see whether its pair has share groups, and all members would stop serving them.
+Status check_pair_keeps_share_groups(const Image& image, const Update& update, UpgradeType type) {
+    if (update.feature != kShareFeature || type != UpgradeType::kSafeDowngrade ||
+        std::ranges::none_of(image.topics(), [](const auto& topic) {
+            return config::is_pair_log(topic.first);
+        }))
+        return {};
+    return refused_level(
+        update,
+        "this cluster belongs to a pair, whose share groups would stop. To accept that, ask for an "
+        "unsafe downgrade"
+    );
+}
+
 }  // namespace
 
 bool has_level(
@@ -126,6 +142,7 @@ Result<std::vector<kafka::FeatureLevelRecord>> update_features(
         }
         SEALANE_CHECK(check_direction(now, update, type));
         if (update.max_version_level == now) continue;
+        SEALANE_CHECK(check_pair_keeps_share_groups(image, update, type));
         records.push_back(level_record(update.feature, update.max_version_level));
     }
     return records;

@@ -6,6 +6,7 @@
 #include "broker/failover/pair_identity_family.hpp"
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/failover/pair_witness.hpp"
+#include "broker/failover/recent_failover.hpp"
 #include "broker/failover/rejoin.hpp"
 #include "broker/failover/restore_link.hpp"
 #include "broker/failover/standby.hpp"
@@ -317,6 +318,9 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
     };
     services.last_takeover = [mirror] {
         return last_takeover(mirror->table(), mirror->fences.get());
+    };
+    services.end_at_recent_failover = [mirror](const TopicPartition& partition) {
+        return end_at_recent_failover(mirror->table(), partition, mirror->broker.world.wall());
     };
     services.may_acknowledge = [mirror](const Image& image, std::string_view topic) -> Status {
         SEALANE_CHECK(check_fences(*mirror, topic, true));

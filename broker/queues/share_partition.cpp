@@ -141,7 +141,12 @@ Task<Status> SharePartition::load() {
 
 Task<Result<Offset>> SharePartition::first_start_offset(ShareReset reset) {
     if (reset.to == ShareReset::To::kEarliest) co_return partition_->log_start();
-    if (reset.to == ShareReset::To::kLatest) co_return end_at_first_fetch_;
+    if (reset.to == ShareReset::To::kLatest) {
+        // The group may have read this partition before, at a cluster whose last changes are lost.
+        const Offset from =
+            services_.end_at_recent_failover(partition_->id()).value_or(end_at_first_fetch_);
+        co_return std::max(std::min(from, end_at_first_fetch_), partition_->log_start());
+    }
     const WallTime since{std::max<std::int64_t>(services_.world.wall().ms - reset.age_ms, 0)};
     const auto found = co_await partition_->find_record(since, end_at_first_fetch_);
     SEALANE_CO_CHECK(check());

@@ -107,7 +107,9 @@ Task<std::string> GroupSettingsKeeper::follow_group(
     client::GroupSettings now = of_group(source_ ? *source_ : merged_);
     client::GroupSettings wanted =
         source_ && owns(group, readers) ? now : merge_group_settings(of_group(merged_), now, there);
-    if (readers.contains(group) && readers.at(group) == client::GroupKind::kShare)
+    // Only an identical copy has no aborted writes of the mirror.
+    if (half.copy_kind() != LinkKind::kReplica && readers.contains(group) &&
+        readers.at(group) == client::GroupKind::kShare)
         now[client::kShareIsolationKey] = wanted[client::kShareIsolationKey] =
             client::kShareReadCommitted;
     const std::string name = half.group_prefix + group;

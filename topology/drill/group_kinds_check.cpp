@@ -3,6 +3,8 @@
 #include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
 #include "topology/base/response_timeout.hpp"
+#include "topology/base/suggested_command.hpp"
+#include "topology/drill/group_places.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -39,7 +41,19 @@ class GroupKindsCheck {
     }
 
     void check_kinds(GroupsOfOtherKinds groups) {
-        auto& [types, served, here, there] = groups;
+        auto& [types, served, here, there, in_pair_log] = groups;
+        for (const std::string& name : in_pair_log) {
+            const std::string& standby = link_.to.value;
+            if (const auto obstacle =
+                    client::obstacle_for_group(name, {client::GroupKind::kShare}, standby, served))
+                add(kFailed,
+                    obstacle->text,
+                    "run " + SuggestedCommand{
+                                 "cluster upgrade finish", {}, {{"cluster", standby}}
+                             }.text());
+            else
+                add(kOk, "share group " + name + " is replicated with the pair's group log", "");
+        }
         for (auto& [name, offsets] : here) {
             const client::GroupType& type = types.at(name);
             const bool is_selected = link_.groups.selects(name);
@@ -90,8 +104,10 @@ class GroupKindsCheck {
 
     Status check_settings(const GroupFacts& facts) {
         SEALANE_TRY(auto here, facts.settings_at_primary);
-        for (const std::string& name : share_groups_)
-            here[name][client::kShareIsolationKey] = client::kShareReadCommitted;
+        for (const std::string& name : share_groups_) {
+            client::GroupSettings& wanted = here[name];
+            if (link_.into_kafka) wanted[client::kShareIsolationKey] = client::kShareReadCommitted;
+        }
         if (here.empty()) return {};
         SEALANE_TRY(auto there, facts.settings_at_standby);
         for (const auto& [name, settings] : here) {
@@ -124,34 +140,48 @@ Task<Result<GroupsOfOtherKinds>> read_other_kinds(
     client::GroupTypes types,
     Instant deadline
 ) {
+    GroupsOfOtherKinds groups;
     // A pair's own links replicate its groups with their log.
-    std::erase_if(types, [&link](const auto& entry) {
+    std::erase_if(types, [&](const auto& entry) {
         const auto of_pair = config::PairKey::parse(entry.first);
-        return of_pair && of_pair->pair == link.pair;
+        if (!of_pair || of_pair->pair != link.pair) return false;
+        if (entry.second.kind == client::GroupKind::kShare)
+            groups.in_pair_log.emplace(of_pair->key);
+        return true;
     });
     std::vector<std::string> names;
     for (const auto& [name, type] : types)
         if (type.kind != client::GroupKind::kCoordination) names.push_back(name);
-    GroupsOfOtherKinds groups;
-    if (names.empty()) co_return groups;
+    if (names.empty() && groups.in_pair_log.empty()) co_return groups;
     SEALANE_CO_TRY(
         groups.served, co_await client::Admin(standby).api_versions(std::nullopt, deadline)
     );
     groups.at_primary = co_await client::fetch_group_offsets(
         primary, names, types, client::UnsetStart::kZero, deadline
     );
-    // Other links replicate a pair's group under the name that its applications use.
-    for (std::string& name : names) {
+    SEALANE_CO_TRY(auto ids, co_await ids_at_standby(standby, link, names, deadline));
+    std::vector<std::string> asked;
+    for (const std::string& name : names) {
         const auto of_pair = config::PairKey::parse(name);
-        if (!of_pair) continue;
+        asked.push_back(ids.try_emplace(name, of_pair ? of_pair->key : name).first->second);
+        types.emplace(asked.back(), types.at(name));
+    }
+    const auto there = co_await client::fetch_group_offsets(
+        standby, asked, types, client::UnsetStart::kOmit, deadline
+    );
+    // Other links replicate a pair's group under the name that its applications use, in place of
+    // the cluster's group of that name.
+    for (const std::string& name : names) {
+        const auto of_pair = config::PairKey::parse(name);
+        if (!of_pair) {
+            groups.at_standby.emplace(name, there.at(ids.at(name)));
+            continue;
+        }
         const std::string plain(of_pair->key);
         groups.at_primary.insert_or_assign(plain, groups.at_primary.extract(name).mapped());
+        groups.at_standby.insert_or_assign(plain, there.at(ids.at(name)));
         types.insert_or_assign(plain, types.extract(name).mapped());
-        name = plain;
     }
-    groups.at_standby = co_await client::fetch_group_offsets(
-        standby, names, types, client::UnsetStart::kOmit, deadline
-    );
     groups.types = std::move(types);
     co_return groups;
 }
@@ -193,7 +223,11 @@ Task<GroupFacts> read_group_facts(
         facts.kinds = fail(listed.error());
     }
     if (link.groups.include.empty()) co_return facts;
-    const auto selects = [&link](const std::string& group) { return link.groups.selects(group); };
+    const auto selects = [&link](const std::string& group) {
+        const auto of_pair = config::PairKey::parse(group);
+        const bool is_own = of_pair && of_pair->pair == link.common_pair();
+        return link.groups.selects(is_own ? std::string(of_pair->key) : group);
+    };
     auto& here = facts.settings_at_primary;
     here = co_await client::GroupSettingsReader(primary).read(known, selects, deadline);
     const bool has_other_kinds = facts.kinds && !facts.kinds->at_primary.empty();

@@ -15,6 +15,7 @@ struct GroupsOfOtherKinds {
     client::ApiRanges served;  // by the standby
     std::map<std::string, Result<client::GroupOffsets>> at_primary;
     std::map<std::string, Result<client::GroupOffsets>> at_standby;
+    std::set<std::string> in_pair_log = {};  // the share groups of the link's own pair
 };
 
 struct GroupFacts {

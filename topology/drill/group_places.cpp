@@ -41,9 +41,8 @@ void count(
     seen.furthest = of_pair ? of_pair->key : group;
 }
 
-// Leaves out a pair's groups unless the standby is its far standby: near clusters replicate the
-// groups' log like a topic, so the link's lag covers them. A far standby keeps the offsets under
-// the name that clients use, until its coordinator has served the group.
+}  // namespace
+
 Task<Result<std::map<std::string, std::string>>> ids_at_standby(
     client::ClusterClient& standby,
     const Link& link,
@@ -67,8 +66,6 @@ Task<Result<std::map<std::string, std::string>>> ids_at_standby(
     }
     co_return ids;
 }
-
-}  // namespace
 
 Task<Result<GroupsSeen>> compare_groups(
     client::ClusterClient& primary,

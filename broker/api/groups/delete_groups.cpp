@@ -20,6 +20,8 @@ Task<ErrorCode> delete_one_group(GroupServicesPtr services, std::string group_id
         if (const ErrorCode refusal = offset_deletion_refusal(*services, group_id, one);
             refusal != ErrorCode::kNone)
             co_return refusal;
+    if (const Status done = co_await forget_migrated_start_offsets(services, group_id); !done)
+        co_return done.error().code();
     const auto reply = co_await services->coordinator.delete_group({std::move(group_id)});
     co_return reply ? reply->error : reply.error().code();
 }

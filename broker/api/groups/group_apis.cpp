@@ -81,7 +81,8 @@ Task<Status> end_in_group_log(GroupCoordinatorsPtr all, TopicPartition at, Trans
 std::vector<GroupStanding> all_standings(const GroupCoordinators& all) {
     std::vector<GroupStanding> standings;
     for (const GroupServicesPtr& one : all.all()) {
-        for (GroupStanding& group : one->coordinator.standings()) {
+        const auto catalog = catalog_for(one->broker, {}, one->stamp);
+        for (GroupStanding& group : one->coordinator.standings(*catalog)) {
             group.group_id = GroupCoordinators::qualified(*one, group.group_id);
             standings.push_back(std::move(group));
         }

@@ -63,6 +63,11 @@ using FetchedOffsets = std::vector<groups::CoordinatorCore::FetchedOffset>;
 [[nodiscard]] runtime::Task<Status> migrate_share_group(
     GroupServicesPtr services, std::string group_id
 );
+// Call it before a pair's group is deleted. If that is an empty share group, it deletes the start
+// offsets that a new group of its name would otherwise take from the cluster's own group.
+[[nodiscard]] runtime::Task<Status> forget_migrated_start_offsets(
+    GroupServicesPtr services, std::string group_id
+);
 
 // The error for a request of a group's member. A member that arrives from another cluster is
 // unknown here, and clients rejoin on UNKNOWN_MEMBER_ID but stop on GROUP_ID_NOT_FOUND.

@@ -44,10 +44,14 @@ Task<Result<typename Request::Response>> ask_own_coordinator(
     co_return response;
 }
 
+// Whether these are a pair's groups, in a cluster that may have groups of its own.
+bool has_groups_of_both_kinds(const GroupServices& services) {
+    return services.pair != nullptr &&
+           services.broker.metadata.image()->topic(groups::kOffsetsTopic) != nullptr;
+}
+
 Task<Result<bool>> may_migrate(GroupServicesPtr services, std::string group_id) {
-    if (services->pair == nullptr || group_id.empty() ||
-        services->broker.metadata.image()->topic(groups::kOffsetsTopic) == nullptr)
-        co_return false;
+    if (group_id.empty() || !has_groups_of_both_kinds(*services)) co_return false;
     SEALANE_CO_TRY(const bool known, co_await services->coordinator.knows(std::move(group_id)));
     co_return !known;
 }
@@ -207,6 +211,23 @@ Task<Status> migrate_group(GroupServicesPtr services, std::string group_id) {
 
 Task<Status> migrate_share_group(GroupServicesPtr services, std::string group_id) {
     return migrate_with(copy_own_start_offsets, std::move(services), std::move(group_id));
+}
+
+Task<Status> forget_migrated_start_offsets(GroupServicesPtr services, std::string group_id) {
+    if (!has_groups_of_both_kinds(*services)) co_return Status{};
+    SEALANE_CO_TRY(const auto group, co_await services->coordinator.describe_share(group_id));
+    if (!group || !group->members.empty()) co_return Status{};
+    kafka::DeleteShareGroupOffsetsRequest request{group_id, {}};
+    for (const auto& [name, topic] : services->broker.metadata.current().topics())
+        if (services->pair->has_topic(name)) request.topics.push_back({name});
+    SEALANE_CO_TRY(
+        const auto response, co_await ask_own_coordinator(services->broker, group_id, request)
+    );
+    // An own group that has members is in use, and its start offsets are not stale.
+    if (response.error_code == ErrorCode::kGroupIdNotFound ||
+        response.error_code == ErrorCode::kNonEmptyGroup)
+        co_return Status{};
+    co_return check_own_coordinator(response.error_code);
 }
 
 }  // namespace sealane::broker

@@ -46,12 +46,11 @@ class ShareGroups {
         return groups_.contains(group_id);
     }
     [[nodiscard]] std::optional<DescribedShareGroup> describe(const std::string& group_id) const;
-    // One entry for each partition of the group's topics, ascending.
+    // One entry for each partition of the group's topics, ascending. One that will start at its
+    // first record has offset 0, so that its records count as lag.
     [[nodiscard]] std::vector<ShareStart> starts(
         const std::string& group_id, const TopicCatalog& catalog
     ) const;
-    // The same for the partitions that have a start offset, also of deleted topics.
-    [[nodiscard]] std::vector<ShareStart> stored_starts(const std::string& group_id) const;
     struct Listed {
         std::string_view group_id;
         std::string_view state;

@@ -217,23 +217,16 @@ std::vector<ShareStart> ShareGroups::starts(
         for (std::int32_t i = 0; known && known->id == topic.id && i < known->partitions; ++i) {
             const TopicPartition partition{topic.name, PartitionId(i)};
             const auto stored = group->partitions.find(partition);
-            const bool is_stored =
-                stored != group->partitions.end() && stored->second.topic_id == topic.id;
+            const bool is_stored = stored != group->partitions.end() &&
+                                   stored->second.topic_id == topic.id &&
+                                   stored->second.snapshot.start != kNoOffset;
+            const Offset unstored = i >= topic.initial_partitions ? Offset(0) : kNoOffset;
             all.push_back(
                 is_stored ? share_start_of(partition, stored->second)
-                          : ShareStart{partition, topic.id}
+                          : ShareStart{partition, topic.id, unstored}
             );
         }
     }
-    return all;
-}
-
-std::vector<ShareStart> ShareGroups::stored_starts(const std::string& group_id) const {
-    std::vector<ShareStart> all;
-    if (const Group* const group = find(group_id))
-        for (const auto& [partition, stored] : group->partitions)
-            if (stored.snapshot.start != kNoOffset)
-                all.push_back(share_start_of(partition, stored));
     return all;
 }
 

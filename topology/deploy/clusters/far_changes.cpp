@@ -192,6 +192,7 @@ class FarComparison {
         if (!out_.clusters.contains(far)) co_return;
         const auto served = co_await client::Admin(**pool_.get(far))
                                 .api_versions(std::nullopt, pool_.world().now() + kFarLookTimeout);
+        if (!served && !out_.trouble) out_.trouble = served.error().in(far);
         if (!served || !client::obstacle_for_group("", {client::GroupKind::kShare}, far, *served))
             co_return;
         std::set<std::string> names;

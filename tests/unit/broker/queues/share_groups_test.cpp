@@ -135,6 +135,15 @@ TEST_F(ShareCoordinator, APartitionThatIsAddedLaterStartsAtItsFirstRecord) {
     EXPECT_TRUE(store(1, 0, {}, 3).starts_at_first_record);
 }
 
+TEST_F(ShareCoordinator, AnAddedPartitionHasLagBeforeAnyMemberFetchesIt) {
+    (void)beat("ann");
+    (void)beat("ann", kLeavingEpoch);
+    catalog_->jobs.partitions = 4;
+    const std::vector<ShareStart> starts = core_.shares().starts("g", *catalog_);
+    EXPECT_EQ(starts.at(2).offset, kNoOffset);
+    EXPECT_EQ(starts.at(3).offset, Offset(0));
+}
+
 TEST_F(ShareCoordinator, ANewCoordinatorWaitsForMembersBeforeItAllowsAReset) {
     (void)beat("ann");
     (void)store(1, 0);
@@ -234,7 +243,7 @@ TEST_F(ShareCoordinator, StateGoesWithItsTopicButNeverExpires) {
     EXPECT_TRUE(effects.records.empty());
     core_.follow_topics([](const std::string&) { return uuid_of(2); }, 100, effects);
     append(effects);
-    EXPECT_TRUE(core_.shares().stored_starts("g").empty());
+    EXPECT_EQ(core_.shares().persisted().size(), 1U) << "only the group's own record";
     EXPECT_EQ(core_.list().at(0).type, "share");
 }
 

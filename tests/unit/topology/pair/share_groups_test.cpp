@@ -5,9 +5,16 @@
 #include "tests/unit/topology/pair/listening_pair.hpp"
 #include "tests/unit/topology/pair/queue_worker.hpp"
 #include "topology/deploy/clusters/pair_offsets.hpp"
+#include "topology/drill/group_kinds_check.hpp"
+#include "topology/drill/readiness.hpp"
+
+#include <gmock/gmock.h>
 
 namespace sealane::topology::testing {
 namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 
 QueueWorker worker_at(
     ListeningPair& pair, const std::string& host, std::uint16_t port = kPairPort
@@ -47,6 +54,20 @@ Task<bool> offers_queues(ListeningPair& pair, std::string host) {
     co_return std::ranges::any_of(served, [](const auto& api) {
         return kafka::ApiKey{api.api_key} == kafka::ApiKey::kShareFetch;
     });
+}
+
+Task<Texts> rehearse_groups(ListeningPair& pair) {
+    const Link& link = pair.link("link");
+    // A connection keeps the API versions that it has heard.
+    client::ClientOptions options;
+    options.bootstrap.push_back({"target", kOrdinaryPort, ""});
+    client::ClusterClient standby(pair.world(), std::move(options));
+    const GroupFacts facts =
+        co_await read_group_facts(pair.bench.cluster("source"), standby, link, pair.soon());
+    co_await standby.stop();
+    Texts texts;
+    for (const ReadinessCheck& check : judge_group_kinds(link, facts)) texts.push_back(check.what);
+    co_return texts;
 }
 
 TEST(PairShareGroups, ASwitchoverKeepsSingleAcknowledgements) {
@@ -101,6 +122,39 @@ TEST(PairShareGroups, ARunningWorkerSkipsNoJobIfAFailoverHasLostItsGroup) {
         EXPECT_EQ(co_await moved.continue_membership(), ErrorCode::kUnknownMemberId);
         co_await moved.stop();
         co_await expect_jobs(pair, "target", {{0, 1}});
+    });
+}
+
+// The worker is restarted, so nothing shows the new primary that the group has existed.
+TEST(PairShareGroups, ANewGroupStartsAtARecentFailoverThatMayHaveLostIt) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.write("source", kOrders, {"before the group"});
+        co_await pair.stop_mirror();
+        co_await expect_jobs(pair, "source", {});
+        co_await pair.lose_primary();
+        co_await pair.write("target", kOrders, {"waiting"});
+        co_await expect_jobs(pair, "target", {{1, 1}});
+    });
+}
+
+TEST(PairShareGroups, ANewGroupStartsAtTheLatestRecordAfterASwitchover) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.switch_over("link");
+        co_await pair.write("target", kOrders, {"before the group"});
+        co_await expect_jobs(pair, "target", {});
+    });
+}
+
+TEST(PairShareGroups, ADeletedGroupDoesNotReturnWithTheOffsetsThatItWasMigratedFrom) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
+        co_await start_working(pair, old);
+        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await old.leave();
+        co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
+        must(co_await client::Admin(pair.bench.cluster("source"))
+                 .delete_group("pair:shop:workers", pair.soon()));
+        co_await expect_jobs(pair, "source", {});
     });
 }
 
@@ -178,8 +232,18 @@ TEST(PairShareGroups, AreOfferedOnlyWhileBothClustersServeThem) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         EXPECT_TRUE(co_await offers_queues(pair, "source"));
         EXPECT_TRUE(co_await offers_queues(pair, "target"));
+        co_await expect_jobs(pair, "source", {});
+        co_await pair.replicate();
+        EXPECT_THAT(
+            co_await rehearse_groups(pair), ElementsAre(HasSubstr("workers is replicated with"))
+        );
         kafka::UpdateFeaturesRequest downgrade;
         downgrade.feature_updates.push_back({"share.version", 0, false, 2});
+        EXPECT_EQ(
+            must(co_await pair.bench.cluster("target").send_any(downgrade, pair.soon())).error_code,
+            ErrorCode::kInvalidUpdateVersion
+        );
+        downgrade.feature_updates[0].upgrade_type = 3;  // unsafe
         EXPECT_EQ(
             must(co_await pair.bench.cluster("target").send_any(downgrade, pair.soon())).error_code,
             ErrorCode::kNone
@@ -187,6 +251,9 @@ TEST(PairShareGroups, AreOfferedOnlyWhileBothClustersServeThem) {
         co_await pair.replicate();
         EXPECT_FALSE(co_await offers_queues(pair, "source"));
         EXPECT_FALSE(co_await offers_queues(pair, "target"));
+        EXPECT_THAT(
+            co_await rehearse_groups(pair), ElementsAre(HasSubstr("workers cannot continue"))
+        );
         const kafka::ShareGroupHeartbeatRequest join{
             "pair:shop:workers", "worker", 0, {}, {{kOrders.topic}}
         };
