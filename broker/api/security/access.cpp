@@ -24,7 +24,7 @@ std::vector<AclOperation> operations_of(ResourceType type) {
                 kRead, kWrite, kCreate, kDelete, kAlter, kDescribe, kDescribeConfigs, kAlterConfigs
             };
         case ResourceType::kGroup:
-            return {kRead, kDelete, kDescribe};
+            return {kRead, kDelete, kDescribe, kDescribeConfigs, kAlterConfigs};
         case ResourceType::kCluster:
             return {
                 kCreate,

@@ -93,7 +93,7 @@ TEST_F(ConsumerGroupApis, AMemberJoinsAndIsDescribed) {
     EXPECT_EQ(group.group_epoch, 1);
     EXPECT_EQ(group.assignment_epoch, 1);
     EXPECT_EQ(group.assignor_name, "uniform");
-    EXPECT_EQ(group.authorized_operations, (1 << 3) | (1 << 6) | (1 << 8));
+    EXPECT_EQ(group.authorized_operations, (1 << 3) | (1 << 6) | (1 << 8) | (1 << 10) | (1 << 11));
     ASSERT_EQ(group.members.size(), 1U);
     const auto& member = group.members[0];
     EXPECT_EQ(member.member_id, "m");
