@@ -55,7 +55,15 @@ Status ShareCall::begin() {
         return fail(
             ErrorCode::kInvalidShareSessionEpoch, "ShareAcknowledge cannot open a share session."
         );
-    step.fetches = request_.max_records > 0 && !request_.is_renew_ack;
+    if (is_fetch && request_.is_renew_ack &&
+        (request_.max_wait_ms != 0 || request_.min_bytes != 0 || request_.max_bytes != 0 ||
+         request_.max_records != 0))
+        return fail(
+            ErrorCode::kInvalidRequest,
+            "A ShareFetch that renews locks must set MaxWaitMs, MinBytes, MaxBytes and MaxRecords "
+            "to 0."
+        );
+    step.fetches = request_.max_records > 0;
     for (const auto& topic : request_.topics) {
         for (const auto& partition : topic.partitions) {
             if (step.epoch == kOpeningEpoch && !partition.acknowledgement_batches.empty())

@@ -180,6 +180,19 @@ TEST_F(ShareApis, AFetchNeedsAGroupAndATopic) {
     EXPECT_EQ(error_of(ask(lost.fetch(), 1)), ErrorCode::kInvalidRequest);
 }
 
+TEST_F(ShareApis, AFetchThatRenewsLocksAsksForNoRecords) {
+    ShareMember ann = joined("ann");
+    EXPECT_EQ(fetch(ann), Jobs{});
+    produce(1);
+    EXPECT_EQ(fetch(ann), (Jobs{{0, 1}}));
+    kafka::ShareFetchRequest renewal = ann.fetch();
+    renewal.is_renew_ack = true;
+    renewal.topics[0].partitions[0].acknowledgement_batches = {{Offset(0), Offset(0), {kRenew}}};
+    EXPECT_EQ(ask(renewal, 2).error_code, ErrorCode::kInvalidRequest);
+    renewal.max_wait_ms = renewal.max_bytes = renewal.max_records = 0;
+    EXPECT_EQ(error_of(ask(renewal, 2)), kNone);
+}
+
 TEST_F(ShareApis, AreNeitherOfferedNorServedBelowTheirFeatureLevel) {
     const auto offered = [this] {
         return std::ranges::count_if(
