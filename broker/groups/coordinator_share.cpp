@@ -21,8 +21,9 @@ void CoordinatorCore::add_records(ShareGroups::Records records, Effects& out) {
 
 void CoordinatorCore::on_request(Step step, Ticket ticket, ShareHeartbeatRequest request) {
     ShareGroups::Records records;
+    // A classic group may have an empty ID, but the heartbeat is invalid all the same.
     ShareHeartbeatReply reply =
-        groups_.contains(request.group_id)
+        !request.group_id.empty() && groups_.contains(request.group_id)
             ? not_a_share_group<ShareHeartbeatReply>(request.group_id)
             : shares_.heartbeat(step.clock.now, std::move(request), records);
     add_records(std::move(records), step.out);

@@ -262,5 +262,12 @@ TEST_F(ShareCoordinator, ANameBelongsToOneKindOfGroup) {
     EXPECT_EQ(ask<JoinReply>(join).error, ErrorCode::kInconsistentGroupProtocol);
 }
 
+TEST_F(ShareCoordinator, AnEmptyGroupIdIsInvalidEvenIfAClassicGroupHasIt) {
+    CommitRequest commit;
+    commit.entries.emplace_back().partition = {"jobs", PartitionId(0)};
+    EXPECT_EQ(ask<CommitReply>(commit).errors.at(0), ErrorCode::kNone);
+    EXPECT_EQ(ask<ShareHeartbeatReply>(ShareHeartbeatRequest{}).error, ErrorCode::kInvalidRequest);
+}
+
 }  // namespace
 }  // namespace sealane::broker::groups
