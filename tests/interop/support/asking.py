@@ -30,7 +30,7 @@ def set_up_asking() -> None:
 def codes(answer: Any) -> Iterator[str]:
     """All error codes of an answer, outer ones first, and which records they are about."""
     if isinstance(answer, dict):
-        yield from (answer[key] for key in ("errorCode", "partitionErrorCode") if key in answer)
+        yield from (answer[key] for key in ("errorCode", "partitionErrorCode", "acknowledgeErrorCode") if key in answer)
         if "batchIndexErrorMessage" in answer:
             yield f"record {answer['batchIndex']}"
         for value in answer.values():
@@ -44,6 +44,7 @@ class Asker:
     """Asks one broker, over one connection, and keeps the error codes of every answer."""
 
     def __init__(self, address: str):
+        self.address = address
         classes = f"{TOOLS / 'ask' / 'classes'}:{class_path()}"
         self.process = subprocess.Popen(
             java("-cp", classes, "Ask", address, memory="128m"), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
@@ -55,6 +56,10 @@ class Asker:
         said = answer.get("end") or ", ".join(codes(answer)) or "no error"
         self.seen.append((f"{api} {version}, {what}", said))
         return answer
+
+    def note(self, what: str, api: str, found: Any) -> None:
+        """Compares a value that is no error code."""
+        self.seen.append((f"{api}, {what}", str(found)))
 
     def quietly(self, api: str, version: int, **body: Any) -> dict[str, Any]:
         """What is needed for a question, but none itself."""

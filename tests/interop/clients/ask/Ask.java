@@ -108,7 +108,7 @@ public class Ask {
     }
 
     private static void nameErrors(JsonNode node) {
-        for (String field : List.of("errorCode", "partitionErrorCode")) {
+        for (String field : List.of("errorCode", "partitionErrorCode", "acknowledgeErrorCode")) {
             if (node instanceof ObjectNode object && object.has(field)) {
                 object.put(field, Errors.forCode(object.get(field).shortValue()).name());
             }
