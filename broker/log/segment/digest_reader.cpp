@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <ranges>
 #include <utility>
 
 namespace sealane::broker {
@@ -47,15 +48,21 @@ Task<Status> DigestReader::seek(Offset at) {
     co_return co_await skip(is_before);
 }
 
+// Every read from an active segment's file comes here, and there may be thousands of entries.
 void DigestReader::drop_later(const std::function<bool(ByteView)>& is_before) {
-    while (later_.size() >= DigestEntry::kSize && is_before(later_.view())) {
-        const auto dropped = DigestEntry::decode(base_, later_.view().first(DigestEntry::kSize));
-        if (dropped) {
-            before_later_ = dropped->hash;
-            pass(dropped->batch);
-        }
-        later_ = later_.from(DigestEntry::kSize);
+    const auto entry = [this](std::size_t number) {
+        return later_.view().subspan(number * DigestEntry::kSize, DigestEntry::kSize);
+    };
+    const auto numbers = std::views::iota(std::size_t{0}, later_.size() / DigestEntry::kSize);
+    const auto count = static_cast<std::size_t>(
+        std::ranges::partition_point(numbers, std::cref(is_before), entry) - numbers.begin()
+    );
+    if (count == 0) return;
+    if (const auto last = DigestEntry::decode(base_, entry(count - 1))) {
+        before_later_ = last->hash;
+        pass(last->batch);
     }
+    later_ = later_.from(count * DigestEntry::kSize);
 }
 
 Task<Status> DigestReader::load_from(std::uint32_t position) {
