@@ -18,7 +18,8 @@ def configure(ask: Any, group: str, key: str, value: str) -> dict[str, Any]:
 
 
 def settings_of(ask: Any, group: str) -> dict[str, str]:
-    answer = ask.quietly("DescribeConfigs", 4, resources=[{"resourceType": GROUP_RESOURCE, "resourceName": group, "configurationKeys": None}])
+    resource = {"resourceType": GROUP_RESOURCE, "resourceName": group, "configurationKeys": None}
+    answer = ask.quietly("DescribeConfigs", 4, resources=[resource])
     return {one["name"]: one["value"] for one in answer["results"][0]["configs"] if one["name"].startswith("share.")}
 
 
@@ -87,7 +88,8 @@ class Member:
 
     def heartbeat(self) -> list[int]:
         """Returns its partitions."""
-        answer = self.ask.quietly("ShareGroupHeartbeat", 1, **self.me, memberEpoch=self.member_epoch, subscribedTopicNames=[self.queue.name])
+        topics = [self.queue.name]
+        answer = self.ask.quietly("ShareGroupHeartbeat", 1, **self.me, memberEpoch=self.member_epoch, subscribedTopicNames=topics)
         self.member_epoch = answer["memberEpoch"]
         return [index for topic in (answer["assignment"] or {}).get("topicPartitions", []) for index in topic["partitions"]]
 
@@ -107,8 +109,8 @@ class Member:
 
     def fetch(self, what: str | None, *batches: dict[str, Any], version: int = 2, **changed: Any) -> dict[str, Any]:
         """The error codes are compared unless `what` is None."""
-        usual = {"maxWaitMs": 100, "minBytes": 1, "maxBytes": 1 << 20, "maxRecords": 500, "batchSize": 500, "topics": self.topics(*batches)}
-        return self.send(what, "ShareFetch", version, usual | changed)
+        usual = {"maxWaitMs": 100, "minBytes": 1, "maxBytes": 1 << 20, "maxRecords": 500, "batchSize": 500}
+        return self.send(what, "ShareFetch", version, usual | {"topics": self.topics(*batches)} | changed)
 
     def acknowledge(self, what: str | None, *batches: dict[str, Any], version: int = 2, **changed: Any) -> dict[str, Any]:
         return self.send(what, "ShareAcknowledge", version, {"topics": self.topics(*batches)} | changed)

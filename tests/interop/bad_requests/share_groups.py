@@ -9,8 +9,8 @@ from .queues import ACCEPT, CLOSE, Queue, batch, configure, settings_of
 
 CLASSIC = "not-shared"
 VALUES = {
-    "auto.offset.reset": ["none", "EARLIEST", "", "by_duration", "by_duration:", "by_duration:1h", "by_duration:-PT1H", "by_duration:P1DT2.5S",
-                          "by_duration:pt1h", "by_duration:P1M"],
+    "auto.offset.reset": ["none", "EARLIEST", "", "by_duration", "by_duration:", "by_duration:1h", "by_duration:-PT1H",
+                          "by_duration:P1DT2.5S", "by_duration:pt1h", "by_duration:P1M"],
     "isolation.level": ["read_committed", "READ_COMMITTED", "serializable"],
     "record.lock.duration.ms": ["999", "1000", "60000", "60001", "soon"],
     "delivery.count.limit": ["1", "2", "10", "11"],
@@ -104,7 +104,8 @@ def descriptions(ask: Any) -> None:
         ask.note(what, "ListGroups", [one for one in listed if one["groupId"] == queue.name])
 
     for what, groups in {
-        "no groups": [], "no group id": [""], "an unknown group": ["nobody"], "a classic group": [CLASSIC], "a group twice": ["members"] * 2,
+        "no groups": [], "no group id": [""], "an unknown group": ["nobody"], "a classic group": [CLASSIC],
+        "a group twice": ["members"] * 2,
     }.items():  # fmt: skip
         ask(what, "ShareGroupDescribe", 1, groupIds=groups)
     ann = queue.join("ann")
