@@ -41,6 +41,12 @@ def set_up():
     return re.search(r"<kafka>([^<]*)</kafka>", pom).group(1)
 
 
+def use_jars(folder):
+    """Replaces set_up() for a benchmark that needs another version of Kafka, whose jars are in folder/jars."""
+    global JARS
+    JARS = folder
+
+
 def java(main, *words, heap=TOOL_HEAP):
     heap = shlex.split(os.environ.get("KAFKA_HEAP_OPTS", heap))
     flags = shlex.split(os.environ.get("KAFKA_JVM_PERFORMANCE_OPTS", PERFORMANCE))

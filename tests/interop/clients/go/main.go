@@ -174,6 +174,13 @@ func main() {
 	if feature == "steady-admin" {
 		administerSteadily(os.Args[1])
 	}
+	if feature == "share-worker" {
+		workOnJobs(os.Args[3], os.Args[4])
+	}
+	if feature == "share-load" {
+		serveShareLoad(os.Args[3], os.Args[4], os.Args[5], os.Args[6], os.Args[7])
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	count = must(strconv.Atoi(os.Getenv("COUNT")))
