@@ -1,65 +1,40 @@
 """Stock share consumers work through their jobs at Sealane."""
-import collections
-import concurrent.futures
-import threading
-
 import confluent_kafka as ck
 import pytest
 from harness import kafka_jars, kcat, producers
 from harness.pair import Link, Pair
 from harness.processes import Daemon
-from harness.setting_up import CLIENTS, JAVA4_SOURCES, maven
+from harness.setting_up import CLIENTS, JAVA4_SOURCES, go, maven
 from harness.sites import PAIR, Sites
 from harness.waiting import wait_for
 from support import applications
-from support.share_workers import GROUP, configure, start_offsets, work_off, worker
+from support.share_workers import GROUP, PythonWorkers, configure, count, start_offsets, work_off, worker
 
 JOBS, PARTITIONS = "jobs", 6
 QUICK_GROUPS = "group.share.min.heartbeat.interval.ms: 500\ngroup.share.heartbeat.interval.ms: 500\n"
 
 
-class PythonWorkers:
-    """Their logs have the same lines as that of ShareWorker.java."""
-
-    def __init__(self, stage, address, topic=JOBS, access=None, batch_seconds=0):
-        self.batch_seconds = batch_seconds
-        self.lines, self.stops = [[] for _ in range(4)], threading.Event()
-        pool = stage.ends.enter_context(concurrent.futures.ThreadPoolExecutor(len(self.lines)))
-        stage.ends.callback(self.stops.set)
-        self.threads = [pool.submit(self.work, worker(address, topic, access), lines) for lines in self.lines]
-
-    def work(self, member, lines):
-        with member as consumer:
-            while not self.stops.is_set():
-                jobs = consumer.poll(0.2)
-                for job in jobs:
-                    lines.append(f"got {job.value().decode()}")
-                    consumer.acknowledge(job, ck.AcknowledgeType.ACCEPT)
-                self.stops.wait(self.batch_seconds)
-                confirmed = {place.partition for place, error in consumer.commit_sync().items() if not error}
-                lines.extend(f"confirmed {job.value().decode()}" for job in jobs if job.partition() in confirmed)
-
-    def logs(self):
-        assert not [thread.result() for thread in self.threads if thread.done()]
-        return [list(lines) for lines in self.lines]
-
-
 class JavaWorkers:
-    def __init__(self, stage, address):
+    def __init__(self, stage, address, topic):
+        self.daemons = [stage.start(Daemon(f"worker{number}", self.command(address, topic), stage.work)) for number in range(2)]
+
+    @staticmethod
+    def command(address, topic):
         jars = maven("java4", *JAVA4_SOURCES) / "jars" / "*"
-        command = kafka_jars.java("-cp", jars, CLIENTS / "java4" / "ShareWorker.java", address, JOBS)
-        self.daemons = [stage.start(Daemon(f"worker{number}", command, stage.work)) for number in range(2)]
+        return kafka_jars.java("-cp", jars, CLIENTS / "java4" / "ShareWorker.java", address, topic)
 
     def logs(self):
         assert all(daemon.running() for daemon in self.daemons)
         return [daemon.logged().splitlines() for daemon in self.daemons]
 
 
-def count(workers, word):
-    return collections.Counter(line.split()[1] for log in workers.logs() for line in log if line.startswith(f"{word} "))
+class GoWorkers(JavaWorkers):
+    @staticmethod
+    def command(address, topic):
+        return [go("go"), "franz", "share-worker", address, topic]
 
 
-@pytest.mark.parametrize("kind", [PythonWorkers, pytest.param(JavaWorkers, marks=pytest.mark.long)])
+@pytest.mark.parametrize("kind", [PythonWorkers, *(pytest.param(kind, marks=pytest.mark.long) for kind in (JavaWorkers, GoWorkers))])
 def test_no_job_is_lost_or_confirmed_twice_when_the_coordinator_is_killed(stage, start_cluster, kind):
     cluster = start_cluster(settings=QUICK_GROUPS)
     cluster.create_topic(JOBS, PARTITIONS, replicas=3)
@@ -76,7 +51,7 @@ def test_no_job_is_lost_or_confirmed_twice_when_the_coordinator_is_killed(stage,
     add(20_000)
     address = producers.coordinator(cluster.nodes[1].bootstrap, GROUP, False)
     victim = next(node for node in cluster.all if node.bootstrap == address)
-    workers = kind(stage, cluster.bootstrap)
+    workers = kind(stage, cluster.bootstrap, JOBS)
     wait_for("the work has begun", lambda: len(count(workers, "confirmed")) >= 1000, 90, pause=0.01)
     victim.kill()
     before = len(count(workers, "confirmed"))
@@ -123,6 +98,36 @@ def test_running_workers_follow_a_switchover_and_the_loss_of_a_site(sandboxed, s
     wait_for("every job is done", lambda: set(count(workers, "got")) == set(jobs), 120, lambda: len(count(workers, "got")))
     print(f"{len(jobs)} jobs, {count(workers, 'got').total() - len(jobs)} delivered again")
     assert set(count(workers, "confirmed").values()) == {1}
+
+
+@pytest.mark.long
+def test_springs_listener_container_accepts_releases_and_rejects_jobs(stage, start_cluster):
+    spring = maven("spring", CLIENTS / "spring" / "SpringWorker.java")
+    cluster = start_cluster(brokers=1, settings=QUICK_GROUPS)
+    broker = cluster.nodes[1]
+    cluster.create_topic(JOBS, PARTITIONS)
+    configure(cluster.bootstrap, GROUP, "share.auto.offset.reset", "earliest")
+    command = kafka_jars.java("-cp", f"{spring}/classes:{spring}/jars/*", "SpringWorker", cluster.bootstrap)
+    application = stage.start(Daemon("spring", command, stage.work))
+    deliveries, wanted = {"accepted": 1, "retried": 2, "rejected": 1, "throws": 1, "hopeless": 5}, []
+
+    def got():
+        return sorted(line for line in application.logged().splitlines() if line.startswith("got "))
+
+    def work_off_a_round(name):
+        jobs = {f"{kind}-{name}{number}": times for number in range(20) for kind, times in deliveries.items()}
+        assert kcat.kcat_produce(cluster.bootstrap, JOBS, jobs, "-X", "sticky.partitioning.linger.ms=0")[0] == 0
+        wanted.extend(f"got {job} {delivery + 1}" for job, times in jobs.items() for delivery in range(times))
+        wait_for("every job is delivered", lambda: len(got()) >= len(wanted), 120, application.tail)
+        wait_for("the lag is 0", lambda: cluster.sealane("group", "list")[1].split()[-4:] == [GROUP, "Stable", "share", "0"], 60)
+        assert got() == sorted(wanted)
+
+    work_off_a_round("before")
+    broker.kill()
+    broker.start()
+    work_off_a_round("after")
+    application.end()
+    wait_for("the members have left", lambda: "Empty" in cluster.sealane("group", "list")[1], 20)
 
 
 def test_markers_aborted_records_and_compacted_offsets_are_no_jobs(workspace):

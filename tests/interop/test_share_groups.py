@@ -12,7 +12,7 @@ from harness.waiting import wait_for
 from support.estate import Estate
 from support.kafka_sites import OTHER, SECONDS, KafkaSites
 from support.share_relay import ShareRelay, switch_off_share_groups
-from support.share_workers import configure, start_offsets
+from support.share_workers import PythonWorkers, configure, count, start_offsets
 
 LINK = {"from": "east", "to": "west", "kind": "replica", "topics": ["orders*", "drill.*"], "groups": ["*"]}
 JOBS, WORKERS, ISOLATION, SET_ON_GROUP = "shop.jobs", "shop.workers", {"share.isolation.level": "read_committed"}, 8
@@ -110,16 +110,16 @@ class Queue:
     def __init__(self):
         self.jobs, self.done, self.last_done = [], collections.Counter(), set()
 
-    def add(self, site, count):
+    def add(self, site, number_of_jobs):
         producer = ck.Producer(site.client() | {"batch.num.messages": 10})
-        for number in range(len(self.jobs), len(self.jobs) + count):
+        for number in range(len(self.jobs), len(self.jobs) + number_of_jobs):
             producer.produce(JOBS, str(number), partition=number % 2)
             self.jobs.append(str(number))
         assert producer.flush(SECONDS) == 0
 
-    def due_again(self, workspace, site):
-        """Returns the finished jobs at or after the group's start offsets, as Kafka's own tool reports those."""
-        tool = site.broker.command(SHARE_GROUPS, "--bootstrap-server", site.plain, "--describe", "--group", WORKERS)
+    def due_again(self, workspace, site, kafka=None):
+        """Returns the finished jobs at or after the group's start offsets, as the tool of the site `kafka` reports those."""
+        tool = (kafka or site).broker.command(SHARE_GROUPS, "--bootstrap-server", site.plain, "--describe", "--group", WORKERS)
         code, output = workspace.run(*tool, timeout=SECONDS)
         rows = [line.split() for line in output.splitlines() if line.split()[:2] == [WORKERS, JOBS]]
         assert (code, len(rows)) == (0, 2), output
@@ -183,4 +183,45 @@ def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     estate.finish("link", "failover", "west->east")
     queue.add(east, 100)
     queue.work(east, 1300, repeats)
+    assert set(queue.done) == set(queue.jobs)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_a_migration_from_kafka_and_its_rollback_lose_no_job(stage, workspace):
+    """It follows ops/docs/replication/migrate-from-apache-kafka.md."""
+    set_up_broker("4.4")
+    estate, queue = KafkaSites(workspace, ("kafka", "sealane")), Queue()
+    kafka, sealane = estate.sites.values()
+    estate.at("east", "topic", "create", JOBS, "--partitions=2")
+    configure(kafka.plain, WORKERS, "share.auto.offset.reset", "earliest")
+    queue.add(kafka, 1000)
+    workers = PythonWorkers(stage, kafka.plain, JOBS, kafka.client() | {"group.id": WORKERS}, batch_seconds=0.5)
+    wait_for("both partitions have begun", lambda: {"0", "1"} <= count(workers, "confirmed").keys(), SECONDS)
+    # From now on, a cluster without the group's start offsets skips the backlog.
+    configure(kafka.plain, WORKERS, "share.auto.offset.reset", None)
+
+    def is_copied_under_load():
+        if len(queue.jobs) - len(count(workers, "got")) < 1000:
+            queue.add(kafka, 500)
+        starts = start_offsets(workspace, sealane.plain, WORKERS)
+        return len(starts) == 2 and min(starts.values()) > 500
+
+    estate.mirror.start()
+    wait_for("Sealane follows the running workers", is_copied_under_load, SECONDS, lambda: estate.status("east"), pause=0.5)
+    estate.wait_in_sync("east")
+    estate.must("link", "verify", "east->west")
+    workers.stop()
+    queue.done = count(workers, "got")
+    queue.last_done = set(queue.done)
+    queue.add(kafka, 1000)
+    repeats = queue.due_again(workspace, kafka)
+    estate.finish("switchover", "east->west", "--topic=shop.*")
+    queue.add(sealane, 1000)
+    queue.work(sealane, len(queue.jobs) - 500, repeats)
+
+    repeats = queue.due_again(workspace, sealane, kafka)
+    estate.finish("switchover", "west->east", "--topic=shop.*")
+    queue.add(kafka, 100)
+    queue.work(kafka, len(queue.jobs), repeats)
     assert set(queue.done) == set(queue.jobs)

@@ -1,6 +1,9 @@
 """Share consumers of librdkafka, and the settings and start offsets of their groups."""
+import collections
+import concurrent.futures
 import contextlib
 import json
+import threading
 
 import confluent_kafka as ck
 from confluent_kafka import admin
@@ -46,3 +49,37 @@ def work_off(address: str, topic: str, count: int) -> list[str]:
 
         wait_for(f"{count} jobs are done", has_enough, 60, lambda: len(done), pause=0)
     return done
+
+
+class PythonWorkers:
+    """Their logs have the same lines as that of ShareWorker.java."""
+
+    def __init__(self, stage, address, topic, access=None, batch_seconds=0):
+        self.batch_seconds = batch_seconds
+        self.lines, self.stops = [[] for _ in range(4)], threading.Event()
+        pool = stage.ends.enter_context(concurrent.futures.ThreadPoolExecutor(len(self.lines)))
+        stage.ends.callback(self.stops.set)
+        self.threads = [pool.submit(self.work, worker(address, topic, access), lines) for lines in self.lines]
+
+    def work(self, member, lines):
+        with member as consumer:
+            while not self.stops.is_set():
+                jobs = consumer.poll(0.2)
+                for job in jobs:
+                    lines.append(f"got {job.value().decode()}")
+                    consumer.acknowledge(job, ck.AcknowledgeType.ACCEPT)
+                self.stops.wait(self.batch_seconds)
+                confirmed = {place.partition for place, error in consumer.commit_sync().items() if not error}
+                lines.extend(f"confirmed {job.value().decode()}" for job in jobs if job.partition() in confirmed)
+
+    def stop(self):
+        self.stops.set()
+        concurrent.futures.wait(self.threads)
+
+    def logs(self):
+        assert not [thread.result() for thread in self.threads if thread.done()] or self.stops.is_set()
+        return [list(lines) for lines in self.lines]
+
+
+def count(workers, word):
+    return collections.Counter(line.split()[1] for log in workers.logs() for line in log if line.startswith(f"{word} "))
