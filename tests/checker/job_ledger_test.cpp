@@ -1,0 +1,80 @@
+#include "tests/checker/job_ledger.hpp"
+
+#include <gtest/gtest.h>
+
+namespace sealane::checker {
+namespace {
+
+class ShareJobs : public testing::Test {
+ protected:
+    void deliver(int count) { ledger_.deliver("a", count, ledger_.now()); }
+    void accept() {
+        ledger_.settle("a");
+        ledger_.confirm("a");
+    }
+    std::string verdict() const {
+        std::string kinds;
+        for (const Violation& one : ledger_.judge({"a"})) kinds += one.kind;
+        return kinds;
+    }
+
+    JobLedger ledger_;
+};
+
+TEST_F(ShareJobs, NeedAnAcknowledgementThatWasNotRefused) {
+    EXPECT_EQ(verdict(), "skipped-job");
+    deliver(1);
+    EXPECT_EQ(verdict(), "skipped-job");
+    ledger_.settle("a");
+    EXPECT_EQ(verdict(), "");
+    ledger_.refuse("a");
+    EXPECT_EQ(verdict(), "skipped-job");
+}
+
+TEST_F(ShareJobs, EndAtTheDeliveryLimit) {
+    deliver(kDeliveryLimit - 1);
+    EXPECT_EQ(verdict(), "skipped-job");
+    deliver(kDeliveryLimit);
+    EXPECT_EQ(verdict(), "");
+    deliver(kDeliveryLimit + 1);
+    EXPECT_EQ(verdict(), "over-delivered");
+}
+
+TEST_F(ShareJobs, MayHaveTheirLastTwoDeliveriesInLostResponses) {
+    deliver(kDeliveryLimit - 3);
+    for (int i = 0; i < kDeliveryLimit; ++i) ledger_.lose_response();
+    EXPECT_EQ(verdict(), "skipped-job");
+    deliver(kDeliveryLimit - 2);
+    ledger_.lose_response();
+    EXPECT_EQ(verdict(), "skipped-job");
+    ledger_.lose_response();
+    EXPECT_EQ(verdict(), "");
+}
+
+TEST_F(ShareJobs, ComeAgainOnlyInAFetchFromBeforeTheirConfirmation) {
+    const JobLedger::Moment early = ledger_.now();
+    deliver(2);
+    accept();
+    ledger_.deliver("a", 1, early);
+    EXPECT_EQ(verdict(), "");
+    deliver(3);
+    EXPECT_EQ(verdict(), "repeated-job");
+}
+
+TEST_F(ShareJobs, MayComeAgainIfTheirConfirmationWasLost) {
+    const JobLedger::Moment before = ledger_.now();
+    deliver(1);
+    accept();
+    deliver(1);
+    ledger_.excuse_repeats(ledger_.now());
+    EXPECT_EQ(verdict(), "repeated-job");
+    ledger_.excuse_repeats(before);
+    deliver(1);
+    EXPECT_EQ(verdict(), "");
+    accept();
+    deliver(1);
+    EXPECT_EQ(verdict(), "repeated-job");
+}
+
+}  // namespace
+}  // namespace sealane::checker
