@@ -10,7 +10,7 @@ sealane_test_library(sealane_simulation_scenario
             scenario/fault_plan.cpp scenario/mirrored_clusters.cpp scenario/observers.cpp scenario/programs.cpp
             scenario/recording_clients.cpp scenario/replica_watch.cpp scenario/replicated_cluster.cpp
             scenario/replicated_pair.cpp scenario/replicated_plan.cpp
-            scenario/scenario_result.cpp scenario/simulated_tier.cpp
+            scenario/scenario_result.cpp scenario/share_session.cpp scenario/share_worker.cpp scenario/simulated_tier.cpp
             scenario/moves.cpp scenario/moves_judge.cpp scenario/moves_plan.cpp scenario/moving_clients.cpp
             scenario/everyday_work.cpp scenario/forked_trial.cpp scenario/operations.cpp
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp

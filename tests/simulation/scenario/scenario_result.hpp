@@ -32,12 +32,13 @@ struct ScenarioOptions {
     // Disks keep nothing of the topics that they said was synced: a run with crashes must fail, or
     // the checks are worth nothing.
     bool lying_disks = false;
-    bool outages = false;   // the outages scenario, of the replicated one's making
-    bool tier = false;      // topics that are not compacted have tiered storage
-    int brokers = 0;        // of a replicated cluster; 0: drawn
-    std::string without;    // parts of the plan that are left out (Omissions)
-    std::string accidents;  // the kinds that the accidents scenario draws from; empty: all
-    std::string history;    // a file for the history as JSON lines; empty: none
+    bool outages = false;       // the outages scenario, of the replicated one's making
+    bool tier = false;          // topics that are not compacted have tiered storage
+    bool share_groups = false;  // the scenario has share workers, whatever the seed draws
+    int brokers = 0;            // of a replicated cluster; 0: drawn
+    std::string without;        // parts of the plan that are left out (Omissions)
+    std::string accidents;      // the kinds that the accidents scenario draws from; empty: all
+    std::string history;        // a file for the history as JSON lines; empty: none
 };
 
 // What the trace knows: hash, length, and the last lines when something is wrong.

@@ -96,6 +96,13 @@ void TransactionLedger::judge_offsets(std::vector<checker::Violation>& found) co
     }
 }
 
+std::vector<std::string> TransactionLedger::values_at_last() const {
+    std::vector<std::string> values;
+    values.reserve(last_.size());
+    for (const auto& [value, times] : last_) values.push_back(value);
+    return values;
+}
+
 std::size_t TransactionLedger::committed() const {
     return static_cast<std::size_t>(std::ranges::count(
         transactions_, TransactionOutcome::kCommitted, &RecordedTransaction::outcome

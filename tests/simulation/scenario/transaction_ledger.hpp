@@ -46,6 +46,7 @@ class TransactionLedger {
     // aborted-offset, lost-offset: the group's offset is none that a committed transaction gave, or
     // is older than one.
     [[nodiscard]] std::vector<checker::Violation> judge() const;
+    [[nodiscard]] std::vector<std::string> values_at_last() const;
     [[nodiscard]] std::size_t committed() const;
     [[nodiscard]] std::size_t count() const { return transactions_.size(); }
 

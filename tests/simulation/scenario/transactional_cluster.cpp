@@ -1,6 +1,7 @@
 #include "tests/simulation/scenario/transactional_cluster.hpp"
 
 #include "tests/checker/report.hpp"
+#include "tests/simulation/scenario/share_worker.hpp"
 #include "tests/simulation/scenario/simulated_tier.hpp"
 #include "tests/simulation/scenario/single_cluster_run.hpp"
 #include "tests/simulation/scenario/transactional_clients.hpp"
@@ -16,6 +17,7 @@ constexpr std::string_view kTopic = "x0";
 struct Plans {
     ReplicatedPlan cluster;
     std::vector<TransactionalPlan> writers;
+    std::vector<ReaderPlan> workers = {};  // of one share group
 };
 
 void draw_transactions(Rng& rng, Instant start, Plans& plans) {
@@ -58,6 +60,19 @@ void draw_transactions(Rng& rng, Instant start, Plans& plans) {
     }
 }
 
+// A generator of their own leaves the rest of a seed's plan as it is without them.
+void draw_workers(std::uint64_t seed, bool is_forced, Plans& plans) {
+    Rng rng(seed ^ 0x7368'6172'65ULL);
+    if (!rng.chance(1, 3) && !is_forced) return;
+    const Duration length = plans.cluster.until - plan_start();
+    for (auto left = rng.between(1, 4); left > 0; --left) {
+        ReaderPlan worker{"worker-" + std::to_string(left), std::string(kTopic), "workers", {}};
+        for (auto ends = rng.between(0, 2); ends > 0; --ends)
+            worker.ends.push_back(plan_start() + Duration(rng.between(0, length.count())));
+        plans.workers.push_back(std::move(worker));
+    }
+}
+
 Plans plans_of(std::uint64_t seed, const ScenarioOptions& options) {
     PlanOptions planning;
     planning.brokers = options.brokers;
@@ -66,6 +81,7 @@ Plans plans_of(std::uint64_t seed, const ScenarioOptions& options) {
     Plans plans{draw_replicated_plan(seed, plan_start(), planning), {}};
     Rng rng(seed ^ 0x7478'6e73ULL);
     draw_transactions(rng, plan_start(), plans);
+    draw_workers(seed, options.share_groups, plans);
     if (options.tier) add_tier(plans.cluster, seed);
     plans.cluster.omit(Omissions::parse(options.without).value_or(Omissions{}));
     return plans;
@@ -80,6 +96,11 @@ std::vector<std::string> lines_of(const Plans& plans) {
             std::to_string(writer.ends.size()) + " times"
         );
     }
+    for (const ReaderPlan& worker : plans.workers)
+        lines.push_back(
+            worker.name + ": in a share group, killed " + std::to_string(worker.ends.size()) +
+            " times"
+        );
     return lines;
 }
 
@@ -88,6 +109,7 @@ class TransactionalRun final : public SingleClusterRun {
     TransactionalRun(std::uint64_t seed, const ScenarioOptions& options, const Plans& plans)
         : SingleClusterRun(seed, options, plans.cluster),
           writers_(plans.writers),
+          worker_plans_(plans.workers),
           recording_{cluster_.recording(), {}, 0} {
         result_.plan = lines_of(plans);
     }
@@ -122,6 +144,37 @@ class TransactionalRun final : public SingleClusterRun {
             "committed-reader",
             committed_reader(std::string(kTopic), recording_, clients_.back()->control)
         );
+        for (const ReaderPlan& worker : worker_plans_) start_worker(worker);
+    }
+    void start_worker(const ReaderPlan& worker) {
+        const auto read_job = [this](const kafka::Record& record) {
+            std::string value(record.value->text());
+            recording_.ledger.seen("a share worker", value);
+            return value;
+        };
+        const ShareWorkerPlan plan{
+            recording_client_options(recording_.all.bootstrap),
+            {worker.group, worker.name, read_job},
+            worker.topic,
+            share_group_settings(true, true)
+        };
+        SimProcess& process =
+            *workers_.emplace_back(cluster_.make_client(worker.name, share_worker(plan, jobs_)));
+        process.start();
+        for (const Instant end : worker.ends)
+            simulator_.schedule(end, [&process] {
+                process.crash();
+                process.start();
+            });
+    }
+    void check_jobs() {
+        const std::vector<std::string> owed = recording_.ledger.values_at_last();
+        const auto is_finished = [this](const std::string& job) { return jobs_.is_finished(job); };
+        const Instant limit = simulator_.now() + kHealedLimit;
+        while (!std::ranges::all_of(owed, is_finished) && simulator_.now() < limit)
+            simulator_.run_for(1s);
+        std::ranges::move(jobs_.judge(owed), std::back_inserter(cluster_.violations()));
+        for (const auto& worker : workers_) worker->kill();
     }
     void finish_more() override {
         for (auto& client : clients_) client->control.stop = true;
@@ -149,6 +202,7 @@ class TransactionalRun final : public SingleClusterRun {
             cluster_.violations().push_back(
                 {"unreadable", "committed records cannot be read to their end"}
             );
+        if (!workers_.empty()) check_jobs();
         checker::Report complaints;
         for (checker::Violation& one : recording_.ledger.judge())
             complaints.add(std::move(one.kind), std::move(one.detail));
@@ -157,11 +211,15 @@ class TransactionalRun final : public SingleClusterRun {
     }
     [[nodiscard]] std::string notes() const override {
         return SingleClusterRun::notes() + ", " + std::to_string(recording_.ledger.committed()) +
-               " of " + std::to_string(recording_.ledger.count()) + " transactions committed";
+               " of " + std::to_string(recording_.ledger.count()) + " transactions committed" +
+               (workers_.empty() ? "" : ", " + std::to_string(jobs_.job_count()) + " jobs");
     }
 
     std::vector<TransactionalPlan> writers_;
+    std::vector<ReaderPlan> worker_plans_;
     TransactionalRecording recording_;
+    checker::JobLedger jobs_;
+    std::vector<std::unique_ptr<SimProcess>> workers_;
     std::vector<std::unique_ptr<Client>> clients_;
 };
 
