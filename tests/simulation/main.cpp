@@ -44,6 +44,9 @@ DEFINE_uint32(shards, 0, "of every process; 0: one to four, by the seed");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
 DEFINE_bool(tiered, false, "use tiered storage, in the scenarios that README.md lists");
+DEFINE_bool(
+    share_groups, false, "run share groups, in the scenarios transactional and deployments"
+);
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
 DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");
@@ -107,6 +110,7 @@ RunRequest request_for(std::uint64_t seed) {
     request.options.faults = !FLAGS_no_faults;
     request.options.lying_disks = FLAGS_lying_disks;
     request.options.tier = FLAGS_tiered;
+    request.options.share_groups = FLAGS_share_groups;
     request.options.brokers = asked_brokers();
     request.options.without = FLAGS_without;
     request.options.accidents = FLAGS_accidents;
@@ -119,6 +123,9 @@ RunRequest request_for(std::uint64_t seed) {
         request.plan = deployments::draw_plan_with_event(seed, FLAGS_with_event);
     if (FLAGS_tiered && request.scenario == "deployments")
         request.plan = deployments::with_tier(request.plan.value_or(deployments::draw_plan(seed)));
+    if (FLAGS_share_groups && request.scenario == "deployments")
+        request.plan =
+            deployments::with_share_groups(request.plan.value_or(deployments::draw_plan(seed)));
     return request;
 }
 
@@ -131,6 +138,7 @@ std::string replay_flags(const RunRequest& request) {
     if (!request.options.faults) flags += " --no_faults";
     if (request.options.lying_disks) flags += " --lying_disks";
     if (request.options.tier && !request.plan) flags += " --tiered";
+    if (request.options.share_groups && !request.plan) flags += " --share_groups";
     if (!request.options.without.empty()) flags += " --without " + request.options.without;
     if (!request.options.accidents.empty()) flags += " --accidents " + request.options.accidents;
     if (!request.mutant.empty()) flags += " --mutant " + request.mutant;

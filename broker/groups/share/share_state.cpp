@@ -2,6 +2,7 @@
 
 #include "broker/groups/share/share_groups.hpp"
 #include "broker/groups/share/share_snapshot.hpp"
+#include "common/base/coverage_marks.hpp"
 
 #include <algorithm>
 
@@ -187,6 +188,8 @@ void ShareGroups::adapt(const EndOf& end_of, bool is_lossless, std::size_t limit
                 .topic_id = stored.topic_id,
                 .snapshot = truncated(stored.snapshot, end_of(partition))
             };
+            if (value.snapshot.ranges != stored.snapshot.ranges)
+                SEALANE_MARK("takeover-truncates-share-ranges");
             // They may show the leader an earlier truncation, of which the coordinator knows
             // nothing.
             value.snapshot.last_epoch = stored.snapshot.last_epoch;

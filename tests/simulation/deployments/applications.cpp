@@ -18,6 +18,8 @@ constexpr int kKeysOfSite = 8;
 constexpr Duration kApplicationTimeout = 5s;
 constexpr std::string_view kPrivateHeader = "till";
 
+}  // namespace
+
 client::ClientOptions application_options(const Layout& layout, const Place& place) {
     client::ClientOptions options;
     options.client_id = "application";
@@ -33,8 +35,6 @@ client::ClientOptions application_options(const Layout& layout, const Place& pla
     }
     return options;
 }
-
-}  // namespace
 
 void Applications::start_registries() {
     if (!layout_.choices.has("schemas")) return;
@@ -60,11 +60,15 @@ void Applications::start_tiering() {
     }
 }
 
-SeenRecord Applications::decode(const Place& place, const kafka::Record& record) const {
+RecordId Applications::id_of(const kafka::Record& record) const {
     const auto sent =
         std::ranges::lower_bound(ledger_, record.timestamp.ms, {}, &SentRecord::timestamp_ms);
     const bool is_known = sent != ledger_.end() && sent->timestamp_ms == record.timestamp.ms;
-    SeenRecord seen{is_known ? sent->content.id : std::numeric_limits<RecordId>::max(), {}, {}};
+    return is_known ? sent->content.id : std::numeric_limits<RecordId>::max();
+}
+
+SeenRecord Applications::decode(const Place& place, const kafka::Record& record) const {
+    SeenRecord seen{id_of(record), {}, {}};
     seen.has_private_header =
         std::ranges::count(record.headers, kPrivateHeader, &kafka::RecordHeader::key) == 1;
     if (record.key) seen.key = record.key->text();
@@ -242,6 +246,22 @@ Judge Applications::read_everything() {
         if (auto content = read(place)) contents[place.name] = *std::move(content);
     }
     return {layout_, ledger_, std::move(contents), last_read_.ms};
+}
+
+std::optional<BrokerId> Applications::leader_at(
+    const std::string& cluster, const TopicPartition& partition
+) {
+    Place alone = layout_.place_of(cluster);
+    alone.clusters = {cluster};
+    std::optional<BrokerId> found;
+    machines_.run("reader", [&](SimWorld& world) -> Task<void> {
+        client::ClusterClient client(world, application_options(layout_, alone));
+        if (const auto leader =
+                co_await client.leader(partition, world.now() + kApplicationTimeout))
+            found = leader->broker;
+        co_await client.stop();
+    });
+    return found;
 }
 
 void Applications::start_group(const std::string& place) {

@@ -10,6 +10,8 @@
 
 namespace sealane::simulation::deployments {
 
+[[nodiscard]] client::ClientOptions application_options(const Layout& layout, const Place& place);
+
 class Applications {
  public:
     Applications(Machines& machines, const Layout& layout) : machines_(machines), layout_(layout) {}
@@ -23,9 +25,14 @@ class Applications {
     // The site no longer has to keep its records from `first` on.
     void give_up(const std::string& site, SentRecord::Fate fate, RecordId first = 0);
     [[nodiscard]] const Ledger& ledger() const { return ledger_; }
+    // The largest RecordId stands for a record that no site has written.
+    [[nodiscard]] RecordId id_of(const kafka::Record& record) const;
 
     [[nodiscard]] Result<TopicContent> read(const Place& place);
     [[nodiscard]] Judge read_everything();
+    [[nodiscard]] std::optional<BrokerId> leader_at(
+        const std::string& cluster, const TopicPartition& partition
+    );
 
     // Kills the group's member, if it runs, and starts one at that place.
     void start_group(const std::string& place);

@@ -285,6 +285,13 @@ void check_group(Deployment& deployment) {
     );
 }
 
+void check_workers(Deployment& deployment, const Judge& judge) {
+    if (deployment.has_failed()) return;
+    // A new site gets its workers only now, when it no longer runs on another site's disk.
+    deployment.queues.start_missing();
+    deployment.report(deployment.queues.check(judge));
+}
+
 }  // namespace
 
 void check_during_fault(Deployment& deployment) {
@@ -322,6 +329,7 @@ void check_quiet_moment(Deployment& deployment) {
     check_regions_alike(deployment, judge);
     check_verify(deployment);
     check_group(deployment);
+    check_workers(deployment, judge);
     check_lags(deployment, healthy);
     deployment.has_deleted_topic = false;
     deployment.settled = deployment.applications.ledger().size();
@@ -342,6 +350,7 @@ void check_at_far_standby(Deployment& deployment) {
         if (!place.topic.empty()) check_place(deployment, judge, place, admitted[place.name]);
     }
     check_group(deployment);
+    check_workers(deployment, judge);
     deployment.settled = deployment.applications.ledger().size();
 }
 

@@ -6,6 +6,22 @@
 #include <algorithm>
 
 namespace sealane::simulation::deployments {
+namespace {
+
+std::string topic_command(const Place& place, const std::string& verb) {
+    return concat("sealane topic ", verb, " ", place.topic, " ", place.as_flag());
+}
+
+void run_on_site(Deployment& deployment, const std::string& line) {
+    const Instant limit = deployment.now() + 30s;
+    for (; !deployment.has_failed(); deployment.wait(2s)) {
+        const Reply reply = deployment.shell.run(line, kOnSite);
+        if (reply.succeeded()) return;
+        if (deployment.now() >= limit) deployment.report("refused", line + ": " + reply.summary());
+    }
+}
+
+}  // namespace
 
 void Deployment::apply() {
     const std::string file = topology_file(layout);
@@ -23,14 +39,22 @@ void Deployment::apply() {
 void Deployment::administer_topic(
     const Place& place, const std::string& verb, const std::string& flags
 ) {
-    if (verb == "delete") has_deleted_topic = true;
-    const std::string line =
-        concat("sealane topic ", verb, " ", place.topic, " ", place.as_flag(), " ", flags);
-    for (const Instant limit = now() + 30s; !has_failed(); wait(2s)) {
-        const Reply reply = shell.run(line, kOnSite);
-        if (reply.succeeded()) return;
-        if (now() >= limit) report("refused", line + ": " + reply.summary());
+    run_on_site(*this, topic_command(place, verb) + " " + flags);
+}
+
+void Deployment::delete_topic(const Place& place) {
+    const bool is_protected = layout.choices.has("protected") && !place.is_kafka;
+    const std::string configure = "sealane cluster config set " + place.as_flag();
+    if (is_protected) {
+        const Reply reply = shell.run(topic_command(place, "delete"), kOnSite);
+        if (!reply.summary().contains("is protected"))
+            report("unprotected", "the deletion at " + place.name + " gave " + reply.summary());
+        run_on_site(*this, configure + " sealane.topic.protected=nothing");
     }
+    has_deleted_topic = true;
+    administer_topic(place, "delete", "");
+    queues.restart_at(place.name, true);
+    if (is_protected) run_on_site(*this, configure + " --unset=sealane.topic.protected");
 }
 
 void Deployment::create_topic(const Place& site) {
@@ -52,6 +76,7 @@ void Deployment::note_loss(const Place& place, RecordId first) {
     if (place.tier == Tier::kRegion) has_lost_region = true;
     applications.give_up(cluster, SentRecord::Fate::kDestroyed, first);
     std::erase_if(held[cluster], [first](RecordId id) { return id >= first; });
+    queues.restart_at(cluster, first == 0);
     if (applications.group_place() != cluster) return;
     applications.group().forget_unsettled();
     // A running consumer would keep its position in the lost log, also with Kafka.

@@ -3,6 +3,7 @@
 
 #include "tests/simulation/deployments/applications.hpp"
 #include "tests/simulation/deployments/shell.hpp"
+#include "tests/simulation/deployments/work_queues.hpp"
 
 namespace sealane::simulation::deployments {
 
@@ -15,6 +16,8 @@ struct Deployment {
     // Runs `sealane topic VERB` for the place's topic, at that place.
     void administer_topic(const Place& place, const std::string& verb, const std::string& flags);
     void create_topic(const Place& site);
+    // If the topic is protected, the operator lifts that for the moment, after a refused attempt.
+    void delete_topic(const Place& place);
     // Switches the cluster off, and gives it empty disks.
     void destroy(const std::string& cluster);
     // Notes that the place has lost the records from `first` on.
@@ -32,6 +35,7 @@ struct Deployment {
     Machines machines;
     Shell shell{machines};
     Applications applications{machines, layout};
+    WorkQueues queues{machines, layout, applications};
     Status applied;        // the result of the last apply
     RecordId settled = 0;  // all earlier records had arrived everywhere at the last quiet moment
     std::map<std::string, std::set<RecordId>> held;  // by aggregate, at that moment

@@ -1,6 +1,7 @@
 #include "tests/simulation/deployments/events.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "tests/simulation/accidents/data_directory.hpp"
 #include "tests/simulation/deployments/claims.hpp"
@@ -69,6 +70,21 @@ Subjects any_replaceable_region(const Layout& layout) {
 Subjects any_tiered_cluster(const Layout& layout) {
     Subjects names = layout.clusters();
     std::erase_if(names, [&layout](const std::string& name) { return !layout.has_tier(name); });
+    return names;
+}
+
+// The first region that serves share groups; empty if none does.
+std::string region_for_workers(const Layout& layout) {
+    for (const std::string& name : layout.names_in(Tier::kRegion))
+        if (layout.has_workers(layout.place_of(name))) return name;
+    return "";
+}
+
+Subjects any_site_with_workers(const Layout& layout) {
+    Subjects names = any_site(layout);
+    std::erase_if(names, [&layout](const std::string& name) {
+        return !layout.has_workers(layout.place_of(name)) || region_for_workers(layout).empty();
+    });
     return names;
 }
 
@@ -168,6 +184,7 @@ void restore_backup(Deployment& deployment, const std::string& name) {
     applications.write();
     deployment.wait(3s);
     if (applications.group_place() == name) applications.stop_group();
+    deployment.queues.stop_at(name);
     for (const std::string& site : place.sources)
         run_or_report(deployment, concat("sealane link pause ", site, "->", name));
     run_or_report(
@@ -221,7 +238,7 @@ void grow_declared_topics(Deployment& deployment, const std::string&) {
 }
 
 void recreate_topic(Deployment& deployment, const std::string& site) {
-    deployment.administer_topic(deployment.layout.place_of(site), "delete", "");
+    deployment.delete_topic(deployment.layout.place_of(site));
     deployment.applications.give_up(site, SentRecord::Fate::kDestroyed);
     deployment.create_topic(deployment.layout.place_of(site));
 }
@@ -297,10 +314,30 @@ void evacuate_group(Deployment& deployment, const std::string&) {
     power_outage(deployment, from);
 }
 
+// The site's share group leaves a backlog, and works it off at a region.
+void move_workers(Deployment& deployment, const std::string& site) {
+    deployment.queues.stop_at(site);
+    deployment.applications.write();
+    deployment.wait(10s);
+    deployment.queues.move(site, region_for_workers(deployment.layout), deployment.settled);
+}
+
 void switch_over(Deployment& deployment, const std::string& place) {
     run_or_report(
         deployment, "sealane switchover " + deployment.layout.place_of(place).name_in_file()
     );
+}
+
+// The standby's mirrors reach only the broker that leads the log of the pair's groups. So the
+// standby gets the acknowledgements of jobs that it lacks.
+void replicate_only_groups(Deployment& deployment, const Place& pair, const std::string& standby) {
+    const TopicPartition log{config::pair_groups_log(pair.name_in_file()), PartitionId(0)};
+    const auto leader = deployment.applications.leader_at(standby, log);
+    if (!leader) return deployment.report("unreadable", log.topic + " has no leader at " + standby);
+    for (const std::string& broker : deployment.layout.broker_hosts(standby))
+        for (const std::string& mirror : deployment.layout.mirror_hosts(standby))
+            if (broker != concat(standby, "-", leader->value))
+                deployment.machines.cut_hosts(mirror, broker);
 }
 
 enum class SiteAtRejoin : std::uint8_t { kOnline, kOff };
@@ -313,14 +350,26 @@ void restore_during_failover(Deployment& deployment, const std::string& site) {
     const Place& pair = deployment.layout.place_of("east");
     const std::string primary = read_status(deployment).primaries[pair.name_in_file()];
     if (primary.empty()) return deployment.report("false-alarm", "the pair has no primary");
-    if (!deployment.layout.choices.has("pair-mode"))
-        machines.disconnect(pair.clusters[pair.clusters[0] == primary ? 1 : 0]);
+    const std::string& standby = pair.clusters[pair.clusters[0] == primary ? 1 : 0];
+    const bool is_asynchronous = !deployment.layout.choices.has("pair-mode");
+    const bool keeps_groups =
+        is_asynchronous && pair.brokers > 1 && deployment.layout.has_workers(pair);
+    if (keeps_groups) {
+        replicate_only_groups(deployment, pair, standby);
+    } else if (is_asynchronous) {
+        machines.disconnect(standby);
+    }
     const auto restore = take_snapshots(deployment, site);
-    deployment.applications.write();
-    deployment.wait(3s);
+    // The workers are still busy with some of these records when the primary is lost.
+    for (int round = 0; round < (keeps_groups ? 3 : 1); ++round) deployment.applications.write();
+    deployment.wait(keeps_groups ? 1s : 3s);
     const auto stranded = deployment.applications.read(pair);
     if (!stranded) return deployment.report("unreadable", pair.name);
     machines.switch_off(primary);
+    // Otherwise the mirrors would write their queued records when the route returns.
+    if (keeps_groups)
+        for (const std::string& mirror : deployment.layout.mirror_hosts(standby))
+            machines.crash(mirror);
     restore();
     deployment.bring_back(site);
     // The site now has more records than before, so its offsets do not show the restore.
@@ -460,7 +509,9 @@ constexpr EventKind kEventKinds[] = {
      "pair=first-region",
      any_site,
      restore_during_failover<SiteAtRejoin::kOff>},
-    {"tier-outage", 0, "tier", any_tiered_cluster, tier_outage},  // plan.cpp expects it last
+    // plan.cpp expects the kinds without a weight last.
+    {"tier-outage", 0, "tier", any_tiered_cluster, tier_outage},
+    {"move-workers", 0, "share-groups=linked", any_site_with_workers, move_workers},
 };
 
 }  // namespace

@@ -122,6 +122,11 @@ bool Layout::has_tier(const std::string& cluster) const {
     return choices.has("tier") && !place.is_kafka && !place.topic.empty();
 }
 
+bool Layout::has_workers(const Place& place) const {
+    return choices.has("share-groups") && !place.is_kafka && !place.has_far_member() &&
+           (place.tier == Tier::kSite || place.is_aggregate());
+}
+
 std::map<std::string, std::string> Layout::topic_settings() const {
     if (!choices.has("cleanup")) return {};
     // The cleaner runs several times within a simulated run.

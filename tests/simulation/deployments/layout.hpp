@@ -50,6 +50,11 @@ struct Place {
     }
 };
 
+// The share group that begins at that place.
+[[nodiscard]] inline std::string share_group_of(const std::string& place) {
+    return "workers-" + place;
+}
+
 struct Layout {
     explicit Layout(Choices chosen);
     // Adds a site that feeds all regions.
@@ -70,6 +75,8 @@ struct Layout {
     [[nodiscard]] std::vector<std::string> mirror_hosts(const std::string& cluster) const;
     [[nodiscard]] std::vector<std::string> hosts(const std::string& cluster) const;
     [[nodiscard]] bool has_tier(const std::string& cluster) const;
+    // A pair with a far member serves no share groups, and a far standby gets those of its pair.
+    [[nodiscard]] bool has_workers(const Place& place) const;
     [[nodiscard]] std::map<std::string, std::string> topic_settings() const;
 
     Choices choices;

@@ -144,10 +144,12 @@ void Machines::raise_firewalls() {
 
 void Machines::switch_off(const std::string& cluster) {
     off_.insert(cluster);
-    for (const std::string& host : layout_.hosts(cluster)) {
-        disk(host).mounts.clear();
-        if (server(host).running()) server(host).crash();
-    }
+    for (const std::string& host : layout_.hosts(cluster)) crash(host);
+}
+
+void Machines::crash(const std::string& host) {
+    disk(host).mounts.clear();
+    if (server(host).running()) server(host).crash();
 }
 
 void Machines::disconnect(const std::string& cluster) {
@@ -157,10 +159,12 @@ void Machines::disconnect(const std::string& cluster) {
 
 void Machines::cut_between(const std::string& cluster, const std::string& other) {
     for (const std::string& inside : layout_.hosts(cluster))
-        for (const std::string& outside : layout_.hosts(other)) {
-            network_.cut(inside, outside);
-            network_.cut(outside, inside);
-        }
+        for (const std::string& outside : layout_.hosts(other)) cut_hosts(inside, outside);
+}
+
+void Machines::cut_hosts(const std::string& host, const std::string& other) {
+    network_.cut(host, other);
+    network_.cut(other, host);
 }
 
 void Machines::reconnect_all() {
@@ -172,7 +176,12 @@ std::unique_ptr<SimProcess> Machines::start(std::string host, Work work) {
     const auto program = [work = std::move(work)](SimWorld& world) {
         return std::make_unique<WorkProgram>(world, work);
     };
-    auto process = std::make_unique<SimProcess>(simulator_, network_, std::move(host), program);
+    return start_program(std::move(host), program);
+}
+
+std::unique_ptr<SimProcess> Machines::start_program(std::string host, SimProcess::Factory program) {
+    auto process =
+        std::make_unique<SimProcess>(simulator_, network_, std::move(host), std::move(program));
     if (process->host() == kAtBackup) process->disk().mounts[kBackupFolder] = backups_;
     process->start();
     return process;

@@ -32,18 +32,24 @@ class Machines {
     [[nodiscard]] Status apply(const std::string& file, const std::string& directory);
 
     void switch_off(const std::string& cluster);
+    // The process starts again with the next apply().
+    void crash(const std::string& host);
     // The processes start with the next apply().
     void switch_on(const std::string& cluster) { off_.erase(cluster); }
     [[nodiscard]] bool is_on(const std::string& cluster) const { return !off_.contains(cluster); }
     // Drops all packets between this cluster's hosts and those of other clusters.
     void disconnect(const std::string& cluster);
     void cut_between(const std::string& cluster, const std::string& other);
+    void cut_hosts(const std::string& host, const std::string& other);
     void reconnect_all();
     [[nodiscard]] Disk& disk(const std::string& host) { return server(host).disk(); }
     [[nodiscard]] const std::shared_ptr<Disk>& tier_volume(const std::string& cluster);
 
     // The work ends, as in a crash, when its process is destroyed.
     [[nodiscard]] std::unique_ptr<SimProcess> start(std::string host, Work work);
+    [[nodiscard]] std::unique_ptr<SimProcess> start_program(
+        std::string host, SimProcess::Factory program
+    );
     // Returns false if the work has not ended within 5 minutes.
     bool run(std::string host, Work work);
     void say(const std::string& text);

@@ -82,7 +82,7 @@ void reunite_partitions(Deployment& deployment) {
         deployment.destroy("east");
         return deployment.bring_back("east");
     }
-    deployment.administer_topic(layout.place_of("global"), "delete", "");
+    deployment.delete_topic(layout.place_of("global"));
     deployment.notes = "deleted the topic at global";
     deployment.held.erase("global");
     deployment.apply();
@@ -110,11 +110,13 @@ constexpr ManualRemedy kManualRemedies[] = {
 void accept_failover_loss(Deployment& deployment) {
     if (deployment.layout.choices.has("pair-mode") && !deployment.loses_side_of_far_link) return;
     deployment.has_lossy_failover = true;
-    for (const Place& place : deployment.layout.places)
-        if (place.is_pair())
-            deployment.applications.give_up(
-                place.name, SentRecord::Fate::kDestroyed, deployment.settled
-            );
+    for (const Place& place : deployment.layout.places) {
+        if (!place.is_pair()) continue;
+        deployment.applications.give_up(
+            place.name, SentRecord::Fate::kDestroyed, deployment.settled
+        );
+        deployment.queues.note_lossy_failover(place.name);
+    }
 }
 
 // A finding's text may end with a command, which follows these words.

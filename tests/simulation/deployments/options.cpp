@@ -54,8 +54,13 @@ std::span<const Option> option_table() {
                   {"narrow", "bandwidth: 4KiB/s, connections: 1, queue_bytes: 1MiB"},
                   {"lingering", "linger: 500ms, compression: false"}}, "", kEditable},
         {"standby", {{"no"}, {"yes", "standby: true"}}, "", kEditable},
-        // Every Sealane cluster keeps the topic in a bucket of its own.
+        // Every Sealane cluster keeps the topic in a bucket of its own. From here on, the options
+        // are drawn after the events.
         {"tier", {{"no"}, {"yes"}}, "cleanup=delete"},
+        // With "linked", the links from a site to the regions also replicate the site's group.
+        {"share-groups", {{"no"}, {"yes"}, {"linked"}}},
+        // Every Sealane cluster has the topic in sealane.topic.protected.
+        {"protected", {{"no"}, {"yes"}}},
     };
     // clang-format on
     return table;
@@ -65,6 +70,7 @@ std::span<const Conflict> conflict_table() {
     static const std::vector<Conflict> table{
         {{"partitions=spread", "global=yes", "regions=2"}, "T057"},
         {{"partitions", "cleanup=compact", "declared-partitions"}, "T067"},
+        {{"partitions", "share-groups=linked"}, "T067"},
         {{"dial=source", "pair=first-site"}, "T066"},
         {{"kafka-lake", "pair=first-site"}, "T032"},
         {{"groups-links", "pair=first-region"}, "T068"},

@@ -16,7 +16,7 @@ Choices draw_choices(Rng& rng) {
     while (true) {
         Choices choices;
         for (const Option& option : option_table()) {
-            if (option.name == "tier") continue;
+            if (option.name == "tier") break;
             const bool is_drawn = option.needs.empty()
                                       ? rng.chance(tenths, 10)
                                       : choices.meets(option.needs) && rng.chance(1, 2);
@@ -47,20 +47,32 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
     return subjects;
 }
 
-// The last kind is the tier's outage.
+// The kinds without a weight are the last ones. They are drawn together with their options.
 const EventKind& draw_event_kind(Rng& rng) {
-    return event_table()[rng.below(event_table().size() - 1)];
+    const auto unweighted = std::ranges::find(event_table(), 0U, &EventKind::weight);
+    return event_table()[rng.below(static_cast<std::uint64_t>(unweighted - event_table().begin()))];
 }
 
-// These draws come last, so that the rest of a seed's plan does not depend on them.
+void insert_event(Rng& rng, std::string_view kind, Plan& plan) {
+    const std::vector<std::string> subjects = next_subjects(plan, *find_event_kind(kind));
+    if (subjects.empty()) return;
+    const Event event{std::string(kind), subjects[rng.below(subjects.size())]};
+    plan.events.insert(plan.events.begin() + rng.between(0, std::ssize(plan.events)), event);
+}
+
 void draw_tier(Rng& rng, Plan& plan) {
     if (plan.choices.has("cleanup") || !rng.chance(2, 5)) return;
     plan.choices.set("tier=yes");
+    if (rng.chance(1, 2)) insert_event(rng, "tier-outage", plan);
+}
+
+void draw_share_groups(Rng& rng, Plan& plan) {
     if (!rng.chance(1, 2)) return;
-    const EventKind& outage = event_table().back();
-    const std::vector<std::string> subjects = next_subjects(plan, outage);
-    const Event event{std::string(outage.name), subjects[rng.below(subjects.size())]};
-    plan.events.insert(plan.events.begin() + rng.between(0, std::ssize(plan.events)), event);
+    plan.choices.set("share-groups=linked");
+    // The plan may spread partitions, from its start or after an edit.
+    if (rng.chance(2, 3) && parse_plan(plan.lines()))
+        return insert_event(rng, "move-workers", plan);
+    plan.choices.set("share-groups=yes");
 }
 
 bool read_option_line(std::string_view assignment, Plan& plan) {
@@ -114,13 +126,21 @@ Plan draw_plan(std::uint64_t seed) {
         if (subjects.empty()) continue;
         plan.events.push_back({std::string(kind.name), subjects[rng.below(subjects.size())]});
     }
+    // These draws come last, so that the rest of a seed's plan does not depend on them.
     draw_tier(rng, plan);
+    draw_share_groups(rng, plan);
+    if (rng.chance(1, 3)) plan.choices.set("protected=yes");
     return plan;
 }
 
 Plan with_tier(Plan plan) {
     plan.choices.set("cleanup=delete");
     plan.choices.set("tier=yes");
+    return plan;
+}
+
+Plan with_share_groups(Plan plan) {
+    if (!plan.choices.has("share-groups")) plan.choices.set("share-groups=yes");
     return plan;
 }
 

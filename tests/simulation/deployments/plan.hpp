@@ -30,6 +30,7 @@ struct Plan {
 [[nodiscard]] Plan draw_plan_with_event(std::uint64_t seed, std::string_view prefix);
 // The same plan with tiered storage, and therefore without compaction.
 [[nodiscard]] Plan with_tier(Plan plan);
+[[nodiscard]] Plan with_share_groups(Plan plan);
 // Refuses a plan that could not have been drawn, so that no line is ignored.
 [[nodiscard]] Result<Plan> parse_plan(const std::vector<std::string>& lines);
 [[nodiscard]] Result<Plan> parse_plan_text(std::string text);

@@ -16,6 +16,7 @@ void set_up(Deployment& deployment) {
     for (const std::string& site : deployment.layout.names_in(Tier::kSite))
         deployment.create_topic(deployment.layout.place_of(site));
     follow_advice(deployment, 30s);
+    deployment.queues.start_missing();
     // The group begins at the end, so it joins before the first record.
     deployment.applications.start_group("east");
     deployment.applications.await_group_positions();

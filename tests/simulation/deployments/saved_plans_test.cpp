@@ -302,6 +302,29 @@ TEST(SavedDeployments, ARegionThatLagsBehindARebuiltPairMemberHasLostNothing) {
     );
 }
 
+TEST(SavedDeployments, AcknowledgementsOfLostJobsSkipNoNewOnes) {
+    const ExpectedMark truncated("takeover-truncates-share-ranges");
+    expect_promises_kept(
+        "pair=first-region; east-brokers=3; site-partitions=3; share-groups=yes; "
+        "restore-in-failover store1"
+    );
+}
+
+TEST(SavedDeployments, ASynchronousPairRepeatsNoConfirmedJob) {
+    expect_promises_kept(
+        "pair=first-site; pair-mode=synchronous; transactions=yes; share-groups=yes; "
+        "switchover store1; power-outage store1-b"
+    );
+}
+
+TEST(SavedDeployments, WorkersFindTheirBacklogAtARegion) {
+    expect_promises_kept("sites=2; share-groups=linked; move-workers store1");
+}
+
+TEST(SavedDeployments, AProtectedTopicIsDeletedOnlyOnPurpose) {
+    expect_promises_kept("pair=first-site; protected=yes; recreate store1");
+}
+
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
     EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);

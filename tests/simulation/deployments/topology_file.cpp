@@ -120,7 +120,8 @@ class FileWriter {
         for (int id = 1; id <= place.brokers; ++id) brokers.push_back(broker_entry(name, id));
         std::string keys = "brokers: " + yaml_list(brokers) +
                            ",\n     options: {offsets.topic.num.partitions: 1, "
-                           "transaction.state.log.num.partitions: 1}";
+                           "transaction.state.log.num.partitions: 1";
+        keys += choices_.has("protected") ? ", sealane.topic.protected: 'sales*'}" : "}";
         if (place.is_kafka) keys = "kind: kafka, bootstrap: ['" + name + "-1:9093']";
         if (choices_.has("schemas") && !place.topic.empty()) {
             const std::string host =
@@ -139,10 +140,16 @@ class FileWriter {
 
     [[nodiscard]] std::string link_keys(const Place& from, const Place& to) const {
         std::string keys = "topics: [" + from.topic + "], kind: ";
-        if (to.tier == Tier::kFarStandby) return keys + "replica, groups: [" + kGroup + "]";
+        const std::string workers = choices_.has("share-groups") ? ", " + share_group_of("*") : "";
+        if (to.tier == Tier::kFarStandby)
+            return keys + "replica, groups: [" + kGroup + workers + "]";
         keys += "aggregate";
         if (choices_.has("schemas")) keys += ", schemas: true";
         if (!has_rules(from, to)) return keys;
+        if (choices_.meets("share-groups=linked") && layout_.has_workers(from) &&
+            layout_.has_workers(to))
+            keys +=
+                ", groups: ['" + share_group_of(is_in_fleet(from) ? "{site}" : from.name) + "']";
         if (choices_.has("mask")) keys += ", records: [{" + mask_keys() + "}]";
         for (const Option& option : option_table())
             for (const Option::Value& value : option.values)
