@@ -1,5 +1,7 @@
 #include "broker/groups/share/share_snapshot.hpp"
 
+#include "common/base/mutants.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker::groups {
@@ -21,6 +23,7 @@ kafka::ShareSnapshot truncated(kafka::ShareSnapshot snapshot, Offset end) {
         snapshot.ranges.empty() ? snapshot.start : snapshot.ranges.back().last + 1;
     if (reached <= end) return snapshot;
     snapshot.start = std::min(snapshot.start, end);
+    if (SEALANE_MUTANT("only-share-start-truncated")) return snapshot;
     std::erase_if(snapshot.ranges, [end](const auto& range) { return range.first >= end; });
     if (!snapshot.ranges.empty())
         snapshot.ranges.back().last = std::min(snapshot.ranges.back().last, end - 1);
