@@ -394,7 +394,10 @@ void restore_during_failover(Deployment& deployment, const std::string& site) {
 void switch_to_far_standby(Deployment& deployment, const std::string& name) {
     const Place& pair = deployment.layout.place_of(name);
     run_or_report(deployment, concat("sealane switchover ", pair.name_in_file(), " far"));
+    // The far link replicates only start offsets, now and in the failback.
+    deployment.queues.allow_recent_repeats(name);
     check_at_far_standby(deployment);
+    deployment.queues.allow_recent_repeats(name);
 }
 
 // One side of the far link writes while the other is cut off, and then loses power. The operator

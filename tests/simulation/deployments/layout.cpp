@@ -123,7 +123,7 @@ bool Layout::has_tier(const std::string& cluster) const {
 }
 
 bool Layout::has_workers(const Place& place) const {
-    return choices.has("share-groups") && !place.is_kafka && !place.has_far_member() &&
+    return choices.has("share-groups") && !place.is_kafka &&
            (place.tier == Tier::kSite || place.is_aggregate());
 }
 

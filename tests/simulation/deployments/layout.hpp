@@ -75,7 +75,7 @@ struct Layout {
     [[nodiscard]] std::vector<std::string> mirror_hosts(const std::string& cluster) const;
     [[nodiscard]] std::vector<std::string> hosts(const std::string& cluster) const;
     [[nodiscard]] bool has_tier(const std::string& cluster) const;
-    // A pair with a far member serves no share groups, and a far standby gets those of its pair.
+    // A far standby that is no member only gets the share groups of its pair.
     [[nodiscard]] bool has_workers(const Place& place) const;
     [[nodiscard]] std::map<std::string, std::string> topic_settings() const;
 

@@ -115,7 +115,7 @@ void accept_failover_loss(Deployment& deployment) {
         deployment.applications.give_up(
             place.name, SentRecord::Fate::kDestroyed, deployment.settled
         );
-        deployment.queues.note_lossy_failover(place.name);
+        deployment.queues.allow_recent_repeats(place.name);
     }
 }
 

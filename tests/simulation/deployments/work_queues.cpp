@@ -68,9 +68,9 @@ void WorkQueues::restart_at(const std::string& place, bool is_topic_lost) {
     }
 }
 
-void WorkQueues::note_lossy_failover(const std::string& place) {
+void WorkQueues::allow_recent_repeats(const std::string& place) {
     for (auto& [home, group] : groups_)
-        if (group.place == place) group.has_lossy_failover = true;
+        if (group.place == place) group.may_repeat_recent_jobs = true;
 }
 
 void WorkQueues::move(const std::string& site, const std::string& region, RecordId first_owed) {
@@ -106,7 +106,8 @@ Violations WorkQueues::check_group(const std::string& home, std::set<RecordId> a
         if (const auto content = applications_.read(layout_.place_of(group.place)))
             available = ids_in(*content);
     }
-    if (std::exchange(group.has_lossy_failover, false)) group.jobs.excuse_repeats(group.checked);
+    if (std::exchange(group.may_repeat_recent_jobs, false))
+        group.jobs.excuse_repeats(group.checked);
     group.checked = group.jobs.now();
     Violations found = group.jobs.judge(owed_jobs(home, available));
     for (const SentRecord& record : applications_.ledger())

@@ -21,7 +21,7 @@ class WorkQueues {
     // topic is lost too, they tell their groups to begin at its first record.
     void restart_at(const std::string& place, bool is_topic_lost);
     // The pair's groups may repeat the jobs that they have finished since the last check().
-    void note_lossy_failover(const std::string& place);
+    void allow_recent_repeats(const std::string& place);
     // The site's group, which was stopped, continues at the start offsets that a link has set at
     // the region. It is owed the site's records from `first_owed` on.
     void move(const std::string& site, const std::string& region, RecordId first_owed);
@@ -35,7 +35,7 @@ class WorkQueues {
         std::optional<RecordId> first_owed;  // set if the group has moved
         checker::JobLedger jobs;
         checker::JobLedger::Moment checked = 0;
-        bool has_lossy_failover = false;
+        bool may_repeat_recent_jobs = false;
         std::vector<std::unique_ptr<SimProcess>> workers;
     };
     void start_workers(const std::string& home, std::map<std::string, std::string> settings);
