@@ -331,6 +331,16 @@ def test_a_pair_knows_its_clients_and_is_not_mistaken_for_a_cluster(reader, east
     check_producer_left_behind_is_named(reader, east)
 
 
+def test_a_topic_is_added_to_both_links_at_once_and_the_crossings_are_named(reader):
+    reader.do("sealane init replica east=e west=w --topics=orders && sed -i '/kind: replica/s/orders/orders, bills/' topology.yaml")
+    assert [link["topics"][1] for link in yaml.safe_load((reader.work / "topology.yaml").read_text())["links"]] == ["bills"] * 2
+    code, output = reader.terminal.type("sealane topology validate topology.yaml")
+    assert code == 78
+    for line in re.findall(r'add "bills" to the topics of the crossing at line (\d+)', output):
+        reader.do(f"sed -i '{line}s/orders/orders, bills/' topology.yaml")
+    assert "no findings" in reader.do("sealane topology validate topology.yaml")
+
+
 @pytest.mark.parametrize("flags", ["", "--dns-domain=example.com"])
 def test_init_writes_a_topology_for_kubernetes(reader, flags):
     expect_refusal(reader, "sealane topology init pair east=a west=b --kubernetes", "as in east=3")

@@ -281,11 +281,17 @@ std::string starter_links(const Starter& starter) {
         const StarterSite& source = starter.sites.front();
         std::vector<std::string> topics = starter.topics;
         if (std::ranges::count(topics, "*") == 0) topics.emplace_back("drill.*");
-        const std::string forward = starter_flow(source, target, topics);
-        const std::string reverse = starter_flow(target, source, topics);
         const std::string_view keys = ", groups: [\"*\"], kind: replica}";
-        crossings += concat(forward, ", why: standby}\n", reverse, ", why: failback}\n");
-        links += concat(forward, keys, "\n", reverse, keys, "  # for the failback\n");
+        crossings += starter_flow(source, target, topics) + ", why: standby}\n";
+        crossings += starter_flow(target, source, topics) + ", why: failback}\n";
+        // With a YAML anchor, one edit adds a topic to both links.
+        links +=
+            concat(starter_flow(source, target, "&topics " + starter_list(topics)), keys, "\n");
+        links += concat(
+            starter_flow(target, source, "*topics"),
+            keys,
+            "  # for the failback, with the same topics\n"
+        );
     } else if (starter.kind == "regions") {
         const auto add = [&](const StarterSite& from, const StarterSite& to) {
             crossings += starter_flow(from, to, starter.topics) + ", why: aggregation}\n";

@@ -1,6 +1,8 @@
 // What may flow between security domains, and whether it is protected on the way.
 
+#include "common/base/text.hpp"
 #include "topology/model/name_sets.hpp"
+#include "topology/model/patterns_text.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
@@ -55,6 +57,54 @@ std::string why_it_flows(const Topology& topology, const Link& flow) {
     return "";
 }
 
+// Returns the edit that permits the link's topics, and no others. `example` is one that needs it.
+std::string permitting_edit(
+    const Topology& topology, const Link& link, const Passage& passage, const std::string& example
+) {
+    std::vector<const Crossing*> crossings;
+    std::vector<NameSet> permitted;
+    for (const Crossing& crossing : topology.crossings) {
+        if (Passage{crossing.from.value, crossing.to.value} != passage) continue;
+        crossings.push_back(&crossing);
+        permitted.push_back(NameSet::of(crossing.topics));
+    }
+    // Another crossing would silently overrule an exclusion.
+    for (const Crossing* crossing : crossings)
+        for (const Text& excluded : crossing->topics.exclude)
+            if (has_name(NameSet::just(excluded.value), example))
+                return concat(
+                    "exclude ",
+                    quoted_patterns({excluded.value}),
+                    " from its topics, or remove that exclusion from the crossing at line ",
+                    excluded.mark.line
+                );
+    NameSet missing = source_topics(link);
+    std::erase_if(missing.include, [&](const std::string& pattern) {
+        return !find_name({NameSet{{pattern}, missing.exclude}}, permitted);
+    });
+    std::erase_if(missing.exclude, [&missing](const std::string& pattern) {
+        return !share_names(NameSet::just(pattern), NameSet{missing.include, {}});
+    });
+    // Of several crossings, each has its own reason and record rules.
+    if (crossings.size() == 1 && missing.exclude.empty())
+        return concat(
+            "narrow its topics, or add ",
+            quoted_patterns(missing.include),
+            " to the topics of the crossing at line ",
+            crossings.front()->topics.mark.line
+        );
+    return concat(
+        crossings.empty() ? "" : "narrow its topics, or ",
+        "add this entry to crossings: {from: ",
+        passage.from,
+        ", to: ",
+        passage.to,
+        ", topics: ",
+        patterns_text(missing),
+        ", why: REASON}"
+    );
+}
+
 }  // namespace
 
 void judge_permissions(Judgement& judgement) {
@@ -71,7 +121,7 @@ void judge_permissions(Judgement& judgement) {
                 link.from.mark,
                 "link " + link.name.value,
                 "no crossing allows anything " + between(*passage) + why_it_flows(topology, link),
-                "add a crossing for its topics, with the reason"
+                permitting_edit(topology, link, *passage, *slipping)
             );
         } else {
             judgement.find(
@@ -79,7 +129,7 @@ void judge_permissions(Judgement& judgement) {
                 "link " + link.name.value,
                 "it would replicate topics such as '" + *slipping + "', which no crossing allows " +
                     between(*passage) + why_it_flows(topology, link),
-                "narrow its topics, or widen the crossing"
+                permitting_edit(topology, link, *passage, *slipping)
             );
         }
     }

@@ -2,6 +2,7 @@
 
 #include "topology/model/far_standby.hpp"
 #include "topology/model/name_sets.hpp"
+#include "topology/model/patterns_text.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/rules/rule_functions.hpp"
 
@@ -151,7 +152,9 @@ void judge_reverse_links(Judgement& judgement) {
                                      " does not cover topics such as '" + *missing + "'",
             reverse == nullptr
                 ? "add a replica link from " + to + " to " + from + " with the same topics"
-                : "give both links the same topics"
+                : "give both links the same topics, so line " +
+                      std::to_string(reverse->topics.mark.line) +
+                      " needs topics: " + patterns_text(source_topics(link))
         );
     }
 }

@@ -155,24 +155,36 @@ std::vector<Case> crossing_cases() {
              "crossings:\n  - {from: east, to: west, topics: [\"logs.*\"], why: reports}\n", ""
          ),
          "t.yaml:13:12: error[T004]: link e1->w1: no crossing allows anything from domain east to "
-         "west; add a crossing for its topics, with the reason\n"},
+         "west; add this entry to crossings: {from: east, to: west, topics: [\"logs.*\"], why: "
+         "REASON}\n"},
         {"CrossingTooNarrow",
          healthy_with("replica, topics: [\"logs.*\"]", "replica, topics: [\"logs.*\", audit]"),
          "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'audit', which "
-         "no crossing allows from domain east to west; narrow its topics, or widen the crossing\n"},
+         "no crossing allows from domain east to west; narrow its topics, or add \"audit\" to the "
+         "topics of the crossing at line 13\n"},
+        {"CrossingTooNarrowForALinkThatExcludes",
+         healthy_with(
+             "replica, topics: [\"logs.*\"]",
+             "replica, topics: {include: [\"logs.*\", \"a*\"], exclude: [ads, logs.x]}"
+         ),
+         "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'a', which "
+         "no crossing allows from domain east to west; narrow its topics, or add this entry to "
+         "crossings: "
+         "{from: east, to: west, topics: {include: [\"a*\"], exclude: [\"ads\"]}, why: REASON}\n"},
         {"CrossingExcludes",
          healthy_with(
              "topics: [\"logs.*\"], why",
              "topics: {include: [\"logs.*\"], exclude: [logs.pii]}, why"
          ),
          "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'logs.pii', "
-         "which no crossing allows from domain east to west; narrow its topics, or widen the "
-         "crossing\n"},
+         "which no crossing allows from domain east to west; exclude \"logs.pii\" from its topics, "
+         "or remove that exclusion from the crossing at line 13\n"},
         {"CrossingTheOtherWay",
          healthy_with("from: east, to: west", "from: west, to: east"),
          "t.yaml:13:5: warning[T005]: crossing west->east: no link uses it; remove it\n"
          "t.yaml:15:12: error[T004]: link e1->w1: no crossing allows anything from domain east to "
-         "west; add a crossing for its topics, with the reason\n"},
+         "west; add this entry to crossings: {from: east, to: west, topics: [\"logs.*\"], why: "
+         "REASON}\n"},
         {"RightsWithoutPermission",
          healthy_with("kind: replica,", "kind: replica, acls: true,"),
          "t.yaml:15:45: error[T029]: link e1->w1: ACLs of topics such as 'logs.' would be "
@@ -692,7 +704,8 @@ links:
   - {name: bills-back, from: b, to: a, kind: replica, topics: ["bills"]}
 )")),
         "t.yaml:11:5: warning[T035]: link bills: its reverse link bills-back does not cover topics "
-        "such as 'ads'; give both links the same topics\n"
+        "such as 'ads'; give both links the same topics, so line 13 needs topics: [\"bills\", "
+        "\"ads\"]\n"
     );
 }
 
