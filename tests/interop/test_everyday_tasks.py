@@ -197,6 +197,7 @@ def test_a_demo_without_a_standby_suggests_only_what_works(reader):
     reader.do("sealane init aggregate seoul=s korea=k")
     *commands, purge = suggested_commands(reader.do("seq 5 > a.log && sealane demo up --topology=topology.yaml --feed=a.log"))
     expect_refusal(reader, "sealane demo up --tour", "is not that of the tour")
+    expect_refusal(reader, "sealane apply", "a demo cannot apply changes")
     for command in *commands, purge:
         reader.do(command)
 

@@ -63,6 +63,15 @@ void print_deployment(const Invocation& invocation, const DeploymentPlan& planne
 }
 
 Task<Result<Topology>> checked_topology(CommandContext context) {
+    const Invocation& asked = context.invocation;
+    if (asked.arguments.empty() && !asked.has("topology") && demo_home(asked).exists())
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "no topology file was named, and a demo cannot apply changes. Name a file with hosts, "
+            "or run `" +
+                SuggestedCommand{"demo down", {}, {{"purge"}}}.text() +
+                "`, which deletes the demo's data, and start a demo from the changed file"
+        );
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
     SEALANE_CO_CHECK(co_await check_tier_lifecycles(context.world, topology));
