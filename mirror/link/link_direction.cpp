@@ -129,4 +129,28 @@ std::set<std::string> split_topics(
     return topics;
 }
 
+std::vector<kafka::AlterMirrorLinkRequest> outdated_pins(
+    const kafka::MirrorLinksResponse& at_target, const std::string& source_id, const Topics& source
+) {
+    std::set<std::string_view> copies;
+    for (const Topics::Topic& topic : source.topics)
+        if (topic.is_copy) copies.insert(topic.name);
+    std::vector<kafka::AlterMirrorLinkRequest> requests;
+    for (const RegisteredLink& link : at_target.links) {
+        if (link.kind != kafka::kReplicaLink || link.source_cluster_id != source_id ||
+            !kafka::has_opened(link.state) || link.scope.empty())
+            continue;
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = link.name;
+        request.operation = kafka::kLinkUnpinTopics;
+        request.expected_epoch = link.epoch;
+        for (const kafka::MirrorLinkTopic& topic : link.topics)
+            if (copies.contains(topic.source_topic) &&
+                !config::scope_covers(link.scope, topic.source_topic))
+                request.topics.push_back(topic);
+        if (!request.topics.empty()) requests.push_back(std::move(request));
+    }
+    return requests;
+}
+
 }  // namespace sealane::mirror

@@ -54,4 +54,11 @@ struct LinkDirection {
     const kafka::MirrorLinksResponse& at_target, const std::string& link
 );
 
+// A promoted link still lists the topics that it made writable. Once one of them has moved to other
+// links, their fence would look like a failback of the promoted link. Returns the requests that
+// unpin such topics, if `source` has a copy of them and so does not accept writes to them.
+[[nodiscard]] std::vector<kafka::AlterMirrorLinkRequest> outdated_pins(
+    const kafka::MirrorLinksResponse& at_target, const std::string& source_id, const Topics& source
+);
+
 }  // namespace sealane::mirror

@@ -37,6 +37,12 @@ Task<Status> TopicKeeper::find_moved_topics() {
     std::erase_if(board_.moved, [&cluster](const std::string& name) {
         return cluster.metadata().topic(name) == nullptr;
     });
+    if (board_.foreign != nullptr || !told_) co_return Status{};
+    // The next round repeats a request that fails.
+    for (auto& unpin : outdated_pins(links, board_.source_cluster_id, *told_))
+        (void)co_await client::send_link_order(
+            cluster, std::move(unpin), board_.world().now() + kPatience
+        );
     co_return Status{};
 }
 

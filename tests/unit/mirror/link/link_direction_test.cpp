@@ -122,6 +122,24 @@ TEST(LinkDirection, ProbesAndASalvageOfTheSameNameStayWhereTheyAre) {
     );
 }
 
+TEST(LinkDirection, APromotedLinkGivesUpATopicThatHasMovedToOtherLinks) {
+    kafka::MirrorLinksResponse at_b;
+    at_b.links = {link_into_b(kafka::kLinkPromoted, {"bills", "orders", "pay"})};
+    Topics at_a;
+    for (const std::string name : {"bills", "orders", "pay"}) {
+        at_a.topics.emplace_back().name = name;
+        at_a.topics.back().is_copy = name != "bills";  // both clusters accept writes to bills
+    }
+    const auto requests = outdated_pins(at_b, "a", at_a);
+    ASSERT_EQ(requests.size(), 1U);
+    EXPECT_EQ(requests[0].link_name, "a->b");
+    EXPECT_THAT(requests[0].topics, ElementsAre(at_b.links[0].topics[2]));
+    EXPECT_THAT(outdated_pins(at_b, "c", at_a), IsEmpty());
+    // Without its pin, the copy of a running link would accept writes.
+    at_b.links[0].state = kafka::kLinkRunning;
+    EXPECT_THAT(outdated_pins(at_b, "a", at_a), IsEmpty());
+}
+
 TEST(LinkDirection, CopiesOfAnOlderMirrorAreHeldBackWithoutAScope) {
     Registered older = link_into_b(kafka::kLinkRunning, {"orders"});
     older.scope = {};
