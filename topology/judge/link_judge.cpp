@@ -3,6 +3,7 @@
 #include "topology/judge/cloned_source.hpp"
 #include "topology/judge/failed_requests.hpp"
 #include "topology/judge/far_findings.hpp"
+#include "topology/judge/former_copies.hpp"
 #include "topology/judge/kafka_findings.hpp"
 #include "topology/judge/member_findings.hpp"
 #include "topology/judge/mirror_findings.hpp"
@@ -163,6 +164,7 @@ class LinkJudge {
         // After a promotion, the two clusters change their topics and logs independently.
         if (status_.has_left_source()) return {};
         judge_link_topics(link_, logs->topics, status_);
+        advise_on_former_copies(inquiry_, link_, logs->topics, status_);
         Status compared = compare_logs();
         judge_cloned_source(inquiry_, link_, logs->topics, status_);
         return compared;

@@ -2,6 +2,7 @@
 
 #include "common/config/pair_logs.hpp"
 #include "topology/judge/failed_requests.hpp"
+#include "topology/judge/former_copies.hpp"
 #include "topology/judge/places.hpp"
 #include "topology/judge/primary.hpp"
 #include "topology/judge/standing.hpp"
@@ -146,7 +147,7 @@ std::optional<StatusFinding> find_idle_reason(
     const auto other = replica_state(inquiry, *reverse);
     // The findings of an active link would advise deleting the primary's topics.
     if (!other) return failed_request(inquiry.survey(), status.from, other.error().to_string());
-    if (other->bound.empty()) return std::nullopt;
+    if (other->bound.empty() && !reads_former_copy(inquiry, link, status)) return std::nullopt;
     if (!other->has_opened())
         return StatusFinding{FindingKind::kIdle, "", "idle: the primary is " + status.to};
     if (!other->is_taken()) return std::nullopt;

@@ -2,6 +2,8 @@
 
 #include "common/base/text.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
@@ -21,6 +23,14 @@ Task<Original> look_for_original(
                                                                      : Original::kDeleted;
 }
 
+bool has_moved_to_other_link(const Topology& topology, const Link& link, const std::string& topic) {
+    return !link.has_kafka() && std::ranges::any_of(topology.links, [&](const Link& other) {
+        return other.kind == LinkKind::kReplica && other.name != link.name.value &&
+               other.from == link.from.value && other.to == link.to.value &&
+               other.topics.selects(topic);
+    });
+}
+
 std::string advice_for(
     const Link& link, const std::string& topic, Original original, bool is_open
 ) {
@@ -29,7 +39,8 @@ std::string advice_for(
     std::string text = concat(
         "topic ",
         topic,
-        " is no longer in the pair, so its copy at ",
+        link.pair.empty() ? " has moved to another link" : " is no longer in the pair",
+        ", so its copy at ",
         to,
         is_open ? " is outdated, and accepts writes since the failover"
                 : " is outdated, and would accept writes after a switchover or failover"
@@ -48,7 +59,10 @@ Task<Result<std::string>> dropped_copy_advice(
 ) {
     std::vector<kafka::MirrorLinkTopic> dropped;
     for (const kafka::MirrorLinkTopic& topic : state.bound)
-        if (!link.pair.empty() && state.has_dropped(topic.source_topic)) dropped.push_back(topic);
+        if (state.has_dropped(topic.source_topic) &&
+            (!link.pair.empty() ||
+             has_moved_to_other_link(pool.topology(), link, topic.source_topic)))
+            dropped.push_back(topic);
     if (dropped.empty()) co_return "";
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     SEALANE_CO_CHECK(co_await target->refresh_all(deadline));

@@ -1,6 +1,6 @@
 #pragma once
-// Copies of topics that were removed from a pair. Nothing updates them, and a change of the primary
-// makes them writable beside their originals.
+// Copies of topics that were removed from a pair, or moved to another replica link. Nothing updates
+// them, and a change of the primary makes them writable beside their originals.
 
 #include "topology/links/link_status.hpp"
 
