@@ -12,13 +12,18 @@ namespace sealane::topology {
 
 using runtime::Task;
 
+Error selects_no_topic(const Link& whole) {
+    return {
+        ErrorCode::kInvalidRequest,
+        "link " + whole.name.value +
+            " replicates no topic that --topic selects; see: " + SuggestedCommand{"status"}.text()
+    };
+}
+
 Task<Result<Link>> find_wave(
     ClusterPool& pool, const Link& whole, std::vector<std::string> globs, Instant deadline
 ) {
-    if (!whole.has_kafka())
-        co_return fail(
-            ErrorCode::kInvalidRequest, "--topic needs a replica link from or to Apache Kafka"
-        );
+    SEALANE_ASSERT(whole.has_kafka());
     Link wave = whole;
     wave.wave_of = whole.name.value;
     wave.topics = {};
@@ -38,23 +43,17 @@ Task<Result<Link>> find_wave(
     for (const kafka::MirrorLinkTopic& topic : state.bound)
         if (asked.selects(topic.source_topic))
             wave.topics.include.push_back({topic.source_topic, {}});
-    if (wave.topics.include.empty())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + wave.wave_of + " replicates no topic that --topic selects; see: " +
-                SuggestedCommand{"status"}.text()
-        );
+    if (wave.topics.include.empty()) co_return fail(selects_no_topic(whole));
     co_return wave;
 }
 
-Task<Result<std::string>> describe_wave(ClusterPool& pool, const Link& wave, Instant deadline) {
+Task<Result<std::string>> divided_groups(ClusterPool& pool, const Link& wave, Instant deadline) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(wave.from.value));
     SEALANE_CO_TRY(
         const LinkStatus whole,
         co_await link_state(pool, *pool.topology().find_link(wave.wave_of), deadline)
     );
-    std::string text = "Topics of this wave:";
-    for (const Text& topic : wave.topics.include) text += " " + topic.value;
+    std::string text;
     std::set<std::string> topics;
     for (const kafka::MirrorLinkTopic& topic : whole.bound) topics.insert(topic.source_topic);
     SEALANE_CO_TRY(
@@ -81,6 +80,13 @@ Task<Result<std::string>> describe_wave(ClusterPool& pool, const Link& wave, Ins
             );
     }
     co_return text;
+}
+
+Task<Result<std::string>> describe_wave(ClusterPool& pool, const Link& wave, Instant deadline) {
+    std::string text = "Topics of this wave:";
+    for (const Text& topic : wave.topics.include) text += " " + topic.value;
+    SEALANE_CO_TRY(const std::string groups, co_await divided_groups(pool, wave, deadline));
+    co_return text + groups;
 }
 
 Task<Result<kafka::AlterMirrorLinkResponse>> move_wave(

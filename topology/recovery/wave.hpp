@@ -7,12 +7,19 @@
 
 namespace sealane::topology {
 
-// A wave that has begun keeps its topics, even if more match now.
+// `whole` has Apache Kafka at one end. A wave that has begun keeps its topics, even if more match
+// now.
 [[nodiscard]] runtime::Task<Result<Link>> find_wave(
     ClusterPool& pool, const Link& whole, std::vector<std::string> globs, Instant deadline
 );
 
-// Lists the wave's topics, and the groups that also read topics which stay at the source.
+[[nodiscard]] Error selects_no_topic(const Link& whole);
+
+// Warns of each group that also reads topics which stay at the source. Each begins a new line.
+[[nodiscard]] runtime::Task<Result<std::string>> divided_groups(
+    ClusterPool& pool, const Link& wave, Instant deadline
+);
+// Lists the wave's topics, and those groups.
 [[nodiscard]] runtime::Task<Result<std::string>> describe_wave(
     ClusterPool& pool, const Link& wave, Instant deadline
 );

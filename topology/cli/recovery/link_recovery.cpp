@@ -21,6 +21,7 @@
 #include "topology/recovery/far_standby.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/own_links.hpp"
 #include "topology/recovery/promoted_registry.hpp"
 #include "topology/recovery/promotion.hpp"
 #include "topology/recovery/rejoin.hpp"
@@ -82,6 +83,7 @@ ExitCode refuse_operation(const Error& error) {
 using LinkBody = Task<Result<ExitCode>> (*)(const LinkSession&);
 
 Task<Result<ExitCode>> fail_over(const LinkSession& session);
+Task<Result<ExitCode>> promote(const LinkSession& session);
 
 // Runs the operation with the overrides that --down stands for.
 Task<Result<ExitCode>> run_with_assertion(const LinkSession& session, LinkBody body) {
@@ -122,8 +124,14 @@ Task<ExitCode> on_link(
     const Duration timeout = *deadline - context.world.now();
     co_await orient_far_link(pool, *topology, **link, *deadline);
     Result<Link> chosen = **link;
-    if (context.invocation.has("topic"))
+    if (context.invocation.has("topic") && (*link)->has_kafka()) {
         chosen = co_await find_wave(pool, **link, context.invocation.list("topic"), *deadline);
+    } else if (context.invocation.has("topic")) {
+        const LastStep last = body == promote ? LastStep::kPromotion : LastStep::kSwitchover;
+        chosen = fail(co_await refuse_some_topics(
+            pool, **link, context.invocation.list("topic"), last, *deadline
+        ));
+    }
     Result<ExitCode> code;
     if (chosen) {
         const LinkSession session{
