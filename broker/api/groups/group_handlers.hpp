@@ -56,7 +56,13 @@ using FetchedOffsets = std::vector<groups::CoordinatorCore::FetchedOffset>;
 [[nodiscard]] runtime::Task<Result<std::optional<FetchedOffsets>>> offsets_before_migration(
     GroupServicesPtr services, std::string group_id, bool require_stable
 );
-// Copies those offsets. Call it before a request that may create the group. It fails with
+// The same for a share group. It is empty for any other group, and for one that still reads the
+// pair's topics on ordinary listeners.
+using ShareStarts = std::vector<groups::ShareStart>;
+[[nodiscard]] runtime::Task<Result<ShareStarts>> start_offsets_before_migration(
+    GroupServicesPtr services, std::string group_id
+);
+// Copies the commits. Call it before a request that may create the group. It fails with
 // COORDINATOR_LOAD_IN_PROGRESS while the group still reads the pair's topics on ordinary listeners.
 [[nodiscard]] runtime::Task<Status> migrate_group(GroupServicesPtr services, std::string group_id);
 // The same for the start offsets of a share group.

@@ -3,6 +3,7 @@
 
 #include "broker/api/groups/group_handlers.hpp"
 #include "broker/api/node_call.hpp"
+#include "broker/api/share_groups_offered.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/group_admin.hpp"
 #include "common/kafka/messages/offsets.hpp"
@@ -147,7 +148,14 @@ Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
     co_return Status{};
 }
 
-Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
+struct OwnShareGroup {
+    bool reads_pair = false;  // a member on an ordinary listener has subscribed to a pair's topic
+    ShareStarts starts;       // of the pair's topics
+};
+
+Task<Result<std::optional<OwnShareGroup>>> find_own_share_group(
+    GroupServicesPtr services, std::string group_id
+) {
     const auto is_in_pair = [&services](const std::string& topic) {
         return services->pair->has_topic(topic);
     };
@@ -156,23 +164,32 @@ Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group
         const auto described, co_await ask_own_coordinator(services->broker, group_id, describe)
     );
     const auto& group = described.groups.at(0);
-    if (group.error_code == ErrorCode::kGroupIdNotFound) co_return Status{};
+    if (group.error_code == ErrorCode::kGroupIdNotFound) co_return std::nullopt;
     SEALANE_CO_CHECK(check_own_coordinator(group.error_code));
-    for (const auto& member : group.members)
-        if (std::ranges::any_of(member.subscribed_topic_names, is_in_pair))
-            co_return fail(migration_waits("the group still has members on ordinary listeners"));
+    OwnShareGroup own;
+    own.reads_pair = std::ranges::any_of(group.members, [&](const auto& member) {
+        return std::ranges::any_of(member.subscribed_topic_names, is_in_pair);
+    });
     const kafka::DescribeShareGroupOffsetsRequest read{{{group_id, std::nullopt}}};
     SEALANE_CO_TRY(
         const auto starts, co_await ask_own_coordinator(services->broker, group_id, read)
     );
     SEALANE_CO_CHECK(check_own_coordinator(starts.groups.at(0).error_code));
-    groups::ResetSharesRequest request{group_id, {}, true};
     for (const auto& topic : starts.groups.at(0).topics)
         for (const auto& one : topic.partitions)
             if (is_in_pair(topic.topic_name))
-                request.starts.push_back(
+                own.starts.push_back(
                     {{topic.topic_name, one.partition_index}, topic.topic_id, one.start_offset}
                 );
+    co_return std::optional(std::move(own));
+}
+
+Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
+    SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
+    if (!own) co_return Status{};
+    if (own->reads_pair)
+        co_return fail(migration_waits("the group still has members on ordinary listeners"));
+    groups::ResetSharesRequest request{group_id, std::move(own->starts), true};
     SEALANE_CO_CHECK(co_await services->coordinator.reset_shares(std::move(request)));
     co_return Status{};
 }
@@ -205,6 +222,15 @@ Task<Result<std::optional<FetchedOffsets>>> offsets_before_migration(
     co_return std::optional(std::move(offsets));
 }
 
+Task<Result<ShareStarts>> start_offsets_before_migration(
+    GroupServicesPtr services, std::string group_id
+) {
+    SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
+    if (!may || !check_share_groups(services->broker, nullptr)) co_return ShareStarts{};
+    SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
+    co_return own && !own->reads_pair ? std::move(own->starts) : ShareStarts{};
+}
+
 Task<Status> migrate_group(GroupServicesPtr services, std::string group_id) {
     return migrate_with(copy_own_offsets, std::move(services), std::move(group_id));
 }
@@ -215,6 +241,9 @@ Task<Status> migrate_share_group(GroupServicesPtr services, std::string group_id
 
 Task<Status> forget_migrated_start_offsets(GroupServicesPtr services, std::string group_id) {
     if (!has_groups_of_both_kinds(*services)) co_return Status{};
+    // A group that the pair only describes so far can be deleted like any other.
+    SEALANE_CO_TRY(const auto earlier, co_await start_offsets_before_migration(services, group_id));
+    if (!earlier.empty()) SEALANE_CO_CHECK(co_await migrate_share_group(services, group_id));
     SEALANE_CO_TRY(const auto group, co_await services->coordinator.describe_share(group_id));
     if (!group || !group->members.empty()) co_return Status{};
     kafka::DeleteShareGroupOffsetsRequest request{group_id, {}};

@@ -74,13 +74,17 @@ Task<Status> describe_share_group(
 ) {
     SEALANE_CO_CHECK(check_share_groups(services->broker, services->pair));
     if (group_id.empty()) co_return fail(ErrorCode::kInvalidGroupId);
-    SEALANE_CO_TRY(
-        const auto group, co_await services->coordinator.describe_share(std::move(group_id))
-    );
-    if (!group)
-        co_return fail(
-            ErrorCode::kGroupIdNotFound, "Group " + into.group_id + " is not a share group."
+    SEALANE_CO_TRY(auto group, co_await services->coordinator.describe_share(group_id));
+    if (!group) {
+        SEALANE_CO_TRY(
+            const ShareStarts earlier, co_await start_offsets_before_migration(services, group_id)
         );
+        if (earlier.empty())
+            co_return fail(
+                ErrorCode::kGroupIdNotFound, "Group " + into.group_id + " is not a share group."
+            );
+        group.emplace().state = name_of(groups::GroupState::kEmpty);
+    }
     into.group_state = group->state;
     into.group_epoch = into.assignment_epoch = group->epoch;
     into.assignor_name = "simple";

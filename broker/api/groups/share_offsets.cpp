@@ -25,7 +25,6 @@ using DescribeStartsResultGroup =
     DescribeShareGroupOffsetsResponse::DescribeShareGroupOffsetsResponseGroup;
 using AlterStartsPartition = AlterShareGroupOffsetsRequest::AlterShareGroupOffsetsRequestPartition;
 using runtime::Task;
-using ShareStarts = std::vector<groups::ShareStart>;
 
 constexpr std::int16_t kShareLagSince = 1;
 constexpr Duration kShareLagTimeout = 3s;
@@ -108,6 +107,9 @@ Task<Status> describe_share_starts(
         ShareStarts starts,
         co_await services->coordinator.share_starts(asked.group_id, std::move(catalog))
     );
+    if (starts.empty()) {
+        SEALANE_CO_TRY(starts, co_await start_offsets_before_migration(services, asked.group_id));
+    }
     if (asked.topics)
         starts = select_share_starts(broker.metadata.current(), starts, *asked.topics);
     std::map<TopicPartition, Offset> ends;

@@ -158,6 +158,33 @@ TEST(PairShareGroups, ADeletedGroupDoesNotReturnWithTheOffsetsThatItWasMigratedF
     });
 }
 
+// A far standby has its groups in this state until a member joins there.
+TEST(PairShareGroups, AGroupThatHasNotMovedYetIsDescribedAndDeleted) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        const std::string group = "pair:shop:workers";
+        client::ClusterClient& source = pair.bench.cluster("source");
+        client::Admin admin(source);
+        const auto is_share_group = [&]() -> Task<bool> {
+            const auto described = co_await admin.describe_group(group, pair.soon());
+            co_return described&& client::kind_of_described(*described) ==
+                client::GroupKind::kShare;
+        };
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
+        co_await start_working(pair, old);
+        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        EXPECT_FALSE(co_await is_share_group());
+        co_await old.leave();
+        EXPECT_TRUE(co_await is_share_group());
+        auto starts = must(
+            co_await client::fetch_offsets_of(source, group, client::GroupKind::kShare, pair.soon())
+        );
+        EXPECT_EQ(starts[kOrders].offset, Offset(1));
+        must(co_await admin.delete_group(group, pair.soon()));
+        EXPECT_FALSE(co_await is_share_group());
+        co_await expect_jobs(pair, "source", {});
+    });
+}
+
 // The link does not replicate this group's state back, because only the old primary has the group.
 Task<void> rejoin_with_acknowledged_tail(ListeningPair& pair, std::int64_t first_accepted) {
     co_await pair.write("source", kOrders, {"before"});
