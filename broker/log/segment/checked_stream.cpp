@@ -11,8 +11,7 @@ Task<Result<DigestReader>> digest_from(
 ) {
     DigestReader digest(topic_id, segment.base);
     // What is not in the file yet, as it is before the first wait.
-    if (segment.active != nullptr)
-        digest.append(BufferSlice::copy_of(segment.active->pending_digest));
+    if (segment.active != nullptr) digest.append(segment.active->pending_digest.snapshot());
     SEALANE_CO_CHECK(
         co_await digest.open(files.cache().files(), files.path(segment.base, kDigestSuffix))
     );

@@ -51,7 +51,7 @@ void SegmentFiles::note_batch(Segment& segment, const kafka::RecordBatchView& ba
     active.chain = chain(active.chain, topic_id_, facts);
     std::array<std::byte, DigestEntry::kSize> entry;
     DigestEntry{facts, active.chain}.encode(segment.base, entry);
-    active.pending_digest.append(as_text(entry));
+    active.pending_digest.append(entry);
     segment.size += batch.size();
 }
 
@@ -67,7 +67,7 @@ BufferChain SegmentFiles::unsaved_digest(const Segment& segment) const {
     if (active.saved_digest == 0) {
         bytes.append(DigestHeader{segment.base, topic_id_, active.before}.encode());
     }
-    bytes.append(BufferSlice::copy_of(active.pending_digest));
+    bytes.append(active.pending_digest.snapshot());
     return bytes;
 }
 
@@ -95,7 +95,7 @@ Task<Status> SegmentFiles::keep_digest(Segment& segment, std::uint64_t size) con
     SEALANE_CO_TRY(const auto stored, co_await file->read_at(active.saved_digest, expected.size()));
     if (stored != expected) co_return Status{};
     active.saved_digest = size;
-    active.pending_digest.erase(0, active.pending_digest.size() - missing);
+    active.pending_digest.keep_last(missing);
     co_return Status{};
 }
 
@@ -153,7 +153,6 @@ void SegmentFiles::unload_indexes(Segment& segment, Offset recovery_point) {
     ActiveParts& active = *segment.active;
     SEALANE_ASSERT(active.saved_index == active.index.size());
     SEALANE_ASSERT(active.saved_time_index == active.time_index.size());
-    active.pending_digest.shrink_to_fit();
     if (active.index.entries().size() < kIndexEntriesWorthUnloading) return;
     const auto relative = std::clamp<std::int64_t>(recovery_point - segment.base, 0, INT32_MAX);
     active.index.unload_below(static_cast<std::uint32_t>(relative));

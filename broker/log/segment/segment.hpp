@@ -5,6 +5,7 @@
 
 #include "broker/log/segment/digest_chain.hpp"
 #include "broker/log/segment/file_cache.hpp"
+#include "broker/log/segment/growing_bytes.hpp"
 #include "broker/log/segment/offset_index.hpp"
 #include "broker/log/segment/time_index.hpp"
 
@@ -26,7 +27,7 @@ struct ActiveParts {
     DigestHash before{};             // chain value before the first entry
     DigestHash chain{};              // after the last batch
     std::uint64_t saved_digest = 0;  // bytes that are in the file; 0: not even the header
-    std::string pending_digest;      // encoded entries that are not
+    GrowingBytes pending_digest;     // encoded entries that are not
     bool indexes_dirty = false;      // something in the files is not synced
     WallTime first_timestamp;
     WallTime created;

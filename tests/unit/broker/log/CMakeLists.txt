@@ -8,6 +8,6 @@ sealane_test(broker_log_test LONG SOURCES cleaning_crash_test.cpp crash_matrix_t
 
 sealane_test(broker_journal_test LONG SOURCES journal_crash_test.cpp journal_test.cpp DEPS sealane_broker_log_fakes)
 
-sealane_test(broker_log_core_test SOURCES checkpoint_plan_test.cpp cleaning_cores_test.cpp disk_budget_test.cpp log_formats_test.cpp verified_runs_test.cpp DEPS sealane_broker_log_core)
+sealane_test(broker_log_core_test SOURCES checkpoint_plan_test.cpp cleaning_cores_test.cpp disk_budget_test.cpp growing_bytes_test.cpp log_formats_test.cpp verified_runs_test.cpp DEPS sealane_broker_log_core)
 
 sealane_test(broker_log_sendfile_test SOURCES log_sendfile_test.cpp DEPS sealane_broker_log sealane_runtime_asio)
