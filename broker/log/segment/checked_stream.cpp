@@ -12,9 +12,10 @@ Task<Result<DigestReader>> digest_from(
     DigestReader digest(topic_id, segment.base);
     // What is not in the file yet, as it is before the first wait.
     if (segment.active != nullptr) digest.append(segment.active->pending_digest.snapshot());
-    SEALANE_CO_CHECK(
-        co_await digest.open(files.cache().files(), files.path(segment.base, kDigestSuffix))
-    );
+    if (digest.needs_file_for(from))
+        SEALANE_CO_CHECK(
+            co_await digest.open(files.cache().files(), files.path(segment.base, kDigestSuffix))
+        );
     if (from > segment.base) SEALANE_CO_CHECK(co_await digest.seek(from));
     co_return digest;
 }

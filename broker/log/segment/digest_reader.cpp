@@ -39,6 +39,12 @@ void DigestReader::append(BufferSlice entries) {
     later_ = std::move(entries);
 }
 
+bool DigestReader::needs_file_for(Offset at) const {
+    if (later_.empty()) return true;
+    const auto first = DigestEntry::decode(base_, later_.view().first(DigestEntry::kSize));
+    return !first || first->batch.last_offset >= at;
+}
+
 Task<Status> DigestReader::seek(Offset at) {
     const std::int64_t relative = at - base_;
     const auto is_before = [relative](ByteView entry) {

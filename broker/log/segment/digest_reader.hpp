@@ -20,6 +20,8 @@ class DigestReader {
     [[nodiscard]] runtime::Task<Status> open(runtime::FileSystem& files, std::string name);
     // Entries that are not in the file yet; they come after those of the file, or instead of it.
     void append(BufferSlice entries);
+    // False if one of those entries ends before `at`, so the chain can continue from it.
+    [[nodiscard]] bool needs_file_for(Offset at) const;
     // The next entry is that of the batch which holds `at`, or of the first one after it.
     [[nodiscard]] runtime::Task<Status> seek(Offset at);
     // Loads the first thousand entries at or after a position in the segment: next_loaded() then
