@@ -56,8 +56,8 @@ using FetchedOffsets = std::vector<groups::CoordinatorCore::FetchedOffset>;
 [[nodiscard]] runtime::Task<Result<std::optional<FetchedOffsets>>> offsets_before_migration(
     GroupServicesPtr services, std::string group_id, bool require_stable
 );
-// The same for a share group. It is empty for any other group, and for one that still reads the
-// pair's topics on ordinary listeners.
+// The same for a share group. It is empty for any other group, and for one that still has members
+// on ordinary listeners.
 using ShareStarts = std::vector<groups::ShareStart>;
 [[nodiscard]] runtime::Task<Result<ShareStarts>> start_offsets_before_migration(
     GroupServicesPtr services, std::string group_id

@@ -124,31 +124,8 @@ Task<Result<FetchedOffsets>> own_offsets_in_pair(
     co_return offsets;
 }
 
-Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
-    SEALANE_CO_TRY(const bool reads, co_await reads_on_ordinary_listeners(services, group_id));
-    if (reads) co_return fail(migration_waits("the group still has members on ordinary listeners"));
-    SEALANE_CO_TRY(auto offsets, co_await own_offsets_in_pair(services, group_id, true));
-    if (offsets.empty()) co_return Status{};
-    groups::CommitRequest request;
-    request.group_id = group_id;
-    request.only_if_new = true;
-    for (auto& one : offsets) {
-        if (one.pending)
-            co_return fail(migration_waits("a transaction on an ordinary listener has not ended"));
-        auto& entry = request.entries.emplace_back();
-        entry.partition = std::move(one.partition);
-        entry.topic_id = one.value.topic_id;
-        entry.offset = one.value.offset;
-        entry.leader_epoch = one.value.leader_epoch;
-        entry.metadata = std::move(one.value.metadata);
-    }
-    SEALANE_CO_TRY(const auto reply, co_await services->coordinator.commit(std::move(request)));
-    for (const ErrorCode error : reply.errors)
-        if (error != ErrorCode::kNone) co_return fail(error);
-    co_return Status{};
-}
-
 struct OwnShareGroup {
+    bool has_members = false;
     bool reads_pair = false;  // a member on an ordinary listener has subscribed to a pair's topic
     ShareStarts starts;       // of the pair's topics
 };
@@ -159,6 +136,7 @@ Task<Result<std::optional<OwnShareGroup>>> find_own_share_group(
     const auto is_in_pair = [&services](const std::string& topic) {
         return services->pair->has_topic(topic);
     };
+    if (!check_share_groups(services->broker, nullptr)) co_return std::nullopt;
     const kafka::ShareGroupDescribeRequest describe{{group_id}};
     SEALANE_CO_TRY(
         const auto described, co_await ask_own_coordinator(services->broker, group_id, describe)
@@ -167,6 +145,7 @@ Task<Result<std::optional<OwnShareGroup>>> find_own_share_group(
     if (group.error_code == ErrorCode::kGroupIdNotFound) co_return std::nullopt;
     SEALANE_CO_CHECK(check_own_coordinator(group.error_code));
     OwnShareGroup own;
+    own.has_members = !group.members.empty();
     own.reads_pair = std::ranges::any_of(group.members, [&](const auto& member) {
         return std::ranges::any_of(member.subscribed_topic_names, is_in_pair);
     });
@@ -191,6 +170,34 @@ Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group
         co_return fail(migration_waits("the group still has members on ordinary listeners"));
     groups::ResetSharesRequest request{group_id, std::move(own->starts), true};
     SEALANE_CO_CHECK(co_await services->coordinator.reset_shares(std::move(request)));
+    co_return Status{};
+}
+
+Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
+    // A share group keeps its name, which a consumer group would otherwise take from its workers.
+    SEALANE_CO_TRY(const auto share, co_await find_own_share_group(services, group_id));
+    if (share && (share->reads_pair || !share->starts.empty()))
+        co_return co_await copy_own_start_offsets(services, group_id);
+    SEALANE_CO_TRY(const bool reads, co_await reads_on_ordinary_listeners(services, group_id));
+    if (reads) co_return fail(migration_waits("the group still has members on ordinary listeners"));
+    SEALANE_CO_TRY(auto offsets, co_await own_offsets_in_pair(services, group_id, true));
+    if (offsets.empty()) co_return Status{};
+    groups::CommitRequest request;
+    request.group_id = group_id;
+    request.only_if_new = true;
+    for (auto& one : offsets) {
+        if (one.pending)
+            co_return fail(migration_waits("a transaction on an ordinary listener has not ended"));
+        auto& entry = request.entries.emplace_back();
+        entry.partition = std::move(one.partition);
+        entry.topic_id = one.value.topic_id;
+        entry.offset = one.value.offset;
+        entry.leader_epoch = one.value.leader_epoch;
+        entry.metadata = std::move(one.value.metadata);
+    }
+    SEALANE_CO_TRY(const auto reply, co_await services->coordinator.commit(std::move(request)));
+    for (const ErrorCode error : reply.errors)
+        if (error != ErrorCode::kNone) co_return fail(error);
     co_return Status{};
 }
 
@@ -226,9 +233,9 @@ Task<Result<ShareStarts>> start_offsets_before_migration(
     GroupServicesPtr services, std::string group_id
 ) {
     SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
-    if (!may || !check_share_groups(services->broker, nullptr)) co_return ShareStarts{};
+    if (!may) co_return ShareStarts{};
     SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
-    co_return own && !own->reads_pair ? std::move(own->starts) : ShareStarts{};
+    co_return own && !own->has_members ? std::move(own->starts) : ShareStarts{};
 }
 
 Task<Status> migrate_group(GroupServicesPtr services, std::string group_id) {

@@ -185,6 +185,29 @@ TEST(PairShareGroups, AGroupThatHasNotMovedYetIsDescribedAndDeleted) {
     });
 }
 
+TEST(PairShareGroups, ACommitDoesNotTakeTheNameOfAGroupThatHasNotMovedYet) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        const auto commit = [&pair] {
+            client::GroupOffsets offsets;
+            offsets[kOrders].offset = Offset(3);
+            return client::set_group_offsets(
+                pair.bench.cluster("source"),
+                "pair:shop:workers",
+                client::GroupKind::kConsumer,
+                offsets,
+                pair.world().now() + 5s
+            );
+        };
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
+        co_await start_working(pair, old);
+        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        EXPECT_FALSE(co_await commit());
+        co_await old.leave();
+        EXPECT_FALSE(co_await commit());
+        co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
+    });
+}
+
 // The link does not replicate this group's state back, because only the old primary has the group.
 Task<void> rejoin_with_acknowledged_tail(ListeningPair& pair, std::int64_t first_accepted) {
     co_await pair.write("source", kOrders, {"before"});
