@@ -57,10 +57,8 @@ std::string why_it_flows(const Topology& topology, const Link& flow) {
     return "";
 }
 
-// Returns the edit that permits the link's topics, and no others. `example` is one that needs it.
-std::string permitting_edit(
-    const Topology& topology, const Link& link, const Passage& passage, const std::string& example
-) {
+// Returns the edit that permits the link's topics, and no others.
+std::string permitting_edit(const Topology& topology, const Link& link, const Passage& passage) {
     std::vector<const Crossing*> crossings;
     std::vector<NameSet> permitted;
     for (const Crossing& crossing : topology.crossings) {
@@ -71,7 +69,7 @@ std::string permitting_edit(
     // Another crossing would silently overrule an exclusion.
     for (const Crossing* crossing : crossings)
         for (const Text& excluded : crossing->topics.exclude)
-            if (has_name(NameSet::just(excluded.value), example))
+            if (find_name({source_topics(link), NameSet::just(excluded.value)}, permitted))
                 return concat(
                     "exclude ",
                     quoted_patterns({excluded.value}),
@@ -121,7 +119,7 @@ void judge_permissions(Judgement& judgement) {
                 link.from.mark,
                 "link " + link.name.value,
                 "no crossing allows anything " + between(*passage) + why_it_flows(topology, link),
-                permitting_edit(topology, link, *passage, *slipping)
+                permitting_edit(topology, link, *passage)
             );
         } else {
             judgement.find(
@@ -129,7 +127,7 @@ void judge_permissions(Judgement& judgement) {
                 "link " + link.name.value,
                 "it would replicate topics such as '" + *slipping + "', which no crossing allows " +
                     between(*passage) + why_it_flows(topology, link),
-                permitting_edit(topology, link, *passage, *slipping)
+                permitting_edit(topology, link, *passage)
             );
         }
     }

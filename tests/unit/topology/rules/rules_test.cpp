@@ -179,6 +179,14 @@ std::vector<Case> crossing_cases() {
          "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'logs.pii', "
          "which no crossing allows from domain east to west; exclude \"logs.pii\" from its topics, "
          "or remove that exclusion from the crossing at line 13\n"},
+        {"CrossingExcludesOtherTopicsThanTheExample",
+         healthy_with(
+             "topics: [\"logs.*\"], why: reports}",
+             "topics: {include: [\"logs.x*\"], exclude: [logs.xray]}, why: reports}"
+         ),
+         "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'logs.', "
+         "which no crossing allows from domain east to west; exclude \"logs.xray\" from its "
+         "topics, or remove that exclusion from the crossing at line 13\n"},
         {"CrossingTheOtherWay",
          healthy_with("from: east, to: west", "from: west, to: east"),
          "t.yaml:13:5: warning[T005]: crossing west->east: no link uses it; remove it\n"
