@@ -91,3 +91,10 @@ def test_one_topic_is_promoted(reader, file):
     assert [accepts(reader, "west", topic, 6) for topic in ("pay", "orders")] == [True, False]
     reader.expect("sealane topic consume pay --cluster=west --exit | xargs", "1 2 3 4 5 6")
     reader.until("sealane status", "^Next: +If the copies stay independent")
+
+
+def test_no_step_deletes_the_only_copy(reader, file):
+    assert "topic delete" not in refusal(reader, "sealane switchover east:west --topic=pay --abort --yes")
+    reader.do("sealane topic delete pay --cluster=east --yes")
+    output = refusal(reader, "sealane link promote east:west --topic=pay --yes")
+    assert "its source has all topics" in output and "topic delete" not in output

@@ -1,7 +1,6 @@
 #include "topology/judge/former_copies.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/name_scope.hpp"
 
 #include <algorithm>
 
@@ -18,10 +17,10 @@ std::vector<std::pair<std::string, kafka::MirrorLinkTopic>> former_copies_at(
     if (!roles) return copies;
     for (const ClusterRoles::Link& former : roles->links) {
         if (former.kind != kafka::kReplicaLink || former.source_cluster_id != source_id ||
-            !kafka::follows_source(former.state) || former.scope.empty())
+            !kafka::follows_source(former.state))
             continue;
         for (const kafka::MirrorLinkTopic& topic : former.topics)
-            if (!config::scope_covers(former.scope, topic.source_topic))
+            if (scope_has_dropped(former.scope, topic.source_topic))
                 copies.emplace_back(former.name, topic);
     }
     return copies;

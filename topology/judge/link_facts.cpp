@@ -54,9 +54,13 @@ bool LinkStatus::covers(const Link& declared, const std::string& source_topic) c
             config::scope_covers(scope, source_topic));
 }
 
-bool LinkStatus::has_dropped(const std::string& source_topic) const {
+bool scope_has_dropped(const kafka::TopicScope& scope, const std::string& source_topic) {
     return !scope.empty() && !config::is_reserved_topic(source_topic) &&
-           !config::scope_covers(scope, source_topic) && binds(source_topic);
+           !config::scope_covers(scope, source_topic);
+}
+
+bool LinkStatus::has_dropped(const std::string& source_topic) const {
+    return scope_has_dropped(scope, source_topic) && binds(source_topic);
 }
 
 bool LinkStatus::is_comparable(const std::string& source_topic) const {

@@ -168,4 +168,9 @@ struct LinkStatus {
     [[nodiscard]] bool may_be_own_salvage(const std::string& topic) const;
 };
 
+// Whether a link with this scope no longer replicates a topic of which its target has a copy.
+[[nodiscard]] bool scope_has_dropped(
+    const kafka::TopicScope& scope, const std::string& source_topic
+);
+
 }  // namespace sealane::topology

@@ -23,12 +23,20 @@ NameSet topics_without(const Link& link, const NameSet& moved) {
     return rest;
 }
 
-std::string own_link_name(const Link& link, const NameSet& moved) {
+std::string own_link_name(const Topology& topology, const Link& link, const NameSet& moved) {
     // A link's name has at most 64 characters, and a topic's up to 249.
-    return concat(moved.include.front().substr(0, 30), "-to-", link.to.value.substr(0, 30));
+    const std::string plain =
+        concat(moved.include.front().substr(0, 28), "-to-", link.to.value.substr(0, 28));
+    std::string name = plain;
+    for (int number = 2; topology.find_link(name) != nullptr; ++number)
+        name = concat(plain, "-", number);
+    return name;
 }
 
-std::string edit_step(const Link& link, const Link* reverse, const NameSet& moved, LastStep last) {
+std::string edit_step(
+    const Topology& topology, const Link& link, const NameSet& moved, LastStep last
+) {
+    const Link* const reverse = reverse_link(topology, link);
     std::string text = "1. In the topology file, give " + link.name.value;
     if (reverse != nullptr) text += " and " + reverse->name.value;
     text += " these topics:\n     topics: " + patterns_text(topics_without(link, moved));
@@ -42,7 +50,7 @@ std::string edit_step(const Link& link, const Link* reverse, const NameSet& move
             "     ",
             one->name.value,
             ": {name: ",
-            own_link_name(*one, moved),
+            own_link_name(topology, *one, moved),
             ", topics: ",
             patterns_text(moved),
             "}\n"
@@ -55,8 +63,8 @@ std::string own_links_steps(
 ) {
     const std::string& from = link.from.value;
     const std::string& to = link.to.value;
-    const std::string own = own_link_name(link, moved);
-    std::string text = edit_step(link, reverse_link(topology, link), moved, last);
+    const std::string own = own_link_name(topology, link, moved);
+    std::string text = edit_step(topology, link, moved, last);
     text += "2. Apply the file: " + SuggestedCommand{"topology apply"}.text();
     text += "\n3. Delete the standby's copy: " +
             SuggestedCommand{"topic delete", moved.include, {{"cluster", to}}}.text();
@@ -76,9 +84,17 @@ Task<Result<std::string>> way_to_move(
 ) {
     if (!link.common_pair().empty() || link.or_from)
         co_return "The topics of a pair move together, so rerun the command without --topic.";
-    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    if (last == LastStep::kOther) co_return "Rerun the command without --topic.";
+    const LinkStatus state = co_await link_status(pool, link, deadline);
     if (state.has_left_source() || state.switching_over)
         co_return "They have moved or are moving together, so rerun the command without --topic.";
+    // The steps delete copies, which may be the only ones if the source has lost records.
+    if (!state.runs() || !state.deleted.empty())
+        co_return concat(
+            "Single topics can move only while the link is healthy and its source has all "
+            "topics; see: ",
+            SuggestedCommand{"status"}.text()
+        );
     NameSet moved;
     Link part = link;
     part.wave_of = link.name.value;

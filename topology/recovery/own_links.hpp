@@ -6,9 +6,10 @@
 
 namespace sealane::topology {
 
-enum class LastStep : std::uint8_t { kSwitchover, kPromotion };
+enum class LastStep : std::uint8_t { kSwitchover, kPromotion, kOther };
 
-// Refuses --topic for such a link, and lists the steps that move the topics.
+// Refuses --topic for such a link, and lists the steps that move the topics. Other operations,
+// such as a rejoin, get no steps.
 [[nodiscard]] runtime::Task<Error> refuse_some_topics(
     ClusterPool& pool,
     const Link& link,

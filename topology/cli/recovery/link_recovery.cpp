@@ -84,6 +84,7 @@ using LinkBody = Task<Result<ExitCode>> (*)(const LinkSession&);
 
 Task<Result<ExitCode>> fail_over(const LinkSession& session);
 Task<Result<ExitCode>> promote(const LinkSession& session);
+Task<Result<ExitCode>> switch_over(const LinkSession& session);
 
 // Runs the operation with the overrides that --down stands for.
 Task<Result<ExitCode>> run_with_assertion(const LinkSession& session, LinkBody body) {
@@ -127,7 +128,9 @@ Task<ExitCode> on_link(
     if (context.invocation.has("topic") && (*link)->has_kafka()) {
         chosen = co_await find_wave(pool, **link, context.invocation.list("topic"), *deadline);
     } else if (context.invocation.has("topic")) {
-        const LastStep last = body == promote ? LastStep::kPromotion : LastStep::kSwitchover;
+        LastStep last = body == promote ? LastStep::kPromotion : LastStep::kOther;
+        if (body == switch_over && !context.invocation.enabled("abort"))
+            last = LastStep::kSwitchover;
         chosen = fail(co_await refuse_some_topics(
             pool, **link, context.invocation.list("topic"), last, *deadline
         ));
