@@ -26,6 +26,8 @@ struct GroupPorts {
     std::function<std::vector<GroupStanding>()> standings = {};
     // The groups and topics of the producer's pending offsets in a partition of __consumer_offsets.
     std::function<Result<GroupTopics>(PartitionId, ProducerId)> pending_topics = {};
+    // Whether this node coordinates a share group of the pair.
+    std::function<bool(std::string_view pair)> coordinates_share_group = {};
 };
 
 // Whether partitions are in a transaction that goes on (KIP-890).

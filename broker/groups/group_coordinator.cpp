@@ -292,6 +292,13 @@ std::vector<GroupStanding> GroupCoordinator::standings(const TopicCatalog& catal
     return all;
 }
 
+bool GroupCoordinator::has_share_group() const {
+    const auto has_one = [](const CoordinatorCore& core) { return !core.shares().empty(); };
+    return std::ranges::any_of(shards_.all(), [&has_one](const auto& entry) {
+        return entry.second->loaded() && entry.second->shows(has_one);
+    });
+}
+
 void GroupCoordinator::collect(runtime::MetricSink& sink) const {
     GroupCounts sum;
     std::size_t loaded = 0;

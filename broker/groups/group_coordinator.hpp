@@ -96,6 +96,7 @@ class GroupCoordinator : public runtime::MetricSource {
 
     // Of the groups that are loaded here.
     [[nodiscard]] std::vector<GroupStanding> standings(const TopicCatalog& catalog) const;
+    [[nodiscard]] bool has_share_group() const;
     void collect(runtime::MetricSink& sink) const override;
 
  private:

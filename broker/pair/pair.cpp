@@ -315,6 +315,7 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
     response.is_rebuilt = is_rebuilt();
     if (services_.world.now() >= damage_.next_look) look_for_damaged_copy();
     response.has_damaged_copy = damage_.is_here;
+    response.refuses_share_group = refuses_share_group();
     if (route == PairRoute::kRedirect && other_)
         response.deleted_at_primary = other_->deleted_topics;
     // A new pair has no primary either if only its second cluster has topics.

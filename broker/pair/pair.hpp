@@ -54,6 +54,8 @@ class Pair {
     [[nodiscard]] std::int32_t far_turn();
     // Whether the other clusters can take share groups over. pair_share_apis.cpp has it.
     [[nodiscard]] bool has_share_groups() const;
+    // Whether this broker coordinates a share group that the pair no longer serves.
+    [[nodiscard]] bool refuses_share_group() const;
 
     [[nodiscard]] kafka::DescribePairResponse describe(const kafka::DescribePairRequest& request);
     [[nodiscard]] kafka::UpdatePairResponse update(const kafka::UpdatePairRequest& request);

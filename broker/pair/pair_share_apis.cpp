@@ -96,6 +96,11 @@ bool Pair::has_share_groups() const {
     return config().is_far || partner_has_share_groups();
 }
 
+bool Pair::refuses_share_group() const {
+    const auto& coordinates = services_.groups.coordinates_share_group;
+    return coordinates && coordinates(config().name) && !check_share_groups(services_, &config());
+}
+
 bool Pair::partner_has_share_groups() const {
     return other_ ? other_->serves_share_groups
                   : remembers_partner_shares(services_.metadata.current(), config());

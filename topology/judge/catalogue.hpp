@@ -89,6 +89,7 @@ enum class FindingKind : std::uint8_t {
     kRejoining,
     kNoContact,
     kCertificateInvalid,
+    kShareGroupsStopped,
     kStandbyIncomplete,
     kStaleCopy,
     kWrongOrder,

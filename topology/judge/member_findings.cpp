@@ -130,6 +130,7 @@ class MemberJudge {
                  far_,
                  "at " + far_ + ", " + invalid_listener_certificate_text()}
             );
+        if (broker.refuses_share_group) add(share_groups_stopped());
         const SuggestedCommand look{"status", {far_}};
         if (!broker.health.impairment.empty())
             add(

@@ -157,7 +157,16 @@ StatusFindings judge_pair_broker(
     if (response->certificate_is_invalid)
         found.push_back({FindingKind::kCertificateInvalid, own, invalid_listener_certificate_text()}
         );
+    if (at_primary && response->refuses_share_group) found.push_back(share_groups_stopped());
     return found;
+}
+
+StatusFinding share_groups_stopped() {
+    return {
+        FindingKind::kShareGroupsStopped,
+        "",
+        "the pair's share groups get no records until every member has share.version 1"
+    };
 }
 
 void judge_pair_copies(PairStatus& status, const PairDirection& direction) {

@@ -84,5 +84,6 @@ void judge_pair_service(PairStatus& status);
 
 // What a broker means by DescribePairResponse::certificate_is_invalid, with the remedy.
 [[nodiscard]] std::string invalid_listener_certificate_text();
+[[nodiscard]] StatusFinding share_groups_stopped();
 
 }  // namespace sealane::topology

@@ -171,6 +171,10 @@ void register_group_apis(ApiRegistry& registry, Services& services) {
         .pending_topics = [own](
                               PartitionId partition, ProducerId producer
                           ) { return own->coordinator.pending_topics(partition, producer); },
+        .coordinates_share_group =
+            [shared](std::string_view pair) {
+                return shared->of_pair(pair)->coordinator.has_share_group();
+            },
     };
     services.metric_sources.push_back(shared.get());
     for (const GroupServicesPtr& one : shared->all())

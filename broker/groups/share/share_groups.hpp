@@ -42,6 +42,7 @@ class ShareGroups {
     using EndOf = std::function<Offset(const TopicPartition&)>;
     void adapt(const EndOf& end_of, bool is_lossless, std::size_t limit, Records& out) const;
 
+    [[nodiscard]] bool empty() const { return groups_.empty(); }
     [[nodiscard]] bool knows(const std::string& group_id) const {
         return groups_.contains(group_id);
     }

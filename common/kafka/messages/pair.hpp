@@ -281,7 +281,8 @@ struct DescribePairResponse {
     // The synchronous topics in which the producer's open transaction commits offsets.
     std::vector<std::string> offset_topics = {};
     FarReport far = {};
-    bool has_damaged_copy = false;  // this broker of a standby leads one
+    bool has_damaged_copy = false;     // this broker of a standby leads one
+    bool refuses_share_group = false;  // one that it coordinates, because a member lacks the level
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -303,6 +304,7 @@ struct DescribePairResponse {
         io.field("OffsetTopics", m.offset_topics, Since{0}, Tagged{531});
         io.field("Far", m.far, Since{0}, Tagged{990});
         io.field("HasDamagedCopy", m.has_damaged_copy, Since{0}, Tagged{991});
+        io.field("RefusesShareGroup", m.refuses_share_group, Since{0}, Tagged{2000});
     }
     friend bool operator==(const DescribePairResponse&, const DescribePairResponse&) = default;
 };

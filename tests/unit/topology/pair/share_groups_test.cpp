@@ -287,6 +287,7 @@ TEST(PairShareGroups, AreOfferedOnlyWhileBothClustersServeThem) {
         EXPECT_THAT(
             co_await rehearse_groups(pair), ElementsAre(HasSubstr("workers is replicated with"))
         );
+        EXPECT_FALSE((co_await pair.status()).has(FindingKind::kShareGroupsStopped));
         kafka::UpdateFeaturesRequest downgrade;
         downgrade.feature_updates.push_back({"share.version", 0, false, 2});
         EXPECT_EQ(
@@ -301,6 +302,7 @@ TEST(PairShareGroups, AreOfferedOnlyWhileBothClustersServeThem) {
         co_await pair.replicate();
         EXPECT_FALSE(co_await offers_queues(pair, "source"));
         EXPECT_FALSE(co_await offers_queues(pair, "target"));
+        EXPECT_TRUE((co_await pair.status()).has(FindingKind::kShareGroupsStopped));
         EXPECT_THAT(
             co_await rehearse_groups(pair), ElementsAre(HasSubstr("workers cannot continue"))
         );
