@@ -5,7 +5,7 @@ sealane_client_library(sealane_topology_cli
             security/acl_commands.cpp topics/group_changes.cpp topics/group_config.cpp security/quota_commands.cpp
             topics/topic_changes.cpp topics/transaction_commands.cpp security/user_commands.cpp flags.cpp
             topics/group_commands.cpp help.cpp link_choice.cpp replication/link_commands.cpp cluster/link_hold.cpp
-            recovery/link_recovery.cpp manual_page.cpp cluster/membership_commands.cpp output.cpp
+            recovery/link_recovery.cpp recovery/link_renewal.cpp manual_page.cpp cluster/membership_commands.cpp output.cpp
             replication/pair_commands.cpp parse.cpp question.cpp cluster/reassign_commands.cpp
             cluster/reassignment_disks.cpp cluster/reassignment_file.cpp cluster/reassignment_run.cpp
             recovery/salvage_commands.cpp shell_commands.cpp topics/topic_commands.cpp topics/topic_records.cpp

@@ -5,13 +5,14 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/recovery/confirmed_plan.hpp"
+#include "topology/cli/recovery/link_renewal.hpp"
+#include "topology/cli/recovery/link_session.hpp"
 #include "topology/cli/recovery/tunnels.hpp"
 #include "topology/cli/topics/client_commands.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
 #include "topology/drill/group_kinds_check.hpp"
-#include "topology/links/written_side.hpp"
 #include "topology/model/far_standby.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -25,9 +26,7 @@
 #include "topology/recovery/promoted_registry.hpp"
 #include "topology/recovery/promotion.hpp"
 #include "topology/recovery/rejoin.hpp"
-#include "topology/recovery/renewal.hpp"
 #include "topology/recovery/same_decision.hpp"
-#include "topology/recovery/source_renewal.hpp"
 #include "topology/recovery/switchover.hpp"
 #include "topology/recovery/wave.hpp"
 #include "topology/recovery/working_primary.hpp"
@@ -39,37 +38,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-struct LinkSession {
-    CommandContext context;
-    ClusterPool& pool;
-    const std::string& name;  // as it was typed
-    const Link& link;
-    Duration timeout;
-    FailoverOptions overrides = {};  // that --down stands for
-
-    // Each step gets the whole timeout, because the operator may have thought about a prompt.
-    [[nodiscard]] Instant deadline() const { return context.world.now() + timeout; }
-    [[nodiscard]] FailoverOptions options() const {
-        return {
-            overrides.force || context.invocation.enabled("force"),
-            overrides.other_side_is_off || context.invocation.enabled("other-side-is-off"),
-            context.invocation.enabled("was-waived"),
-            overrides.primary_is_down
-        };
-    }
-    [[nodiscard]] std::string command(const std::string& verb, CommandFlags flags = {}) const {
-        if (!link.wave_of.empty())
-            for (const std::string& glob : context.invocation.list("topic"))
-                flags.push_back({"topic", glob});
-        return SuggestedCommand{"link " + verb, {name}, std::move(flags)}.text();
-    }
-    // A result for people: on stdout, unless that holds JSON.
-    void tell(const std::string& line) const {
-        if (context.invocation.json()) return note(line);
-        print(line + "\n");
-    }
-};
 
 // The refusals of operations are whole sentences, which need no error code in front.
 ExitCode refuse_operation(const Error& error) {
@@ -614,96 +582,6 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> report_renewal(
-    const LinkSession& session, std::string success, const SourceRenewal* renewal = nullptr
-) {
-    SEALANE_CO_TRY(
-        const LinkStatus status,
-        co_await await_renewed_link(
-            session.context.operation(), session.pool, session.link, renewal, session.deadline()
-        )
-    );
-    if (status.verdict == LinkHealth::kPaused)
-        success = "is paused; to continue, run: " + session.command("resume");
-    session.tell("link " + session.name + " " + success);
-    if (session.context.invocation.json()) print_json(link_status_json({status}));
-    co_return ExitCode::kOk;
-}
-
-bool is_same_renewal(const SourceRenewal& confirmed, const SourceRenewal& now) {
-    const auto decisions = [](SourceRenewal plan) {
-        for (ResumePoint& point : plan.resumed) {
-            if (point.goes_back()) point.before->next = kNoOffset;
-            point.uncertain = std::min<std::int64_t>(point.uncertain, 1);
-        }
-        return renewal_text(plan);
-    };
-    return decisions(confirmed) == decisions(now);
-}
-
-Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
-    const auto& arguments = session.context.invocation.arguments;
-    const auto topic = arguments.size() > 1 ? std::optional(arguments[1]) : std::nullopt;
-    SuggestedCommand again{"link renew", arguments};
-    if (session.context.invocation.enabled("yes")) again.flags.push_back({"yes"});
-    if (!session.context.invocation.has("address-map"))
-        SEALANE_CO_CHECK(
-            co_await check_source_behind_nat(session.pool, session.link, again, session.deadline())
-        );
-    const auto make_plan = [&] {
-        return plan_source_renewal(session.pool, session.link, topic, session.timeout);
-    };
-    SEALANE_CO_TRY(SourceRenewal plan, co_await make_plan());
-    session.tell(
-        renewal_text(plan) + (plan.changes_primary()
-                                  ? plan.link.to.value + " keeps all its records."
-                                  : "No position changes: " + plan.link.from.value +
-                                        " shows no sign of a replacement or restore.")
-    );
-    const auto end = co_await confirm_plan<SourceRenewal>(
-        session.context, "Renew link " + session.name + "?", plan, make_plan, is_same_renewal
-    );
-    if (end) co_return *end;
-    SEALANE_CO_CHECK(co_await run_source_renewal(session.pool, plan, session.timeout));
-    for (const std::string& standby : plan.outdated_standbys)
-        SEALANE_CO_CHECK(co_await renew_standby(session.pool, plan, standby, session.deadline()));
-    co_return co_await report_renewal(session, "is replicating", &plan);
-}
-
-Task<Result<ExitCode>> renew(const LinkSession& session) {
-    if (session.link.kind == LinkKind::kGroups)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "a groups link accepts a replaced cluster by itself, and needs no renewal"
-        );
-    if (session.link.kind == LinkKind::kAggregate) co_return co_await renew_aggregate(session);
-    if (session.context.invocation.arguments.size() < 2) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "renewing a replica link deletes a copy, so name its topic: " +
-                 session.command("renew") + " TOPIC"}
-        );
-        co_return ExitCode::kUsage;
-    }
-    const std::string& topic = session.context.invocation.arguments.at(1);
-    const Link link = co_await written_side(session.pool, session.link, session.deadline());
-    SEALANE_CO_TRY(
-        OldCopy copy, co_await plan_renewal(session.pool, link, topic, session.deadline())
-    );
-    if (!session.context.invocation.enabled("yes")) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "this gives up: " + given_up(link, copy) + "; to do it: " +
-                 SuggestedCommand{"link renew", {session.name, topic}, {{"yes"}}}.text()}
-        );
-        co_return ExitCode::kUsage;
-    }
-    SEALANE_CO_CHECK(
-        co_await run_renewal(session.pool, link, topic, std::move(copy), session.deadline())
-    );
-    co_return co_await report_renewal(session, "replicates the recreated topic " + topic + " now");
-}
-
 LinkBody link_body_of(RecoveryVerb verb) {
     switch (verb) {
         case RecoveryVerb::kSwitchover:
@@ -796,7 +674,7 @@ Task<ExitCode> waive_command(CommandContext context) {
 }
 
 Task<ExitCode> renew_command(CommandContext context) {
-    return on_named_link(context, renew);
+    return on_named_link(context, renew_link);
 }
 
 }  // namespace sealane::topology
