@@ -39,6 +39,8 @@ class AddressCheck {
 
     // Fails when this broker's address, or its network, keeps it from being ready.
     [[nodiscard]] Status check() const;
+    // Whether a failure is known. check() passes nevertheless during a readiness window.
+    [[nodiscard]] bool is_in_doubt() const { return own_failure_.has_value(); }
     // Fails when the last attempt to reach that broker failed.
     [[nodiscard]] Status check_peer(BrokerId id) const;
     // Whether readiness ignores, for now, that this broker is out of sync with that leader.

@@ -219,6 +219,12 @@ Status NodeHealth::check_disk() const {
     return {};
 }
 
+Status NodeHealth::check_commit() const {
+    SEALANE_CHECK(step_down_.check_faults());
+    // A demotion must not close the window in which an address can be published.
+    return addresses_.is_in_doubt() ? Status{} : step_down_.check_demotion();
+}
+
 bool NodeHealth::is_ready() const {
     return check_alive() && check_quorum() && check_disk() && check_address() && check_replicas() &&
            check_commit();

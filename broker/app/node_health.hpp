@@ -50,7 +50,7 @@ class NodeHealth {
     [[nodiscard]] Status check_replicas() const;
     [[nodiscard]] Status check_disk() const;
     [[nodiscard]] Status check_address() const { return addresses_.check(); }
-    [[nodiscard]] Status check_commit() const { return step_down_.check(); }
+    [[nodiscard]] Status check_commit() const;
     [[nodiscard]] bool is_ready() const;
 
     // Asks the active controller, and fails when it cannot tell. On success the text names the

@@ -248,8 +248,12 @@ std::optional<StepDown::Condition> StepDown::demotion_of(BrokerId broker) const 
     };
 }
 
-Status StepDown::check() const {
+Status StepDown::check_faults() const {
     if (const auto fault = own_fault()) return fail(ErrorCode::kBrokerNotAvailable, fault->message);
+    return {};
+}
+
+Status StepDown::check_demotion() const {
     const auto demotion = demotion_of(services_.config.node_id);
     // The address check decides about an address that has never worked.
     if (!demotion || !exchange_.last_reached()) return {};

@@ -30,8 +30,9 @@ class StepDown {
     // removed its followers from the ISR at that time could leave no replica to take over.
     [[nodiscard]] runtime::Task<void> delay_isr_change();
 
-    // Fails with the reason why this node is not ready.
-    [[nodiscard]] Status check() const;
+    // These two fail with the reason why this node is not ready.
+    [[nodiscard]] Status check_faults() const;
+    [[nodiscard]] Status check_demotion() const;
     // The partitions of the cluster that cannot commit now. Empty until this node has started.
     [[nodiscard]] std::optional<std::size_t> blocked_partitions() const;
     [[nodiscard]] NodeFaults faults() const {
