@@ -4,6 +4,7 @@
 #include "tests/checker/report.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::checker {
 namespace {
@@ -13,8 +14,9 @@ constexpr std::int64_t kMostUnseenDeliveries = 2;
 
 }  // namespace
 
-void JobLedger::deliver(const std::string& job, int count, Moment requested) {
+void JobLedger::deliver(const std::string& job, int count, Moment requested, std::int64_t offset) {
     Job& known = jobs_[job];
+    if (std::exchange(known.offset, offset) != offset) known.confirmed = 0;
     known.highest_count = std::max(known.highest_count, count);
     known.lost_responses = lost_responses_;
     if (known.confirmed != 0 && known.confirmed < requested) known.is_repeated = true;

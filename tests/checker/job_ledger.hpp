@@ -21,7 +21,8 @@ class JobLedger {
     [[nodiscard]] Moment now() { return ++clock_; }
 
     // `requested` is when the worker sent the fetch. `count` is the broker's delivery count.
-    void deliver(const std::string& job, int count, Moment requested);
+    // A job at another `offset` than before was stored again, which the checks of the log judge.
+    void deliver(const std::string& job, int count, Moment requested, std::int64_t offset = 0);
     // A fetch got no response, so the broker may have counted deliveries that no worker saw.
     void lose_response() { ++lost_responses_; }
     // A worker sends an acknowledgement that accepts or rejects the job. It may take effect, unless
@@ -42,6 +43,7 @@ class JobLedger {
 
  private:
     struct Job {
+        std::int64_t offset = 0;  // of the last delivery
         int highest_count = 0;
         int settlements = 0;
         std::int64_t lost_responses = 0;  // of the group, at the job's last delivery

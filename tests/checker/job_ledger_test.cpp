@@ -61,6 +61,16 @@ TEST_F(ShareJobs, ComeAgainOnlyInAFetchFromBeforeTheirConfirmation) {
     EXPECT_EQ(verdict(), "repeated-job");
 }
 
+TEST_F(ShareJobs, MayComeAgainAtAnotherOffset) {
+    deliver(1);
+    accept();
+    ledger_.deliver("a", 1, ledger_.now(), 7);
+    EXPECT_EQ(verdict(), "");
+    accept();
+    ledger_.deliver("a", 2, ledger_.now(), 7);
+    EXPECT_EQ(verdict(), "repeated-job");
+}
+
 TEST_F(ShareJobs, MayComeAgainIfTheirConfirmationWasLost) {
     const JobLedger::Moment before = ledger_.now();
     deliver(1);

@@ -183,7 +183,7 @@ void ShareSession::hold(
             held_[place] = {};
             if (!records.contains(offset)) continue;
             const std::string job = identity_.read_job(records.at(offset));
-            ledger_.deliver(job, range.delivery_count, requested);
+            ledger_.deliver(job, range.delivery_count, requested, offset.value);
             world_.log("worker").info(
                 "got",
                 {{"job", job},
