@@ -129,12 +129,15 @@ class Queue:
         assert self.last_done - due, f"the start offsets have passed no job that was done at {site.name}: {output}"
         return due
 
-    def work(self, site, until, repeats=frozenset()):
-        """Accepts jobs until so many different ones are done, and releases the others. Exactly `repeats` must come again."""
+    def work(self, site, until, repeats=frozenset(), optional=frozenset()):
+        """Accepts jobs until so many different ones are done, and releases the others.
+
+        Only `repeats` may come again, and they must unless they are `optional`.
+        """
         before, self.last_done = self.done.copy(), set()
 
         def is_finished():
-            return len(self.done) >= until and repeats <= self.last_done
+            return len(self.done) >= until and repeats - optional <= self.last_done
 
         settings = {"group.id": WORKERS, "share.acknowledgement.mode": "explicit", "max.poll.records": 50}
         with contextlib.closing(ck.ShareConsumer(site.client() | settings)) as worker:
@@ -150,7 +153,7 @@ class Queue:
             worker.subscribe([JOBS])
             wait_for(f"{until} jobs are done at {site.name}", has_enough, SECONDS, lambda: len(self.done))
         print(f"{site.name}: {len(self.done)} of {len(self.jobs)} jobs are done, {self.done.total() - len(self.done)} repeated", flush=True)
-        assert self.done - before == collections.Counter(repeats | (self.done.keys() - before.keys()))
+        assert self.done - before == collections.Counter((repeats & self.last_done) | (self.done.keys() - before.keys()))
 
 
 @pytest.mark.long
@@ -164,6 +167,7 @@ def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     configure(east.plain, WORKERS, "share.auto.offset.reset", "earliest")
     queue.add(east, 1000)
     queue.work(east, 400)
+    done_at_east = set(queue.done)
     # From now on, a cluster without the group's start offsets skips the backlog.
     configure(east.plain, WORKERS, "share.auto.offset.reset", None)
     estate.mirror.start()
@@ -182,7 +186,8 @@ def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     west.kill()
     estate.finish("link", "failover", "west->east")
     queue.add(east, 100)
-    queue.work(east, 1300, repeats)
+    # If a start offset has not moved at west, the link leaves that partition alone, and east still has its own acknowledgements.
+    queue.work(east, 1300, repeats, optional=done_at_east)
     assert set(queue.done) == set(queue.jobs)
 
 
