@@ -159,8 +159,13 @@ Task<Result<kafka::MirrorLinksResponse>> read_links_of(
     co_return links;
 }
 
-// A pair's rebuilt member has a site's records from the other member before it has read that site.
-// The region's own link must then tell whether the site still has them.
+bool has_topic_at_target(const kafka::MirrorLinksResponse::Link& link, const std::string& topic) {
+    return std::ranges::count(link.topics, topic, &kafka::MirrorLinkTopic::target_topic) > 0;
+}
+
+// A pair's member can have a site's records from another member. If it was rebuilt or is a standby,
+// its links may not know the site's topic, or only an earlier one. The region's own link must then
+// tell whether the site still has the records.
 Task<Status> add_own_links(
     ClusterPool& pool,
     std::map<std::string, std::string> own_by_theirs,
@@ -168,10 +173,12 @@ Task<Status> add_own_links(
     kafka::MirrorLinksResponse& links,
     Instant deadline
 ) {
+    const bool is_standby = std::ranges::any_of(links.links, [&origins](const auto& link) {
+        return link.kind == kafka::kReplicaLink && kafka::follows_source(link.state) &&
+               has_topic_at_target(link, origins.topic);
+    });
     for (const auto& link : links.links)
-        if (std::ranges::count(link.topics, origins.topic, &kafka::MirrorLinkTopic::target_topic) >
-            0)
-            own_by_theirs.erase(link.name);
+        if (!is_standby && has_topic_at_target(link, origins.topic)) own_by_theirs.erase(link.name);
     if (own_by_theirs.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto own, co_await read_links_of(pool, origins.cluster, deadline));
     for (const auto& link : own.links)

@@ -23,6 +23,7 @@ constexpr Duration kLagLimit = 10s;
 struct Completeness {
     std::int64_t until_ms = 0;
     Admissions admitted;
+    std::string warnings = {};  // they explain a wrong count
 };
 
 Reply ask_origins(Deployment& deployment, const Place& place, const std::string& flags = "") {
@@ -46,8 +47,8 @@ Completeness completeness_in(const Layout& layout, const Reply& origins) {
                 };
     claim.admitted.has_uncounted_loss = !origins.json.at("other_clusters").as_array().empty();
     for (const auto& warning : origins.json.at("warnings").as_array())
-        if (text_of(warning).contains("they are lost here"))
-            claim.admitted.has_uncounted_loss = true;
+        claim.warnings += "; " + text_of(warning);
+    if (claim.warnings.contains("they are lost here")) claim.admitted.has_uncounted_loss = true;
     return claim;
 }
 
@@ -66,7 +67,7 @@ void check_complete_until(Deployment& deployment) {
         if (!judge.could_read(place)) continue;
         deployment.report(judge.check_log(place));
         for (const auto& found : judge.check_complete(place, claim.admitted, claim.until_ms))
-            deployment.report("false-complete", found.detail);
+            deployment.report("false-complete", found.detail + claim.warnings);
     }
 }
 
