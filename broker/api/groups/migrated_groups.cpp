@@ -163,21 +163,27 @@ Task<Result<std::optional<OwnShareGroup>>> find_own_share_group(
     co_return std::optional(std::move(own));
 }
 
-Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
-    SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
-    if (!own) co_return Status{};
-    if (own->reads_pair)
+Task<Status> copy_start_offsets_of(
+    OwnShareGroup own, GroupServicesPtr services, std::string group_id
+) {
+    if (own.reads_pair)
         co_return fail(migration_waits("the group still has members on ordinary listeners"));
-    groups::ResetSharesRequest request{group_id, std::move(own->starts), true};
+    groups::ResetSharesRequest request{group_id, std::move(own.starts), true};
     SEALANE_CO_CHECK(co_await services->coordinator.reset_shares(std::move(request)));
     co_return Status{};
 }
 
+Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
+    SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
+    if (!own) co_return Status{};
+    co_return co_await copy_start_offsets_of(std::move(*own), services, group_id);
+}
+
 Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
     // A share group keeps its name, which a consumer group would otherwise take from its workers.
-    SEALANE_CO_TRY(const auto share, co_await find_own_share_group(services, group_id));
+    SEALANE_CO_TRY(auto share, co_await find_own_share_group(services, group_id));
     if (share && (share->reads_pair || !share->starts.empty()))
-        co_return co_await copy_own_start_offsets(services, group_id);
+        co_return co_await copy_start_offsets_of(std::move(*share), services, group_id);
     SEALANE_CO_TRY(const bool reads, co_await reads_on_ordinary_listeners(services, group_id));
     if (reads) co_return fail(migration_waits("the group still has members on ordinary listeners"));
     SEALANE_CO_TRY(auto offsets, co_await own_offsets_in_pair(services, group_id, true));
