@@ -65,12 +65,14 @@ bool is_unreachable(const Error& error) {
 
 Task<void> Quorum::Inner::fetch_loop() {
     while (!tasks.stopping() && !figures.failed) {
-        const auto plan = raft->fetch_plan(world.now());
+        // With two readings, the backoff could end between them, and nothing would end the wait.
+        const Instant now = world.now();
+        const auto plan = raft->fetch_plan(now);
         const bool asked = plan && attempt && !attempt->done && attempt->plan.to == plan->to &&
                            attempt->plan.epoch == plan->epoch;
         if (!plan || asked) {
             const Instant again = raft->fetch_again_at();
-            (void)co_await work.wait_until(again > world.now() ? again : Instant::never());
+            (void)co_await work.wait_until(again > now ? again : Instant::never());
             continue;
         }
         attempt = std::make_shared<Attempt>(Attempt{*plan, false});

@@ -163,11 +163,14 @@ PartitionId Producer::pick_partition(const TopicInfo& topic, const kafka::Record
 Task<void> Producer::run() {
     while (!tasks_.stopping()) {
         kicked_ = false;
+        // A turn reads the clock once. Otherwise, a batch could become ready between two steps, and
+        // be sent without a producer ID or not be waited for.
+        const Instant now = cluster_.world().now();
         const std::size_t before = accumulator_.buffered_bytes();
-        accumulator_.expire(cluster_.world().now());
+        accumulator_.expire(now);
         if (accumulator_.buffered_bytes() != before) room_.notify_all();
-        const bool anything = !accumulator_.ready(cluster_.world().now()).empty();
-        if (anything && accumulator_.needs_producer_id()) {
+        std::vector<TopicPartition> ready = accumulator_.ready(now);
+        if (!ready.empty() && accumulator_.needs_producer_id()) {
             const Status got = co_await ensure_producer_id();
             if (!got) {
                 if (!first_failure_) first_failure_ = got.error();
@@ -176,9 +179,9 @@ Task<void> Producer::run() {
             }
             continue;
         }
-        dispatch();
+        dispatch(std::move(ready));
         if (kicked_) continue;
-        (void)co_await work_.wait_until(accumulator_.next_deadline(cluster_.world().now()));
+        (void)co_await work_.wait_until(accumulator_.next_deadline(now));
     }
 }
 
@@ -203,8 +206,8 @@ Task<Status> Producer::ensure_producer_id() {
     }
 }
 
-void Producer::dispatch() {
-    for (const auto& [broker, partitions] : ready_by_leader()) {
+void Producer::dispatch(std::vector<TopicPartition> ready) {
+    for (const auto& [broker, partitions] : group_by_leader(std::move(ready))) {
         std::vector<TopicPartition> left = partitions;
         while (!left.empty() && in_flight_[broker] < kRequestsPerBroker) {
             std::vector<ReadyBatch> batches = take_for_request(left);
@@ -221,10 +224,12 @@ void Producer::dispatch() {
     }
 }
 
-std::map<BrokerId, std::vector<TopicPartition>> Producer::ready_by_leader() {
+std::map<BrokerId, std::vector<TopicPartition>> Producer::group_by_leader(
+    std::vector<TopicPartition> ready
+) {
     std::map<BrokerId, std::vector<TopicPartition>> by_leader;
     std::set<std::string> unknown;
-    for (TopicPartition& partition : accumulator_.ready(cluster_.world().now())) {
+    for (TopicPartition& partition : ready) {
         if (const auto leader = cluster_.metadata().leader(partition))
             by_leader[leader->broker].push_back(std::move(partition));
         else

@@ -87,9 +87,11 @@ class Producer {
     void kick();
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<Status> ensure_producer_id();
-    void dispatch();
+    void dispatch(std::vector<TopicPartition> ready);
     // The ready partitions by their leader; what has none is looked up meanwhile.
-    [[nodiscard]] std::map<BrokerId, std::vector<TopicPartition>> ready_by_leader();
+    [[nodiscard]] std::map<BrokerId, std::vector<TopicPartition>> group_by_leader(
+        std::vector<TopicPartition> ready
+    );
     [[nodiscard]] runtime::Task<void> look_up(std::set<std::string> topics);
     [[nodiscard]] std::vector<ReadyBatch> take_for_request(
         const std::vector<TopicPartition>& partitions

@@ -77,15 +77,13 @@ std::string choices_for_existing_records(const BeginAt& begin, const TopicPartit
 
 }  // namespace
 
-bool PositionKeeper::has_work() const {
-    const Instant now = board_.world().now();
+bool PositionKeeper::has_work(Instant now) const {
     return board_.any_busy([now](const PartitionCopy& copy) {
         return copy.wants_position(now) || copy.gap_to_ledger();
     });
 }
 
-Instant PositionKeeper::next_wake() const {
-    const Instant now = board_.world().now();
+Instant PositionKeeper::next_wake(Instant now) const {
     Instant wake = now + 1s;
     (void)board_.any_busy([&](const PartitionCopy& copy) {
         if (copy.state() == PartitionCopy::State::kAsking && copy.wake_at() > now)
@@ -99,8 +97,9 @@ Task<void> PositionKeeper::loop() {
     if (board_.foreign == nullptr && !tasks_.stopping())
         tasks_.spawn([this] { return recheck_loop(); });
     while (!tasks_.stopping()) {
-        if (!board_.running() || !has_work()) {
-            co_await board_.changed.wait_until(next_wake());
+        const Instant now = board_.world().now();
+        if (!board_.running() || !has_work(now)) {
+            co_await board_.changed.wait_until(next_wake(now));
             continue;
         }
         co_await write_gaps();

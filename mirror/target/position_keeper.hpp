@@ -18,8 +18,8 @@ class PositionKeeper {
     [[nodiscard]] runtime::Task<void> loop();
 
  private:
-    [[nodiscard]] bool has_work() const;
-    [[nodiscard]] Instant next_wake() const;
+    [[nodiscard]] bool has_work(Instant now) const;
+    [[nodiscard]] Instant next_wake(Instant now) const;
     [[nodiscard]] runtime::Task<void> write_gaps();
     [[nodiscard]] runtime::Task<void> ask_positions();
     // A target can lose confirmed records to a snapshot or an unclean election. An append would

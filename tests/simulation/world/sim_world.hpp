@@ -54,7 +54,10 @@ class SimWorld final : public runtime::World,
     );
     ~SimWorld() override;
 
-    [[nodiscard]] Instant now() const override { return simulator_.now(); }
+    [[nodiscard]] Instant now() const override {
+        last_reading_ = std::max(last_reading_ + time_per_reading_, simulator_.now());
+        return last_reading_;
+    }
     [[nodiscard]] WallTime wall() const override;
     [[nodiscard]] Rng& rng() override { return rng_; }
     [[nodiscard]] Uuid random_uuid() override;
@@ -71,6 +74,8 @@ class SimWorld final : public runtime::World,
     [[nodiscard]] SimNetwork& sim_network() { return network_; }
     [[nodiscard]] Simulator& simulator() { return simulator_; }
     [[nodiscard]] std::uint64_t error_lines() const { return error_lines_; }
+    // Makes now() advance between two calls of one event, as a real clock does.
+    void set_time_per_reading(Duration time) { time_per_reading_ = time; }
     // SIGSTOP and SIGCONT: no event of this process runs in between, everything that was due runs
     // then. The scenario pauses the host's network with it. From an event of the simulator only.
     void pause() {
@@ -148,6 +153,8 @@ class SimWorld final : public runtime::World,
     Disk& disk_;
     std::string host_;
     std::string name_;
+    Duration time_per_reading_{};
+    mutable Instant last_reading_ = simulator_.now();
     const HostClock* clock_;
     Rng rng_;
     bool paused_ = false;

@@ -172,6 +172,26 @@ TEST(Producer, BatchesWhatLingersTogether) {
     });
 }
 
+// One of these lingers ends between any two readings of the clock in a turn of the producer.
+TEST(Producer, SendsABatchWhoseLingerEndsDuringATurn) {
+    for (Duration linger{}; linger < 20us; linger += 1us) {
+        simulate(1, [linger](SimulatedCluster& cluster) -> Task<void> {
+            FakeLog log;
+            serve(cluster, log);
+            cluster.world.set_time_per_reading(1us);
+            ProducerOptions options;
+            options.linger = linger;
+            Producer producer(cluster.client, options);
+            for (int i = 0; i < 2; ++i) {
+                const Instant start = cluster.world.now();
+                EXPECT_TRUE(co_await send_one(cluster, producer, "v")) << linger.count();
+                EXPECT_LT(cluster.world.now() - start, Duration(1s)) << linger.count();
+            }
+            co_await producer.stop();
+        });
+    }
+}
+
 TEST(Producer, FullBufferMakesSendersWait) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
         FakeLog log;

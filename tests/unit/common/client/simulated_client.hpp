@@ -12,7 +12,7 @@ namespace sealane::client {
 struct SimulatedCluster {
     simulation::Simulator& simulator;
     simulation::SimNetwork& network;
-    runtime::World& world;  // of the client
+    simulation::SimWorld& world;  // of the client
     FakeBroker& broker;
     ClusterClient& client;
     runtime::TaskGroup& tasks;
