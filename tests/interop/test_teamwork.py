@@ -11,6 +11,7 @@ import pytest
 import yaml
 from harness.checks import unmatched
 from harness.processes import Daemon, free_ports
+from harness.waiting import wait_for
 
 EAST = "127.0.0.11"
 
@@ -56,6 +57,9 @@ def test_an_older_checkout_undoes_nothing_unasked(team):
     team.save_east("alice", {"invoices": 100_000}, {"admins": ["gone"]})
     team.run("alice", "sealane domain init && sealane apply --yes && cp -a . ../bob")
     team.save_east("alice", {"invoices": 900_000})
+    # A certificate states its start in whole seconds.
+    first_issued = int(time.time())
+    wait_for("the next second", lambda: time.time() >= first_issued + 1)
     team.run("alice", "sealane domain issue east --days=200 && sealane apply --yes")
     undoing = r"would undo revision 2, which \S+ applied from \S+/alice .*retention.ms from 900000 to 100000; add domains.east..admins.gone"
     team.apply("bob", undoing, code=78)
