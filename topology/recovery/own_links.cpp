@@ -95,24 +95,18 @@ Task<Result<std::string>> way_to_move(
             "topics; see: ",
             SuggestedCommand{"status"}.text()
         );
-    NameSet moved;
-    Link part = link;
-    part.wave_of = link.name.value;
-    part.topics = {};
-    std::size_t staying = 0;
-    for (const kafka::MirrorLinkTopic& topic : state.bound) {
-        if (!link.topics.selects(topic.source_topic)) continue;
-        if (has_name(asked, topic.source_topic)) {
-            moved.include.push_back(topic.source_topic);
-            part.topics.include.push_back({topic.source_topic, {}});
-        } else {
-            ++staying;
-        }
-    }
-    if (moved.include.empty()) co_return fail(selects_no_topic(link));
-    if (staying == 0)
+    const auto moves = [&](const std::string& topic) {
+        return link.topics.selects(topic) && has_name(asked, topic);
+    };
+    const auto stays = [&](const std::string& topic) {
+        return link.topics.selects(topic) && !has_name(asked, topic);
+    };
+    SEALANE_CO_TRY(const Link part, part_of_link(link, state, moves));
+    if (std::ranges::none_of(state.bound, stays, &kafka::MirrorLinkTopic::source_topic))
         co_return "You have selected all of them, so rerun the command without --topic.";
-    SEALANE_CO_TRY(const std::string groups, co_await divided_groups(pool, part, deadline));
+    NameSet moved;
+    for (const Text& topic : part.topics.include) moved.include.push_back(topic.value);
+    SEALANE_CO_TRY(const std::string groups, co_await divided_groups(pool, part, state, deadline));
     co_return concat(
         "To move only ",
         few_names({moved.include.begin(), moved.include.end()}),

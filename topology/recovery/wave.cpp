@@ -12,12 +12,22 @@ namespace sealane::topology {
 
 using runtime::Task;
 
-Error selects_no_topic(const Link& whole) {
-    return {
+Result<Link> part_of_link(
+    const Link& whole,
+    const LinkStatus& state,
+    const std::function<bool(const std::string&)>& selects
+) {
+    Link part = whole;
+    part.wave_of = whole.name.value;
+    part.topics = {};
+    for (const kafka::MirrorLinkTopic& topic : state.bound)
+        if (selects(topic.source_topic)) part.topics.include.push_back({topic.source_topic, {}});
+    if (!part.topics.include.empty()) return part;
+    return fail(
         ErrorCode::kInvalidRequest,
         "link " + whole.name.value +
             " replicates no topic that --topic selects; see: " + SuggestedCommand{"status"}.text()
-    };
+    );
 }
 
 Task<Result<Link>> find_wave(
@@ -40,19 +50,16 @@ Task<Result<Link>> find_wave(
         SEALANE_CO_TRY(state, co_await link_state(pool, whole, deadline));
         if (!state.target_follows() || state.switching_over) state.bound.clear();
     }
-    for (const kafka::MirrorLinkTopic& topic : state.bound)
-        if (asked.selects(topic.source_topic))
-            wave.topics.include.push_back({topic.source_topic, {}});
-    if (wave.topics.include.empty()) co_return fail(selects_no_topic(whole));
+    const auto is_asked = [&asked](const std::string& topic) { return asked.selects(topic); };
+    SEALANE_CO_TRY(const Link part, part_of_link(whole, state, is_asked));
+    wave.topics = part.topics;
     co_return wave;
 }
 
-Task<Result<std::string>> divided_groups(ClusterPool& pool, const Link& wave, Instant deadline) {
+Task<Result<std::string>> divided_groups(
+    ClusterPool& pool, const Link& wave, const LinkStatus& whole, Instant deadline
+) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(wave.from.value));
-    SEALANE_CO_TRY(
-        const LinkStatus whole,
-        co_await link_state(pool, *pool.topology().find_link(wave.wave_of), deadline)
-    );
     std::string text;
     std::set<std::string> topics;
     for (const kafka::MirrorLinkTopic& topic : whole.bound) topics.insert(topic.source_topic);
@@ -85,7 +92,11 @@ Task<Result<std::string>> divided_groups(ClusterPool& pool, const Link& wave, In
 Task<Result<std::string>> describe_wave(ClusterPool& pool, const Link& wave, Instant deadline) {
     std::string text = "Topics of this wave:";
     for (const Text& topic : wave.topics.include) text += " " + topic.value;
-    SEALANE_CO_TRY(const std::string groups, co_await divided_groups(pool, wave, deadline));
+    SEALANE_CO_TRY(
+        const LinkStatus whole,
+        co_await link_state(pool, *pool.topology().find_link(wave.wave_of), deadline)
+    );
+    SEALANE_CO_TRY(const std::string groups, co_await divided_groups(pool, wave, whole, deadline));
     co_return text + groups;
 }
 

@@ -13,11 +13,16 @@ namespace sealane::topology {
     ClusterPool& pool, const Link& whole, std::vector<std::string> globs, Instant deadline
 );
 
-[[nodiscard]] Error selects_no_topic(const Link& whole);
+// Returns the part of `whole` that has the bound topics which `selects` accepts. Fails for none.
+[[nodiscard]] Result<Link> part_of_link(
+    const Link& whole,
+    const LinkStatus& state,
+    const std::function<bool(const std::string&)>& selects
+);
 
 // Warns of each group that also reads topics which stay at the source. Each begins a new line.
 [[nodiscard]] runtime::Task<Result<std::string>> divided_groups(
-    ClusterPool& pool, const Link& wave, Instant deadline
+    ClusterPool& pool, const Link& wave, const LinkStatus& whole, Instant deadline
 );
 // Lists the wave's topics, and those groups.
 [[nodiscard]] runtime::Task<Result<std::string>> describe_wave(
