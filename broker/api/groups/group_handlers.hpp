@@ -62,13 +62,10 @@ using ShareStarts = std::vector<groups::ShareStart>;
 [[nodiscard]] runtime::Task<Result<ShareStarts>> start_offsets_before_migration(
     GroupServicesPtr services, std::string group_id
 );
-// Copies the commits. Call it before a request that may create the group. It fails with
-// COORDINATOR_LOAD_IN_PROGRESS while the group still reads the pair's topics on ordinary listeners.
+// Copies the commits, or the start offsets of a share group. Call it before a request that may
+// create the group. It fails with COORDINATOR_LOAD_IN_PROGRESS while the group still reads the
+// pair's topics on ordinary listeners.
 [[nodiscard]] runtime::Task<Status> migrate_group(GroupServicesPtr services, std::string group_id);
-// The same for the start offsets of a share group.
-[[nodiscard]] runtime::Task<Status> migrate_share_group(
-    GroupServicesPtr services, std::string group_id
-);
 // Call it before a pair's group is deleted. If that is an empty share group, it deletes the start
 // offsets that a new group of its name would otherwise take from the cluster's own group.
 [[nodiscard]] runtime::Task<Status> forget_migrated_start_offsets(

@@ -168,22 +168,16 @@ Task<Status> copy_start_offsets_of(
 ) {
     if (own.reads_pair)
         co_return fail(migration_waits("the group still has members on ordinary listeners"));
+    if (own.starts.empty()) co_return Status{};
+    // The workers must stay on ordinary listeners until then, so a copy would become outdated.
+    if (!check_share_groups(services->broker, services->pair))
+        co_return fail(migration_waits("it is a share group, which the pair does not serve yet"));
     groups::ResetSharesRequest request{group_id, std::move(own.starts), true};
     SEALANE_CO_CHECK(co_await services->coordinator.reset_shares(std::move(request)));
     co_return Status{};
 }
 
-Task<Status> copy_own_start_offsets(GroupServicesPtr services, std::string group_id) {
-    SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
-    if (!own) co_return Status{};
-    co_return co_await copy_start_offsets_of(std::move(*own), services, group_id);
-}
-
-Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
-    // A share group keeps its name, which a consumer group would otherwise take from its workers.
-    SEALANE_CO_TRY(auto share, co_await find_own_share_group(services, group_id));
-    if (share && (share->reads_pair || !share->starts.empty()))
-        co_return co_await copy_start_offsets_of(std::move(*share), services, group_id);
+Task<Status> copy_own_commits(GroupServicesPtr services, std::string group_id) {
     SEALANE_CO_TRY(const bool reads, co_await reads_on_ordinary_listeners(services, group_id));
     if (reads) co_return fail(migration_waits("the group still has members on ordinary listeners"));
     SEALANE_CO_TRY(auto offsets, co_await own_offsets_in_pair(services, group_id, true));
@@ -207,21 +201,12 @@ Task<Status> copy_own_offsets(GroupServicesPtr services, std::string group_id) {
     co_return Status{};
 }
 
-using CopyGroup = Task<Status> (*)(GroupServicesPtr services, std::string group_id);
-
-Task<Status> migrate_with(CopyGroup copy, GroupServicesPtr services, std::string group_id) {
-    SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
-    if (!may) co_return Status{};
-    Status copied = co_await copy(services, group_id);
-    runtime::World& world = services->broker.world;
-    if (copied || world.now() < services->next_migration_notice) co_return copied;
-    services->next_migration_notice = world.now() + kMigrationNoticeEvery;
-    world.log("broker.pair")
-        .warning(
-            "a group cannot move to the pair yet",
-            {{"pair", services->pair->name}, {"group", group_id}, {"why", copied.error()}}
-        );
-    co_return copied;
+// The group moves as the kind that it is, whoever asks. The pair's coordinator then refuses a
+// client of the other kind, which would otherwise take the group's name.
+Task<Status> copy_own_group(GroupServicesPtr services, std::string group_id) {
+    SEALANE_CO_TRY(auto share, co_await find_own_share_group(services, group_id));
+    if (share) co_return co_await copy_start_offsets_of(std::move(*share), services, group_id);
+    co_return co_await copy_own_commits(services, group_id);
 }
 
 }  // namespace
@@ -239,24 +224,31 @@ Task<Result<ShareStarts>> start_offsets_before_migration(
     GroupServicesPtr services, std::string group_id
 ) {
     SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
-    if (!may) co_return ShareStarts{};
+    if (!may || !check_share_groups(services->broker, services->pair)) co_return ShareStarts{};
     SEALANE_CO_TRY(auto own, co_await find_own_share_group(services, group_id));
     co_return own && !own->has_members ? std::move(own->starts) : ShareStarts{};
 }
 
 Task<Status> migrate_group(GroupServicesPtr services, std::string group_id) {
-    return migrate_with(copy_own_offsets, std::move(services), std::move(group_id));
-}
-
-Task<Status> migrate_share_group(GroupServicesPtr services, std::string group_id) {
-    return migrate_with(copy_own_start_offsets, std::move(services), std::move(group_id));
+    SEALANE_CO_TRY(const bool may, co_await may_migrate(services, group_id));
+    if (!may) co_return Status{};
+    Status copied = co_await copy_own_group(services, group_id);
+    runtime::World& world = services->broker.world;
+    if (copied || world.now() < services->next_migration_notice) co_return copied;
+    services->next_migration_notice = world.now() + kMigrationNoticeEvery;
+    world.log("broker.pair")
+        .warning(
+            "a group cannot move to the pair yet",
+            {{"pair", services->pair->name}, {"group", group_id}, {"why", copied.error()}}
+        );
+    co_return copied;
 }
 
 Task<Status> forget_migrated_start_offsets(GroupServicesPtr services, std::string group_id) {
     if (!has_groups_of_both_kinds(*services)) co_return Status{};
     // A group that the pair only describes so far can be deleted like any other.
     SEALANE_CO_TRY(const auto earlier, co_await start_offsets_before_migration(services, group_id));
-    if (!earlier.empty()) SEALANE_CO_CHECK(co_await migrate_share_group(services, group_id));
+    if (!earlier.empty()) SEALANE_CO_CHECK(co_await migrate_group(services, group_id));
     SEALANE_CO_TRY(const auto group, co_await services->coordinator.describe_share(group_id));
     if (!group || !group->members.empty()) co_return Status{};
     kafka::DeleteShareGroupOffsetsRequest request{group_id, {}};

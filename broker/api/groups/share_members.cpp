@@ -30,7 +30,7 @@ Task<Result<groups::ShareHeartbeatReply>> beat_in_share_group(
     request.may_have_moved =
         wire.member_epoch > groups::kJoiningEpoch && has_just_taken_over(services->broker);
     if (is_joining || request.may_have_moved)
-        SEALANE_CO_CHECK(co_await migrate_share_group(services, wire.group_id));
+        SEALANE_CO_CHECK(co_await migrate_group(services, wire.group_id));
     request.group_id = std::move(wire.group_id);
     request.member_id = std::move(wire.member_id);
     request.member_epoch = wire.member_epoch;

@@ -42,7 +42,7 @@ Status check_share_group_id(const GroupServices& services, const std::string& gr
 Task<Status> prepare_share_change(GroupServicesPtr services, std::string group_id) {
     SEALANE_CO_CHECK(check_share_group_id(*services, group_id));
     SEALANE_CO_CHECK(check_share_groups(services->broker, services->pair));
-    co_return co_await migrate_share_group(std::move(services), std::move(group_id));
+    co_return co_await migrate_group(std::move(services), std::move(group_id));
 }
 
 // A partition whose leader does not respond is left out.

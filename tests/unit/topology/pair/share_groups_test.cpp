@@ -38,6 +38,11 @@ Task<void> start_working(ListeningPair& pair, QueueWorker& worker) {
     EXPECT_EQ(co_await worker.fetch(), (Jobs{{0, 1}, {1, 1}, {2, 1}}));
 }
 
+Task<void> finish_first_job(ListeningPair& pair, QueueWorker& worker) {
+    co_await start_working(pair, worker);
+    EXPECT_EQ(co_await worker.accept(0, 0), ErrorCode::kNone);
+}
+
 Task<void> expect_jobs(
     ListeningPair& pair, std::string host, Jobs expected, std::uint16_t port = kPairPort
 ) {
@@ -148,8 +153,7 @@ TEST(PairShareGroups, ANewGroupStartsAtTheLatestRecordAfterASwitchover) {
 TEST(PairShareGroups, ADeletedGroupDoesNotReturnWithTheOffsetsThatItWasMigratedFrom) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
-        co_await start_working(pair, old);
-        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await finish_first_job(pair, old);
         co_await old.leave();
         co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
         must(co_await client::Admin(pair.bench.cluster("source"))
@@ -170,8 +174,7 @@ TEST(PairShareGroups, AGroupThatHasNotMovedYetIsDescribedAndDeleted) {
                 client::GroupKind::kShare;
         };
         QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
-        co_await start_working(pair, old);
-        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await finish_first_job(pair, old);
         EXPECT_FALSE(co_await is_share_group());
         co_await old.leave();
         EXPECT_TRUE(co_await is_share_group());
@@ -185,25 +188,71 @@ TEST(PairShareGroups, AGroupThatHasNotMovedYetIsDescribedAndDeleted) {
     });
 }
 
+Task<Status> commit_offset(ListeningPair& pair, std::string group) {
+    client::GroupOffsets offsets;
+    offsets[kOrders].offset = Offset(3);
+    co_return co_await client::set_group_offsets(
+        pair.bench.cluster("source"),
+        group,
+        client::GroupKind::kConsumer,
+        offsets,
+        pair.world().now() + 5s
+    );
+}
+
+Task<ErrorCode> set_share_version(
+    ListeningPair& pair, std::string cluster, std::int16_t level, std::int8_t upgrade_type
+) {
+    kafka::UpdateFeaturesRequest request;
+    request.feature_updates.push_back({"share.version", level, false, upgrade_type});
+    co_return must(co_await pair.bench.cluster(cluster).send_any(request, pair.soon())).error_code;
+}
+
+constexpr std::int8_t kUpgrade = 1;
+constexpr std::int8_t kSafeDowngrade = 2;
+constexpr std::int8_t kUnsafeDowngrade = 3;
+
+TEST(PairShareGroups, AWorkerDoesNotTakeTheNameOfAConsumerGroupThatHasNotMovedYet) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.write("source", kOrders, {"a", "b", "c"});
+        must(co_await commit_offset(pair, "workers"));
+        QueueWorker worker = worker_at(pair, "source");
+        EXPECT_EQ(co_await worker.join(), ErrorCode::kGroupIdNotFound);
+        co_await worker.stop();
+        auto offsets = must(co_await client::fetch_offsets_of(
+            pair.bench.cluster("source"),
+            "pair:shop:workers",
+            client::GroupKind::kConsumer,
+            pair.soon()
+        ));
+        EXPECT_EQ(offsets[kOrders].offset, Offset(3));
+    });
+}
+
+TEST(PairShareGroups, AGroupDoesNotMoveBeforeThePairServesShareGroups) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        EXPECT_EQ(
+            co_await set_share_version(pair, "target", 0, kUnsafeDowngrade), ErrorCode::kNone
+        );
+        co_await pair.replicate();
+        QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
+        co_await finish_first_job(pair, old);
+        co_await old.leave();
+        EXPECT_FALSE(co_await commit_offset(pair, "pair:shop:workers"));
+        EXPECT_FALSE((co_await pair.status()).has(FindingKind::kShareGroupsStopped));
+        EXPECT_EQ(co_await set_share_version(pair, "target", 1, kUpgrade), ErrorCode::kNone);
+        co_await pair.replicate();
+        co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
+    });
+}
+
 TEST(PairShareGroups, ACommitDoesNotTakeTheNameOfAGroupThatHasNotMovedYet) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        const auto commit = [&pair] {
-            client::GroupOffsets offsets;
-            offsets[kOrders].offset = Offset(3);
-            return client::set_group_offsets(
-                pair.bench.cluster("source"),
-                "pair:shop:workers",
-                client::GroupKind::kConsumer,
-                offsets,
-                pair.world().now() + 5s
-            );
-        };
         QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
-        co_await start_working(pair, old);
-        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
-        EXPECT_FALSE(co_await commit());
+        co_await finish_first_job(pair, old);
+        EXPECT_FALSE(co_await commit_offset(pair, "pair:shop:workers"));
         co_await old.leave();
-        EXPECT_FALSE(co_await commit());
+        EXPECT_FALSE(co_await commit_offset(pair, "pair:shop:workers"));
         co_await expect_jobs(pair, "source", {{1, 1}, {2, 1}});
     });
 }
@@ -239,8 +288,7 @@ TEST(PairShareGroups, ALeaderForgetsTheAcknowledgedRangesThatARejoinHasTruncated
 TEST(PairShareGroups, AGroupMovesToThePairWithItsStartOffsetsWhenItsOldMembersHaveLeft) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
-        co_await start_working(pair, old);
-        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await finish_first_job(pair, old);
         QueueWorker early = worker_at(pair, "source");
         EXPECT_NE(co_await early.join(), ErrorCode::kNone);
         co_await early.stop();
@@ -252,8 +300,7 @@ TEST(PairShareGroups, AGroupMovesToThePairWithItsStartOffsetsWhenItsOldMembersHa
 TEST(PairShareGroups, AResetOfAnotherTopicMovesTheGroupToThePairFirst) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         QueueWorker old = worker_at(pair, "source", kOrdinaryPort);
-        co_await start_working(pair, old);
-        EXPECT_EQ(co_await old.accept(0, 0), ErrorCode::kNone);
+        co_await finish_first_job(pair, old);
         co_await old.leave();
         client::ClusterClient& source = pair.bench.cluster("source");
         must(co_await client::Admin(source).create_topic({"orders2", 1, -1, {}}, pair.soon()));
@@ -269,8 +316,7 @@ TEST(PairShareGroups, AResetOfAnotherTopicMovesTheGroupToThePairFirst) {
 TEST(PairShareGroups, KeepTheirStartOffsetsWhenThePairIsRemoved) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         QueueWorker worker = worker_at(pair, "source");
-        co_await start_working(pair, worker);
-        EXPECT_EQ(co_await worker.accept(0, 0), ErrorCode::kNone);
+        co_await finish_first_job(pair, worker);
         co_await worker.leave();
         ProgressSink silent;
         must(co_await copy_pair_offsets(pair.bench.cluster("source"), "shop", silent, pair.soon()));
@@ -288,16 +334,12 @@ TEST(PairShareGroups, AreOfferedOnlyWhileBothClustersServeThem) {
             co_await rehearse_groups(pair), ElementsAre(HasSubstr("workers is replicated with"))
         );
         EXPECT_FALSE((co_await pair.status()).has(FindingKind::kShareGroupsStopped));
-        kafka::UpdateFeaturesRequest downgrade;
-        downgrade.feature_updates.push_back({"share.version", 0, false, 2});
         EXPECT_EQ(
-            must(co_await pair.bench.cluster("target").send_any(downgrade, pair.soon())).error_code,
+            co_await set_share_version(pair, "target", 0, kSafeDowngrade),
             ErrorCode::kInvalidUpdateVersion
         );
-        downgrade.feature_updates[0].upgrade_type = 3;  // unsafe
         EXPECT_EQ(
-            must(co_await pair.bench.cluster("target").send_any(downgrade, pair.soon())).error_code,
-            ErrorCode::kNone
+            co_await set_share_version(pair, "target", 0, kUnsafeDowngrade), ErrorCode::kNone
         );
         co_await pair.replicate();
         EXPECT_FALSE(co_await offers_queues(pair, "source"));
