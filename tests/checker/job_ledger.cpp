@@ -4,7 +4,7 @@
 #include "tests/checker/report.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <ranges>
 
 namespace sealane::checker {
 namespace {
@@ -16,22 +16,22 @@ constexpr std::int64_t kMostUnseenDeliveries = 2;
 
 void JobLedger::deliver(const std::string& job, int count, Moment requested, std::int64_t offset) {
     Job& known = jobs_[job];
-    if (std::exchange(known.offset, offset) != offset) known.confirmed = 0;
     known.highest_count = std::max(known.highest_count, count);
     known.lost_responses = lost_responses_;
-    if (known.confirmed != 0 && known.confirmed < requested) known.is_repeated = true;
+    const auto confirmed = known.confirmations.find(offset);
+    if (confirmed != known.confirmations.end() && confirmed->second.at < requested)
+        confirmed->second.is_repeated = true;
 }
 
-void JobLedger::confirm(const std::string& job) {
-    if (Job& known = jobs_[job]; known.confirmed == 0) known.confirmed = now();
+void JobLedger::confirm(const std::string& job, std::int64_t offset) {
+    jobs_[job].confirmations.try_emplace(offset, Confirmation{now()});
 }
 
 void JobLedger::excuse_repeats(Moment since) {
-    for (auto& [name, job] : jobs_) {
-        if (job.confirmed < since) continue;
-        job.confirmed = 0;
-        job.is_repeated = false;
-    }
+    for (auto& [name, job] : jobs_)
+        std::erase_if(job.confirmations, [since](const auto& one) {
+            return one.second.at >= since;
+        });
 }
 
 bool JobLedger::is_finished(const std::string& job) const {
@@ -52,7 +52,7 @@ std::vector<Violation> JobLedger::judge(const std::vector<std::string>& owed) co
         );
     }
     for (const auto& [name, job] : jobs_) {
-        if (job.is_repeated)
+        if (std::ranges::any_of(std::views::values(job.confirmations), &Confirmation::is_repeated))
             report.add("repeated-job", "job " + name + " came again after its confirmation");
         if (job.highest_count > kDeliveryLimit)
             report.add("over-delivered", concat("job ", name, " had delivery ", job.highest_count));

@@ -29,7 +29,7 @@ class JobLedger {
     // refuse() follows.
     void settle(const std::string& job) { ++jobs_[job].settlements; }
     void refuse(const std::string& job) { --jobs_[job].settlements; }
-    void confirm(const std::string& job);
+    void confirm(const std::string& job, std::int64_t offset = 0);
     // The group may have lost the acknowledgements that were confirmed between `since` and now.
     void excuse_repeats(Moment since);
 
@@ -42,13 +42,15 @@ class JobLedger {
     [[nodiscard]] std::size_t job_count() const { return jobs_.size(); }
 
  private:
+    struct Confirmation {
+        Moment at = 0;
+        bool is_repeated = false;  // by a fetch that was sent after `at`
+    };
     struct Job {
-        std::int64_t offset = 0;  // of the last delivery
         int highest_count = 0;
         int settlements = 0;
         std::int64_t lost_responses = 0;  // of the group, at the job's last delivery
-        Moment confirmed = 0;             // 0: never, or excused
-        bool is_repeated = false;         // by a fetch that was sent after `confirmed`
+        std::map<std::int64_t, Confirmation> confirmations;  // by offset, unless excused
     };
 
     std::map<std::string, Job> jobs_;

@@ -8,9 +8,9 @@ namespace {
 class ShareJobs : public testing::Test {
  protected:
     void deliver(int count) { ledger_.deliver("a", count, ledger_.now()); }
-    void accept() {
+    void accept(std::int64_t offset = 0) {
         ledger_.settle("a");
-        ledger_.confirm("a");
+        ledger_.confirm("a", offset);
     }
     std::string verdict() const {
         std::string kinds;
@@ -66,8 +66,17 @@ TEST_F(ShareJobs, MayComeAgainAtAnotherOffset) {
     accept();
     ledger_.deliver("a", 1, ledger_.now(), 7);
     EXPECT_EQ(verdict(), "");
-    accept();
+    accept(7);
     ledger_.deliver("a", 2, ledger_.now(), 7);
+    EXPECT_EQ(verdict(), "repeated-job");
+}
+
+TEST_F(ShareJobs, MayNotComeAgainAtTheirFirstOffsetAfterAnother) {
+    deliver(1);
+    accept();
+    ledger_.deliver("a", 1, ledger_.now(), 7);
+    accept(7);
+    deliver(2);
     EXPECT_EQ(verdict(), "repeated-job");
 }
 

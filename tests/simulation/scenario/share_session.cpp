@@ -93,7 +93,8 @@ void ShareSession::note_outcome(
              {"type", int{std::to_underlying(job.verdict)}},
              {"error", int{std::to_underlying(code)}}}
         );
-        if (job.settles() && code == ErrorCode::kNone) ledger_.confirm(job.name);
+        if (job.settles() && code == ErrorCode::kNone)
+            ledger_.confirm(job.name, place.second.value);
         if (job.settles() && is_refused) ledger_.refuse(job.name);
     }
 }
