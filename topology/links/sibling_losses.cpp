@@ -175,10 +175,14 @@ Task<Status> add_own_links(
 ) {
     const bool is_standby = std::ranges::any_of(links.links, [&origins](const auto& link) {
         return link.kind == kafka::kReplicaLink && kafka::follows_source(link.state) &&
-               has_topic_at_target(link, origins.topic);
+               has_topic_at_target(link, origins.topic) && !SEALANE_MUTANT("stale-standby-links");
     });
+    if (is_standby)
+        std::erase_if(links.links, [&own_by_theirs](const auto& link) {
+            return own_by_theirs.contains(link.name);
+        });
     for (const auto& link : links.links)
-        if (!is_standby && has_topic_at_target(link, origins.topic)) own_by_theirs.erase(link.name);
+        if (has_topic_at_target(link, origins.topic)) own_by_theirs.erase(link.name);
     if (own_by_theirs.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto own, co_await read_links_of(pool, origins.cluster, deadline));
     for (const auto& link : own.links)

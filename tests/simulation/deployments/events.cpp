@@ -126,6 +126,16 @@ void network_outage(Deployment& deployment, const std::string& cluster) {
     deployment.machines.reconnect_all();
 }
 
+// Only the route from the site to the last region fails, so the operator still reaches both.
+void route_outage(Deployment& deployment, const std::string& site) {
+    const Layout& layout = deployment.layout;
+    const Place& region = layout.place_of(layout.names_in(Tier::kRegion).back());
+    for (const std::string& from : layout.place_of(site).clusters)
+        for (const std::string& to : region.clusters) deployment.machines.cut_between(from, to);
+    check_during_fault(deployment);
+    deployment.machines.reconnect_all();
+}
+
 // Consumers cannot read old records meanwhile, so only the writes are judged before it ends.
 void tier_outage(Deployment& deployment, const std::string& cluster) {
     Disk::Faults& bucket = deployment.machines.tier_volume(cluster)->faults;
@@ -515,6 +525,7 @@ constexpr EventKind kEventKinds[] = {
     // plan.cpp expects the kinds without a weight last.
     {"tier-outage", 0, "tier", any_tiered_cluster, tier_outage},
     {"move-workers", 0, "share-groups=linked", any_site_with_workers, move_workers},
+    {"route-outage", 0, "", any_site, route_outage},
 };
 
 }  // namespace

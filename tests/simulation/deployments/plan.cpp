@@ -47,7 +47,7 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
     return subjects;
 }
 
-// The kinds without a weight are the last ones. They are drawn together with their options.
+// The kinds without a weight are the last ones. draw_plan() inserts them at its end.
 const EventKind& draw_event_kind(Rng& rng) {
     const auto unweighted = std::ranges::find(event_table(), 0U, &EventKind::weight);
     return event_table()[rng.below(static_cast<std::uint64_t>(unweighted - event_table().begin()))];
@@ -130,6 +130,7 @@ Plan draw_plan(std::uint64_t seed) {
     draw_tier(rng, plan);
     draw_share_groups(rng, plan);
     if (rng.chance(1, 3)) plan.choices.set("protected=yes");
+    if (rng.chance(1, 4)) insert_event(rng, "route-outage", plan);
     return plan;
 }
 

@@ -107,6 +107,12 @@ TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
     expect_promises_kept("regions=2; restore store1; rebuild west");
 }
 
+TEST(SavedDeployments, WhatOnlyAPairWithANewPrimaryHasIsReported) {
+    expect_promises_kept(
+        "regions=2; pair=first-region; switchover east; recreate store1; rebuild west"
+    );
+}
+
 TEST(SavedDeployments, WhatOnlyALaterTierHasIsReported) {
     expect_promises_kept("global=yes; recreate store1; rebuild east");
     expect_promises_kept("global=yes; restore store1; rebuild east");
@@ -299,6 +305,13 @@ TEST(SavedDeployments, ARegionThatLagsBehindARebuiltPairMemberHasLostNothing) {
     expect_promises_kept(
         "regions=2; pair=first-region; pair-mode=synchronous; east-mirrors=2; "
         "topic-config=relay-only; line=lingering; rebuild east"
+    );
+}
+
+TEST(SavedDeployments, ARegionThatLagsBehindAPairsStandbyHasLostNothing) {
+    expect_promises_kept(
+        "regions=2; pair=first-region; pair-mode=synchronous; switchover east; recreate store1; "
+        "route-outage store1"
     );
 }
 
