@@ -65,7 +65,7 @@ bool is_unreachable(const Error& error) {
 
 Task<void> Quorum::Inner::fetch_loop() {
     while (!tasks.stopping() && !figures.failed) {
-        // With two readings, the backoff could end between them, and nothing would end the wait.
+        // With two readings, the backoff could end between them, and the wait would miss it.
         const Instant now = world.now();
         const auto plan = raft->fetch_plan(now);
         const bool asked = plan && attempt && !attempt->done && attempt->plan.to == plan->to &&

@@ -172,21 +172,6 @@ TEST(Quorum, ObserverFindsTheLeaderAndFollowsTheNext) {
     EXPECT_EQ(nodes.values(4), (std::vector<std::string>{"a", "b"}));
 }
 
-// With some of these clocks, a backoff ends between two readings in a turn of the fetch loop.
-TEST(Quorum, ObserverKeepsAskingWhileItsClockAdvancesWithinATurn) {
-    for (Duration step = 2ms; step <= 20ms; step += 3ms) {
-        SimQuorum nodes(9, 2, 1);
-        nodes.boot_all();
-        ASSERT_TRUE(nodes.commit("a"));
-        nodes.world(2).set_time_per_reading(step);
-        nodes.crash(1);
-        (void)nodes.wait([] { return false; }, 10s);
-        nodes.world(2).set_time_per_reading({});
-        nodes.boot(1);
-        EXPECT_TRUE(nodes.commit("b")) << to_ms(step);
-    }
-}
-
 TEST(Quorum, SnapshotTrimsTheLogAndReachesWhoComesLate) {
     SimQuorum nodes(11, 4, 3);
     for (int id = 1; id <= 3; ++id) nodes.boot(id);

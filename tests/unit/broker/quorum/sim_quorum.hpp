@@ -213,7 +213,7 @@ class SimQuorum {
     [[nodiscard]] Quorum& quorum(int id) { return *nodes_.at(id).quorum; }
     [[nodiscard]] PartitionLog& log(int id) { return *nodes_.at(id).log; }
     [[nodiscard]] simulation::Disk& disk(int id) { return nodes_.at(id).disk; }
-    [[nodiscard]] simulation::SimWorld& world(int id) { return *nodes_.at(id).world; }
+    [[nodiscard]] runtime::World& world(int id) { return *nodes_.at(id).world; }
     [[nodiscard]] const std::optional<Error>& failed(int id) { return nodes_.at(id).failed; }
     // The node that leads and whom a majority can follow; 0: none.
     [[nodiscard]] int leader() {
