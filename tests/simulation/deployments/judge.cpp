@@ -102,12 +102,12 @@ bool Judge::is_deliverable(const Place& place, const SentRecord& record) const {
 Violations Judge::check_complete(
     const Place& place, const Admissions& admitted, std::int64_t until_ms
 ) const {
-    std::map<std::string, std::int64_t> absent;       // by site
+    std::map<std::string, std::int64_t> absent;       // by site, without those that are only late
     std::map<std::string, std::int64_t> must_report;  // of those
     for (const SentRecord& record : ledger_) {
         if (!layout_.reaches(record.site, place) || ids_at(place).contains(record.content.id))
             continue;
-        ++absent[record.site];
+        if (!is_deliverable(place, record)) ++absent[record.site];
         if (record.fate == Fate::kUnacknowledged || record.acknowledged_ms >= until_ms ||
             covers(place, record))
             continue;
