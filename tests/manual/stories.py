@@ -391,7 +391,7 @@ def cluster(reader):
     deploy_by_hand(reader)
 
 
-@story(parts={DEPLOY: ["Check a pull request", "Apply after the merge", "Look for drift every night"]})
+@story(parts={DEPLOY: ["Check a pull request", "Apply after the merge", "Look for drift"]})
 def pipeline(reader):
     def propose(branch, **cluster):
         changed = topology | {"clusters": [topology["clusters"][0] | cluster]}
@@ -412,9 +412,9 @@ def pipeline(reader):
     propose("shorter", topics=[{"name": "orders", "config": {"retention.ms": 1}}])
     reader.follow(DEPLOY, "Check a pull request")
     reader.do("git switch -q main && git merge -q --no-ff --no-edit shorter")
-    reader.follow(DEPLOY, "Apply after the merge", "Look for drift every night")
+    reader.follow(DEPLOY, "Apply after the merge", "Look for drift")
     reader.do("sealane topic set orders retention.ms=2 --cluster=korea")
-    check(exit_code("Look for drift every night") == 2, "the nightly job has missed a change by hand")
+    check(exit_code("Look for drift") == 2, "the scheduled job has missed a change by hand")
     propose("outdated", topics=[{"name": "refunds"}])
     check(exit_code("Check a pull request") == 1, "a pull request that undoes the merged one has passed")
 
