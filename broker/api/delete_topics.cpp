@@ -15,7 +15,7 @@
 #include "common/config/drill_topic.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
-#include "common/config/scalar.hpp"
+#include "common/config/protected_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/topics.hpp"
@@ -92,14 +92,7 @@ Status check_not_protected(
         config::is_drill_topic(topic) || services.is_fenced(topic) ||
         restore_mark_of(known) != kafka::kNoRestore)
         return {};
-    for (const std::string& pattern : services.config.protected_topics)
-        if (config::glob_matches(pattern, topic))
-            return fail(
-                ErrorCode::kPolicyViolation,
-                "the topic is protected from deletion; first remove " + pattern +
-                    " from the cluster's setting sealane.topic.protected"
-            );
-    return {};
+    return config::check_not_protected(services.config.protected_topics, topic);
 }
 
 Task<Status> delete_one(

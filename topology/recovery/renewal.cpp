@@ -1,8 +1,10 @@
 #include "topology/recovery/renewal.hpp"
 
+#include "common/base/words.hpp"
 #include "common/client/admin.hpp"
 #include "common/config/log_start.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/config/protected_topics.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/base/suggested_command.hpp"
@@ -107,6 +109,24 @@ Task<Status> check_source_is_not_rebuilt(
     );
 }
 
+// A copy that has left its link cannot return to it, so a refusal to delete it has to come first.
+// If the settings cannot be read, the broker decides.
+Task<Status> check_is_deletable(
+    client::ClusterClient& target, std::string topic, Instant deadline
+) {
+    client::Admin admin(target);
+    SEALANE_CO_TRY(const auto described, co_await admin.describe_topic(topic, deadline));
+    if (described.partitions.empty()) co_return Status{};
+    const std::string broker = std::to_string(described.partitions.front().leader.value);
+    auto settings =
+        co_await admin.describe_configs({client::ConfigResource::Type::kBroker, broker}, deadline);
+    if (!settings) co_return Status{};
+    if ((*settings)["delete.topic.enable"].value == "false")
+        co_return fail(ErrorCode::kTopicDeletionDisabled, "delete.topic.enable is false");
+    const std::string patterns = (*settings)[config::kProtectedTopicsSetting].value.value_or("");
+    co_return config::check_not_protected(words_of(patterns, ','), topic);
+}
+
 }  // namespace
 
 Task<Result<OldCopy>> plan_renewal(
@@ -176,12 +196,17 @@ Task<Status> run_renewal(
     if (copy.exists && config::follows_log_start(link.common_pair(), link.topic_policy) &&
         co_await alter_link(pool, link, request, deadline))
         co_return Status{};
+    const bool deletes = copy.exists && link.kind == LinkKind::kReplica;
+    if (deletes)
+        if (const Status may = co_await check_is_deletable(*target, copy.topic, deadline); !may)
+            co_return fail(may.error().in(copy.topic + " of " + link.to.value + " was not deleted")
+            );
     // Unbound first: a mirror that finds the copy gone binds the new topic by itself.
     request.operation = kafka::kLinkUnpinTopics;
     if (const auto unbound = co_await alter_link(pool, link, std::move(request), deadline);
         !unbound)
         co_return fail(unbound.error().in(copy.topic + " was not deleted"));
-    if (!copy.exists || link.kind != LinkKind::kReplica) co_return Status{};
+    if (!deletes) co_return Status{};
     const Status deleted = co_await client::Admin(*target).delete_topic(copy.topic, deadline);
     if (deleted) co_return deleted;
     co_return fail(

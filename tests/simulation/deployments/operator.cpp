@@ -88,6 +88,12 @@ void reunite_partitions(Deployment& deployment) {
     deployment.apply();
 }
 
+// Of the copies that a recreated topic makes stale, only a far standby's must be deleted by hand.
+void unprotect_far_standby(Deployment& deployment) {
+    deployment.shell.run("sealane cluster config set --cluster=far sealane.topic.protected=nothing"
+    );
+}
+
 // The operator acts on this warning although the status is OK.
 constexpr std::string_view kMisplacementWarning = "would place them elsewhere";
 
@@ -103,6 +109,7 @@ constexpr ManualRemedy kManualRemedies[] = {
     {"the source has spread it differently", reunite_partitions},
     {"give the link a new store", give_backup_new_store},
     {"give this machine a route", route_to_site_mirrors},
+    {"protected from deletion", unprotect_far_standby},
     {kMisplacementWarning, undo_placement_edit},
 };
 

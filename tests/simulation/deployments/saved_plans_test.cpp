@@ -338,6 +338,10 @@ TEST(SavedDeployments, AProtectedTopicIsDeletedOnlyOnPurpose) {
     expect_promises_kept("pair=first-site; protected=yes; recreate store1");
 }
 
+TEST(SavedDeployments, ARenewalThatMayNotDeleteACopyCanBeRerun) {
+    expect_promises_kept("pair=first-site; far-standby=yes; protected=yes; recreate store1");
+}
+
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
     EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);

@@ -1,0 +1,27 @@
+#pragma once
+// The broker setting that protects topics from deletion.
+
+#include "common/base/result.hpp"
+#include "common/config/scalar.hpp"
+
+#include <span>
+#include <string>
+
+namespace sealane::config {
+
+inline constexpr const char* kProtectedTopicsSetting = "sealane.topic.protected";
+
+[[nodiscard]] inline Status check_not_protected(
+    std::span<const std::string> patterns, std::string_view topic
+) {
+    for (const std::string& pattern : patterns)
+        if (glob_matches(pattern, topic))
+            return fail(
+                ErrorCode::kPolicyViolation,
+                "the topic is protected from deletion; first remove " + pattern +
+                    " from the cluster's setting " + kProtectedTopicsSetting
+            );
+    return {};
+}
+
+}  // namespace sealane::config
