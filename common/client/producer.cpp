@@ -137,9 +137,11 @@ Task<Status> Producer::flush(Instant deadline) {
         if (!co_await room_.wait_until(deadline))
             co_return fail(
                 ErrorCode::kDeadlineExceeded,
-                concat(accumulator_.buffered_bytes(), " bytes are not delivered yet")
+                concat(accumulator_.buffered_bytes(), " bytes are not delivered yet") +
+                    (last_retried_ ? "; the last attempt got " + last_retried_->to_string() : "")
             );
     }
+    last_retried_.reset();
     if (!first_failure_) co_return Status();
     const Error failure = *std::exchange(first_failure_, std::nullopt);
     co_return fail(failure);
@@ -367,6 +369,7 @@ void Producer::retry_or_fail(const ReadyBatch& batch, const Error& error) {
         const Duration delay =
             std::min(options.retry_backoff_longest, options.retry_backoff_first * (1 << doublings));
         log_.debug("will retry", {{"partition", batch.partition.to_string()}, {"error", error}});
+        last_retried_ = error;
         return accumulator_.retry(batch, now + delay);
     }
     if (!first_failure_) first_failure_ = error;

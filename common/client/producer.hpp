@@ -123,6 +123,7 @@ class Producer {
     bool looking_up_ = false;
     bool running_ = false;
     std::optional<Error> first_failure_;
+    std::optional<Error> last_retried_;  // since the last complete flush
 };
 
 }  // namespace sealane::client

@@ -156,6 +156,21 @@ TEST(Producer, GivesUpWhenTheDeliveryTimeIsOver) {
     });
 }
 
+TEST(Producer, AFlushThatTimesOutNamesTheLastRefusal) {
+    simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
+        FakeLog log;
+        log.fates.assign(1000, {FakeLog::Fate::kRefuse, ErrorCode::kNotEnoughReplicas});
+        serve(cluster, log);
+        Producer producer(cluster.client, {});
+        EXPECT_TRUE(
+            co_await producer.enqueue("t", PartitionId(0), text_record("k", "v"), cluster.soon())
+        );
+        const Status flushed = co_await producer.flush(cluster.soon(5s));
+        EXPECT_TRUE(!flushed && flushed.error().detail().contains("NOT_ENOUGH_REPLICAS"));
+        co_await producer.stop();
+    });
+}
+
 TEST(Producer, BatchesWhatLingersTogether) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
         FakeLog log;
