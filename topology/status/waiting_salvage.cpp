@@ -1,5 +1,6 @@
 #include "topology/status/waiting_salvage.hpp"
 
+#include "common/config/drill_topic.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_findings.hpp"
@@ -15,9 +16,13 @@ constexpr std::int64_t kMostCountedSalvage = 100'000;
 
 Task<Result<WaitingSalvage>> count_waiting_salvage(ClusterPool& pool, const Link& link) {
     SEALANE_CO_TRY(
-        const auto catalog, co_await read_salvage_catalog(pool, link, {}, kSalvageCountTimeout)
+        auto catalog, co_await read_salvage_catalog(pool, link, {}, kSalvageCountTimeout)
     );
     if (catalog.silent_target) co_return fail(*catalog.silent_target);
+    // The report of a drill has accounted for its probes.
+    std::erase_if(catalog.tails, [](const SalvageTail& tail) {
+        return config::is_drill_topic(tail.part.partition.topic);
+    });
     std::int64_t offsets = 0;
     for (const SalvageTail& tail : catalog.tails) offsets += tail.stored_offsets();
     if (offsets > kMostCountedSalvage) co_return WaitingSalvage{offsets, true};

@@ -9,6 +9,7 @@
 #include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/status/waiting_salvage.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -350,6 +351,28 @@ TEST(FarConsole, ShowsWhoWritesThroughTheLossOfBothNearSites) {
         EXPECT_EQ((co_await console.shown()).back(), "NOT_READY");
         EXPECT_THAT(console.field(kFarLink, "cause"), HasSubstr("no listener"));
         co_await console.stop();
+    });
+}
+
+TEST(FarDrill, ItsSalvagedProbesAreNoTaskForTheOperator) {
+    play_with_far_standby([](FarOperator& op) -> Task<void> {
+        ThreeSites& sites = op.sites;
+        const TopicPartition probes{"drill.shop.far.1700000000000", PartitionId(0)};
+        client::Admin admin(*must(sites.pool->get("korea")));
+        must(co_await admin.create_topic({probes.topic, 1, -1, {}}, sites.soon()));
+        co_await sites.sleep(10s);
+        co_await sites.apply("region-m", &SiteProcess::crash);
+        co_await op.write("korea", "probe", probes);
+        co_await op.write("korea", "order");
+        co_await op.apply_to_pair(&SiteProcess::crash);
+        co_await sites.apply("region-m", &SiteProcess::start);
+        must(co_await op.fail_over(kFarLink));
+        co_await op.apply_to_pair(&SiteProcess::start);
+        co_await sites.sleep(15s);
+        EXPECT_EQ(co_await op.rejoin(kFarLink), 2);
+        const std::set<std::string> links{kFarLink};
+        const auto waiting = co_await read_waiting_salvage(*sites.pool, links);
+        EXPECT_EQ(must(waiting.at(kFarLink)).records, 1);
     });
 }
 
