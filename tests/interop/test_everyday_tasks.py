@@ -202,6 +202,18 @@ def test_a_demo_without_a_standby_suggests_only_what_works(reader):
         reader.do(command)
 
 
+@pytest.mark.long
+def test_a_demo_gives_its_mirrors_the_acls_that_they_need(reader):
+    reader.do("sealane init aggregate seoul=s korea=k")
+    topology = yaml.safe_load((reader.work / "topology.yaml").read_text())
+    for cluster in topology["clusters"]:
+        cluster["options"] = {"authorizer.class.name": "StandardAuthorizer"}
+    reader.write("topology.yaml", yaml.safe_dump(topology))
+    reader.do("seq 5 > a.log && sealane demo up --topology=topology.yaml --feed=a.log")
+    reader.expect("sealane topic consume seoul.logs.files --cluster=korea --exit --quiet | wc -l", "5")
+    reader.do("sealane status --exit-when-healthy && sealane demo down --purge")
+
+
 def test_tombstones_reach_the_keys_of_other_clients(reader, bootstrap):
     keys = "seq -f 'key-%g:{}' 30"
     for theirs, ours in ("consistent_random", "--partitioner=crc32"), ("fnv1a", "-X partitioner=fnv1a"), ("murmur2", ""):

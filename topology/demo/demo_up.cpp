@@ -4,6 +4,7 @@
 #include "topology/demo/demo_daemons.hpp"
 #include "topology/demo/demo_domains.hpp"
 #include "topology/demo/demo_topology.hpp"
+#include "topology/deploy/deployment.hpp"
 #include "topology/model/data_directories.hpp"
 #include "topology/model/load.hpp"
 #include "topology/model/tier_store.hpp"
@@ -264,6 +265,23 @@ Task<Status> start_all(DemoRun& run, DemoProcess::Kind kind, Instant deadline) {
     co_return Status{};
 }
 
+bool restricts_access(const Topology& topology) {
+    const auto at_cluster = [](const Cluster& one) {
+        return one.has_authorizer() || !one.access.empty();
+    };
+    const auto at_pair = [](const Pair& one) { return one.acls || !one.access.empty(); };
+    return std::ranges::any_of(topology.clusters, at_cluster) ||
+           std::ranges::any_of(topology.pairs, at_pair);
+}
+
+// Stores the file's users and ACLs, and the mirrors' grants, as a deployment does.
+Task<Status> grant_access(DemoRun& run, Instant deadline) {
+    DeploymentPlan planned{};
+    planned.topology = run.topology;
+    co_await plan_access(run.context.world, planned);
+    co_return co_await complete_access(run.context, planned, run.progress, deadline);
+}
+
 }  // namespace
 
 bool is_tour(const DemoHome& home) {
@@ -317,7 +335,9 @@ Task<Status> start_demo(DemoRun& run, Instant deadline) {
     for (const auto kind : {DemoProcess::Kind::kBroker, DemoProcess::Kind::kMirror}) {
         SEALANE_CO_CHECK(co_await start_all(run, kind, deadline));
     }
-    co_return Status{};
+    // A later start may follow the loss of a site, and the clusters have kept their access.
+    if (run.state.fed || !restricts_access(run.topology)) co_return Status{};
+    co_return co_await grant_access(run, deadline);
 }
 
 }  // namespace sealane::topology
