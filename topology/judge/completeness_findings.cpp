@@ -88,7 +88,8 @@ StatusFindings judge_completeness(const LinkStatus& link, const Result<Completen
                  subject,
                  " stands still, because its last report is of ",
                  utc_text({route.heard_ms}),
-                 "; either one of its brokers does not respond to its mirror, or the clock of the "
+                 ". After a restart or a change of the primary, this ends with the next report. If "
+                 "it lasts, one of its brokers does not respond to its mirror, or the clock of the "
                  "mirror of ",
                  link.to,
                  " is slow"

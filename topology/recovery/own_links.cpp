@@ -68,14 +68,16 @@ std::string own_links_steps(
     text += "2. Apply the file: " + SuggestedCommand{"topology apply"}.text();
     text += "\n3. Delete the standby's copy: " +
             SuggestedCommand{"topic delete", moved.include, {{"cluster", to}}}.text();
-    text += "\n   The new link replicates it again. Until its lag is 0, only " + from +
-            " has all records.";
+    text +=
+        "\n   The new link replicates it again, and may be BROKEN for up to a minute before "
+        "that.\n   Until its lag is 0, only " +
+        from + " has all records.";
     text += "\n   Records that only " + to + " has kept, under a longer retention, are lost.";
     if (last == LastStep::kSwitchover)
-        return text +
-               "\n4. When the lag is 0, run: " + SuggestedCommand{"link switchover", {own}}.text();
+        return text + "\n4. When the link is OK and its lag is 0, run: " +
+               SuggestedCommand{"link switchover", {own}}.text();
     return text + "\n4. Stop the producers, because " + from +
-           " is not fenced. When the lag is 0, run: " +
+           " is not fenced. When the link is OK and its lag is 0, run: " +
            SuggestedCommand{"link promote", {own}, {{"yes"}}}.text();
 }
 
