@@ -42,7 +42,11 @@ constexpr auto kCommandAliases = std::to_array<CommandAlias>({
     {"pair verify", "link verify", "PAIR", "topology records since until"},
     {"pair list", "pair status"},
     {"cluster list", "status"},
+    {"broker list", "cluster brokers"},
+    {"produce", "topic produce"},
+    {"consume", "topic consume"},
     {"topic info", "topic describe"},
+    {"topic alter", "topic set"},
     {"topic alter-config", "topic set"},
     {"topic add-partitions", "topic grow"},
     {"topic trim-prefix", "topic trim"},
@@ -59,6 +63,21 @@ constexpr auto kCommandAliases = std::to_array<CommandAlias>({
     {"cluster status", "cluster info"},
     {"cluster txn list", "transaction list"},
     {"cluster quotas describe", "quota list"},
+});
+
+// The names of Kafka's scripts, and other plurals.
+constexpr auto kNounAliases = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"acls", "acl"},
+    {"brokers", "broker"},
+    {"consumer-groups", "group"},
+    {"groups", "group"},
+    {"links", "link"},
+    {"pairs", "pair"},
+    {"quotas", "quota"},
+    {"share-groups", "group"},
+    {"topics", "topic"},
+    {"transactions", "transaction"},
+    {"users", "user"},
 });
 
 const CommandSpec* command_of_alias(const CommandAlias& alias) {
@@ -98,6 +117,12 @@ std::span<const CommandAlias> command_aliases() {
 const std::vector<CommandName>& command_names() {
     static const std::vector<CommandName> names = all_command_names();
     return names;
+}
+
+std::string own_noun(std::string_view typed) {
+    const auto found =
+        std::ranges::find(kNounAliases, typed, [](const auto& one) { return one.first; });
+    return std::string(found == kNounAliases.end() ? typed : found->second);
 }
 
 const CommandSpec* command_called(std::string_view words) {

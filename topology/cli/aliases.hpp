@@ -24,6 +24,8 @@ struct CommandName {
 };
 // Every command under its own name and under each alias.
 [[nodiscard]] const std::vector<CommandName>& command_names();
+// Returns "topic" for "topics", and any other word unchanged.
+[[nodiscard]] std::string own_noun(std::string_view typed);
 // Returns null if no command or alias has these words.
 [[nodiscard]] const CommandSpec* command_called(std::string_view words);
 

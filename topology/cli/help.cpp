@@ -197,7 +197,8 @@ std::string markdown_aliases() {
     std::string text =
         "\n## Aliases\n\n`ls` stands for `list`, and `security` may stand before `user` and `acl`. "
         "Before a recovery verb, `pair`, `link` or\n`site` chooses among things that have the same "
-        "name.\n\n"
+        "name. The style of Kafka's scripts works too, as in `sealane topics --describe --topic "
+        "orders`.\n\n"
         "| Command | Aliases |\n|---|---|\n";
     for (const CommandSpec& command : command_table()) {
         std::vector<std::string_view> names;

@@ -65,6 +65,7 @@ struct FoundCommand {
     const CommandSpec* command = nullptr;
     std::size_t words = 0;  // that name it, not counting "help"
     bool is_kcat = false;
+    std::vector<std::size_t> plain_at = {};  // the positions of the words that are no flags
 };
 
 FoundCommand longest_match(const std::vector<std::string>& plain) {
@@ -82,12 +83,15 @@ FoundCommand longest_match(const std::vector<std::string>& plain) {
 // looks for the command alone.
 FoundCommand find_command(std::span<const std::string> words) {
     std::vector<std::string> plain;
+    std::vector<std::size_t> plain_at;
     std::vector<std::string> flags;
     bool flags_ended = false;
     for (std::size_t i = 0; i < words.size(); ++i) {
         const auto flag = flags_ended ? std::nullopt : flag_word(words[i]);
         if (!flag) {
-            if (!plain.empty() || words[i] != "help") plain.push_back(words[i]);
+            if (plain.empty() && words[i] == "help") continue;
+            plain.push_back(words[i]);
+            plain_at.push_back(i);
             continue;
         }
         flags_ended = flag->typed == "--";
@@ -101,7 +105,27 @@ FoundCommand find_command(std::span<const std::string> words) {
         if (takes_value && !flag->value) ++i;
     }
     if (const CommandSpec* const command = kcat_command(flags)) return {command, 0, true};
-    return longest_match(plain);
+    FoundCommand found = longest_match(plain);
+    found.plain_at = std::move(plain_at);
+    return found;
+}
+
+// Kafka's scripts have plural names and take their verb as a flag, as in `topics --describe`. A
+// line that names a command already stays as it is.
+std::vector<std::string> with_own_noun_and_verb(std::span<const std::string> typed) {
+    std::vector<std::string> words(typed.begin(), typed.end());
+    const FoundCommand found = find_command(words);
+    if (found.command != nullptr || found.plain_at.empty()) return words;
+    const auto noun = words.begin() + static_cast<std::ptrdiff_t>(found.plain_at.front());
+    *noun = own_noun(*noun);
+    if (find_command(words).command != nullptr) return words;
+    const auto verb = std::find_if(noun + 1, words.end(), [&noun](const std::string& word) {
+        return word.starts_with("--") && command_called(*noun + " " + word.substr(2)) != nullptr;
+    });
+    if (verb == words.end()) return words;
+    verb->erase(0, 2);
+    std::rotate(noun + 1, verb, verb + 1);
+    return words;
 }
 
 Error unknown_flag(const FlagWord& flag, const CommandSpec* command) {
@@ -296,10 +320,16 @@ void follow_kcat_defaults(const CommandSpec& command, Invocation& invocation) {
         invocation.flags["isolation"] = {"read_committed"};
 }
 
-Result<ReadLine> read_line(std::span<const std::string> words) {
+Result<ReadLine> read_line(std::span<const std::string> typed) {
+    const std::vector<std::string> words = with_own_noun_and_verb(typed);
     const FoundCommand found = find_command(words);
     FlagReader reader(words, found.command);
-    SEALANE_CHECK(reader.read());
+    if (const Status has_flags = reader.read(); !has_flags) {
+        if (found.command != nullptr || found.plain_at.empty() || reader.plain.empty() ||
+            reader.plain.front() == "help")
+            return fail(has_flags.error());
+        return fail(unknown_command(reader.plain));
+    }
     std::vector<std::string>& plain = reader.plain;
     ReadLine read{{}, reader.help, reader.needs_tls, reader.needs_sasl};
     if (!found.is_kcat && !plain.empty() && plain.front() == "help") {

@@ -57,6 +57,10 @@ def everyday(checks):
 
     checks.expect("rights are taken back", sealane(f"acl remove {rule}"), r"2 ACL\(s\) removed")
     checks.expect("once", sealane(f"acl remove {rule}"), "no such ACL")
+    sealane(f"acl add {rule}")
+    checks.expect("not all at once unasked", sealane("acl remove --principal=User:carol"), "--yes")
+    checks.expect("nor with a resource", sealane("acl remove --principal=User:carol --topic=invoices --yes"), "takes no --topic")
+    checks.expect("all of a principal", sealane("acl remove --principal=User:carol --yes"), r"3 ACL\(s\) removed")
     checks.expect("who has none is refused", checks.kcat("carol", "SCRAM-SHA-256", "-P", "-t", "invoices", stdin="x\n"),
                   "(?i)authoriz")  # fmt: skip
     checks.expect("a user is deleted", sealane("user delete carol"), "deleted")

@@ -6,11 +6,13 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/question.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 
 namespace sealane::topology {
@@ -169,7 +171,57 @@ Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
+Error no_such_acl(const ClusterSession& session) {
+    return {ErrorCode::kResourceNotFound, "no such ACL; see: sealane acl list " + session.access};
+}
+
+// The flags that describe single ACLs.
+constexpr auto kEntryFlags = std::to_array<const char*>(
+    {"allow-principal",
+     "deny-principal",
+     "operation",
+     "topic",
+     "group",
+     "transactional-id",
+     "cluster-wide",
+     "prefixed",
+     "host"}
+);
+
+// Removes the ACLs that name these principals. Those for User:* stay, unless it is one of them.
+Task<Result<ExitCode>> remove_rules_of_principals(ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    for (const char* const flag : kEntryFlags)
+        if (invocation.has(flag))
+            co_return fail(
+                ErrorCode::kBadConfig,
+                std::string("--principal removes all ACLs of a principal, so it takes no --") + flag
+            );
+    const std::vector<std::string> principals = principals_of(invocation, "principal");
+    SEALANE_CO_TRY(
+        const auto known,
+        co_await client::read_acls(session.cluster, ResourceType::kAny, session.deadline)
+    );
+    std::vector<AclEntry> entries;
+    std::ranges::copy_if(known, std::back_inserter(entries), [&principals](const AclEntry& one) {
+        return std::ranges::count(principals, one.principal) > 0;
+    });
+    if (entries.empty()) co_return fail(no_such_acl(session));
+    const std::string count = count_text(std::ssize(entries));
+    const auto denials = std::ranges::count(entries, AclPermission::kDeny, &AclEntry::permission);
+    std::string question = "This removes " + count + " ACL(s) in " + session.name + ".";
+    if (denials > 0) question += " Of these, " + count_text(denials) + " deny an operation.";
+    if (const auto declined = co_await confirm(session.context, std::move(question)))
+        co_return *declined;
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
+    SEALANE_CO_CHECK(co_await client::remove_acls(session.cluster, entries, deadline));
+    note(count + " ACL(s) removed in " + session.name);
+    co_return ExitCode::kOk;
+}
+
 Task<Result<ExitCode>> remove_rules(ClusterSession& session) {
+    if (session.context.invocation.has("principal"))
+        co_return co_await remove_rules_of_principals(session);
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
     SEALANE_CO_TRY(
         const auto known,
@@ -178,16 +230,15 @@ Task<Result<ExitCode>> remove_rules(ClusterSession& session) {
     const auto there = std::ranges::count_if(entries, [&known](const AclEntry& entry) {
         return known.contains(entry);
     });
-    if (there == 0)
-        co_return fail(
-            ErrorCode::kResourceNotFound, "no such ACL; see: sealane acl list " + session.access
-        );
+    if (there == 0) co_return fail(no_such_acl(session));
     SEALANE_CO_CHECK(co_await client::remove_acls(session.cluster, entries, session.deadline));
     note(count_text(there) + " ACL(s) removed in " + session.name);
     co_return ExitCode::kOk;
 }
 
 CommandSpec change_command(const std::string& words, std::string summary, ClusterBody body) {
+    std::vector<std::string> flags(kEntryFlags.begin(), kEntryFlags.end());
+    flags.emplace_back("pair");
     return {
         .words = words,
         .arguments = "",
@@ -198,21 +249,18 @@ CommandSpec change_command(const std::string& words, std::string summary, Cluste
                    "Each combination of principal, operation and resource becomes one ACL. With "
                    "--prefixed a name\n"
                    "matches every resource that begins with it. The name * matches every resource.",
-        .flags = with_access(
-            {"allow-principal",
-             "deny-principal",
-             "operation",
-             "topic",
-             "group",
-             "transactional-id",
-             "cluster-wide",
-             "prefixed",
-             "host",
-             "pair"}
-        ),
+        .flags = with_access(std::move(flags)),
         .body = [body = std::move(body)](CommandContext context
                 ) { return with_cluster_or_pair(context, body); }
     };
+}
+
+CommandSpec remove_command() {
+    CommandSpec command =
+        change_command("acl remove", "Remove ACLs, using the flags that added them", remove_rules);
+    command.details += "\nWith --principal instead, all ACLs that name that principal are removed.";
+    command.flags.insert(command.flags.end(), {"principal", "yes"});
+    return command;
 }
 
 }  // namespace
@@ -229,7 +277,7 @@ std::vector<CommandSpec> acl_commands() {
              ),
          .body = [](CommandContext context) { return with_cluster_or_pair(context, list_rules); }},
         change_command("acl add", "Add ACLs that allow or deny operations", add_rules),
-        change_command("acl remove", "Remove ACLs, using the flags that added them", remove_rules),
+        remove_command(),
     };
 }
 

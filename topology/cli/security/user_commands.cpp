@@ -152,7 +152,7 @@ Task<Result<ExitCode>> remove_user(ClusterSession& session) {
     if (found == users.end())
         co_return fail(ErrorCode::kResourceNotFound, "there is no user " + name);
     SEALANE_CO_CHECK(co_await client::remove_scram_user(session.cluster, *found, session.deadline));
-    note("user " + name + " deleted in " + session.name + "; ACLs that name it are kept");
+    note("user " + name + " deleted in " + session.name + "; its ACLs and quotas are kept");
     co_return ExitCode::kOk;
 }
 

@@ -348,7 +348,13 @@ Task<Status> read_in_group(ClusterSession& session, ReadPlan plan, RecordPrinter
     client::GroupConsumer member(session.cluster, std::move(options));
     const Status status = co_await read_as_member(session, member, plan, printer);
     co_await member.stop();
-    co_return status;
+    if (status || status.error().code() != ErrorCode::kInconsistentGroupProtocol) co_return status;
+    co_return fail(
+        status.error().code(),
+        "group " + session.context.invocation.text("group") +
+            " is a share group, or its members use another protocol or assignor than this command. "
+            "To read the records without the group, leave out --group"
+    );
 }
 
 }  // namespace

@@ -63,6 +63,19 @@ TEST(Spellings, OfRpkAndKcatBecomeTheTablesOwn) {
         {"apply t.yaml -y", "topology apply t.yaml --yes"},
         {"pair failover shop b -y", "pair failover shop b --yes"},
         {"-L -t t -J", "topic describe t --output=json"},
+        {"topics list", "topic list"},
+        {"topics --bootstrap-server k --describe --topic t", "topic describe t --bootstrap=k"},
+        {"topics --create --topic t --partitions 3", "topic create t --partitions=3"},
+        {"topics --topic t --delete", "topic delete t"},
+        {"topics --alter --topic t --config a=1", "topic set t 'a=1'"},
+        {"topic alter t --delete a", "topic set t --unset=a"},
+        {"consumer-groups --list", "group list"},
+        {"consumer-groups --describe --group g", "group describe g"},
+        {"group delete-offsets g --topic t", "group delete-offsets g --topic=t"},
+        {"topic describe topics", "topic describe topics"},
+        {"brokers ls", "cluster brokers"},
+        {"produce t", "topic produce t"},
+        {"consume --topic t --from-beginning --max-messages 1", "topic consume t --count=1"},
     };
     for (const auto& [typed, meant] : lines) EXPECT_EQ(translated(typed), "sealane " + meant);
 }
@@ -82,6 +95,9 @@ TEST(Spellings, ThatCannotBeHonouredAreRefused) {
         {"site switchover a --abort", "'site switchover' takes no --abort"},
         {"link failover a b", "usage: sealane link failover LINK"},
         {"failovr shop", "did you mean sealane failover?"},
+        {"topic frob --knob", "unknown command 'topic frob'"},
+        {"topics --reset", "'topic' needs a verb"},
+        {"topic list --knob", "unknown flag --knob"},
         {"pair create", "see: sealane help pair"},
     };
     for (const auto& [typed, said] : lines)
@@ -91,7 +107,7 @@ TEST(Spellings, ThatCannotBeHonouredAreRefused) {
 TEST(Spellings, AnyLineIsRefusedOrPrintedAsOneThatMeansTheSame) {
     const auto pieces = words_of_line(
         "t a:b -- - -1 -o -p -c -t -X -f -C -P -G -L -s --cluster --to --format json a=b 0,1 %k "
-        "help --version -h --yes --last="
+        "help --version -h --yes --last= topics --list --delete"
     );
     Rng rng(1);
     const auto any = [&rng](const auto& all) { return all.at(rng.next() % all.size()); };
