@@ -43,6 +43,10 @@ Task<Result<ExitCode>> info(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
+bool uses_demo(const Invocation& invocation) {
+    return has_topology(invocation) && !invocation.has("topology");
+}
+
 Task<Result<ExitCode>> brokers(ClusterSession& session) {
     SEALANE_CO_TRY(
         const ClusterState state,
@@ -54,6 +58,8 @@ Task<Result<ExitCode>> brokers(ClusterSession& session) {
             boost::json::object{{"cluster", session.name}, {"brokers", brokers_json(state, disks)}}
         );
     } else {
+        // In the demo, the tables of all clusters follow each other.
+        if (uses_demo(session.context.invocation)) note("brokers of " + session.name);
         print(brokers_text(state, disks));
     }
     co_return ExitCode::kOk;
@@ -137,9 +143,8 @@ Task<Result<ExitCode>> health(ClusterSession& session) {
 // Returns the exit code of the first cluster that fails.
 Task<ExitCode> run_on_demo_clusters(CommandContext context, CommandBody body) {
     Invocation invocation = context.invocation;
-    const bool wants_whole_demo = has_topology(invocation) && !invocation.has("topology") &&
-                                  !invocation.has("cluster") && !invocation.json() &&
-                                  !invocation.enabled("watch");
+    const bool wants_whole_demo = uses_demo(invocation) && !invocation.has("cluster") &&
+                                  !invocation.json() && !invocation.enabled("watch");
     if (!wants_whole_demo) co_return co_await body(context);
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
@@ -199,7 +204,7 @@ std::vector<CommandSpec> cluster_commands() {
                        "has not fetched from the leader for 5 s is SILENT.",
             .body = info,
         }),
-        cluster_command({
+        cluster_report_command({
             .words = "brokers",
             .summary = "List the brokers with their load and disks",
             .details = "LEADS counts the partitions that a broker leads, and HOLDS its replicas. A "
