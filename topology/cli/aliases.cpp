@@ -68,13 +68,11 @@ constexpr auto kCommandAliases = std::to_array<CommandAlias>({
 // The names of Kafka's scripts, and other plurals.
 constexpr auto kNounAliases = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"acls", "acl"},
-    {"brokers", "broker"},
     {"consumer-groups", "group"},
     {"groups", "group"},
     {"links", "link"},
     {"pairs", "pair"},
     {"quotas", "quota"},
-    {"share-groups", "group"},
     {"topics", "topic"},
     {"transactions", "transaction"},
     {"users", "user"},

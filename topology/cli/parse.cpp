@@ -123,9 +123,11 @@ std::vector<std::string> with_own_noun_and_verb(std::span<const std::string> typ
         return word.starts_with("--") && command_called(*noun + " " + word.substr(2)) != nullptr;
     });
     if (verb == words.end()) return words;
+    const std::vector<std::string> without_verb = words;
     verb->erase(0, 2);
     std::rotate(noun + 1, verb, verb + 1);
-    return words;
+    // The scripts take no arguments. In `group set g --delete NAME`, the flag is not the verb.
+    return find_command(words).plain_at.size() == 2 ? words : without_verb;
 }
 
 Error unknown_flag(const FlagWord& flag, const CommandSpec* command) {
@@ -173,7 +175,9 @@ class FlagReader {
     }
 
     std::vector<std::string> plain;
-    std::vector<std::string> flag_arguments;  // arguments that were written as a flag's value
+    // Arguments that were written as a flag's value, to stand before and after the others.
+    std::vector<std::string> flag_names;
+    std::vector<std::string> flag_arguments;
     std::map<std::string, std::vector<std::string>> flags;
     bool help = false;
     bool needs_tls = false;
@@ -223,6 +227,8 @@ class FlagReader {
             needs_tls = true;
         } else if (flag.name == kNeedsSasl) {
             needs_sasl = true;
+        } else if (flag.name == kAsName) {
+            flag_names.push_back(value);
         } else if (flag.name == kAsArgument) {
             flag_arguments.push_back(value);
         } else {
@@ -348,12 +354,15 @@ Result<ReadLine> read_line(std::span<const std::string> typed) {
         plain.begin() + static_cast<std::ptrdiff_t>(found.words), plain.end()
     );
     if (found.is_kcat && found.command->takes("file") && !invocation.arguments.empty() &&
-        !reader.flag_arguments.empty())
+        !reader.flag_names.empty())
         return fail(
             ErrorCode::kBadConfig,
             "a whole file cannot be sent as one record; to send each line of '" +
                 invocation.arguments.front() + "', put -l before it"
         );
+    invocation.arguments.insert(
+        invocation.arguments.begin(), reader.flag_names.begin(), reader.flag_names.end()
+    );
     std::ranges::move(reader.flag_arguments, std::back_inserter(invocation.arguments));
     spell_out_links(*found.command, invocation);
     if (found.is_kcat) follow_kcat_defaults(*found.command, invocation);

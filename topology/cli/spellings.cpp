@@ -213,9 +213,9 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"topic grow", "--num", "add"},
     {"topic trim", "-p", "partition", as_partitions},
     {"topic trim", "--partitions", "partition", as_partitions},
-    {"topic", "-t", kAsArgument},
-    {"topic", "--topic", kAsArgument},
-    {"group", "--group", kAsArgument},
+    {"topic", "-t", kAsName},
+    {"topic", "--topic", kAsName},
+    {"group", "--group", kAsName},
     {"pair status", "--pair", kAsArgument},
     {"status", "--cluster", kAsArgument},
     {"status", "--link", kAsArgument},
@@ -276,7 +276,8 @@ std::string flag_of_client_option(std::string_view key) {
 
 bool FlagSpelling::takes_value() const {
     if (translate != nullptr) return translate != as_json && translate != as_read_committed;
-    return flag == kAsArgument || (!flag.empty() && !find_flag(flag)->value_name.empty());
+    return flag == kAsArgument || flag == kAsName ||
+           (!flag.empty() && !find_flag(flag)->value_name.empty());
 }
 
 Result<CommandFlags> FlagSpelling::meaning(const std::string& value) const {

@@ -13,6 +13,7 @@ namespace sealane::topology {
 
 // Results of a translation that are not flags of the table.
 inline constexpr std::string_view kAsArgument = "<argument>";
+inline constexpr std::string_view kAsName = "<name>";  // an argument before the others
 inline constexpr std::string_view kNeedsTls = "<tls>";
 // The same for SASL.
 inline constexpr std::string_view kNeedsSasl = "<sasl>";
