@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <cstdlib>
+#include <filesystem>
 #include <netinet/in.h>
 #include <set>
 #include <sys/socket.h>
@@ -243,6 +244,14 @@ Status complete_cluster(
     return {};
 }
 
+// The demo's copy of the file is in another folder than the one that these paths start from.
+void resolve_password_files(Node& node, const std::filesystem::path& base) {
+    if (Node* const path = child(node, "password_file"))
+        *path = scalar_node((base / path->scalar).string());
+    for (Node& item : node.items) resolve_password_files(item, base);
+    for (auto& entry : node.entries) resolve_password_files(entry.value, base);
+}
+
 }  // namespace
 
 std::string shipped_topology() {
@@ -326,6 +335,7 @@ Result<std::string> complete_topology(
                 return entry.key == "host" || entry.key == "address" || entry.key == "advertised";
             });
     }
+    resolve_password_files(tree, std::filesystem::absolute(file_name).parent_path());
     Node paths = config::mapping_node();
     set_entry(paths, "data", scalar_node(home.directory()));
     set_entry(paths, "run", scalar_node(home.run_directory()));

@@ -279,7 +279,10 @@ Task<Status> grant_access(DemoRun& run, Instant deadline) {
     DeploymentPlan planned{};
     planned.topology = run.topology;
     co_await plan_access(run.context.world, planned);
-    co_return co_await complete_access(run.context, planned, run.progress, deadline);
+    SEALANE_CO_CHECK(co_await complete_access(run.context, planned, run.progress, deadline));
+    if (planned.access.pending.empty()) co_return Status{};
+    const auto& [subject, why] = *planned.access.pending.begin();
+    co_return fail(why.in(subject));
 }
 
 }  // namespace
