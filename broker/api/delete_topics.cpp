@@ -12,8 +12,6 @@
 #include "broker/metadata/set_aside_topics.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/base/own_topics.hpp"
-#include "common/config/drill_topic.hpp"
-#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/protected_topics.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
@@ -82,14 +80,13 @@ bool is_deleted_copy(const Services& services, const std::string& topic) {
            !services.may_create(*image, topic);
 }
 
-// A mirror only follows a deletion at its source. A wide pattern must not stop drills, the removal
-// of a link, the rejoin of a fenced cluster, or the abort of a restore.
+// A mirror only follows a deletion at its source. A wide pattern must not stop the rejoin of a
+// fenced cluster, or the abort of a restore.
 Status check_not_protected(
     const Services& services, const RequestContext& context, const TopicState& known
 ) {
     const std::string& topic = known.name;
-    if (is_trusted_mirror(context) || config::is_reserved_topic(topic) ||
-        config::is_drill_topic(topic) || services.is_fenced(topic) ||
+    if (is_trusted_mirror(context) || services.is_fenced(topic) ||
         restore_mark_of(known) != kafka::kNoRestore)
         return {};
     return config::check_not_protected(services.config.protected_topics, topic);

@@ -2,6 +2,8 @@
 // The broker setting that protects topics from deletion.
 
 #include "common/base/result.hpp"
+#include "common/config/drill_topic.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/scalar.hpp"
 
 #include <span>
@@ -11,9 +13,11 @@ namespace sealane::config {
 
 inline constexpr const char* kProtectedTopicsSetting = "sealane.topic.protected";
 
+// A wide pattern must not stop drills, or the removal of a link.
 [[nodiscard]] inline Status check_not_protected(
     std::span<const std::string> patterns, std::string_view topic
 ) {
+    if (is_reserved_topic(topic) || is_drill_topic(topic)) return {};
     for (const std::string& pattern : patterns)
         if (glob_matches(pattern, topic))
             return fail(

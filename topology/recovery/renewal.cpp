@@ -114,10 +114,12 @@ Task<Status> check_source_is_not_rebuilt(
 Task<Status> check_is_deletable(
     client::ClusterClient& target, std::string topic, Instant deadline
 ) {
+    const std::set<std::string> topics{topic};
+    SEALANE_CO_CHECK(co_await target.refresh(topics, deadline));
+    const std::vector<BrokerId> brokers = target.metadata().broker_ids();
+    if (brokers.empty()) co_return fail(ErrorCode::kBrokerNotAvailable, "no broker is registered");
+    const std::string broker = std::to_string(brokers.front().value);
     client::Admin admin(target);
-    SEALANE_CO_TRY(const auto described, co_await admin.describe_topic(topic, deadline));
-    if (described.partitions.empty()) co_return Status{};
-    const std::string broker = std::to_string(described.partitions.front().leader.value);
     auto settings =
         co_await admin.describe_configs({client::ConfigResource::Type::kBroker, broker}, deadline);
     if (!settings) co_return Status{};
