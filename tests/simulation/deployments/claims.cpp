@@ -311,8 +311,10 @@ void check_quiet_moment(Deployment& deployment) {
     std::map<std::string, Admissions> admitted = await_completeness(deployment);
     if (deployment.has_failed()) return;
     ShownStatus healthy = recover(deployment);
-    // A link stores that it has passed a gap with its next record, or after 10 s without one.
-    if (healthy.findings.contains("[records-skipped]")) {
+    // A link stores that it has passed a gap with its next record, or after 10 s without one. After
+    // an outage, an attempt to reach the far standby may still have to time out.
+    if (healthy.findings.contains("[records-skipped]") ||
+        healthy.findings.contains("has no recent view of far")) {
         deployment.wait(kLagLimit);
         healthy = recover(deployment);
     }
