@@ -116,9 +116,13 @@ def assert_reported(cluster, node, cause, words):
 
 
 def assert_recovers(cluster, node, application):
+    def leads_after_an_election():
+        cluster.spread_leaders()
+        return leadership(cluster)[0] == node.number
+
     cluster.wait_whole()
-    cluster.spread_leaders()
-    wait_for("the broker leads again", lambda: leadership(cluster)[0] == node.number)
+    # In a readiness window, a broker is ready before its demotion has ended, and an election passes over it.
+    wait_for("the broker leads again", leads_after_an_election, pause=0.5)
     application.pass_record("after")
     assert kcat.values(cluster.bootstrap, "orders") == application.values
     assert node.metric("sealane_broker_step_downs_total") <= 1
