@@ -299,12 +299,14 @@ def test_a_standby_that_kafka_or_its_admins_have_changed(workspace, seed):
     trial.count()
 
     # The standby loses the end of a log, but not the link's position.
-    segment = next(workspace.path(f"west0-data/{ORDERS}-0").glob("*.log"))
-    size = segment.stat().st_size
+    folder = workspace.path(f"west0-data/{ORDERS}-0")
+    sizes = {segment: segment.stat().st_size for segment in folder.glob("*.log")}
     assert east.accepts(ORDERS, "lost")
     estate.wait_in_sync("east")
     west.kill()
-    os.truncate(segment, size)
+    # The record may have begun a new segment.
+    for segment in folder.glob("*.log"):
+        os.truncate(segment, sizes.get(segment, 0))
     west.start()
     wait_for("the loss shows", lambda: "west has lost replicated" in (estate.status("east")["cause"] or ""), SECONDS, pause=0.5)
     estate.must("link", "failover", "east->west", "--force", "--yes")
