@@ -201,8 +201,8 @@ Task<Status> copy_own_commits(GroupServicesPtr services, std::string group_id) {
     co_return Status{};
 }
 
-// The group moves as the kind that it is, whoever asks. The pair's coordinator then refuses a
-// client of the other kind, which would otherwise take the group's name.
+// The group keeps its kind, regardless of the requesting client's. The pair's coordinator then
+// refuses a client of the other kind, which would otherwise take the group's name.
 Task<Status> copy_own_group(GroupServicesPtr services, std::string group_id) {
     SEALANE_CO_TRY(auto share, co_await find_own_share_group(services, group_id));
     if (share) co_return co_await copy_start_offsets_of(std::move(*share), services, group_id);
