@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(sealane VERSION 0.4.0 LANGUAGES C CXX)
+project(sealane VERSION 0.5.0 LANGUAGES C CXX)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
     message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Use clang 19: "
