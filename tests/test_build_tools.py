@@ -176,6 +176,16 @@ def test_item(name):
         pytest.skip()
     assert name != os.environ.get("FAILING")
 """
+# "one" and "three" meet at a FIFO, so they end only if they run at the same time.
+OVERLAPPING_SOAK_ITEMS = """
+import pytest
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", [*(pytest.param(name, marks=pytest.mark.serial) for name in ("one", "two")), "three"])
+def test_item(name):
+    if name != "two":
+        open("../fifo", "w" if name == "one" else "r").close()
+"""
 
 
 @pytest.fixture
@@ -219,3 +229,15 @@ def test_soak_remembers_what_has_not_passed(soak, work):
 def test_an_item_that_exceeds_the_time_of_a_soak_does_not_block_the_others(soak):
     assert soak("--minutes=0.03", HANGING="one")[:2] == (0, ["one interrupted"])
     assert soak("--minutes=10")[:2] == (0, ["two passed", "three passed", "one passed"])
+
+
+@pytest.mark.long
+@pytest.mark.root
+@pytest.mark.serial
+def test_the_jobs_of_a_soak_run_one_serial_item_beside_the_others(soak, work):
+    write(work / "clone/tests/test_items.py", OVERLAPPING_SOAK_ITEMS)
+    commit_all(work / "clone")
+    (work / "sealane/soak").mkdir(parents=True)
+    os.mkfifo(work / "sealane/soak/fifo")
+    code, outcomes, _ = soak("--jobs=2", "--minutes=2")
+    assert (code, sorted(outcomes)) == (0, ["one passed", "three passed", "two passed"])
