@@ -145,14 +145,15 @@ class RootPlanner {
         return !own.paths.empty() && run.expected > own.next;
     }
 
-    // Whether this path still delivers lost records that were stored before the last fork.
+    // Whether this path still delivers lost records that were stored before a fork.
     [[nodiscard]] bool was_stored_before_fork(const RootState& root, const RootBatch& batch) const {
-        if (root.forks.empty()) return false;
-        const kafka::RootFork& fork = root.forks.back();
-        const kafka::RootPath* const path = find_path(root, source_);
-        return (path == nullptr || path->forked_at != fork.from) && batch.base >= fork.from &&
-               batch.end <= fork.end && batch.epoch <= fork.epoch &&
-               batch.timestamp_ms <= fork.max_timestamp_ms;
+        return std::ranges::any_of(
+            unreported_forks(root, source_),
+            [&](const kafka::RootFork& fork) {
+                return batch.base >= fork.from && batch.end <= fork.end &&
+                       batch.epoch <= fork.epoch && batch.timestamp_ms <= fork.max_timestamp_ms;
+            }
+        );
     }
 
     // Whether the path's lost records have not taken the offsets of the current branch.

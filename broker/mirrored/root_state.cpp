@@ -1,6 +1,7 @@
 #include "broker/mirrored/root_state.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::broker {
 namespace {
@@ -79,6 +80,12 @@ void fork_root(
         );
         rewind_root(root, run.base);
     }
+    // A path that replays several forks reports them one by one, even if their offsets overlap.
+    const auto unreported = unreported_forks(root, path.source);
+    if (std::ranges::find(unreported, run.base, &kafka::RootFork::from) != unreported.end()) {
+        path.forked_at = run.base;
+        return;
+    }
     for (const kafka::RootFork& fork : root.forks)
         if (fork.from >= run.base && fork.from < std::max(run.expected, run.base + 1))
             path.forked_at = fork.from;
@@ -111,6 +118,17 @@ void note_root_epoch(kafka::RootState& root, const RootBatch& batch) {
 const kafka::RootPath* find_path(const kafka::RootState& root, const kafka::MirrorOrigin& source) {
     const auto found = std::ranges::find(root.paths, source, &kafka::RootPath::source);
     return found == root.paths.end() ? nullptr : &*found;
+}
+
+std::span<const kafka::RootFork> unreported_forks(
+    const kafka::RootState& root, const kafka::MirrorOrigin& source
+) {
+    const kafka::RootPath* const path = find_path(root, source);
+    if (path == nullptr) return root.forks;
+    const auto reported = std::ranges::find(
+        root.forks | std::views::reverse, path->forked_at, &kafka::RootFork::from
+    );
+    return {reported.base(), root.forks.end()};
 }
 
 void break_path(kafka::RootState& root, const kafka::MirrorOrigin& source, std::int8_t reason) {

@@ -4,6 +4,8 @@
 
 #include "common/kafka/messages/mirror_root_types.hpp"
 
+#include <span>
+
 namespace sealane::broker {
 
 // A batch in the offsets of its root.
@@ -16,6 +18,10 @@ struct RootBatch {
 
 // Null if the source has never offered the root.
 [[nodiscard]] const kafka::RootPath* find_path(
+    const kafka::RootState& root, const kafka::MirrorOrigin& source
+);
+// The forks whose lost records the source may still deliver, oldest first.
+[[nodiscard]] std::span<const kafka::RootFork> unreported_forks(
     const kafka::RootState& root, const kafka::MirrorOrigin& source
 );
 // The source has skipped offsets, which may have held records of the root.

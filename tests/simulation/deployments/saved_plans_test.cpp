@@ -342,6 +342,13 @@ TEST(SavedDeployments, ARenewalThatMayNotDeleteACopyCanBeRerun) {
     expect_promises_kept("pair=first-site; far-standby=yes; protected=yes; recreate store1");
 }
 
+TEST(SavedDeployments, ARefillRepeatsNothingAfterTwoFailoversWithLoss) {
+    expect_promises_kept(
+        "regions=2; global=yes; pair=first-site; far-standby=member; far-uneven-return store1; "
+        "far-abandoned store1; replace west"
+    );
+}
+
 TEST(SavedDeployments, ReplayExactly) {
     const std::string plan = "restore store1";
     EXPECT_EQ(expect_promises_kept(plan).hash, expect_promises_kept(plan).hash);

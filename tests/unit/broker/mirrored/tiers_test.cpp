@@ -337,6 +337,33 @@ TEST_F(Tiers, ASiteThatForksLosesNoNewRecord) {
     for (unsigned variant = 0; variant < 16; ++variant) expect_new_branch_once(variant);
 }
 
+// The site loses its last three records twice, and writes `between` in between. A region that the
+// global cluster has not read yet then delivers the whole history.
+void expect_history_once(const std::string& between) {
+    Tier site("site"), east("east"), refilled("west"), global("global");
+    for (const std::string& letters : {std::string("abcde"), between + "uvw"}) {
+        site.produce(letters);
+        east.pull(site);
+        global.pull(east);
+        site.lose_from(site.end().value - 3);
+        site.epoch = LeaderEpoch(site.epoch.value + 1);
+        east.move_to(site, site.end().value, kafka::kForked);
+    }
+    site.produce("xy");
+    east.pull(site);
+    global.pull(east);
+    refilled.pull(east);
+    site.produce("z");
+    refilled.pull(site);
+    global.pull(refilled);
+    EXPECT_EQ(refilled.text(), "abcde" + between + "uvwxyz");
+    EXPECT_EQ(global.text(), refilled.text());
+}
+
+TEST_F(Tiers, ANewPathRepeatsNoRecordOfEarlierForks) {
+    for (const char* between : {"m", "mn", "mno", "mnop"}) expect_history_once(between);
+}
+
 TEST_F(Tiers, AReaderResumesAtASiblingWithItsFirstUnreadRecord) {
     seoul.produce("ab");
     busan.produce("12");
