@@ -69,8 +69,11 @@ def await_compaction(address):
     assert poll(lambda: tick() and producers.is_compacted_away(address, "clock", first), bool, 300, 0.25), f"{address} does not compact"
 
 
-def read_all(histories, committed):
-    """Returns each topic's (offset, key, value) records, as a new consumer gets them."""
+def read_all(histories, committed, may_stall):
+    """Returns each topic's (offset, key, value) records, as a new consumer gets them.
+
+    A consumer of Kafka sometimes gets no end of a partition. With `may_stall`, 20 s without a message count as the end.
+    """
     settings = {
         "bootstrap.servers": histories[0].address, "group.id": "reader", "enable.auto.commit": False, "check.crcs": True,
         "isolation.level": "read_committed" if committed else "read_uncommitted",
@@ -78,12 +81,15 @@ def read_all(histories, committed):
     }  # fmt: skip
     records = {history.topic: [] for history in histories}
     unfinished, deadline = set(records), time.monotonic() + 120
+    idle_polls = 0
     with contextlib.closing(confluent_kafka.Consumer(settings)) as consumer:
         consumer.list_topics(timeout=60)
         consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_BEGINNING) for topic in records])
-        while unfinished:
+        while unfinished and not (may_stall and idle_polls == 10):
             assert time.monotonic() < deadline, f"a consumer with {settings} does not reach the end of {sorted(unfinished)}"
-            if (message := consumer.poll(2)) is None:
+            message = consumer.poll(2)
+            idle_polls = 0 if message is not None else idle_polls + 1
+            if message is None:
                 # Once the start of an open transaction is deleted, a consumer of Kafka may never report the end.
                 unfinished -= {history.topic for history in histories if history.topic in unfinished and history.is_empty(committed)}
             elif message.error():
@@ -101,7 +107,7 @@ def group_offsets_agree(pair):
 
 
 def compare(in_sealane, in_kafka):
-    readers = [(side, committed) for committed in (True, False) for side in (in_sealane, in_kafka)]
+    readers = [(side, committed, side is in_kafka) for committed in (True, False) for side in (in_sealane, in_kafka)]
     found = for_each(lambda reader: read_all(*reader), readers)
 
     def compare_history(pair):
