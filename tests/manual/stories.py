@@ -607,7 +607,7 @@ def schema_registry(reader):
 @story(REPLICA_LINKS)
 def standby(reader):
     start_standby(reader)
-    reader.expect("sealane drill run --rehearse --link='korea->tokyo'", "unconfirmed: no check failed, but these checks are unknown: ...")
+    reader.expect("sealane drill run --rehearse --link='korea->tokyo'", "ready: a failover would work")
     reader.follow(REPLICA_LINKS, "Fail over and fail back")
     reader.expect("sealane link status", "korea->tokyo replica OK running ... 0 1")
     reader.follow(REPLICA_LINKS, "Promote: make the target an independent cluster")

@@ -53,7 +53,7 @@ std::vector<ReadinessCheck> judge_offsite_copies(
     const std::string copy = "keep a copy on a host of " + standby + ", and rehearse there";
     std::vector<ReadinessCheck> checks;
     const auto add = [&checks](Verdict verdict, std::string what, std::string mend) {
-        checks.push_back({"off site", verdict, std::move(what), std::move(mend)});
+        checks.push_back({kOffSiteCheck, verdict, std::move(what), std::move(mend)});
     };
     switch (site_of(topology, link, host.name)) {
         case Site::kPrimary:

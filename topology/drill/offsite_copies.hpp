@@ -7,6 +7,8 @@
 
 namespace sealane::topology {
 
+inline constexpr const char* kOffSiteCheck = "off site";
+
 struct RehearsalHost {
     std::string name;
     // Domains that outlive the primary, and whose ca.key is not here.

@@ -15,6 +15,7 @@
 #include "topology/links/written_side.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -167,10 +168,13 @@ Task<std::vector<LinkStatus>> read_following_links(
         return std::ranges::count(ends, replica.from.value, &Text::value) > 0 &&
                std::ranges::count(ends, replica.to.value, &Text::value) > 0;
     };
+    // Other replica links between the same clusters fail over separately.
+    const NameSet replicated = source_topics(replica);
     std::vector<const Link*> links;
     for (const Link& link : pool.topology().links)
         if (link.kind == LinkKind::kAggregate &&
-            (has_both(link.sources()) || has_both(link.targets())))
+            ((has_both(link.sources()) && share_names(source_topics(link), replicated)) ||
+             (has_both(link.targets()) && share_names(target_topics(link), replicated))))
             links.push_back(&link);
     if (links.empty()) co_return std::vector<LinkStatus>{};
     co_return co_await ask_links(pool, std::move(links), deadline);
