@@ -261,6 +261,58 @@ def test_groups_are_saved_found_and_deleted(reader, bootstrap):
         reader.expect(names.format(""), "billing old-3")
 
 
+def test_a_reset_can_be_tried_and_takes_the_flags_of_kafkas_script(reader, bootstrap):
+    reader.do("seq 5 | sealane topic produce orders && sealane group reset billing --topic=orders --offset=2 --yes")
+    committed = "sealane group describe billing"
+    script = "sealane consumer-groups --reset-offsets --group billing --all-topics"
+    reader.expect(f"{script} --to-latest --dry-run --yes", "orders 0 2 5")
+    reader.until(committed, r"^orders +0 +2 ")
+    for flag, offset in ("--to-earliest", 0), ("--to-offset 3", 3), ("--to-datetime 2999-01-01T00:00:00.000Z", 5):
+        reader.do(f"{script} {flag} --execute")
+        reader.until(committed, rf"^orders +0 +{offset} ")
+
+
+def test_topics_are_found_by_setting_and_described_together(reader, bootstrap):
+    reader.do("sealane topic set test.a retention.ms=1000000 && sealane topic set test.b retention.ms=2000000 cleanup.policy=compact")
+    names = "sealane topic {} -J | jq -r '.topics[].topic' | xargs"
+    reader.expect(names.format("list 'test.*' orders --config=retention.ms"), "test.a test.b")
+    assert reader.do(names.format("list --config=retention.ms=1000000")).split() == ["test.a"]
+    assert reader.do(names.format("list --config=retention.ms --config=cleanup.policy=compact")).split() == ["test.b"]
+    expect_refusal(reader, "sealane topic list --config=retention.millis", "topics have no setting 'retention.millis'")
+    reader.expect(names.format("describe orders 'test.*'"), "orders test.a test.b")
+    reader.expect("sealane topic describe orders -J | jq -r .topic", "orders")
+
+
+def test_a_user_is_described_with_all_that_applies(reader, bootstrap):
+    reader.do("sealane user create alice")
+    for who in "--user=alice", "--user=bob", "--user='*'", "--client-id=batch":
+        reader.do(f"sealane quota set {who} producer_byte_rate=1MB")
+    reader.do("sealane quota set --host=127.0.0.9 connection_creation_rate=50")
+    described = json.loads(reader.do("sealane user describe User:alice -J"))
+    assert (described["mechanisms"], described["acls_enabled"]) == ("SCRAM-SHA-256, SCRAM-SHA-512", False)
+    entities = [{"user": "alice"}, {"user": None}, {"client-id": "batch"}]
+    assert sorted(map(str, (quota["entity"] for quota in described["quotas"]))) == sorted(map(str, entities))
+    assert [quota["entity"] for quota in json.loads(reader.do("sealane quota list --host=127.0.0.9 -J"))["quotas"]] == [{"ip": "127.0.0.9"}]
+    expect_refusal(reader, "sealane acl remove --principal=alice --resource-pattern-type literal --yes", "takes no --prefixed")
+
+
+def test_a_queue_is_read_job_by_job(reader, cluster):
+    """With a delivery limit of five, a job would be lost if the command acquired more than it prints."""
+    reader.do(f"export SEALANE_BOOTSTRAP={cluster.bootstrap} && sealane topic create jobs --partitions=3")
+    for partition in range(3):
+        reader.do(f"seq {partition}01 {partition}50 | sealane topic produce jobs --partition={partition}")
+    work = "sealane topic consume jobs --group=workers --share"
+    reader.do("sealane group reset workers --share --topic=jobs --offset=beginning --yes")
+    reader.do(f"for turn in $(seq 7); do {work} --count=1; done > first")
+    reader.do(f"{work} --exit > rest")
+    first, rest = ([int(job) for job in (reader.work / name).read_text().split()] for name in ("first", "rest"))
+    assert len(first) == 7
+    assert sorted(first + rest) == [100 * partition + job for partition in range(3) for job in range(1, 51)]
+    assert reader.do(f"{work} --exit | wc -l").strip() == "0"
+    expect_refusal(reader, "sealane topic consume jobs --group=workers", "add --share")
+    reader.expect("sealane topic consume jobs --group=new --share --exit", "share group new has no offsets in jobs, ...")
+
+
 @pytest.fixture
 def east(reader):
     """Deploys the pair main, and returns the description of its primary's broker."""

@@ -51,6 +51,7 @@ constexpr auto kCommandAliases = std::to_array<CommandAlias>({
     {"topic add-partitions", "topic grow"},
     {"topic trim-prefix", "topic trim"},
     {"group seek", "group reset"},
+    {"group reset-offsets", "group reset"},
     {"group offset-delete", "group delete-offsets"},
     {"cluster logdirs describe", "cluster disk"},
     {"user update", "user set"},

@@ -156,7 +156,8 @@ DEFINE_bool(
     "write an empty value as null, which deletes a compacted key; print null as NULL"
 );
 DEFINE_string(template, "", "TEXT: print each record in this form, as in '%p %o %k %v\\n'");
-DEFINE_bool(share, false, "create the group as a share group if it does not exist");
+DEFINE_bool(share, false, "the group is a share group; one that does not exist is created");
+DEFINE_bool(dry_run, false, "show what would change, and change nothing");
 DEFINE_string(shift_by, "", "COUNT: move each committed offset by this much, as in 1 or -10");
 DEFINE_string(
     input, "text", "text|json: json reads the lines that `topic consume --output=json` prints"
@@ -345,6 +346,7 @@ constexpr std::array kNames = {
     "tombstone",
     "template",
     "share",
+    "dry_run",
     "shift_by",
     "input",
     "decode",

@@ -78,14 +78,31 @@ Result<CommandFlags> as_client_option(const std::string& text) {
     return fail(ErrorCode::kBadConfig, "'" + key + "' is not supported; the keys are " + keys);
 }
 
-Result<CommandFlags> as_json(const std::string& value) {
+Result<CommandFlags> without_value(const std::string& value, CommandFlag meaning) {
     if (value != "true") return fail(ErrorCode::kBadConfig, "it takes no value");
-    return CommandFlags{{"output", "json"}};
+    return CommandFlags{std::move(meaning)};
+}
+
+Result<CommandFlags> as_json(const std::string& value) {
+    return without_value(value, {"output", "json"});
+}
+
+Result<CommandFlags> as_earliest_offset(const std::string& value) {
+    return without_value(value, {"offset", "beginning"});
+}
+
+Result<CommandFlags> as_latest_offset(const std::string& value) {
+    return without_value(value, {"offset", "end"});
 }
 
 Result<CommandFlags> as_read_committed(const std::string& value) {
-    if (value != "true") return fail(ErrorCode::kBadConfig, "it takes no value");
-    return CommandFlags{{"isolation", "read_committed"}};
+    return without_value(value, {"isolation", "read_committed"});
+}
+
+// Whether the spelling stands for a flag together with its value.
+bool has_fixed_value(const FlagSpelling& spelling) {
+    constexpr std::array kFixed{as_json, as_earliest_offset, as_latest_offset, as_read_committed};
+    return std::ranges::find(kFixed, spelling.translate) != kFixed.end();
 }
 
 // An empty list, as from an unset variable, would choose every topic.
@@ -160,7 +177,7 @@ Result<CommandFlags> as_decoded_parts(const std::string& value) {
 }
 
 Result<CommandFlags> as_pattern_type(const std::string& value) {
-    if (value == "literal") return CommandFlags{};
+    if (value == "literal") return CommandFlags{{"prefixed", "false"}};
     if (value == "prefixed") return CommandFlags{{"prefixed", "true"}};
     return fail(ErrorCode::kBadConfig, "the pattern types are literal and prefixed");
 }
@@ -223,6 +240,12 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"group reset", "--to", "offset", as_seek_target},
     {"group reset", "--to-group", "offset", as_group_offsets},
     {"group reset", "--allow-new-topics", ""},
+    {"group reset", "--to-offset", "offset"},
+    {"group reset", "--to-datetime", "offset"},
+    {"group reset", "--to-earliest", "offset", as_earliest_offset},
+    {"group reset", "--to-latest", "offset", as_latest_offset},
+    {"group reset", "--all-topics", ""},
+    {"group reset", "--execute", "yes"},
     {"acl", "--resource-pattern-type", "prefixed", as_pattern_type},
     {"user", "--mechanism", "", as_nothing},
     {"profile create", "-s", "bootstrap", as_client_option},
@@ -275,7 +298,7 @@ std::string flag_of_client_option(std::string_view key) {
 }
 
 bool FlagSpelling::takes_value() const {
-    if (translate != nullptr) return translate != as_json && translate != as_read_committed;
+    if (translate != nullptr) return !has_fixed_value(*this);
     return flag == kAsArgument || flag == kAsName ||
            (!flag.empty() && !find_flag(flag)->value_name.empty());
 }
@@ -299,9 +322,7 @@ const FlagSpelling* find_spelling(const CommandSpec* command, std::string_view t
 std::vector<std::string_view> spellings_of(const CommandSpec& command, std::string_view flag) {
     std::vector<std::string_view> all;
     for (const FlagSpelling& spelling : kFlagSpellings) {
-        const bool is_plain = spelling.translate != as_client_option &&
-                              spelling.translate != as_json &&
-                              spelling.translate != as_read_committed;
+        const bool is_plain = spelling.translate != as_client_option && !has_fixed_value(spelling);
         const bool is_own =
             spelling.typed.starts_with("--") && command.takes(spelling.typed.substr(2));
         if (is_plain && !is_own && spelling.flag == flag &&

@@ -7,8 +7,8 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cli/security/access_listings.hpp"
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include <algorithm>
@@ -113,9 +113,10 @@ bool applies_to(const AclEntry& entry, const Resource& resource) {
 
 bool is_listed(const AclEntry& entry, const Invocation& invocation) {
     const std::vector<std::string> principals = principals_of(invocation, "principal");
-    if (!principals.empty() && entry.principal != "User:*" &&
-        std::ranges::count(principals, entry.principal) == 0)
-        return false;
+    const auto is_covered = [&entry](const std::string& one) {
+        return applies_to_principal(entry, one);
+    };
+    if (!principals.empty() && std::ranges::none_of(principals, is_covered)) return false;
     const std::vector<Resource> resources = resources_of(invocation);
     return resources.empty() || std::ranges::any_of(resources, [&entry](const Resource& one) {
                return applies_to(entry, one);
@@ -123,34 +124,14 @@ bool is_listed(const AclEntry& entry, const Invocation& invocation) {
 }
 
 Task<Result<ExitCode>> list_rules(ClusterSession& session) {
-    Table table({"PRINCIPAL", "MAY", "OPERATION", "RESOURCE", "NAME", "FROM"});
-    boost::json::array rows;
     SEALANE_CO_TRY(
-        const auto entries,
+        auto entries,
         co_await client::read_acls(session.cluster, ResourceType::kAny, session.deadline)
     );
-    for (const AclEntry& entry : entries) {
-        if (!is_listed(entry, session.context.invocation)) continue;
-        const bool prefixed = entry.pattern_type == PatternType::kPrefixed;
-        const std::string may = entry.permission == AclPermission::kAllow ? "allow" : "deny";
-        table.row(
-            {entry.principal,
-             may,
-             std::string(identity::name_of(entry.operation)),
-             std::string(identity::name_of(entry.resource_type)),
-             entry.resource_name + (prefixed ? "..." : ""),
-             entry.host}
-        );
-        rows.push_back(boost::json::object{
-            {"principal", entry.principal},
-            {"permission", may},
-            {"operation", std::string(identity::name_of(entry.operation))},
-            {"resource", std::string(identity::name_of(entry.resource_type))},
-            {"name", entry.resource_name},
-            {"prefixed", prefixed},
-            {"host", entry.host}
-        });
-    }
+    std::erase_if(entries, [&session](const AclEntry& entry) {
+        return !is_listed(entry, session.context.invocation);
+    });
+    auto [table, rows] = acl_listing(entries);
     if (session.context.invocation.json()) {
         print_json(boost::json::object{{"cluster", session.name}, {"acls", std::move(rows)}});
     } else {

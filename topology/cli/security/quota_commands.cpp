@@ -7,14 +7,13 @@
 #include "topology/cli/name_value.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/security/access_listings.hpp"
 #include "topology/model/quota_value.hpp"
 #include "topology/plan/content_plan.hpp"
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include <algorithm>
-#include <cmath>
 
 namespace sealane::topology {
 namespace {
@@ -24,39 +23,7 @@ using runtime::Task;
 constexpr std::size_t kLimitsMax = 10;
 constexpr std::string_view kEverybody = "*";
 
-Task<Result<ExitCode>> list_quotas(ClusterSession& session) {
-    SEALANE_CO_TRY(
-        const auto quotas, co_await client::list_quotas(session.cluster, session.deadline)
-    );
-    Table table({"WHO", "LIMIT", "VALUE"});
-    boost::json::array rows;
-    for (const client::ClientQuota& quota : quotas) {
-        boost::json::object entity;
-        for (const auto& [type, name] : quota.entity)
-            entity[type] = name ? boost::json::value(*name) : boost::json::value();
-        boost::json::object limits;
-        for (const auto& [key, value] : quota.limits) {
-            table.row(
-                {quota_holder(quota.entity),
-                 key,
-                 value == std::floor(value) ? count_text(static_cast<std::int64_t>(value))
-                                            : std::to_string(value)}
-            );
-            limits[key] = value;
-        }
-        rows.push_back(
-            boost::json::object{{"entity", std::move(entity)}, {"limits", std::move(limits)}}
-        );
-    }
-    if (session.context.invocation.json()) {
-        print_json(boost::json::object{{"cluster", session.name}, {"quotas", std::move(rows)}});
-    } else {
-        print(table.text());
-    }
-    co_return ExitCode::kOk;
-}
-
-Result<client::QuotaEntity> entity_of(const Invocation& invocation) {
+client::QuotaEntity entity_of(const Invocation& invocation) {
     client::QuotaEntity entity;
     for (const auto& [flag, type] :
          {std::pair("user", "user"), std::pair("client-id", "client-id"), std::pair("host", "ip")
@@ -65,12 +32,20 @@ Result<client::QuotaEntity> entity_of(const Invocation& invocation) {
         const std::string name = invocation.text(flag);
         entity[type] = name == kEverybody ? std::nullopt : std::optional(name);
     }
-    if (entity.empty())
-        return fail(
-            ErrorCode::kBadConfig,
-            "name --user, --client-id or --host; * sets the default for all others"
-        );
     return entity;
+}
+
+Task<Result<ExitCode>> list_quotas(ClusterSession& session) {
+    SEALANE_CO_TRY(
+        const auto quotas, co_await client::list_quotas(session.cluster, session.deadline)
+    );
+    auto [table, rows] = quota_listing(quotas, entity_of(session.context.invocation));
+    if (session.context.invocation.json()) {
+        print_json(boost::json::object{{"cluster", session.name}, {"quotas", std::move(rows)}});
+    } else {
+        print(table.text());
+    }
+    co_return ExitCode::kOk;
 }
 
 // The domain of the session's clients, if the topology shows that they have no other names than the
@@ -117,7 +92,12 @@ void warn_of_unmatched_quota_user(const ClusterSession& session, const std::stri
 
 Task<Result<ExitCode>> set(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
-    SEALANE_CO_TRY(const auto entity, entity_of(invocation));
+    const client::QuotaEntity entity = entity_of(invocation);
+    if (entity.empty())
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "name --user, --client-id or --host; * sets the default for all others"
+        );
     std::map<std::string, std::optional<double>> limits;
     for (const std::string& word : invocation.arguments) {
         SEALANE_CO_TRY(const auto limit, parse_name_value(word));
@@ -147,8 +127,8 @@ std::vector<CommandSpec> quota_commands() {
         {.words = "quota list",
          .arguments = "",
          .summary = "List client quotas",
-         .details = "",
-         .flags = with_access({"pair"}),
+         .details = "The filters also show the defaults that can apply.",
+         .flags = with_access({"user", "client-id", "host", "pair"}),
          .body = [](CommandContext context) { return with_cluster_or_pair(context, list_quotas); }},
         {.words = "quota set",
          .arguments = "[LIMIT=VALUE ...]",

@@ -1,4 +1,4 @@
-// sealane user list, create, set, delete: who logs in with a password.
+// sealane user list, describe, create, set, delete: who logs in with a password.
 
 #include "common/base/base64.hpp"
 #include "common/base/text.hpp"
@@ -9,6 +9,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
+#include "topology/cli/security/access_listings.hpp"
 #include "topology/model/password_file.hpp"
 
 #include <boost/json/array.hpp>
@@ -48,6 +49,55 @@ Task<Result<ExitCode>> list_users(ClusterSession& session) {
     } else {
         print(table.text());
     }
+    co_return ExitCode::kOk;
+}
+
+// It also describes a user without a password, who may log in with a certificate or a token.
+Task<Result<ExitCode>> describe_user(ClusterSession& session) {
+    constexpr std::string_view kType = "User:";
+    std::string name = session.context.invocation.arguments.front();
+    if (name.starts_with(kType)) name.erase(0, kType.size());
+    SEALANE_CO_TRY(
+        const auto users, co_await client::list_scram_users(session.cluster, session.deadline)
+    );
+    const auto user = std::ranges::find(users, name, &client::ScramUser::name);
+    const std::string mechanisms = user == users.end() ? "" : mechanisms_of(*user);
+    auto entries =
+        co_await client::read_acls(session.cluster, identity::ResourceType::kAny, session.deadline);
+    const bool has_authorizer = entries || entries.error().code() != ErrorCode::kSecurityDisabled;
+    if (!has_authorizer) entries.emplace();
+    SEALANE_CO_CHECK(entries);
+    std::erase_if(*entries, [principal = concat(kType, name)](const identity::AclEntry& entry) {
+        return !applies_to_principal(entry, principal);
+    });
+    SEALANE_CO_TRY(
+        const auto all_quotas, co_await client::list_quotas(session.cluster, session.deadline)
+    );
+    AccessListing acls = acl_listing(*entries);
+    AccessListing quotas = quota_listing(all_quotas, {{"user", name}});
+    if (session.context.invocation.json()) {
+        print_json(boost::json::object{
+            {"cluster", session.name},
+            {"user", name},
+            {"mechanisms", mechanisms},
+            {"acls_enabled", has_authorizer},
+            {"acls", std::move(acls.rows)},
+            {"quotas", std::move(quotas.rows)}
+        });
+        co_return ExitCode::kOk;
+    }
+    const std::string without_acls = has_authorizer ? "no ACLs\n" : "the cluster checks no ACLs\n";
+    print(concat(
+        "user ",
+        name,
+        " in ",
+        session.name,
+        mechanisms.empty() ? " has no password" : " has a password for " + mechanisms,
+        "\n\n",
+        acls.table.empty() ? without_acls : acls.table.text(),
+        "\n",
+        quotas.table.empty() ? "no quotas\n" : quotas.table.text()
+    ));
     co_return ExitCode::kOk;
 }
 
@@ -152,7 +202,10 @@ Task<Result<ExitCode>> remove_user(ClusterSession& session) {
     if (found == users.end())
         co_return fail(ErrorCode::kResourceNotFound, "there is no user " + name);
     SEALANE_CO_CHECK(co_await client::remove_scram_user(session.cluster, *found, session.deadline));
-    note("user " + name + " deleted in " + session.name + "; its ACLs and quotas are kept");
+    note(
+        "user " + name + " deleted in " + session.name +
+        "; its ACLs and quotas are kept, see: " + session.line_of({"user describe", {name}})
+    );
     co_return ExitCode::kOk;
 }
 
@@ -166,6 +219,15 @@ std::vector<CommandSpec> user_commands() {
          .details = "",
          .flags = with_access({"pair"}),
          .body = [](CommandContext context) { return with_cluster_or_pair(context, list_users); }},
+        {.words = "user describe",
+         .arguments = "USER",
+         .summary = "Show a user's SCRAM mechanisms, ACLs and quotas",
+         .details = "",
+         .flags = with_access({"pair"}),
+         .arguments_min = 1,
+         .arguments_max = 1,
+         .body = [](CommandContext context) { return with_cluster_or_pair(context, describe_user); }
+        },
         {.words = "user create",
          .arguments = "USER",
          .summary = "Create a SCRAM user that does not exist yet",

@@ -298,17 +298,21 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     print(plan_of(now, then));
     if (kind == client::GroupKind::kConsumer && now.empty())
         note(printable(group) + " will be a consumer group; for a share group, add --share");
-    const auto no = co_await confirm(
-        session.context, "Group " + printable(group) + " will resume from these offsets."
-    );
-    if (no) co_return *no;
-    std::map<TopicPartition, client::CommittedOffset> offsets;
-    for (const auto& [partition, offset] : then) offsets[partition].offset = offset;
-    SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
-    SEALANE_CO_CHECK(
-        co_await client::set_group_offsets(session.cluster, group, kind, offsets, limit)
-    );
-    note("group " + printable(group) + " in " + session.name + " is set");
+    if (invocation.enabled("dry-run")) {
+        note("nothing was changed, because this is a dry run");
+    } else {
+        const auto no = co_await confirm(
+            session.context, "Group " + printable(group) + " will resume from these offsets."
+        );
+        if (no) co_return *no;
+        std::map<TopicPartition, client::CommittedOffset> offsets;
+        for (const auto& [partition, offset] : then) offsets[partition].offset = offset;
+        SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
+        SEALANE_CO_CHECK(
+            co_await client::set_group_offsets(session.cluster, group, kind, offsets, limit)
+        );
+        note("group " + printable(group) + " in " + session.name + " is set");
+    }
     if (invocation.json())
         print_json(boost::json::object{
             {"cluster", session.name}, {"group", group}, {"offsets", reset_offsets_json(now, then)}
@@ -380,8 +384,9 @@ std::vector<CommandSpec> group_changes() {
              "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders\n"
              "With --cluster, it takes --force to create a group that has the name of a "
              "pair's group.",
-         .flags =
-             with_access({"offset", "shift-by", "topic", "partition", "share", "yes", "force"}),
+         .flags = with_access(
+             {"offset", "shift-by", "topic", "partition", "share", "dry-run", "yes", "force"}
+         ),
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, reset); }},

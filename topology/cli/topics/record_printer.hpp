@@ -16,6 +16,8 @@ class RecordPrinter {
     // else gets the bytes. It fails if the schema registry cannot be asked.
     [[nodiscard]] runtime::Task<Status> print_records(std::vector<client::ConsumerRecord>& records);
     [[nodiscard]] bool is_done() const;
+    // How many more records --count allows.
+    [[nodiscard]] std::size_t left() const { return left_; }
     // The keys and values that were printed as they are, although they have a schema ID.
     [[nodiscard]] std::int64_t undecoded() const { return undecoded_; }
 

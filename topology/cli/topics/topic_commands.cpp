@@ -1,8 +1,10 @@
 // sealane topic create, list, describe. Produce and consume are in topic_records.hpp.
 
 #include "common/base/printable.hpp"
+#include "common/base/text.hpp"
 #include "common/base/tier_setting.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/topic_settings.hpp"
 #include "topology/cli/cluster/setting_changes.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -18,6 +20,8 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -126,6 +130,60 @@ std::vector<TopicPartition> partitions_of(const std::vector<client::TopicInfo>& 
     return partitions;
 }
 
+// The topics that set all the settings of --config themselves, each with their values.
+Task<Result<std::map<std::string, client::TopicSettings>>> topics_with_settings(
+    ClusterSession& session, const std::vector<client::TopicInfo>& topics
+) {
+    std::map<std::string, std::optional<std::string>> wanted;
+    for (const std::string& text : session.context.invocation.flags.at("config")) {
+        const std::size_t equals = text.find('=');
+        wanted[text.substr(0, equals)] =
+            equals == std::string::npos ? std::nullopt : std::optional(text.substr(equals + 1));
+    }
+    std::vector<std::string> names;
+    std::vector<std::string> keys;
+    std::ranges::transform(topics, std::back_inserter(names), &client::TopicInfo::name);
+    std::ranges::copy(std::views::keys(wanted), std::back_inserter(keys));
+    std::set<std::string> forbidden;
+    SEALANE_CO_TRY(
+        auto found,
+        co_await client::read_topic_settings(
+            session.cluster, std::move(names), keys, session.deadline, &forbidden
+        )
+    );
+    for (const std::string& topic : forbidden)
+        note("warning: " + topic + " is left out, because you may not describe its settings");
+    for (const std::string& key : keys)
+        if (!found.empty() && std::ranges::none_of(found, [&key](const auto& topic) {
+                return topic.second.contains(key);
+            }))
+            co_return fail(
+                ErrorCode::kInvalidConfig,
+                "topics have no setting '" + key + "'; see: sealane topic describe TOPIC --all"
+            );
+    std::erase_if(found, [&wanted](const auto& topic) {
+        return !std::ranges::all_of(wanted, [&topic](const auto& one) {
+            const auto setting = topic.second.find(one.first);
+            return setting != topic.second.end() && setting->second.own &&
+                   (!one.second || *one.second == setting->second.value);
+        });
+    });
+    co_return found;
+}
+
+void add_own_settings(
+    const client::TopicSettings& settings, std::vector<std::string>& cells, boost::json::object& row
+) {
+    std::string text;
+    boost::json::object values;
+    for (const auto& [key, setting] : settings) {
+        text += concat(text.empty() ? "" : " ", key, "=", setting.value);
+        values[key] = setting.value;
+    }
+    cells.push_back(std::move(text));
+    row["configs"] = std::move(values);
+}
+
 Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(auto topics, co_await admin.list_topics(session.deadline));
@@ -134,9 +192,18 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     std::erase_if(topics, [&](const client::TopicInfo& topic) {
         return !is_chosen(topic.name) || !passes_globs(patterns, topic.name);
     });
+    std::vector<std::string> heads{"TOPIC", "PARTITIONS", "OFFSETS", "INTERNAL"};
+    std::map<std::string, client::TopicSettings> settings;
+    if (session.context.invocation.has("config")) {
+        SEALANE_CO_TRY(settings, co_await topics_with_settings(session, topics));
+        std::erase_if(topics, [&settings](const auto& one) {
+            return !settings.contains(one.name);
+        });
+        heads.emplace_back("CONFIGS");
+    }
     const auto ranges = co_await extents(session, partitions_of(topics));
     std::optional<Error> unknown;
-    Table table({"TOPIC", "PARTITIONS", "OFFSETS", "INTERNAL"});
+    Table table(std::move(heads));
     boost::json::array rows;
     for (const auto& topic : topics) {
         const bool is_internal = topic.internal || topic.name.starts_with("__sealane_");
@@ -147,13 +214,13 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
             if (!range) offsets.reset();
             if (!range) unknown = range.error();
         }
-        table.row(
-            {topic.name,
-             std::to_string(topic.partitions.size()),
-             offsets ? count_text(*offsets) : "unknown",
-             is_internal ? "yes" : ""}
-        );
-        rows.push_back(boost::json::object{
+        std::vector<std::string> cells{
+            topic.name,
+            std::to_string(topic.partitions.size()),
+            offsets ? count_text(*offsets) : "unknown",
+            is_internal ? "yes" : ""
+        };
+        boost::json::object row{
             {"topic", topic.name},
             {"id", topic.id.to_string()},
             {"partitions", topic.partitions.size()},
@@ -161,7 +228,10 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
             // The same number under its released name.
             {"records", offsets ? boost::json::value(*offsets) : boost::json::value()},
             {"internal", is_internal},
-        });
+        };
+        if (settings.contains(topic.name)) add_own_settings(settings.at(topic.name), cells, row);
+        table.row(std::move(cells));
+        rows.push_back(std::move(row));
     }
     if (session.context.invocation.json()) {
         print_json(boost::json::object{{"cluster", session.name}, {"topics", std::move(rows)}});
@@ -242,9 +312,12 @@ boost::json::object described_partition_json(
     };
 }
 
-Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
+// Prints the text, or appends to `described` for JSON. It does so too if it then fails for offsets
+// that are unknown.
+Task<Status> show_topic_details(
+    ClusterSession& session, const std::string& name, boost::json::array& described
+) {
     client::Admin admin(session.cluster);
-    const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(name, session.deadline));
     SEALANE_CO_TRY(
         const auto configs,
@@ -289,7 +362,7 @@ Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
         config_lines += "  " + key + "=" + printable(entry.value.value_or("")) + "\n";
     }
     if (session.context.invocation.json()) {
-        print_json(boost::json::object{
+        described.push_back(boost::json::object{
             {"cluster", session.name},
             {"topic", name},
             {"id", topic.id.to_string()},
@@ -305,6 +378,29 @@ Task<Result<ExitCode>> show_topic_details(ClusterSession& session) {
             cause->code(),
             "the offsets of partition(s) " + unknown + " are unknown; see sealane status"
         );
+    co_return Status{};
+}
+
+// The JSON of a single name is that topic's object, and that of anything else is a list.
+Task<Result<ExitCode>> describe_named_topics(ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    SEALANE_CO_TRY(const auto names, co_await named_topics(session));
+    const bool is_single =
+        invocation.arguments.size() == 1 && !is_topic_pattern(invocation.arguments.front());
+    boost::json::array described;
+    Status status{};
+    for (const std::string& name : names) {
+        if (!invocation.json() && name != names.front()) print("\n");
+        SEALANE_CO_TRY(session.deadline, command_deadline(session.context));
+        status = co_await show_topic_details(session, name, described);
+        if (!status && !is_single) status = fail(status.error().in(name));
+        if (!status) break;
+    }
+    if (is_single && !described.empty()) print_json(described.front());
+    if (!is_single && invocation.json())
+        print_json(boost::json::object{{"cluster", session.name}, {"topics", std::move(described)}}
+        );
+    SEALANE_CO_CHECK(status);
     co_return ExitCode::kOk;
 }
 
@@ -324,6 +420,8 @@ CommandSpec consume_command() {
             "resumes from its offsets\n"
             "and commits what it prints; --offset then says where it starts if the group "
             "has no offset.\n"
+            "With --share, it joins a share group and accepts what it prints; --exit then stops "
+            "after 3 s without a record.\n"
             "--template knows %t topic, %p partition, %o offset, %k key, %v or %s value, "
             "%K and %V their lengths,\n"
             "%h headers, and %d or %T timestamp. With --output=json, each record is one "
@@ -339,6 +437,7 @@ CommandSpec consume_command() {
              "until",
              "last",
              "group",
+             "share",
              "isolation",
              "count",
              "exit",
@@ -379,18 +478,20 @@ std::vector<CommandSpec> topic_commands() {
          .details =
              "OFFSETS is the distance from the start to the end of the logs. It exceeds the "
              "number of records if\n"
-             "the topic is compacted, has transactions, or is the target of an aggregate link.",
-         .flags = with_access(),
+             "the topic is compacted, has transactions, or is the target of an aggregate link.\n"
+             "--config=NAME or --config=NAME=VALUE lists only the topics that override that "
+             "setting.",
+         .flags = with_access({"config"}),
          .arguments_max = kTopicArgumentsMax,
          .body = on_cluster(list_topics)},
         {.words = "topic describe",
-         .arguments = "TOPIC",
+         .arguments = "TOPIC ...",
          .summary = "Show a topic's partitions, offsets and configs",
          .details = "",
          .flags = with_access({"all"}),
          .arguments_min = 1,
-         .arguments_max = 1,
-         .body = on_cluster(show_topic_details)},
+         .arguments_max = kTopicArgumentsMax,
+         .body = on_cluster(describe_named_topics)},
         {.words = "topic produce",
          .arguments = "TOPIC",
          .summary = "Write lines of a file or of standard input as records",

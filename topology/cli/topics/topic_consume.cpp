@@ -5,6 +5,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topics/offset_choice.hpp"
+#include "topology/cli/topics/queue_consume.hpp"
 #include "topology/cli/topics/record_printer.hpp"
 #include "topology/cli/topics/topic_patterns.hpp"
 #include "topology/cli/topics/topic_records.hpp"
@@ -353,27 +354,30 @@ Task<Status> read_in_group(ClusterSession& session, ReadPlan plan, RecordPrinter
         status.error().code(),
         "group " + session.context.invocation.text("group") +
             " is a share group, or its members use another protocol or assignor than this command. "
-            "To read the records without the group, leave out --group"
+            "To join a share group, add --share. To read the records without the group, leave out "
+            "--group"
     );
+}
+
+Task<Status> read_as_asked(ClusterSession& session, RecordPrinter& printer) {
+    const Invocation& invocation = session.context.invocation;
+    if (invocation.enabled("share")) co_return co_await read_in_share_group(session, printer);
+    SEALANE_CO_TRY(ReadPlan plan, co_await plan_read(session));
+    if (invocation.has("group"))
+        co_return co_await read_in_group(session, std::move(plan), printer);
+    if (invocation.has("last")) co_return co_await read_newest(session, std::move(plan), printer);
+    client::Consumer consumer(session.cluster, {.isolation = chosen_isolation(invocation)});
+    const Status status = co_await read_from_offsets(session, consumer, std::move(plan), printer);
+    co_await consumer.stop();
+    co_return status;
 }
 
 }  // namespace
 
 Task<Result<ExitCode>> consume_records(ClusterSession& session) {
-    const Invocation& invocation = session.context.invocation;
     begin_json_lines();
     SEALANE_CO_TRY(RecordPrinter printer, RecordPrinter::create(session));
-    SEALANE_CO_TRY(ReadPlan plan, co_await plan_read(session));
-    Status status{};
-    if (invocation.has("group")) {
-        status = co_await read_in_group(session, std::move(plan), printer);
-    } else if (invocation.has("last")) {
-        status = co_await read_newest(session, std::move(plan), printer);
-    } else {
-        client::Consumer consumer(session.cluster, {.isolation = chosen_isolation(invocation)});
-        status = co_await read_from_offsets(session, consumer, std::move(plan), printer);
-        co_await consumer.stop();
-    }
+    const Status status = co_await read_as_asked(session, printer);
     if (!status) co_return fail(status.error());
     // A pipe whose reader has had enough, as with `| head`, is no failure.
     if (output_error() && output_error() != std::errc::broken_pipe)
