@@ -92,7 +92,7 @@ TEST(CommandLine, RefusesWhatACommandDoesNotTake) {
         refusal({"topic", "create"}).find("usage: sealane topic create TOPIC"), std::string::npos
     );
     EXPECT_NE(
-        refusal({"topic", "describe", "a", "b"}).find("'b' is an extra argument"), std::string::npos
+        refusal({"topic", "produce", "a", "b"}).find("'b' is an extra argument"), std::string::npos
     );
     EXPECT_NE(
         refusal({"group", "list", "--partitions=2"}).find("takes no --partitions"),
