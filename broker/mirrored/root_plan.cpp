@@ -174,8 +174,10 @@ class RootPlanner {
         const kafka::RootPath* const path = find_path(root, source_);
         if (path == nullptr) return kafka::kHoleUnknown;
         if (kafka::is_gap(path->break_reason)) return path->break_reason;
-        const bool is_in_fork = !root.forks.empty() && root.next < root.forks.back().end &&
-                                path->forked_at != root.forks.back().from;
+        const bool is_in_fork =
+            std::ranges::any_of(unreported_forks(root, source_), [&root](const auto& fork) {
+                return root.next < fork.end;
+            });
         // Compaction removes announcements, except those of a loss, and a source's own records
         // have relayed ones between them. After any other jump, the source may be another log than
         // before: a restored region fills the offsets that the link has read in a new order.
