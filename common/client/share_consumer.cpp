@@ -78,16 +78,13 @@ Task<Result<std::vector<ConsumerRecord>>> ShareConsumer::poll(
     std::int32_t most, Duration wait, Instant deadline
 ) {
     SEALANE_ASSERT(!acquired_);
-    while (true) {
-        auto records = co_await poll_once(most, wait, deadline);
-        if (records) co_return records;
-        close_sessions();
-        const Duration pause = cluster_.options().retry_backoff_longest;
-        const bool may_retry =
-            is_retriable(records.error().code()) && cluster_.world().now() + pause < deadline;
-        if (!may_retry || !co_await cluster_.pause(pause)) co_return records;
-        (void)co_await cluster_.refresh(topics_, deadline);  // the next attempt shows a failure
-    }
+    // If the refresh fails, the poll meets the same obstacle again.
+    if (std::exchange(obstacle_, std::nullopt)) (void)co_await cluster_.refresh(topics_, deadline);
+    auto records = co_await poll_once(most, wait, deadline);
+    if (!records && !is_retriable(records.error().code())) co_return records;
+    if (!records) obstacle_ = records.error();
+    if (obstacle_ && (!records || records->empty())) (void)co_await cluster_.pause(wait);
+    co_return std::move(records).value_or(std::vector<ConsumerRecord>{});
 }
 
 Task<Result<std::vector<ConsumerRecord>>> ShareConsumer::poll_once(
@@ -95,25 +92,32 @@ Task<Result<std::vector<ConsumerRecord>>> ShareConsumer::poll_once(
 ) {
     while (cluster_.world().now() >= next_heartbeat_)
         SEALANE_CO_CHECK(co_await heartbeat(deadline));
-    SEALANE_CO_TRY(const auto leaders, assigned_by_leader());
-    if (leaders.empty()) (void)co_await cluster_.pause(wait);
+    if (assigned_.empty())
+        obstacle_ = Error(ErrorCode::kRebalanceInProgress, "the group has assigned no partition");
+    const auto leaders = assigned_by_leader();
     for (std::size_t asked = 0; asked < leaders.size(); ++asked) {
         const auto turn = static_cast<std::ptrdiff_t>(next_turn_++ % leaders.size());
         const auto& [leader, partitions] = *std::next(leaders.begin(), turn);
         kafka::ShareFetchRequest request = next_fetch(leader, partitions);
         request.max_records = request.batch_size = most;
         request.max_wait_ms = static_cast<std::int32_t>(to_ms(wait / std::ssize(leaders)));
-        SEALANE_CO_TRY(
-            const auto response,
-            co_await cluster_.send_to(
-                leader, sessions_.at(leader).lane, std::move(request), deadline
-            )
-        );
-        SEALANE_CO_TRY(auto records, take(leader, response));
-        if (!records.empty()) co_return records;
-        SEALANE_CO_CHECK(co_await accept(deadline));  // offsets without records
+        auto records = co_await fetch(leader, std::move(request), deadline);
+        if (!records) close_session(leader);
+        if (!records || !records->empty()) co_return records;
     }
     co_return std::vector<ConsumerRecord>{};
+}
+
+Task<Result<std::vector<ConsumerRecord>>> ShareConsumer::fetch(
+    BrokerId leader, kafka::ShareFetchRequest request, Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await cluster_.send_to(leader, sessions_.at(leader).lane, std::move(request), deadline)
+    );
+    SEALANE_CO_TRY(auto records, take(leader, response));
+    if (records.empty()) SEALANE_CO_CHECK(co_await accept(deadline));  // offsets without records
+    co_return records;
 }
 
 Task<Status> ShareConsumer::heartbeat(Instant deadline) {
@@ -146,7 +150,7 @@ Task<Status> ShareConsumer::heartbeat(Instant deadline) {
     const Duration pace = std::chrono::milliseconds(response.heartbeat_interval_ms);
     next_heartbeat_ =
         cluster_.world().now() +
-        (is_assigned() ? std::max(pace, kHeartbeatUntilAssigned) : kHeartbeatUntilAssigned);
+        (!assigned_.empty() ? std::max(pace, kHeartbeatUntilAssigned) : kHeartbeatUntilAssigned);
     co_return Status{};
 }
 
@@ -158,16 +162,22 @@ const TopicInfo* ShareConsumer::topic_with(const Uuid& id) const {
     return nullptr;
 }
 
-Result<std::map<BrokerId, ShareConsumer::Partitions>> ShareConsumer::assigned_by_leader() const {
+// A partition without a leader is an obstacle, but does not hold up the others.
+std::map<BrokerId, ShareConsumer::Partitions> ShareConsumer::assigned_by_leader() {
     std::map<BrokerId, Partitions> all;
     for (const auto& [id, partitions] : assigned_) {
         const TopicInfo* const topic = topic_with(id);
-        if (topic == nullptr) return fail(ErrorCode::kUnknownTopicId, id.to_string());
+        if (topic == nullptr) {
+            obstacle_ = Error(ErrorCode::kUnknownTopicId, id.to_string());
+            continue;
+        }
         for (const PartitionId partition : partitions) {
             const TopicPartition place{topic->name, partition};
-            const auto leader = cluster_.metadata().leader(place);
-            if (!leader) return fail(ErrorCode::kLeaderNotAvailable, place.to_string());
-            all[leader->broker][id].insert(partition);
+            if (const auto leader = cluster_.metadata().leader(place)) {
+                all[leader->broker][id].insert(partition);
+            } else {
+                obstacle_ = Error(ErrorCode::kLeaderNotAvailable, place.to_string());
+            }
         }
     }
     return all;
@@ -220,6 +230,7 @@ Result<std::vector<ConsumerRecord>> ShareConsumer::take(
         if (!acceptance.partitions.empty()) acquired.acceptance.push_back(std::move(acceptance));
     }
     if (records.empty()) SEALANE_CHECK(refused);
+    if (!refused) obstacle_ = refused.error();
     if (!acquired.acceptance.empty()) acquired_ = std::move(acquired);
     return records;
 }
@@ -237,7 +248,7 @@ Task<Status> ShareConsumer::accept(Instant deadline) {
                             ? status_of_share_answer(response->error_code, response->error_message)
                             : fail(response.error());
     if (!sent) {
-        close_sessions();
+        close_session(acquired->leader);
         co_return sent;
     }
     for (const auto& topic : response->responses)
@@ -247,14 +258,13 @@ Task<Status> ShareConsumer::accept(Instant deadline) {
 }
 
 // A share session ends with its connection.
-void ShareConsumer::close_sessions() {
-    for (const auto& [leader, session] : std::exchange(sessions_, {}))
-        cluster_.close_lane(session.lane);
+void ShareConsumer::close_session(BrokerId leader) {
+    if (const auto closed = sessions_.extract(leader)) cluster_.close_lane(closed.mapped().lane);
     acquired_.reset();
 }
 
 Task<void> ShareConsumer::stop(Instant deadline) {
-    close_sessions();
+    while (!sessions_.empty()) close_session(sessions_.begin()->first);
     if (member_epoch_ <= 0) co_return;
     member_epoch_ = kEpochOfLeaving;
     (void)co_await heartbeat(deadline);  // otherwise the session timeout removes the member

@@ -15,15 +15,15 @@ class ShareConsumer {
     ShareConsumer& operator=(const ShareConsumer&) = delete;
 
     // Asks each leader in turn until one has records, and acquires at most `most` of them. The
-    // result is empty if none had any within `wait`. It retries what is transient until the
-    // deadline. Call accept() or stop() before the next poll.
+    // result is empty if none had any within `wait`, or after an error that may pass. Call
+    // accept() or stop() before the next poll.
     [[nodiscard]] runtime::Task<Result<std::vector<ConsumerRecord>>> poll(
         std::int32_t most, Duration wait, Instant deadline
     );
     // Accepts all records of the last poll. After a failure, they may be delivered again.
     [[nodiscard]] runtime::Task<Status> accept(Instant deadline);
-    // Whether the coordinator has assigned a partition.
-    [[nodiscard]] bool is_assigned() const { return !assigned_.empty(); }
+    // Why the last poll may have missed available records. Nothing: it asked for all of them.
+    [[nodiscard]] const std::optional<Error>& obstacle() const { return obstacle_; }
     // Leaves the group. The brokers release the records that were not accepted.
     [[nodiscard]] runtime::Task<void> stop(Instant deadline);
 
@@ -40,16 +40,19 @@ class ShareConsumer {
     };
 
     [[nodiscard]] runtime::Task<Status> heartbeat(Instant deadline);
-    [[nodiscard]] Result<std::map<BrokerId, Partitions>> assigned_by_leader() const;
+    [[nodiscard]] std::map<BrokerId, Partitions> assigned_by_leader();
     [[nodiscard]] runtime::Task<Result<std::vector<ConsumerRecord>>> poll_once(
         std::int32_t most, Duration wait, Instant deadline
+    );
+    [[nodiscard]] runtime::Task<Result<std::vector<ConsumerRecord>>> fetch(
+        BrokerId leader, kafka::ShareFetchRequest request, Instant deadline
     );
     [[nodiscard]] kafka::ShareFetchRequest next_fetch(BrokerId leader, Partitions wanted);
     [[nodiscard]] Result<std::vector<ConsumerRecord>> take(
         BrokerId leader, const kafka::ShareFetchResponse& response
     );
     [[nodiscard]] const TopicInfo* topic_with(const Uuid& id) const;
-    void close_sessions();
+    void close_session(BrokerId leader);
 
     ClusterClient& cluster_;
     std::string group_;
@@ -61,6 +64,7 @@ class ShareConsumer {
     std::map<BrokerId, Session> sessions_;
     std::size_t next_turn_ = 0;  // so that a busy leader does not starve the others
     std::optional<Acquired> acquired_;
+    std::optional<Error> obstacle_;
 };
 
 }  // namespace sealane::client

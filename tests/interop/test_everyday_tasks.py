@@ -174,6 +174,9 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("topics --describe --topic orders", "^PARTITION"),
         ("consumer-groups --list", "billing"),
         ("cluster health", "(?s)HEALTHY +korea.*HEALTHY +busan"),
+        ("acl add --deny-principal=bob --operation=read --topic=orders", "have no effect until"),
+        ("user describe bob", "(?s)have no effect until.*User:bob +deny"),
+        ("topic consume orders --group=workers --share --exit", "has no offsets in orders"),
         ("cluster list", "^region +HEALTHY"),
         ("pair list", "^orders +korea +tokyo"),
         ("link status seoul:korea", r"(?s)\A(?!.*busan->).*seoul->korea +aggregate +OK"),
@@ -267,7 +270,7 @@ def test_a_reset_can_be_tried_and_takes_the_flags_of_kafkas_script(reader, boots
     script = "sealane consumer-groups --reset-offsets --group billing --all-topics"
     reader.expect(f"{script} --to-latest --dry-run --yes", "orders 0 2 5")
     reader.until(committed, r"^orders +0 +2 ")
-    for flag, offset in ("--to-earliest", 0), ("--to-offset 3", 3), ("--to-datetime 2999-01-01T00:00:00.000Z", 5):
+    for flag, offset in ("--to-earliest", 0), ("--to-offset 3", 3), ("--to-datetime 2999-01-01T00:00:00.000", 5):
         reader.do(f"{script} {flag} --execute")
         reader.until(committed, rf"^orders +0 +{offset} ")
 
@@ -293,7 +296,7 @@ def test_a_user_is_described_with_all_that_applies(reader, bootstrap):
     entities = [{"user": "alice"}, {"user": None}, {"client-id": "batch"}]
     assert sorted(map(str, (quota["entity"] for quota in described["quotas"]))) == sorted(map(str, entities))
     assert [quota["entity"] for quota in json.loads(reader.do("sealane quota list --host=127.0.0.9 -J"))["quotas"]] == [{"ip": "127.0.0.9"}]
-    expect_refusal(reader, "sealane acl remove --principal=alice --resource-pattern-type literal --yes", "takes no --prefixed")
+    expect_refusal(reader, "sealane acl remove --principal=alice --resource-pattern-type literal --yes", "takes no pattern type")
 
 
 def test_a_queue_is_read_job_by_job(reader, cluster):
@@ -310,7 +313,20 @@ def test_a_queue_is_read_job_by_job(reader, cluster):
     assert sorted(first + rest) == [100 * partition + job for partition in range(3) for job in range(1, 51)]
     assert reader.do(f"{work} --exit | wc -l").strip() == "0"
     expect_refusal(reader, "sealane topic consume jobs --group=workers", "add --share")
+    expect_refusal(reader, f"{work} --from-beginning", "cannot be combined with --from-beginning")
     reader.expect("sealane topic consume jobs --group=new --share --exit", "share group new has no offsets in jobs, ...")
+
+
+def test_an_unavailable_partition_neither_stops_a_queue_nor_looks_empty(reader, cluster):
+    reader.do(f"export SEALANE_BOOTSTRAP={cluster.bootstrap} && sealane topic create jobs --partitions=3 --replication-factor=1")
+    for partition in range(3):
+        reader.do(f"echo job{partition} | sealane topic produce jobs --partition={partition}")
+    reader.do("sealane group reset workers --share --topic=jobs --offset=beginning --yes")
+    leader = json.loads(reader.do("sealane topic describe jobs -J"))["partitions"][0]["leader"]
+    cluster.nodes[leader].end()
+    work = "sealane topic consume jobs --group=workers --share --exit --timeout=10s > done"
+    expect_refusal(reader, work, "the queue may have more records")
+    assert sorted((reader.work / "done").read_text().split()) == ["job1", "job2"]
 
 
 @pytest.fixture

@@ -157,6 +157,7 @@ DEFINE_bool(
 );
 DEFINE_string(template, "", "TEXT: print each record in this form, as in '%p %o %k %v\\n'");
 DEFINE_bool(share, false, "the group is a share group; one that does not exist is created");
+DEFINE_bool(from_beginning, false, "no effect, because this is the default");
 DEFINE_bool(dry_run, false, "show what would change, and change nothing");
 DEFINE_string(shift_by, "", "COUNT: move each committed offset by this much, as in 1 or -10");
 DEFINE_string(
@@ -346,6 +347,7 @@ constexpr std::array kNames = {
     "tombstone",
     "template",
     "share",
+    "from_beginning",
     "dry_run",
     "shift_by",
     "input",

@@ -117,6 +117,20 @@ Task<ExitCode> with_cluster_or_pair(CommandContext context, ClusterBody body) {
     );
 }
 
+bool warn_if_pair_ignores_acls(const ClusterSession& session) {
+    const Invocation& invocation = session.context.invocation;
+    if (!invocation.has("pair")) return false;
+    const auto topology = command_topology(session.context);
+    const Pair* const pair = topology ? topology->find_pair(invocation.text("pair")) : nullptr;
+    if (pair == nullptr || pair->acls) return false;
+    note(
+        "warning: the ACLs of pair " + pair->name.value +
+        " have no effect until the topology file gives it `acls: true`; until then, those of its "
+        "primary cluster apply"
+    );
+    return true;
+}
+
 CommandSpec pair_import_command() {
     return {
         .words = "pair import",

@@ -13,6 +13,9 @@ namespace sealane::topology {
     CommandContext context, ClusterBody body
 );
 
+// Returns whether it has warned that the pair of --pair does not enforce its own ACLs.
+bool warn_if_pair_ignores_acls(const ClusterSession& session);
+
 [[nodiscard]] CommandSpec pair_import_command();
 
 }  // namespace sealane::topology

@@ -126,6 +126,12 @@ Result<CommandFlags> as_seek_target(const std::string& value) {
     return CommandFlags{{"offset", is_time ? "@" + value : value}};
 }
 
+// Kafka's script takes a time without a zone as UTC.
+Result<CommandFlags> as_time_of_kafka(const std::string& value) {
+    const bool has_zone = value.find_first_of("Z+-", value.find('T')) != std::string::npos;
+    return CommandFlags{{"offset", has_zone ? value : value + "Z"}};
+}
+
 Result<CommandFlags> as_group_offsets(const std::string& value) {
     return CommandFlags{{"offset", "group:" + value}};
 }
@@ -197,7 +203,6 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"topic consume", "-G", "group"},
     {"topic consume", "--num", "count"},
     {"topic consume", "--max-messages", "count"},
-    {"topic consume", "--from-beginning", ""},
     {"topic consume", "--read-committed", "isolation", as_read_committed},
     {"topic consume", "-r", "registry", as_registry_url},
     {"topic consume", "-s", "decode", as_decoded_parts},
@@ -241,7 +246,7 @@ constexpr auto kFlagSpellings = std::to_array<FlagSpelling>({
     {"group reset", "--to-group", "offset", as_group_offsets},
     {"group reset", "--allow-new-topics", ""},
     {"group reset", "--to-offset", "offset"},
-    {"group reset", "--to-datetime", "offset"},
+    {"group reset", "--to-datetime", "offset", as_time_of_kafka},
     {"group reset", "--to-earliest", "offset", as_earliest_offset},
     {"group reset", "--to-latest", "offset", as_latest_offset},
     {"group reset", "--all-topics", ""},

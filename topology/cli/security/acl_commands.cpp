@@ -149,6 +149,7 @@ Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     note(
         count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) stored in " + session.name
     );
+    warn_if_pair_ignores_acls(session);
     co_return ExitCode::kOk;
 }
 
@@ -176,7 +177,9 @@ Task<Result<ExitCode>> remove_rules_of_principals(ClusterSession& session) {
         if (invocation.has(flag))
             co_return fail(
                 ErrorCode::kBadConfig,
-                std::string("--principal removes all ACLs of a principal, so it takes no --") + flag
+                "--principal removes all ACLs of a principal, so it takes no " +
+                    (flag == std::string_view("prefixed") ? "pattern type"
+                                                          : "--" + std::string(flag))
             );
     const std::vector<std::string> principals = principals_of(invocation, "principal");
     SEALANE_CO_TRY(

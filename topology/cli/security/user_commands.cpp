@@ -73,6 +73,7 @@ Task<Result<ExitCode>> describe_user(ClusterSession& session) {
     SEALANE_CO_TRY(
         const auto all_quotas, co_await client::list_quotas(session.cluster, session.deadline)
     );
+    const bool checks_acls = !warn_if_pair_ignores_acls(session) && has_authorizer;
     AccessListing acls = acl_listing(*entries);
     AccessListing quotas = quota_listing(all_quotas, {{"user", name}});
     if (session.context.invocation.json()) {
@@ -80,7 +81,7 @@ Task<Result<ExitCode>> describe_user(ClusterSession& session) {
             {"cluster", session.name},
             {"user", name},
             {"mechanisms", mechanisms},
-            {"acls_enabled", has_authorizer},
+            {"acls_enabled", checks_acls},
             {"acls", std::move(acls.rows)},
             {"quotas", std::move(quotas.rows)}
         });
@@ -109,7 +110,8 @@ std::string unguessable_password(runtime::World& world) {
     return base64_url(bytes);
 }
 
-Task<Result<ExitCode>> set(ClusterSession& session) {
+// `outcome` completes the sentence that reports the change.
+Task<Result<ExitCode>> store_password(ClusterSession& session, std::string outcome) {
     const Invocation& invocation = session.context.invocation;
     const std::string& user = invocation.arguments.front();
     const bool given = invocation.has("password-file") || invocation.has("password");
@@ -132,7 +134,7 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
     SEALANE_CO_CHECK(
         co_await client::set_scram_password(session.cluster, user, password, session.deadline)
     );
-    note("user " + user + " in " + session.name + " has a new password" + (given ? "" : ":"));
+    note("user " + user + " in " + session.name + " " + outcome + (given ? "" : ":"));
     if (invocation.json()) {
         const auto generated = given ? boost::json::value() : boost::json::value(password);
         print_json(
@@ -142,6 +144,10 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
         print(password + "\n");
     }
     co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> set(ClusterSession& session) {
+    return store_password(session, "has a new password");
 }
 
 Task<Result<ExitCode>> create_user(ClusterSession& session) {
@@ -155,7 +161,7 @@ Task<Result<ExitCode>> create_user(ClusterSession& session) {
             "user " + name +
                 " exists; to give it a new password: " + session.line_of({"user set", {name}})
         );
-    co_return co_await set(session);
+    co_return co_await store_password(session, "is created, and has a new password");
 }
 
 Task<Result<ExitCode>> import_kafka_users(ClusterSession& session) {

@@ -315,7 +315,10 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     }
     if (invocation.json())
         print_json(boost::json::object{
-            {"cluster", session.name}, {"group", group}, {"offsets", reset_offsets_json(now, then)}
+            {"cluster", session.name},
+            {"group", group},
+            {"dry_run", invocation.enabled("dry-run")},
+            {"offsets", reset_offsets_json(now, then)}
         });
     co_return ExitCode::kOk;
 }

@@ -3,9 +3,12 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/client/group_kinds.hpp"
+#include "common/client/group_settings.hpp"
 #include "common/client/share_consumer.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topics/topic_patterns.hpp"
+
+#include <algorithm>
 
 namespace sealane::topology {
 namespace {
@@ -21,7 +24,8 @@ constexpr std::size_t kJobsAtOnce = 100;
 Status check_queue_flags(const Invocation& invocation) {
     if (!invocation.has("group"))
         return fail(ErrorCode::kBadConfig, "--share needs the share group's name in --group");
-    for (const char* const flag : {"offset", "until", "last", "partition", "isolation"})
+    for (const char* const flag :
+         {"offset", "from-beginning", "until", "last", "partition", "isolation"})
         if (invocation.has(flag))
             return fail(
                 ErrorCode::kBadConfig,
@@ -44,6 +48,13 @@ Task<void> note_if_queue_is_new(ClusterSession& session, const std::set<std::str
     if (!starts) co_return;
     std::set<std::string> unread = topics;
     for (const auto& [partition, offset] : *starts) unread.erase(partition.topic);
+    if (unread.empty()) co_return;
+    client::GroupSettingsReader reader(session.cluster);
+    const std::set<std::string> known{group};
+    auto settings = co_await reader.read(
+        known, [&group](const std::string& name) { return name == group; }, session.deadline
+    );
+    if (settings && (*settings)[group].contains("share.auto.offset.reset")) co_return;
     for (const std::string& topic : unread) {
         const SuggestedCommand rewind{
             "group reset", {group}, {{"share"}, {"topic", topic}, {"offset", "beginning"}}
@@ -51,7 +62,7 @@ Task<void> note_if_queue_is_new(ClusterSession& session, const std::set<std::str
         note(
             "share group " + printable(group) + " has no offsets in " + topic +
             ", so it starts where share.auto.offset.reset says, by default at the end. For older "
-            "records, run: " +
+            "records, stop this command and run: " +
             session.line_of(rewind)
         );
     }
@@ -62,19 +73,21 @@ Task<Status> work_through_queue(
 ) {
     runtime::World& world = session.context.world;
     const bool exits_when_idle = session.context.invocation.enabled("exit");
-    Instant last_job = world.now();
-    SEALANE_CO_TRY(Instant assigned_by, command_deadline(session.context));
+    Instant idle_since = world.now();
+    SEALANE_CO_TRY(Instant give_up_at, command_deadline(session.context));
+    // Each acquired job uses up a delivery, so a run that cannot print at all takes only one.
+    std::size_t at_once = 1;
     while (!session.context.interrupted() && !printer.is_done()) {
         SEALANE_CO_TRY(Instant deadline, command_deadline(session.context));
-        const auto most = static_cast<std::int32_t>(std::min(printer.left(), kJobsAtOnce));
-        const bool was_assigned = member.is_assigned();
+        const auto most = static_cast<std::int32_t>(std::min(printer.left(), at_once));
         const Instant asked = world.now();
         SEALANE_CO_TRY(auto records, co_await member.poll(most, kPollForJobs, deadline));
-        if (member.is_assigned()) assigned_by = deadline;
-        if (exits_when_idle && world.now() >= assigned_by)
-            co_return fail(
-                ErrorCode::kDeadlineExceeded, "the share group has assigned no partition in time"
-            );
+        const std::optional<Error> obstacle = member.obstacle();
+        if (!obstacle || !records.empty()) {
+            give_up_at = deadline;
+        } else if (exits_when_idle && world.now() >= give_up_at) {
+            co_return fail(obstacle->in("the queue may have more records"));
+        }
         const std::size_t acquired = records.size();
         SEALANE_CO_CHECK(co_await printer.print_records(records));
         if (output_error() || records.size() < acquired) break;
@@ -85,8 +98,9 @@ Task<Status> work_through_queue(
                 "failed: " +
                 accepted.error().to_string()
             );
-        if (acquired > 0 || !was_assigned) last_job = world.now();
-        if (exits_when_idle && asked - last_job >= kIdleUntilExit) break;
+        at_once = std::min(at_once + acquired, kJobsAtOnce);
+        if (acquired > 0 || obstacle) idle_since = world.now();
+        if (exits_when_idle && asked - idle_since >= kIdleUntilExit) break;
     }
     co_return Status{};
 }

@@ -420,8 +420,9 @@ CommandSpec consume_command() {
             "resumes from its offsets\n"
             "and commits what it prints; --offset then says where it starts if the group "
             "has no offset.\n"
-            "With --share, it joins a share group and accepts what it prints; --exit then stops "
-            "after 3 s without a record.\n"
+            "With --share, it joins a share group and accepts all that it prints, so use --count "
+            "instead of head.\n"
+            "--exit then stops after 3 s without a record.\n"
             "--template knows %t topic, %p partition, %o offset, %k key, %v or %s value, "
             "%K and %V their lengths,\n"
             "%h headers, and %d or %T timestamp. With --output=json, each record is one "
@@ -434,6 +435,7 @@ CommandSpec consume_command() {
         .flags = with_access(
             {"partition",
              "offset",
+             "from-beginning",
              "until",
              "last",
              "group",

@@ -78,7 +78,8 @@ TEST(Spellings, OfRpkAndKcatBecomeTheTablesOwn) {
         {"topic describe topics", "topic describe topics"},
         {"broker ls", "cluster brokers"},
         {"produce t", "topic produce t"},
-        {"consume --topic t --from-beginning --max-messages 1", "topic consume t --count=1"},
+        {"consume --topic t --from-beginning --max-messages 1",
+         "topic consume t --count=1 --from-beginning"},
     };
     for (const auto& [typed, meant] : lines) EXPECT_EQ(translated(typed), "sealane " + meant);
 }
