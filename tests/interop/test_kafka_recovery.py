@@ -115,8 +115,9 @@ class Trial:
     ("stand-in", "stand-in", 1, "fs"),
     pytest.param("stand-in", "sealane", 1, "fssfs", marks=LONG),
     pytest.param("kafka", "kafka", 1, "ssfs", marks=LONG),
-    pytest.param("kafka", "kafka", 3, "sfs" * 5, marks=LONG),
-    pytest.param("kafka", "sealane", 3, "sfs" * 5, marks=LONG),
+    # Three or six JVMs miss their own timeouts beside other tests.
+    pytest.param("kafka", "kafka", 3, "sfs" * 5, marks=[*LONG, pytest.mark.serial]),
+    pytest.param("kafka", "sealane", 3, "sfs" * 5, marks=[*LONG, pytest.mark.serial]),
 ])  # fmt: skip
 def test_switchovers_and_failovers(workspace, seed, east, west, size, moves):
     trial = Trial(workspace, seed, (east, west), size=size)
