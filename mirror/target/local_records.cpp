@@ -21,19 +21,22 @@ constexpr std::int64_t kSampledOffsets = 1000;
 constexpr std::size_t kSampledBytes = 4U << 20U;
 constexpr std::int32_t kSampleFetchBytes = 256 << 10;
 
+struct LinkProducers {
+    std::set<ProducerId> ids;
+    std::optional<Error> refusal;  // the positions of some link may not be read
+};
+
 // Links write into Apache Kafka in transactions, or with the producer IDs that their positions
 // name.
-Task<Result<std::set<ProducerId>>> read_link_producers(
-    client::ClusterClient& cluster, Instant deadline
-) {
+Task<Result<LinkProducers>> read_link_producers(client::ClusterClient& cluster, Instant deadline) {
     SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
     const std::vector<std::string> names = cluster.metadata().topic_names();
-    std::set<ProducerId> producers;
+    LinkProducers producers;
     const auto note = [&producers](const kafka::Record& record) -> Status {
         kafka::LinkPositions one;
         SEALANE_CHECK(one.apply(record));
         for (const auto& [origin, position] : one.positions)
-            producers.insert({position.written.producer, position.intent.producer});
+            producers.ids.insert({position.written.producer, position.intent.producer});
         return {};
     };
     for (const std::string& name : names) {
@@ -43,8 +46,9 @@ Task<Result<std::set<ProducerId>>> read_link_producers(
             co_await client::read_on(cluster, {name, PartitionId(0)}, next, note, deadline);
         if (!read && read.error().code() != ErrorCode::kTopicAuthorizationFailed)
             co_return fail(read.error());
+        if (!read) producers.refusal = read.error();
     }
-    producers.erase(kNoProducerId);
+    producers.ids.erase(kNoProducerId);
     co_return producers;
 }
 
@@ -92,7 +96,7 @@ Task<Result<bool>> find_local_record(
     LinkRecords links,
     Instant deadline
 ) {
-    std::set<ProducerId> link_producers;
+    LinkProducers link_producers;
     if (links == LinkRecords::kInTransactions && !samples.empty()) {
         SEALANE_CO_TRY(link_producers, co_await read_link_producers(cluster, deadline));
     }
@@ -106,8 +110,10 @@ Task<Result<bool>> find_local_record(
         if (fetched->error) co_return fail(*fetched->error);
         const TopicPartition& partition = fetched->partition;
         const OffsetSpan sample = samples.at(partition);
-        std::vector<Offset> offsets = unexplained_batches(*fetched, links, link_producers, sample);
+        std::vector<Offset> offsets =
+            unexplained_batches(*fetched, links, link_producers.ids, sample);
         if (!offsets.empty()) {
+            if (link_producers.refusal) co_return fail(*link_producers.refusal);
             if (links != LinkRecords::kInRuns) co_return true;
             SEALANE_CO_TRY(
                 const bool mapped,

@@ -13,7 +13,14 @@ enum class LinkRecords {
     kNone,            // no link has written to the topic
 };
 
+enum class LocalProducers : std::uint8_t {
+    kNone,
+    kFound,
+    kUnknown,  // the mirror lacks an ACL, so the topic may have any producer
+};
+
 // Looks at the last 1,000 offsets of each partition, and reads at most about 4 MiB of each.
+// kTopicAuthorizationFailed: an ACL hides the records, or the positions that might explain them.
 [[nodiscard]] runtime::Task<Result<bool>> has_local_records(
     client::ClusterClient& cluster, client::TopicInfo topic, LinkRecords links, Instant deadline
 );

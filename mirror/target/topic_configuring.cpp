@@ -265,18 +265,22 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     changes = std::move(applied);
     if (!withheld.empty())
         warning = withheld_text(withheld, there, target_of(topic.name), half.cluster);
-    bool spared = false;
+    LocalProducers spared = LocalProducers::kNone;
     if (!changes.empty()) {
-        SEALANE_CO_TRY(spared, co_await spares_local_producers(topic.name));
+        SEALANE_CO_TRY(spared, co_await producers_to_spare(topic.name));
     }
-    if (spared) {
+    if (spared != LocalProducers::kNone) {
         std::erase_if(changes, [](const SettingChange& one) { return one.name == kTimesAhead; });
         if (!changes.empty())
             warning =
                 "the link does not change " + setting_names(changes) + " of " +
                 target_of(topic.name) +
-                ", which has local producers; override or exclude these settings, or set "
-                "alter_shared_topics on the link (alter.shared.topics in a mirror's own file)";
+                (spared == LocalProducers::kFound
+                     ? ", which has local producers; override or exclude these settings, or set "
+                       "alter_shared_topics on the link (alter.shared.topics in a mirror's own "
+                       "file)"
+                     : ", which may have local producers; so that the mirror can tell, grant it "
+                       "Read on this topic and on __sealane_link.* at the target");
         changes.clear();
     }
     std::ranges::move(to_override(policy, there), std::back_inserter(changes));
@@ -292,7 +296,7 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     for (const auto& [name, value] : changes)
         if (name == "retention.bytes" && policy.follows(name))
             note.written_size = value.value_or("");
-    if (!spared) note_applied(topic, there, {changes, withheld}, refused);
+    if (spared == LocalProducers::kNone) note_applied(topic, there, {changes, withheld}, refused);
     const TargetSettings after = with_changes(there, changes);
     if (co_await may_stay_uncompacted(topic, after, withheld)) asked.erase("cleanup.policy");
     const std::vector<SettingChange> lacking = to_retain(asked, after);

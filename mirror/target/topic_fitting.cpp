@@ -348,8 +348,16 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
         return std::min(count, topic.partition_count);
     };
     if (count < std::min(most, needed)) {
-        SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
-        if (spared) {
+        SEALANE_CO_TRY(const LocalProducers spared, co_await producers_to_spare(topic.name));
+        if (spared == LocalProducers::kUnknown) {
+            co_return keep_count(
+                unreplicated_partitions_text(topic, existing.name, count) +
+                "the mirror cannot tell whether more would move the keys of local producers; "
+                "grant it Read on this topic and on __sealane_link.* at the target, or add the "
+                "partitions yourself"
+            );
+        }
+        if (spared == LocalProducers::kFound) {
             co_return keep_count(
                 unreplicated_partitions_text(topic, existing.name, count) +
                 "more would move the keys of its local producers; add the "
@@ -396,11 +404,11 @@ LinkRecords TopicKeeper::link_records_in(const std::string& target) const {
 
 // MirrorMaker's records look like those of a local producer, and MirrorMaker altered its topics
 // too.
-Task<Result<bool>> TopicKeeper::spares_local_producers(std::string source) {
+Task<Result<LocalProducers>> TopicKeeper::producers_to_spare(std::string source) {
     const HalfConfig& half = board_.context.half;
     if (half.kind == LinkKind::kReplica || half.topic_policy.alter_shared || half.begin.mirrormaker)
-        co_return false;
-    if (board_.topics[source].has_local_producers) co_return true;
+        co_return LocalProducers::kNone;
+    if (board_.topics[source].has_local_producers) co_return LocalProducers::kFound;
     client::ClusterClient& cluster = board_.context.cluster;
     const Instant deadline = board_.world().now() + kPatience;
     const std::string target = target_of(source);
@@ -414,10 +422,11 @@ Task<Result<bool>> TopicKeeper::spares_local_producers(std::string source) {
     if (found && *found && links == LinkRecords::kNone &&
         (is_writing || link_records_in(target) != links))
         co_return fail(ErrorCode::kBusy, "the link is writing its first records to " + target);
-    // A topic that the mirror may not read may have any producer.
-    if (!found && found.error().code() == ErrorCode::kTopicAuthorizationFailed) co_return true;
-    if (found) board_.topics[source].has_local_producers = *found;
-    co_return found;
+    if (!found && found.error().code() == ErrorCode::kTopicAuthorizationFailed)
+        co_return LocalProducers::kUnknown;
+    SEALANE_CO_CHECK(found);
+    board_.topics[source].has_local_producers = *found;
+    co_return *found ? LocalProducers::kFound : LocalProducers::kNone;
 }
 
 // By target. Settings that the target does not take must not keep the others from being set, nor

@@ -179,7 +179,7 @@ class TopicKeeper {
         const Topics::Topic& topic, client::TopicInfo existing
     );
     // Whether the link must leave the target topic as it is, for the sake of local producers.
-    [[nodiscard]] runtime::Task<Result<bool>> spares_local_producers(std::string source);
+    [[nodiscard]] runtime::Task<Result<LocalProducers>> producers_to_spare(std::string source);
     [[nodiscard]] LinkRecords link_records_in(const std::string& target) const;
     // Stores the text in a field of the topic's status, and logs it when it is new.
     void warn(const std::string& source, std::string CarriedTopic::* field, std::string text);

@@ -238,7 +238,7 @@ def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
     for acl in documented_acls():
         # The link needs these two only when it begins.
         if "__sealane_link" not in acl[1] or acl[2] not in ("--operation=create", "--operation=alter"):
-            sites.lose_and_regain(acl)
+            assert not re.search("its local producers|has local producers", sites.lose_and_regain(acl))
 
 
 @pytest.mark.long
