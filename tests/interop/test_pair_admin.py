@@ -111,7 +111,8 @@ def test_admin_clients_follow_the_primary(commands, sandboxed, stage, reader):
     for one in [one for one in usual if one.library in FOLLOW_A_LOST_CONTROLLER] + advised:
         one.administer("failover", "tokyo", in_a_failover)
 
-    # The others follow when their old controller responds again.
+    # The others follow when their old controller responds again. kafka-python does not if it has refreshed its metadata meanwhile.
+    usual = [one for one in usual if one.library != "kafka-python"] + [Administrator(stage, sites, "kafka-python", commands["kafka-python"])]
     sites.start("korea")
     sites.must("pair", "rejoin", PAIR, "--yes")
     wait_in_sync()
