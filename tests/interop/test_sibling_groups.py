@@ -2,6 +2,7 @@
 import contextlib
 import datetime
 import json
+import re
 import secrets
 import shutil
 
@@ -299,6 +300,8 @@ def test_a_record_that_another_path_delivered_does_not_count_as_trimmed(workspac
     regions.write("seoul", "global", *REGIONS)
     regions.must("link", "resume", "japan->global")
     regions.must("link", "verify", "japan->global")
+    # A link that delivers only duplicates stores its position every few seconds, and the status judges only what is below it.
+    wait_for("the link has no lag", lambda: re.search(r"^japan->global +aggregate +\w+ +running +\d+ +0 ", regions.status(), re.M), 60)
     assert "has deleted" not in regions.status()
     regions.must("topic", "trim", "trips", "--offset=end", "--cluster=global", "--yes")
     assert "global has deleted unexpired records that japan has" in regions.status()
