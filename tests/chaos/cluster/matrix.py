@@ -124,7 +124,8 @@ class Case:
         """Whether a replica can detect the damage without a leader (ops/docs/design/durability.md, "Crash recovery")."""
         path = self.victim.disk.data / ("recovery-point-offset-checkpoint" if self.kind.needs_digest else "durable-offset-checkpoint")
         wanted = f"{self.topic} 0 {self.ledger.end}"
-        return path.exists() and wanted in path.read_text().splitlines()
+        # With many partitions, the latest changes are in a second file.
+        return any(one.exists() and wanted in one.read_text().splitlines() for one in (path, path.with_suffix(".raised")))
 
     def forget_memory(self):
         """Records that were just written are served from memory; after a restart they come from the
