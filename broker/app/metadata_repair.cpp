@@ -69,7 +69,13 @@ Task<Result<std::optional<Loss>>> find_loss(
             loss.end = diverged.value_or(quorum::LogEnd{loss.election->epoch, log->end_offset()});
         co_return loss;
     }
-    if (!election) co_return Loss{election.error(), Loss::Extent::kVote};
+    if (!election) {
+        // If a readable state is older than the log, either may be wrong: no checksum covers a
+        // batch's epoch. One from a later generation would keep all voters from being elected.
+        const bool is_readable =
+            (co_await quorum::read_election_state(files, path, LeaderEpoch(0))).has_value();
+        co_return Loss{election.error(), is_readable ? Loss::Extent::kLog : Loss::Extent::kVote};
+    }
     const bool has_partitions = directory.logs().size() > (log == nullptr ? 0U : 1U);
     if (stored.end.offset > Offset(0) || !has_partitions || is_repairing) co_return std::nullopt;
     co_return Loss{Error(ErrorCode::kCorrupt, path + " is empty or gone, but there are partitions")

@@ -289,6 +289,16 @@ def flip_last_byte(directory, pattern):
     path.write_bytes(data[:-1] + bytes([data[-1] ^ 1]))
 
 
+def append_with_damaged_epoch(directory, pattern):
+    """No checksum covers a batch's epoch, and no digest the last batch. This epoch is one of a later forced recovery."""
+    path = max(path for path in directory.glob(pattern) if path.stat().st_size)
+    data = last = path.read_bytes()
+    while len(last) > (size := 12 + int.from_bytes(last[8:12])):
+        last = last[size:]
+    next_offset = int.from_bytes(last[:8]) + int.from_bytes(last[23:27]) + 1
+    path.write_bytes(data + next_offset.to_bytes(8) + last[8:12] + bytes([last[12] ^ 4]) + last[13:])
+
+
 def delete(directory, pattern):
     for path in directory.glob(pattern):
         path.unlink()
@@ -298,7 +308,8 @@ def delete(directory, pattern):
 @pytest.mark.parametrize(("kind", "settings", "accidents"), [
     (SelfManagedCluster, SNAPSHOTS, [(flip_last_byte, "*.checkpoint"), (delete, "*.checkpoint"), (delete, "*")]),
     (Cluster, "", [(flip_last_byte, "*.log"), (delete, "*.log"), (flip_last_byte, "quorum-state"), (delete, "partition.metadata")]),
-], ids=["snapshot", "log"])  # fmt: skip
+    (Cluster, "", [(append_with_damaged_epoch, "*.log")]),
+], ids=["snapshot", "log", "epoch"])  # fmt: skip
 def test_damaged_metadata_is_fetched_from_the_other_voters(start_cluster, kind, settings, accidents):
     cluster = start_cluster(kind, settings=settings)
     cluster.create_topic("filler", 12)
