@@ -49,8 +49,10 @@ def stored_values(address, topic):
 
 
 def is_full(broker):
+    """Until the broker refuses all writes, a small record can still fit into the last page of another partition."""
     with broker.wire(timeout=60) as connection:
-        return connection.produce("probe", 0, wire.batch([b"probe"]))[0] == KAFKA_STORAGE_ERROR
+        is_refused = connection.produce("probe", 0, wire.batch([b"probe"]))[0] == KAFKA_STORAGE_ERROR
+    return is_refused and broker.metric("sealane_disk_writable") == 0
 
 
 @pytest.mark.parametrize("recoveries", [5, pytest.param(200, marks=pytest.mark.long)])
