@@ -148,6 +148,20 @@ Task<std::map<std::string, std::string>> read_topic_defaults(
     co_return defaults;
 }
 
+std::string spared_text(
+    const std::vector<SettingChange>& changes, const std::string& target, LocalProducers spared
+) {
+    const std::string start =
+        "the link does not change " + setting_names(changes) + " of " + target;
+    if (spared == LocalProducers::kUnknown)
+        return start +
+               ", which may have local producers; so that the mirror can tell, grant it Read on "
+               "this topic and on __sealane_link.* at the target";
+    return start +
+           ", which has local producers; override or exclude these settings, or set "
+           "alter_shared_topics on the link (alter.shared.topics in a mirror's own file)";
+}
+
 }  // namespace
 
 // Even a link without `sync` gives a topic that it creates the source's settings.
@@ -271,16 +285,7 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     }
     if (spared != LocalProducers::kNone) {
         std::erase_if(changes, [](const SettingChange& one) { return one.name == kTimesAhead; });
-        if (!changes.empty())
-            warning =
-                "the link does not change " + setting_names(changes) + " of " +
-                target_of(topic.name) +
-                (spared == LocalProducers::kFound
-                     ? ", which has local producers; override or exclude these settings, or set "
-                       "alter_shared_topics on the link (alter.shared.topics in a mirror's own "
-                       "file)"
-                     : ", which may have local producers; so that the mirror can tell, grant it "
-                       "Read on this topic and on __sealane_link.* at the target");
+        if (!changes.empty()) warning = spared_text(changes, target_of(topic.name), spared);
         changes.clear();
     }
     std::ranges::move(to_override(policy, there), std::back_inserter(changes));

@@ -112,7 +112,7 @@ def test_admin_clients_follow_the_primary(commands, sandboxed, stage, reader):
         one.administer("failover", "tokyo", in_a_failover)
 
     # The others follow when their old controller responds again. kafka-python does not if it has refreshed its metadata meanwhile.
-    usual = [one for one in usual if one.library != "kafka-python"] + [Administrator(stage, sites, "kafka-python", commands["kafka-python"])]
+    usual = [Administrator(stage, sites, one.library, commands[one.library]) if one.library == "kafka-python" else one for one in usual]
     sites.start("korea")
     sites.must("pair", "rejoin", PAIR, "--yes")
     wait_in_sync()
