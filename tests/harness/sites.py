@@ -169,8 +169,10 @@ class Sites:
 
     def salvaged(self, old_primary, topic):
         """Returns the values of a topic that failovers left at this site."""
-        link = f"{old_primary}->{other(old_primary)}"
-        self.reader.do(f"sealane salvage read '{link}' --topic={topic} > salvage.json")
+        return self.salvage_of(f"{old_primary}->{other(old_primary)}", topic)
+
+    def salvage_of(self, link_or_pair, topic):
+        self.reader.do(f"sealane salvage read '{link_or_pair}' --topic={topic} > salvage.json")
         return {json.loads(line)["value"] for line in (self.reader.work / "salvage.json").read_text().splitlines()}
 
     def send(self, nodes, number):

@@ -64,10 +64,12 @@ class Trial:
         self.checks.equal(f"{len(self.running) - len(stuck)} of {len(self.running)} applications continue after {what}", unexcused, {})
         return {one: Seen(*one.longest_pause(began), one.errors[errors[one]:]) for one in self.running}
 
-    def check_records(self, salvaged=frozenset()):
-        """Every acknowledged record is stored once, or else is among the `salvaged` ones."""
+    def check_records(self, salvaged=frozenset(), in_doubt=()):
+        """Every acknowledged record is stored once, or else is among the `salvaged` ones.
+
+        `salvage produce` has written the records `in_doubt`, which their writers may have repeated or given up."""
         acknowledged, aborted = self._written()
-        self._count(self.sites.values(applications.TOPIC), acknowledged, aborted, salvaged)
+        self._count(self.sites.values(applications.TOPIC), acknowledged, aborted, salvaged, in_doubt)
 
     def check_copy(self, name, read):
         """The same for a copy, whose committed values `read` returns. It waits until the copy has caught up."""
@@ -81,11 +83,12 @@ class Trial:
         acknowledged = set().union(*(one.acknowledged.copy() for one in writers))
         return acknowledged, set().union(*(one.failed.copy() for one in writers if one.role == "transactions"))
 
-    def _count(self, values, acknowledged, aborted, salvaged):
+    def _count(self, values, acknowledged, aborted, salvaged, in_doubt=()):
         stored = collections.Counter(values)
         missing = acknowledged - stored.keys()
         self.checks.equal(f"of {len(acknowledged)} acknowledged records {len(missing)} are missing, and the salvage has {len(salvaged)}",
                           sorted(missing - salvaged), [])  # fmt: skip
+        stored -= collections.Counter(in_doubt)
         duplicated = [value for value, count in stored.items() if count > 1 and not any(name in value for name in MAY_DUPLICATE)]
         self.checks.equal("no idempotent producer's record is stored twice", duplicated, [])
         self.checks.equal(f"none of {len(aborted)} aborted records is visible", sorted(aborted & stored.keys()), [])
