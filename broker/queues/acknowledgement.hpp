@@ -9,14 +9,7 @@
 
 namespace sealane::broker::queues {
 
-// The numbers are those of the protocol.
-enum class AcknowledgeType : std::int8_t {
-    kGap = 0,
-    kAccept = 1,
-    kRelease = 2,
-    kReject = 3,
-    kRenew = 4
-};
+using kafka::AcknowledgeType;
 
 struct Acknowledgement {
     Offset first;

@@ -14,14 +14,14 @@
 namespace sealane::broker::queues {
 namespace {
 
+using kafka::kBatchOptimizedMode;
+using kafka::kRecordLimitMode;
 using kafka::ShareFetchResponse;
 using runtime::Task;
 
 constexpr std::int32_t kMostShareWaitMs = 300'000;
 // Longer than the election of a coordinator, and shorter than the request timeout of clients.
 constexpr Duration kAcknowledgeTimeout = 15s;
-constexpr std::int8_t kBatchOptimizedMode = 0;
-constexpr std::int8_t kRecordLimitMode = 1;
 
 }  // namespace
 

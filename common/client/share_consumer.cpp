@@ -2,21 +2,19 @@
 
 #include "common/base/assert.hpp"
 #include "common/client/group_request.hpp"
+#include "common/kafka/messages/member_epochs.hpp"
 #include "common/kafka/messages/share_groups.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::client {
 namespace {
 
+using kafka::AcknowledgeType;
 using runtime::Task;
 
-constexpr std::int32_t kEpochOfLeaving = -1;
-constexpr std::int8_t kAcknowledgeGap = 0;
-constexpr std::int8_t kAcknowledgeAccept = 1;
-// Otherwise a broker acquires whole batches, and each surplus record uses up a delivery.
-constexpr std::int8_t kAcquireUpToRecordLimit = 1;
 constexpr std::int32_t kShareFetchBytes = 8 << 20;
 // A new member gets its partitions with a later heartbeat.
 constexpr Duration kHeartbeatUntilAssigned = 200ms;
@@ -39,8 +37,9 @@ Result<std::vector<kafka::AcknowledgementBatch>> take_acquired(
     for (const kafka::RecordBatch& batch : fetched.batches) SEALANE_CHECK(batch->check_crc());
     SEALANE_TRY(auto records, records_of(fetched, Isolation::kReadUncommitted));
     std::vector<kafka::AcknowledgementBatch> acceptance;
-    const auto acknowledge = [&acceptance](Offset first, Offset last, std::int8_t type) {
+    const auto acknowledge = [&acceptance](Offset first, Offset last, AcknowledgeType as) {
         if (first > last) return;
+        const std::int8_t type = std::to_underlying(as);
         if (!acceptance.empty() && acceptance.back().last_offset + 1 == first &&
             acceptance.back().acknowledge_types.front() == type) {
             acceptance.back().last_offset = last;
@@ -54,12 +53,12 @@ Result<std::vector<kafka::AcknowledgementBatch>> take_acquired(
         for (; next != records.end() && next->record.offset <= range.last_offset; ++next) {
             const Offset at = next->record.offset;
             if (at < from) continue;
-            acknowledge(from, at + -1, kAcknowledgeGap);
-            acknowledge(at, at, kAcknowledgeAccept);
+            acknowledge(from, at + -1, AcknowledgeType::kGap);
+            acknowledge(at, at, AcknowledgeType::kAccept);
             from = at + 1;
             into.push_back(std::move(*next));
         }
-        acknowledge(from, range.last_offset, kAcknowledgeGap);
+        acknowledge(from, range.last_offset, AcknowledgeType::kGap);
     }
     return acceptance;
 }
@@ -135,7 +134,7 @@ Task<Status> ShareConsumer::heartbeat(Instant deadline) {
         member_epoch_ > 0 && (response.error_code == ErrorCode::kUnknownMemberId ||
                               response.error_code == ErrorCode::kFencedMemberEpoch);
     if (must_rejoin) {
-        member_epoch_ = 0;
+        member_epoch_ = kafka::kJoiningEpoch;
         assigned_.clear();
         co_return Status{};
     }
@@ -193,7 +192,8 @@ kafka::ShareFetchRequest ShareConsumer::next_fetch(BrokerId leader, Partitions w
     request.share_session_epoch = session.epoch++;
     request.min_bytes = 1;
     request.max_bytes = kShareFetchBytes;
-    request.share_acquire_mode = kAcquireUpToRecordLimit;
+    // Otherwise each surplus record of a batch would use up a delivery.
+    request.share_acquire_mode = kafka::kRecordLimitMode;
     for (const auto& [id, partitions] : wanted) {
         auto& topic = request.topics.emplace_back(id);
         for (const PartitionId partition : partitions) {
@@ -266,7 +266,7 @@ void ShareConsumer::close_session(BrokerId leader) {
 Task<void> ShareConsumer::stop(Instant deadline) {
     while (!sessions_.empty()) close_session(sessions_.begin()->first);
     if (member_epoch_ <= 0) co_return;
-    member_epoch_ = kEpochOfLeaving;
+    member_epoch_ = kafka::kLeavingEpoch;
     (void)co_await heartbeat(deadline);  // otherwise the session timeout removes the member
 }
 

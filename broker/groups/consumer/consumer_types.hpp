@@ -6,6 +6,7 @@
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "common/kafka/messages/member_epochs.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -36,10 +37,9 @@ using PartitionSet = std::set<TopicIdPartition>;
 // Partitions with the member epoch in which their holder got them.
 using HeldPartitions = std::map<TopicIdPartition, std::int32_t>;
 
-// Member epochs with a meaning of their own.
-inline constexpr std::int32_t kJoiningEpoch = 0;
-inline constexpr std::int32_t kLeavingEpoch = -1;
-inline constexpr std::int32_t kStaticLeavingEpoch = -2;  // the instance comes back
+using kafka::kJoiningEpoch;
+using kafka::kLeavingEpoch;
+using kafka::kStaticLeavingEpoch;
 
 // The topics at one moment, as the principal that asks sees them. Immutable.
 class TopicCatalog {

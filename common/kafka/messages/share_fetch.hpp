@@ -14,6 +14,19 @@
 
 namespace sealane::kafka {
 
+// The numbers are those of the protocol.
+enum class AcknowledgeType : std::int8_t {
+    kGap = 0,
+    kAccept = 1,
+    kRelease = 2,
+    kReject = 3,
+    kRenew = 4
+};
+
+// The values of ShareAcquireMode.
+inline constexpr std::int8_t kBatchOptimizedMode = 0;  // acquires whole batches
+inline constexpr std::int8_t kRecordLimitMode = 1;     // acquires at most MaxRecords
+
 struct AcknowledgementBatch {
     Offset first_offset{};
     Offset last_offset{};
