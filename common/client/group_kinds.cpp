@@ -12,14 +12,17 @@ namespace sealane::client {
 namespace {
 
 using runtime::Task;
+using DescribedStarts =
+    kafka::DescribeShareGroupOffsetsResponse::DescribeShareGroupOffsetsResponseGroup;
 
 constexpr kafka::ApiKey kStreamsGroupHeartbeatApi{88};
 // A start offset has no room for a link's mark. With this metadata, links treat it like a commit
 // that has an application's metadata.
 constexpr const char* kStartOffsetMetadata = "start offset";
 
-Task<Result<GroupOffsets>> fetch_start_offsets(
-    ClusterClient& cluster, std::string group, UnsetStart unset, Instant deadline
+// A group that does not exist has no topics.
+Task<Result<DescribedStarts>> describe_start_offsets(
+    ClusterClient& cluster, std::string group, Instant deadline
 ) {
     kafka::DescribeShareGroupOffsetsRequest request;
     request.groups.push_back({group, std::nullopt});
@@ -35,10 +38,19 @@ Task<Result<GroupOffsets>> fetch_start_offsets(
         )
     );
     const ErrorCode code = judge(response);
-    if (code == ErrorCode::kGroupIdNotFound) co_return GroupOffsets{};
+    if (code == ErrorCode::kGroupIdNotFound) co_return DescribedStarts{};
     if (code != ErrorCode::kNone) co_return fail(code, "start offsets of share group " + group);
+    co_return response.groups.front();
+}
+
+Task<Result<GroupOffsets>> fetch_start_offsets(
+    ClusterClient& cluster, std::string group, UnsetStart unset, Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto described, co_await describe_start_offsets(cluster, std::move(group), deadline)
+    );
     GroupOffsets offsets;
-    for (const auto& topic : response.groups.front().topics)
+    for (const auto& topic : described.topics)
         for (const auto& one : topic.partitions)
             if (one.start_offset >= Offset(0) || unset == UnsetStart::kZero)
                 offsets[{topic.topic_name, one.partition_index}] = {
@@ -180,6 +192,27 @@ Task<Result<GroupOffsets>> fetch_offsets_of(
     if (kind == GroupKind::kShare)
         return fetch_start_offsets(cluster, std::move(group), UnsetStart::kOmit, deadline);
     return fetch_committed(cluster, std::move(group), std::nullopt, deadline);
+}
+
+Task<Result<std::int64_t>> count_unfinished_records(
+    ClusterClient& cluster, std::string group, std::set<std::string> topics, Instant deadline
+) {
+    SEALANE_CO_TRY(const auto described, co_await describe_start_offsets(cluster, group, deadline));
+    std::int64_t count = 0;
+    for (const auto& topic : described.topics) {
+        if (!topics.contains(topic.topic_name)) continue;
+        for (const auto& one : topic.partitions) {
+            if (one.start_offset < Offset(0)) continue;
+            const TopicPartition partition{topic.topic_name, one.partition_index};
+            if (one.lag < 0)
+                co_return fail(
+                    ErrorCode::kOffsetNotAvailable,
+                    "the lag of share group " + group + " in " + partition.to_string()
+                );
+            count += one.lag;
+        }
+    }
+    co_return count;
 }
 
 Task<Status> set_group_offsets(

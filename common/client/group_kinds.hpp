@@ -63,6 +63,12 @@ enum class UnsetStart : std::uint8_t { kOmit, kZero };
     ClusterClient& cluster, std::string group, GroupKind kind, Instant deadline
 );
 
+// The lag of a share group, which includes the records that members hold. It leaves out partitions
+// without a start offset, and fails if the coordinator does not know the lag of another one.
+[[nodiscard]] runtime::Task<Result<std::int64_t>> count_unfinished_records(
+    ClusterClient& cluster, std::string group, std::set<std::string> topics, Instant deadline
+);
+
 // Creates an absent group. The cluster refuses a group that has members.
 [[nodiscard]] runtime::Task<Status> set_group_offsets(
     ClusterClient& cluster,

@@ -311,7 +311,7 @@ def test_a_queue_is_read_job_by_job(reader, cluster):
     first, rest = ([int(job) for job in (reader.work / name).read_text().split()] for name in ("first", "rest"))
     assert len(first) == 7
     assert sorted(first + rest) == [100 * partition + job for partition in range(3) for job in range(1, 51)]
-    assert reader.do(f"{work} --exit | wc -l").strip() == "0"
+    assert reader.do(f"{work} --exit 2>&1 | wc -l").strip() == "0"
     expect_refusal(reader, "sealane topic consume jobs --group=workers", "add --share")
     expect_refusal(reader, f"{work} --from-beginning", "cannot be combined with --from-beginning")
     reader.expect("sealane topic consume jobs --group=new --share --exit", "share group new has no offsets in jobs, ...")
@@ -327,6 +327,20 @@ def test_an_unavailable_partition_neither_stops_a_queue_nor_looks_empty(reader, 
     work = "sealane topic consume jobs --group=workers --share --exit --timeout=10s > done"
     expect_refusal(reader, work, "the queue may have more records")
     assert sorted((reader.work / "done").read_text().split()) == ["job1", "job2"]
+
+
+def test_a_job_that_is_held_or_not_accepted_does_not_look_finished(reader, cluster):
+    """The job is larger than a pipe, so the first member holds it until its output is read."""
+    reader.do(f"export SEALANE_BOOTSTRAP={cluster.bootstrap} && sealane topic create jobs --partitions=1 --replication-factor=1")
+    reader.do("seq -s, 100000 | sealane topic produce jobs")
+    reader.do("sealane group reset workers --share --topic=jobs --offset=beginning --yes")
+    leader = json.loads(reader.do("sealane topic describe jobs -J"))["partitions"][0]["leader"]
+    work = "sealane topic consume jobs --group=workers --share"
+    reader.do(f"mkfifo job ended; ({work} --count=1 --timeout=5s > job 2> errors; echo $? > ended) & exec 7< job; head -c1 <&7")
+    expect_refusal(reader, f"{work} --exit --timeout=2s", "other members have not finished 1 records")
+    cluster.nodes[leader].end()
+    assert reader.do("cat <&7 > /dev/null; cat ended").split()[0] == "1"
+    assert "1 printed records may be delivered again" in (reader.work / "errors").read_text()
 
 
 @pytest.fixture

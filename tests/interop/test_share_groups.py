@@ -157,6 +157,20 @@ class Queue:
 
 
 @pytest.mark.long
+def test_the_command_line_empties_a_queue_of_apache_kafka(workspace):
+    set_up_broker("4.4")
+    estate, queue = KafkaSites(workspace, ("kafka", "sealane")), Queue()
+    kafka = estate.sites["east"]
+    estate.at("east", "topic", "create", JOBS, "--partitions=2")
+    configure(kafka.plain, WORKERS, "share.auto.offset.reset", "earliest")
+    queue.add(kafka, 300)
+    work = "east", "topic", "consume", JOBS, f"--group={WORKERS}", "--share"
+    first, rest = (estate.at(*work, end).split() for end in ("--count=7", "--exit"))
+    assert len(first) == 7
+    assert sorted(first + rest) == sorted(queue.jobs)
+
+
+@pytest.mark.long
 @pytest.mark.timeout(1800)
 def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     set_up_broker("4.4")

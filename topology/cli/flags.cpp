@@ -200,7 +200,7 @@ DEFINE_string(
 );
 DEFINE_bool(overwrite, false, "write old values over newer ones of the same key");
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
-DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
+DEFINE_bool(exit, false, "stop at the end of the topic, or when a share group has no lag");
 DEFINE_string(file, "", "FILE: read this file, with one record per line or a saved status");
 DEFINE_string(
     partitioner, "murmur2", "murmur2|crc32|fnv1a: place keys as Java, librdkafka or Sarama does"

@@ -9,6 +9,7 @@
 #include "topology/cli/topics/topic_patterns.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::topology {
 namespace {
@@ -16,7 +17,7 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kPollForJobs = 200ms;
-// A queue has no end that one member could reach, because other members may release their records.
+// Gives a new member time to get its partitions, and the brokers time to store their start offsets.
 constexpr Duration kIdleUntilExit = 3s;
 constexpr Duration kWaitToLeaveQueue = 3s;
 constexpr std::size_t kJobsAtOnce = 100;
@@ -61,48 +62,94 @@ Task<void> note_if_queue_is_new(ClusterSession& session, const std::set<std::str
         };
         note(
             "share group " + printable(group) + " has no offsets in " + topic +
-            ", so it starts where share.auto.offset.reset says, by default at the end. For older "
-            "records, stop this command and run: " +
+            ", so it starts where share.auto.offset.reset says, by default at the end. To get all "
+            "records, also those that the group has finished by then, stop it and run: " +
             session.line_of(rewind)
         );
     }
 }
 
+// Decides when --exit ends the command. An idle member has not shown that the queue is empty: other
+// members, also dead ones, may hold records or have their partitions.
+class QueueEnd {
+ public:
+    QueueEnd(ClusterSession& session, std::set<std::string> topics)
+        : session_(session),
+          topics_(std::move(topics)),
+          idle_since_(now()),
+          give_up_at_(session.deadline) {}
+
+    // Takes the outcome of a poll that began at `asked`. Fails after --timeout without progress.
+    Task<Result<bool>> is_reached(
+        Instant asked, std::size_t acquired, std::optional<Error> obstacle
+    ) {
+        SEALANE_CO_TRY(const Instant deadline, command_deadline(session_.context));
+        if (acquired > 0) give_up_at_ = deadline;
+        if (acquired == 0 && !obstacle) {
+            if (asked - idle_since_ < kIdleUntilExit) co_return false;
+            const auto left = co_await client::count_unfinished_records(
+                session_.cluster, session_.context.invocation.text("group"), topics_, deadline
+            );
+            if (left == 0) co_return true;
+            if (left && std::exchange(unfinished_, *left) != *left) give_up_at_ = deadline;
+            obstacle =
+                left ? Error(
+                           ErrorCode::kBusy,
+                           concat(
+                               "other members have not finished ",
+                               *left,
+                               " records; the group removes a dead member after its session timeout"
+                           )
+                       )
+                     : left.error();
+        }
+        idle_since_ = now();
+        if (obstacle && now() >= give_up_at_)
+            co_return fail(obstacle->in("the queue may have more records"));
+        co_return false;
+    }
+
+ private:
+    [[nodiscard]] Instant now() const { return session_.context.world.now(); }
+
+    ClusterSession& session_;
+    std::set<std::string> topics_;
+    Instant idle_since_;
+    Instant give_up_at_;
+    std::int64_t unfinished_ = 0;
+};
+
 Task<Status> work_through_queue(
-    ClusterSession& session, client::ShareConsumer& member, RecordPrinter& printer
+    ClusterSession& session, client::ShareConsumer& member, RecordPrinter& printer, QueueEnd end
 ) {
-    runtime::World& world = session.context.world;
-    const bool exits_when_idle = session.context.invocation.enabled("exit");
-    Instant idle_since = world.now();
-    SEALANE_CO_TRY(Instant give_up_at, command_deadline(session.context));
     // Each acquired job uses up a delivery, so a run that cannot print at all takes only one.
     std::size_t at_once = 1;
+    std::size_t unaccepted = 0;
     while (!session.context.interrupted() && !printer.is_done()) {
         SEALANE_CO_TRY(Instant deadline, command_deadline(session.context));
         const auto most = static_cast<std::int32_t>(std::min(printer.left(), at_once));
-        const Instant asked = world.now();
+        const Instant asked = session.context.world.now();
         SEALANE_CO_TRY(auto records, co_await member.poll(most, kPollForJobs, deadline));
-        const std::optional<Error> obstacle = member.obstacle();
-        if (!obstacle || !records.empty()) {
-            give_up_at = deadline;
-        } else if (exits_when_idle && world.now() >= give_up_at) {
-            co_return fail(obstacle->in("the queue may have more records"));
-        }
         const std::size_t acquired = records.size();
         SEALANE_CO_CHECK(co_await printer.print_records(records));
         if (output_error() || records.size() < acquired) break;
         SEALANE_CO_TRY(deadline, command_deadline(session.context));
-        if (const Status accepted = co_await member.accept(deadline); !accepted)
-            note(
-                "warning: the last records may be delivered again, because accepting them "
-                "failed: " +
-                accepted.error().to_string()
-            );
+        if (const Status accepted = co_await member.accept(deadline); !accepted) {
+            unaccepted += acquired;
+            note("warning: the last records were not accepted: " + accepted.error().to_string());
+        }
         at_once = std::min(at_once + acquired, kJobsAtOnce);
-        if (acquired > 0 || obstacle) idle_since = world.now();
-        if (exits_when_idle && asked - idle_since >= kIdleUntilExit) break;
+        if (!session.context.invocation.enabled("exit")) continue;
+        SEALANE_CO_TRY(
+            const bool is_empty, co_await end.is_reached(asked, acquired, member.obstacle())
+        );
+        if (is_empty) break;
     }
-    co_return Status{};
+    if (unaccepted == 0 || session.context.interrupted()) co_return Status{};
+    co_return fail(
+        ErrorCode::kInvalidRecordState,
+        concat(unaccepted, " printed records may be delivered again, because accepting them failed")
+    );
 }
 
 }  // namespace
@@ -112,12 +159,10 @@ Task<Status> read_in_share_group(ClusterSession& session, RecordPrinter& printer
     SEALANE_CO_TRY(const auto named, co_await named_topics(session));
     for (const std::string& topic : named)
         SEALANE_CO_CHECK(co_await session.cluster.topic(topic, session.deadline));
-    std::set<std::string> topics(named.begin(), named.end());
+    const std::set<std::string> topics(named.begin(), named.end());
     co_await note_if_queue_is_new(session, topics);
-    client::ShareConsumer member(
-        session.cluster, session.context.invocation.text("group"), std::move(topics)
-    );
-    const Status status = co_await work_through_queue(session, member, printer);
+    client::ShareConsumer member(session.cluster, session.context.invocation.text("group"), topics);
+    const Status status = co_await work_through_queue(session, member, printer, {session, topics});
     co_await member.stop(session.context.world.now() + kWaitToLeaveQueue);
     co_return status;
 }
