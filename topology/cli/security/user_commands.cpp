@@ -87,7 +87,7 @@ Task<Result<ExitCode>> describe_user(ClusterSession& session) {
         });
         co_return ExitCode::kOk;
     }
-    const std::string without_acls = has_authorizer ? "no ACLs\n" : "the cluster checks no ACLs\n";
+    const std::string without_acls = checks_acls ? "no ACLs\n" : "the cluster checks no ACLs\n";
     print(concat(
         "user ",
         name,
