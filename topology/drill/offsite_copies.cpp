@@ -46,6 +46,7 @@ Site site_of(const Topology& topology, const Link& link, const std::string& host
 std::vector<ReadinessCheck> judge_offsite_copies(
     const Topology& topology, const Link& link, const RehearsalHost& host
 ) {
+    if (host.deployment == DeploymentKind::kDemo) return {};
     const std::string& primary = link.from.value;
     const std::string& standby = link.to.value;
     const std::string domain(topology.domain_of(standby));
@@ -53,7 +54,7 @@ std::vector<ReadinessCheck> judge_offsite_copies(
     const std::string copy = "keep a copy on a host of " + standby + ", and rehearse there";
     std::vector<ReadinessCheck> checks;
     const auto add = [&checks](Verdict verdict, std::string what, std::string mend) {
-        checks.push_back({kOffSiteCheck, verdict, std::move(what), std::move(mend)});
+        checks.push_back({"off site", verdict, std::move(what), std::move(mend)});
     };
     switch (site_of(topology, link, host.name)) {
         case Site::kPrimary:

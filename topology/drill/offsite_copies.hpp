@@ -7,12 +7,14 @@
 
 namespace sealane::topology {
 
-inline constexpr const char* kOffSiteCheck = "off site";
+// The demo runs on one machine, so it has no other site for its files.
+enum class DeploymentKind : std::uint8_t { kOnHosts, kDemo };
 
 struct RehearsalHost {
     std::string name;
     // Domains that outlive the primary, and whose ca.key is not here.
     std::vector<std::string> lacking_ca_keys = {};
+    DeploymentKind deployment = DeploymentKind::kOnHosts;
 };
 
 [[nodiscard]] std::vector<ReadinessCheck> judge_offsite_copies(

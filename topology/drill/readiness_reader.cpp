@@ -181,7 +181,11 @@ Task<std::vector<LinkStatus>> read_following_links(
 }
 
 Task<RehearsalFacts> read_rehearsal_facts(
-    ClusterPool& pool, const Link& link, PairLogin login, Instant deadline
+    ClusterPool& pool,
+    const Link& link,
+    PairLogin login,
+    DeploymentKind deployment,
+    Instant deadline
 ) {
     const Topology& topology = pool.topology();
     const std::vector<std::string> both{link.from.value, link.to.value};
@@ -210,13 +214,18 @@ Task<RehearsalFacts> read_rehearsal_facts(
     facts.notes = co_await read_rehearsal_notes(pool, link, facts.clusters);
     facts.pending_at_standby = co_await read_pending_changes(pool, link.to.value, facts.notes);
     facts.host = read_rehearsal_host(topology, link);
+    facts.host.deployment = deployment;
     co_return facts;
 }
 
 }  // namespace
 
 Task<std::vector<ReadinessCheck>> check_readiness(
-    ClusterPool& pool, const Link& link, Instant deadline, PairLogin login
+    ClusterPool& pool,
+    const Link& link,
+    Instant deadline,
+    PairLogin login,
+    DeploymentKind deployment
 ) {
     const Topology& topology = pool.topology();
     const Pair* const pair = topology.find_pair(link.common_pair());
@@ -224,13 +233,15 @@ Task<std::vector<ReadinessCheck>> check_readiness(
     if (has_far && (co_await pair_direction(pool, *pair, deadline)).far_writes)
         co_return std::vector{far_standby_is_primary(*pair)};
     const Duration allowed = deadline - pool.world().now();
-    auto checks =
-        judge_rehearsal(topology, link, co_await read_rehearsal_facts(pool, link, login, deadline));
+    auto checks = judge_rehearsal(
+        topology, link, co_await read_rehearsal_facts(pool, link, login, deployment, deadline)
+    );
     if (!has_far || link.pair.empty()) co_return checks;
     deadline = pool.world().now() + allowed;
     const Link far =
         co_await written_side(pool, *topology.find_link(pair->far->link.value), deadline);
-    const RehearsalFacts facts = co_await read_rehearsal_facts(pool, far, login, deadline);
+    const RehearsalFacts facts =
+        co_await read_rehearsal_facts(pool, far, login, deployment, deadline);
     add_far_standby_checks(*pair, judge_rehearsal(topology, far, facts), checks);
     co_return checks;
 }

@@ -17,7 +17,6 @@
 #include "topology/drill/drill_loss.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/group_drill.hpp"
-#include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/pair_readiness.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/readiness_reader.hpp"
@@ -380,10 +379,9 @@ Task<ExitCode> move_clusters(Order order) {
 // Looks at everything, then tries it with a topic of its own.
 Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     const Instant limit = order.context.world.now() + 3 * Duration(kLookLimit);
-    order.checks = co_await check_readiness(order.pool, order.link, limit, order.login);
-    // The demo runs on one machine, so it has no other site for its files.
-    if (!order.context.invocation.has("topology"))
-        std::erase_if(order.checks, [](const auto& check) { return check.name == kOffSiteCheck; });
+    const auto deployment =
+        order.context.invocation.has("topology") ? DeploymentKind::kOnHosts : DeploymentKind::kDemo;
+    order.checks = co_await check_readiness(order.pool, order.link, limit, order.login, deployment);
     const bool can_try = std::ranges::none_of(order.checks, [](const ReadinessCheck& check) {
         const bool needed = check.name == "reach" || check.name == "rights" || check.name == "link";
         return needed && check.verdict == ReadinessCheck::Verdict::kFailed;

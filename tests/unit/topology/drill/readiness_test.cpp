@@ -277,6 +277,8 @@ TEST(OffsiteCopies, OnlyAHostOfAnotherSiteIsOk) {
     MirrorProcess& mirror = topology.mirrors.emplace_back();
     mirror.domain.value = "tokyo";
     mirror.host = Text{"korea-1", {}};
+    EXPECT_TRUE(judge_offsite_copies(topology, link, {"laptop", {}, DeploymentKind::kDemo}).empty()
+    );
     const auto checks = judge_offsite_copies(topology, link, {"tokyo-1", {"tokyo"}});
     EXPECT_EQ(checks.at(1).verdict, Verdict::kUnknown);
     EXPECT_EQ(checks.at(2).verdict, Verdict::kWarning);
