@@ -236,8 +236,10 @@ def test_an_item_that_exceeds_the_time_of_a_soak_does_not_block_the_others(soak)
 @pytest.mark.serial
 def test_the_jobs_of_a_soak_run_one_serial_item_beside_the_others(soak, work):
     write(work / "clone/tests/test_items.py", OVERLAPPING_SOAK_ITEMS)
+    write(work / "clone/tests/harness/sandbox.py", (ROOT / "tests/harness/sandbox.py").read_text())
     commit_all(work / "clone")
     (work / "sealane/soak").mkdir(parents=True)
     os.mkfifo(work / "sealane/soak/fifo")
     code, outcomes, _ = soak("--jobs=2", "--minutes=2")
     assert (code, sorted(outcomes)) == (0, ["one passed", "three passed", "two passed"])
+    assert outcomes.index("one passed") < outcomes.index("two passed")  # beside "one", it would have ended before "three" began
