@@ -202,12 +202,14 @@ transaction.state.log.num.partitions=1
                  lambda: f"{self.topics}000000" in self.run("west", "topic", "describe", "orders0", "--output=json"), 60, pause=0.3)
         wait_for("the group is replicated", lambda: "readers" in self.run("west", "group", "list"), 60, pause=0.3)
 
-    def lose_and_regain(self, acl):
-        self.change("remove", acl)
+    def lose_and_regain(self, *acls):
+        for acl in acls:
+            self.change("remove", acl)
         self.work()
-        wait_for(f"the link is not OK without {acl}", lambda: self.estate.sealane("link", "status", "--exit-code")[0] != 0, 60, pause=0.5)
-        print(acl, status := self.estate.sealane("link", "status")[1])
-        self.change("add", acl)
+        wait_for(f"the link is not OK without {acls}", lambda: self.estate.sealane("link", "status", "--exit-code")[0] != 0, 60, pause=0.5)
+        print(acls, status := self.estate.sealane("link", "status")[1])
+        for acl in acls:
+            self.change("add", acl)
         self.wait_replicated()
         return status
 
@@ -239,6 +241,8 @@ def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
         # The link needs these two only when it begins.
         if "__sealane_link" not in acl[1] or acl[2] not in ("--operation=create", "--operation=alter"):
             assert not re.search("its local producers|has local producers", sites.lose_and_regain(acl))
+    hidden = sites.lose_and_regain(*(acl for acl in documented_acls() if "__sealane_link" in acl[1]))
+    assert not re.search("its local producers|has local producers", hidden)
 
 
 @pytest.mark.long
