@@ -39,12 +39,12 @@ def two_sites(stage, round_trip_ms, loss_percent=0, mirrors=1, others=()):
 
 
 def kcat(sites, site, *words, text=""):
-    """Runs kcat on the host of the site's broker."""
+    """Runs kcat on the host of the site's broker. Each character of `text` is one byte."""
     node, keys = sites.brokers[site][0], sites.reader.work / "pki" / site
     tls = {"ca": "ca.crt", "certificate": "client.crt", "key": "client.key"}
     access = [f"-b{address(node)}:{PORT}", "-Xsecurity.protocol=ssl", *(f"-Xssl.{key}.location={keys / name}" for key, name in tls.items())]
     command = ["ip", "netns", "exec", namespace(node), "kcat", *access, *words]
-    return subprocess.run(command, input=text, text=True, capture_output=True, timeout=300, check=True).stdout
+    return subprocess.run(command, input=text, encoding="latin-1", capture_output=True, timeout=300, check=True).stdout
 
 
 def as_peer(sites, site):
