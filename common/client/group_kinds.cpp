@@ -194,11 +194,11 @@ Task<Result<GroupOffsets>> fetch_offsets_of(
     return fetch_committed(cluster, std::move(group), std::nullopt, deadline);
 }
 
-Task<Result<std::int64_t>> count_unfinished_records(
+Task<Result<std::map<TopicPartition, std::int64_t>>> fetch_share_lags(
     ClusterClient& cluster, std::string group, std::set<std::string> topics, Instant deadline
 ) {
     SEALANE_CO_TRY(const auto described, co_await describe_start_offsets(cluster, group, deadline));
-    std::int64_t count = 0;
+    std::map<TopicPartition, std::int64_t> lags;
     for (const auto& topic : described.topics) {
         if (!topics.contains(topic.topic_name)) continue;
         for (const auto& one : topic.partitions) {
@@ -209,10 +209,10 @@ Task<Result<std::int64_t>> count_unfinished_records(
                     ErrorCode::kOffsetNotAvailable,
                     "the lag of share group " + group + " in " + partition.to_string()
                 );
-            count += one.lag;
+            lags[partition] = one.lag;
         }
     }
-    co_return count;
+    co_return lags;
 }
 
 Task<Status> set_group_offsets(

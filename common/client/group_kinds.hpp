@@ -63,9 +63,9 @@ enum class UnsetStart : std::uint8_t { kOmit, kZero };
     ClusterClient& cluster, std::string group, GroupKind kind, Instant deadline
 );
 
-// The lag of a share group, which includes the records that members hold. It leaves out partitions
+// The lags of a share group, which include the records that members hold. It leaves out partitions
 // without a start offset, and fails if the coordinator does not know the lag of another one.
-[[nodiscard]] runtime::Task<Result<std::int64_t>> count_unfinished_records(
+[[nodiscard]] runtime::Task<Result<std::map<TopicPartition, std::int64_t>>> fetch_share_lags(
     ClusterClient& cluster, std::string group, std::set<std::string> topics, Instant deadline
 );
 

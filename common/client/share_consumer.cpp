@@ -153,6 +153,14 @@ Task<Status> ShareConsumer::heartbeat(Instant deadline) {
     co_return Status{};
 }
 
+std::set<TopicPartition> ShareConsumer::assignment() const {
+    std::set<TopicPartition> all;
+    for (const auto& [id, partitions] : assigned_)
+        if (const TopicInfo* const topic = topic_with(id))
+            for (const PartitionId partition : partitions) all.insert({topic->name, partition});
+    return all;
+}
+
 const TopicInfo* ShareConsumer::topic_with(const Uuid& id) const {
     for (const std::string& name : topics_)
         if (const TopicInfo* const topic = cluster_.metadata().topic(name);

@@ -24,6 +24,8 @@ class ShareConsumer {
     [[nodiscard]] runtime::Task<Status> accept(Instant deadline);
     // Why the last poll may have missed available records. Nothing: it asked for all of them.
     [[nodiscard]] const std::optional<Error>& obstacle() const { return obstacle_; }
+    // The partitions that the last poll was assigned.
+    [[nodiscard]] std::set<TopicPartition> assignment() const;
     // Leaves the group. The brokers release the records that were not accepted.
     [[nodiscard]] runtime::Task<void> stop(Instant deadline);
 

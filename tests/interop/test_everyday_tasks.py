@@ -337,7 +337,7 @@ def test_a_job_that_is_held_or_not_accepted_does_not_look_finished(reader, clust
     leader = json.loads(reader.do("sealane topic describe jobs -J"))["partitions"][0]["leader"]
     work = "sealane topic consume jobs --group=workers --share"
     reader.do(f"mkfifo job ended; ({work} --count=1 --timeout=5s > job 2> errors; echo $? > ended) & exec 7< job; head -c1 <&7")
-    expect_refusal(reader, f"{work} --exit --timeout=2s", "other members have not finished 1 records")
+    expect_refusal(reader, f"{work} --exit --timeout=2s", "the group has not finished 1 records")
     cluster.nodes[leader].end()
     assert reader.do("cat <&7 > /dev/null; cat ended").split()[0] == "1"
     assert "1 printed records may be delivered again" in (reader.work / "errors").read_text()

@@ -2,6 +2,7 @@
 import collections
 import contextlib
 import json
+import subprocess
 
 import confluent_kafka as ck
 import pytest
@@ -168,6 +169,26 @@ def test_the_command_line_empties_a_queue_of_apache_kafka(workspace):
     first, rest = (estate.at(*work, end).split() for end in ("--count=7", "--exit"))
     assert len(first) == 7
     assert sorted(first + rest) == sorted(queue.jobs)
+    # By default a new group starts at the end, and Kafka stores no start offset for it.
+    assert "has no offsets" in estate.at("east", "topic", "consume", JOBS, "--group=new", "--share", "--exit")
+
+
+@pytest.mark.long
+def test_the_first_job_of_a_stuck_member_does_not_look_finished_in_apache_kafka(workspace):
+    """The job is larger than a pipe, so the member never acknowledges it, and the group has no start offset."""
+    set_up_broker("4.4")
+    estate, job = KafkaSites(workspace, ("kafka", "sealane")), "x" * 500_000
+    kafka = estate.sites["east"]
+    estate.at("east", "topic", "create", JOBS, "--partitions=1")
+    configure(kafka.plain, WORKERS, "share.auto.offset.reset", "earliest")
+    kcat.kcat_produce(kafka.plain, JOBS, [job])
+    work = "topic", "consume", JOBS, f"--group={WORKERS}", "--share", "--exit"
+    with subprocess.Popen([workspace.binaries / "sealane", *work, f"--bootstrap={kafka.plain}"], stdout=subprocess.PIPE) as member:
+        assert member.stdout.read(1) == b"x"
+        code, output = workspace.sealane(*work, f"--bootstrap={kafka.plain}", "--timeout=5s")
+        member.kill()
+    assert (code, f"another member has {JOBS}-0, whose lag is unknown" in output) == (1, True), output[:1000]
+    assert estate.at("east", *work).split() == [job]
 
 
 @pytest.mark.long

@@ -20,7 +20,7 @@ sealane_client_library(sealane_topology_cli
             start/profile_commands.cpp topics/record_template.cpp cluster/setting_changes.cpp
             cluster/setting_commands.cpp cluster/pair_setting_forms.cpp topics/topic_removal.cpp
             topics/record_encoder.cpp topics/registry_choice.cpp start/demo_advice.cpp client_config_command.cpp
-            topics/queue_consume.cpp security/access_listings.cpp
+            topics/queue_consume.cpp topics/queue_end.cpp security/access_listings.cpp
             topics/client_commands.cpp topics/record_printer.cpp topics/topic_patterns.cpp pair_choice.cpp
             pair_namesakes.cpp backup/backup_commands.cpp backup/backup_restore.cpp backup/backup_store.cpp backup/tier_init.cpp backup/removed_links.cpp
             backup/restore_report.cpp

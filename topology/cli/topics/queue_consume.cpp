@@ -6,10 +6,10 @@
 #include "common/client/group_settings.hpp"
 #include "common/client/share_consumer.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topics/queue_end.hpp"
 #include "topology/cli/topics/topic_patterns.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace sealane::topology {
 namespace {
@@ -17,8 +17,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kPollForJobs = 200ms;
-// Gives a new member time to get its partitions, and the brokers time to store their start offsets.
-constexpr Duration kIdleUntilExit = 3s;
 constexpr Duration kWaitToLeaveQueue = 3s;
 constexpr std::size_t kJobsAtOnce = 100;
 
@@ -69,56 +67,6 @@ Task<void> note_if_queue_is_new(ClusterSession& session, const std::set<std::str
     }
 }
 
-// Decides when --exit ends the command. An idle member has not shown that the queue is empty: other
-// members, also dead ones, may hold records or have their partitions.
-class QueueEnd {
- public:
-    QueueEnd(ClusterSession& session, std::set<std::string> topics)
-        : session_(session),
-          topics_(std::move(topics)),
-          idle_since_(now()),
-          give_up_at_(session.deadline) {}
-
-    // Takes the outcome of a poll that began at `asked`. Fails after --timeout without progress.
-    Task<Result<bool>> is_reached(
-        Instant asked, std::size_t acquired, std::optional<Error> obstacle
-    ) {
-        SEALANE_CO_TRY(const Instant deadline, command_deadline(session_.context));
-        if (acquired > 0) give_up_at_ = deadline;
-        if (acquired == 0 && !obstacle) {
-            if (asked - idle_since_ < kIdleUntilExit) co_return false;
-            const auto left = co_await client::count_unfinished_records(
-                session_.cluster, session_.context.invocation.text("group"), topics_, deadline
-            );
-            if (left == 0) co_return true;
-            if (left && std::exchange(unfinished_, *left) != *left) give_up_at_ = deadline;
-            obstacle =
-                left ? Error(
-                           ErrorCode::kBusy,
-                           concat(
-                               "other members have not finished ",
-                               *left,
-                               " records; the group removes a dead member after its session timeout"
-                           )
-                       )
-                     : left.error();
-        }
-        idle_since_ = now();
-        if (obstacle && now() >= give_up_at_)
-            co_return fail(obstacle->in("the queue may have more records"));
-        co_return false;
-    }
-
- private:
-    [[nodiscard]] Instant now() const { return session_.context.world.now(); }
-
-    ClusterSession& session_;
-    std::set<std::string> topics_;
-    Instant idle_since_;
-    Instant give_up_at_;
-    std::int64_t unfinished_ = 0;
-};
-
 Task<Status> work_through_queue(
     ClusterSession& session, client::ShareConsumer& member, RecordPrinter& printer, QueueEnd end
 ) {
@@ -140,9 +88,7 @@ Task<Status> work_through_queue(
         }
         at_once = std::min(at_once + acquired, kJobsAtOnce);
         if (!session.context.invocation.enabled("exit")) continue;
-        SEALANE_CO_TRY(
-            const bool is_empty, co_await end.is_reached(asked, acquired, member.obstacle())
-        );
+        SEALANE_CO_TRY(const bool is_empty, co_await end.is_reached(member, asked, acquired));
         if (is_empty) break;
     }
     if (unaccepted == 0 || session.context.interrupted()) co_return Status{};

@@ -422,7 +422,7 @@ CommandSpec consume_command() {
             "has no offset.\n"
             "With --share, it joins a share group and accepts all that it prints, so use --count "
             "instead of head.\n"
-            "--exit then stops after 3 s without a record.\n"
+            "--exit then waits --timeout for other members' progress.\n"
             "--template knows %t topic, %p partition, %o offset, %k key, %v or %s value, "
             "%K and %V their lengths,\n"
             "%h headers, and %d or %T timestamp. With --output=json, each record is one "

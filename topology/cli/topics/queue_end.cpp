@@ -1,0 +1,128 @@
+#include "topology/cli/topics/queue_end.hpp"
+
+#include "common/base/text.hpp"
+#include "common/client/admin.hpp"
+#include "common/client/group_kinds.hpp"
+#include "common/client/group_membership.hpp"
+#include "common/client/list_offsets.hpp"
+
+#include <utility>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+// Gives a member time to fetch from new partitions, and the brokers time to store start offsets.
+constexpr Duration kIdleUntilExit = 3s;
+
+Task<Result<std::map<TopicPartition, Offset>>> offsets_at(
+    client::ClusterClient& cluster,
+    std::set<TopicPartition> partitions,
+    client::StartAt place,
+    Instant deadline
+) {
+    std::map<TopicPartition, client::StartAt> places;
+    for (const TopicPartition& partition : partitions) places.emplace(partition, place);
+    std::map<TopicPartition, Offset> offsets;
+    for (const auto& [partition, listed] :
+         co_await client::list_offsets(cluster, std::move(places), false, deadline)) {
+        if (!listed) co_return fail(listed.error().in(partition.to_string()));
+        offsets.emplace(partition, listed->offset);
+    }
+    co_return offsets;
+}
+
+}  // namespace
+
+QueueEnd::QueueEnd(ClusterSession& session, std::set<std::string> topics)
+    : session_(session),
+      topics_(std::move(topics)),
+      idle_since_(now()),
+      give_up_at_(session.deadline) {}
+
+Task<Result<bool>> QueueEnd::is_reached(
+    const client::ShareConsumer& member, Instant asked, std::size_t acquired
+) {
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(session_.context));
+    if (acquired > 0) give_up_at_ = deadline;
+    const bool is_reassigned = std::exchange(assigned_, member.assignment()) != member.assignment();
+    std::optional<Error> obstacle = member.obstacle();
+    if (acquired == 0 && !obstacle && !is_reassigned) {
+        if (asked - idle_since_ < kIdleUntilExit) co_return false;
+        const Status empty = co_await check_is_empty(deadline);
+        if (empty) co_return true;
+        obstacle = empty.error();
+    }
+    idle_since_ = now();
+    if (obstacle && now() >= give_up_at_)
+        co_return fail(obstacle->in("the queue may have more records"));
+    co_return false;
+}
+
+Task<Status> QueueEnd::check_is_empty(Instant deadline) {
+    const std::string group = session_.context.invocation.text("group");
+    SEALANE_CO_TRY(
+        const auto lags,
+        co_await client::fetch_share_lags(session_.cluster, group, topics_, deadline)
+    );
+    std::int64_t lag = 0;
+    for (const auto& [partition, one] : lags) lag += one;
+    if (std::exchange(lag_, lag) != lag) give_up_at_ = deadline;
+    if (lag > 0)
+        co_return fail(
+            ErrorCode::kBusy,
+            concat(
+                "the group has not finished ",
+                lag,
+                " records. They may wait for another member, for the session timeout of a dead "
+                "one, or for an open transaction. To wait longer, raise --timeout"
+            )
+        );
+    std::set<TopicPartition> without_start;
+    for (const std::string& name : topics_) {
+        SEALANE_CO_TRY(const auto topic, co_await session_.cluster.topic(name, deadline));
+        for (const auto& one : topic.partitions)
+            if (!lags.contains({name, one.id})) without_start.insert({name, one.id});
+    }
+    if (without_start.empty()) co_return Status{};
+    co_return co_await check_partitions_without_start(std::move(without_start), deadline);
+}
+
+// Kafka stores a start offset only with a partition's first acknowledgement. Until then any record
+// may be unfinished, unless this member alone has the partition and has asked for records in vain.
+Task<Status> QueueEnd::check_partitions_without_start(
+    std::set<TopicPartition> partitions, Instant deadline
+) {
+    client::ClusterClient& cluster = session_.cluster;
+    const std::string group = session_.context.invocation.text("group");
+    SEALANE_CO_TRY(
+        const auto described, co_await client::Admin(cluster).describe_group(group, deadline)
+    );
+    std::map<TopicPartition, int> members;
+    for (const auto& member : described.members) {
+        SEALANE_CO_TRY(const auto assigned, client::decode_assignment(member.member_assignment));
+        for (const TopicPartition& partition : assigned) ++members[partition];
+    }
+    for (const TopicPartition& partition : assigned_)
+        if (members[partition] == 1) partitions.erase(partition);
+    SEALANE_CO_TRY(
+        const auto starts,
+        co_await offsets_at(cluster, partitions, client::StartAt::earliest(), deadline)
+    );
+    SEALANE_CO_TRY(
+        const auto ends,
+        co_await offsets_at(cluster, partitions, client::StartAt::latest(), deadline)
+    );
+    for (const TopicPartition& partition : partitions)
+        if (starts.at(partition) != ends.at(partition))
+            co_return fail(
+                ErrorCode::kOffsetNotAvailable,
+                "another member has " + partition.to_string() +
+                    ", whose lag is unknown until the group acknowledges a record there. If that "
+                    "member is dead, raise --timeout above its session timeout"
+            );
+    co_return Status{};
+}
+
+}  // namespace sealane::topology
