@@ -379,8 +379,7 @@ Task<ExitCode> move_clusters(Order order) {
 // Looks at everything, then tries it with a topic of its own.
 Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     const Instant limit = order.context.world.now() + 3 * Duration(kLookLimit);
-    const auto deployment =
-        order.context.invocation.has("topology") ? DeploymentKind::kOnHosts : DeploymentKind::kDemo;
+    const DeploymentKind deployment = deployment_of(order.context.invocation);
     order.checks = co_await check_readiness(order.pool, order.link, limit, order.login, deployment);
     const bool can_try = std::ranges::none_of(order.checks, [](const ReadinessCheck& check) {
         const bool needed = check.name == "reach" || check.name == "rights" || check.name == "link";
@@ -447,7 +446,8 @@ Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool, Topolog
         **link,
         plan.value_or(name_drill(context, topology, **link)),
         {},
-        asked.has("topology") ? drills_home() : demo_home(asked).directory() + "/drills"
+        deployment_of(asked) == DeploymentKind::kDemo ? demo_home(asked).directory() + "/drills"
+                                                      : drills_home()
     };
     const auto login = sasl_options(asked);
     if (!login) co_return refused(login.error());
@@ -482,7 +482,8 @@ Task<ExitCode> run(CommandContext context) {
         );
         co_return ExitCode::kUsage;
     }
-    const bool in_demo = kinds == 0 && !asked.has("topology") && !asked.has("standby");
+    const bool in_demo =
+        kinds == 0 && deployment_of(asked) == DeploymentKind::kDemo && !asked.has("standby");
     if (in_demo)
         if (const auto state = demo_home(asked).load(); !state) co_return refused(state.error());
     auto topology = command_topology(context);

@@ -77,9 +77,9 @@ Task<ExitCode> abort(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
     ClusterPool pool = open_pool(context, *topology);
-    const auto link = co_await drilled_link(
-        pool, context.invocation, !context.invocation.has("topology"), DrillPurpose::kAbort
-    );
+    const bool in_demo = deployment_of(context.invocation) == DeploymentKind::kDemo;
+    const auto link =
+        co_await drilled_link(pool, context.invocation, in_demo, DrillPurpose::kAbort);
     if (!link) co_return refused(link.error());
     co_await orient_far_link(pool, *topology, **link, *deadline);
     const auto ended = co_await abort_stopped_drill(pool, **link, *deadline);

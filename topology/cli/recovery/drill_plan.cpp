@@ -124,6 +124,10 @@ std::string probe_prefix(const Link& link) {
     return link.pair.empty() ? "drill." : "drill." + link.pair + ".";
 }
 
+DeploymentKind deployment_of(const Invocation& invocation) {
+    return invocation.has("topology") ? DeploymentKind::kOnHosts : DeploymentKind::kDemo;
+}
+
 runtime::Task<Result<const Link*>> drilled_link(
     ClusterPool& pool, const Invocation& invocation, bool in_demo, DrillPurpose purpose
 ) {

@@ -3,6 +3,7 @@
 
 #include "topology/cli/command.hpp"
 #include "topology/drill/drill_state.hpp"
+#include "topology/drill/offsite_copies.hpp"
 #include "topology/links/cluster_pool.hpp"
 
 namespace sealane::topology {
@@ -10,6 +11,9 @@ namespace sealane::topology {
 // How the names of probe topics begin. A topic can be in only one pair, so each pair has a prefix
 // of its own.
 [[nodiscard]] std::string probe_prefix(const Link& link);
+
+// Without --topology, a drill's command works on the demo.
+[[nodiscard]] DeploymentKind deployment_of(const Invocation& invocation);
 
 enum class DrillPurpose : std::uint8_t { kRun, kAbort };
 
