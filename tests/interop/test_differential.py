@@ -119,7 +119,7 @@ def compare(in_sealane, in_kafka):
         assert ours.trimmed_to <= our_start <= ours.highest_allowed_start(), f"log start of {story}"
         start = max(our_start, theirs.list_offset(-2))
         assert [max(end, start) for end in ends[0]] == [max(end, start) for end in ends[1]], f"end offsets of {story}"
-        states = [ours.state(records[ours.topic], start, committed) for records, (_, committed) in zip(found, readers, strict=True)]
+        states = [ours.state(records[ours.topic], start, committed) for records, (_, committed, _) in zip(found, readers, strict=True)]
         assert states[0] == states[1], f"read_committed in {story}"
         assert states[2] == states[3], f"read_uncommitted in {story}"
         assert group_offsets_agree(pair), f"group offset of {story}"

@@ -67,9 +67,13 @@ class Trial:
     def check_records(self, salvaged=frozenset(), in_doubt=()):
         """Every acknowledged record is stored once, or else is among the `salvaged` ones.
 
-        `salvage produce` has written the records `in_doubt`, which their writers may have repeated or given up."""
+        `salvage produce` has written the records `in_doubt`, which their writers have repeated or given up."""
         acknowledged, aborted = self._written()
         self._count(self.sites.values(applications.TOPIC), acknowledged, aborted, salvaged, in_doubt)
+
+    def repeated_or_given_up(self, salvaged):
+        """Returns those of the `salvaged` records that their writers have since stored at the new primary, or aborted."""
+        return set(salvaged) & (set(self.sites.values(applications.TOPIC)) | self._written()[1])
 
     def check_copy(self, name, read):
         """The same for a copy, whose committed values `read` returns. It waits until the copy has caught up."""
