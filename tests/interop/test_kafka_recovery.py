@@ -247,7 +247,7 @@ def test_aborts_sites_and_a_failover_drill(workspace, seed, kinds):
     blocker.flush()
     assert "transaction" in estate.run("link", "switchover", "east->west", "--yes", "--timeout=15s")[1]
     assert not east.accepts(PRICES, "late", "tea")
-    estate.must("link", "switchover", "east->west", "--abort", "--yes")
+    estate.finish("link", "switchover", "east->west", "--abort")
     assert east.accepts(PRICES, "1", "tea")
     blocker.abort_transaction(SECONDS)
     app.write(east, 4)

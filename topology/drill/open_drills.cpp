@@ -126,13 +126,18 @@ Task<Result<std::string>> void_drill_orders(
 
 // Returns the link's state without a switchover in progress. The standby may open first.
 Task<Result<LinkStatus>> end_drill_switchover(
-    ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
+    ClusterPool& pool,
+    const Link& link,
+    const DrillResult& drill,
+    bool source_answers,
+    Instant deadline
 ) {
     SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
     if (!state.switching_over || drill.plan.scope == DrillScope::kProbes) co_return state;
     const auto aborted = co_await abort_switchover(pool, link, {}, deadline);
     SEALANE_CO_TRY(state, co_await link_state(pool, link, deadline));
-    if (!aborted && state.switching_over) co_return fail(aborted.error());
+    const bool must_accept_writes = source_answers && !state.has_taken_over();
+    if (!aborted && (state.switching_over || must_accept_writes)) co_return fail(aborted.error());
     co_return state;
 }
 
@@ -238,7 +243,8 @@ Task<Result<AbortedDrill>> settle_link(
                                   ? "clients write to " + link.from.value + " as before"
                                   : link.from.value + " is still the primary, but does not answer";
     SEALANE_CO_TRY(
-        const LinkStatus state, co_await end_drill_switchover(pool, link, drill, deadline)
+        const LinkStatus state,
+        co_await end_drill_switchover(pool, link, drill, source_answers, deadline)
     );
     if (state.has_taken_over())
         co_return co_await settle_takeover(pool, link, drill, source_answers, deadline);

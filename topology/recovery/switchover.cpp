@@ -512,8 +512,14 @@ Task<Result<AbortOutcome>> abort_switchover(
     SEALANE_CO_CHECK(co_await order_link(
         pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
     ));
-    // If this fails, the link's mirrors lift the fence a second later.
-    (void)co_await take_back(pool, link, is_failover, deadline);
+    const Status lifted = co_await take_back(pool, link, is_failover, deadline);
+    // A Kafka cluster that stores no roles has no fence.
+    if (!lifted && lifted.error().code() != ErrorCode::kUnsupportedVersion)
+        co_return fail(lifted.error().in(
+            link.to.value + " will not take over, but " + link.from.value +
+            " may still refuse producers until the link's mirrors lift its fence, or you rerun " +
+            takeover_command("switchover", link).with({{"abort"}}).text()
+        ));
     co_return is_failover || state.switching_over ? AbortOutcome::kAborted
                                                   : AbortOutcome::kNothingToAbort;
 }

@@ -540,6 +540,26 @@ TEST(InterruptedSwitchover, ThatEndsInAForcedFailoverLeavesTheRejoinToTheOperato
     });
 }
 
+TEST(InterruptedSwitchover, IsAbortedOnlyWhenThePrimaryHasLiftedItsFence) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Link& link = link_to_tokyo(sites);
+        const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        EXPECT_FALSE(co_await run_switchover(*sites.pool, plan, 1s));
+        co_await sites.apply("korea-1", &SiteProcess::crash);
+        const auto aborted = co_await abort_switchover(*sites.pool, link, {}, sites.soon());
+        EXPECT_THAT(
+            aborted ? "" : aborted.error().detail(), HasSubstr("korea may still refuse producers")
+        );
+        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await reconnect(sites);
+        must(co_await abort_switchover(*sites.pool, link, {}, sites.soon()));
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await sites.becomes_protected("korea");
+        co_await write_at_korea(sites, {"after"});
+    });
+}
+
 TEST(InterruptedSwitchover, ThatOnlyTheLostStandbyKnowsIsNotCalledAborted) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const Link& link = link_to_tokyo(sites);
