@@ -117,11 +117,18 @@ Task<Result<PartitionLog*>> open_metadata_log(
     const std::string note = quorum::lost_log_path(path);
     const bool is_alone = !has_other_voters(config);
     SEALANE_CO_TRY(const auto earlier, co_await quorum::read_position(files, note));
-    SEALANE_CO_TRY(auto loss, co_await find_loss(files, directory, path, earlier && !is_alone));
+    const bool is_repairing = earlier && !is_alone;
+    SEALANE_CO_TRY(auto loss, co_await find_loss(files, directory, path, is_repairing));
     // A dedicated controller has no partitions, but the checkpoints show that it had a log.
     if (!loss && !is_alone && directory.is_missing(metadata_partition()))
         loss = Loss{directory.failed().at(metadata_partition())};
-    if (!loss) co_return co_await find_or_create(directory);
+    if (!loss && directory.find(metadata_partition()) == nullptr) {
+        // The new log takes over any segments that were written back after their directory was
+        // deleted, so it is checked too.
+        SEALANE_CO_CHECK(co_await find_or_create(directory));
+        SEALANE_CO_TRY(loss, co_await find_loss(files, directory, path, is_repairing));
+    }
+    if (!loss) co_return directory.find(metadata_partition());
     if (is_alone) {
         co_return fail(
             ErrorCode::kCorrupt,

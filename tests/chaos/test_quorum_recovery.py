@@ -324,6 +324,24 @@ def test_damaged_metadata_is_fetched_from_the_other_voters(start_cluster, kind, 
 
 
 @pytest.mark.long
+def test_a_voter_starts_on_a_disk_with_nothing_but_a_late_metadata_segment(start_cluster):
+    """A running broker writes its open segments back if its data directory is emptied."""
+    cluster = start_cluster(settings=SNAPSHOTS)
+    records, node = create(cluster, "orders", [1, 2, 3]), cluster.nodes[1]
+    cluster.create_topic("filler", 12)
+    node.stop()
+    segment = max((node.data / METADATA).glob("*.log"))
+    assert int(segment.stem) > 0
+    content = segment.read_bytes()
+    shutil.rmtree(node.data)
+    segment.parent.mkdir(parents=True)
+    segment.write_bytes(content)
+    node.start()
+    cluster.wait_whole()
+    assert kcat.values(node.bootstrap, "orders") == records
+
+
+@pytest.mark.long
 def test_a_single_broker_continues_with_the_readable_part_of_its_metadata(start_cluster):
     cluster = start_cluster(brokers=1)
     records, node = create(cluster, "orders", [1]), cluster.nodes[1]
