@@ -133,7 +133,12 @@ Task<Result<LinkStatus>> end_drill_switchover(
     Instant deadline
 ) {
     SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
-    if (!state.switching_over || drill.plan.scope == DrillScope::kProbes) co_return state;
+    // An earlier abort may have ended the switchover at the standby, but not lifted the fence.
+    const bool may_be_fenced = drill.may_order_move() &&
+                               drill.plan.move == DrillMove::kSwitchover && source_answers &&
+                               !state.has_taken_over();
+    if (!(state.switching_over || may_be_fenced) || drill.plan.scope == DrillScope::kProbes)
+        co_return state;
     const auto aborted = co_await abort_switchover(pool, link, {}, deadline);
     SEALANE_CO_TRY(state, co_await link_state(pool, link, deadline));
     const bool must_accept_writes = source_answers && !state.has_taken_over();

@@ -1,5 +1,6 @@
 // Drills on two simulated clusters and the mirror between them, with the tool killed after every
 // word that it says: it goes on, and tells the truth about what it did not see itself.
+#include "common/link/link_order.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 #include "tests/unit/topology/recovery/bench_topology.hpp"
 #include "topology/drill/drill_run.hpp"
@@ -302,6 +303,45 @@ TEST(Drill, SuspendedAndAbortedChangesNothingWhenItContinues) {
             });
         }
     }
+}
+
+// What an abort leaves if it reaches only the standby while no mirror runs.
+Task<void> leave_fence_behind(LinkBench& b) {
+    b.crash_soon(b.mirror(), 0s, 1h);
+    co_await b.sleep(10ms);
+    ClusterPool pool(b.cluster("target").world(), bench_topology());
+    const Link& link = bench_topology().links.front();
+    const LinkStatus state = (co_await link_state(pool, link, b.soon())).value();
+    kafka::AlterMirrorLinkRequest fence;
+    fence.link_name = link.name.value;
+    fence.operation = kafka::kLinkFence;
+    fence.authority_epoch = 1;
+    fence.writer_cluster_id = b.cluster("target").metadata().cluster_id();
+    fence.topics = state.bound;
+    fence.planned = true;
+    EXPECT_TRUE(co_await client::send_link_order(b.cluster("source"), fence, b.soon()));
+    EXPECT_TRUE(co_await order_link(pool, link, kafka::kLinkCallOff, b.soon()));
+    co_await pool.stop();
+}
+
+TEST(Drill, AbortedAgainLiftsTheFenceWithoutAMirror) {
+    bool has_ordered = false;
+    for (int kill_after = 1; !has_ordered; ++kill_after)
+        LinkBench(mirror::LinkKind::kReplica).run([&](LinkBench& b) -> Task<void> {
+            co_await begin(b);
+            Story story;
+            story.plan = plan_for(DrillMove::kSwitchover, DrillScope::kEverything);
+            story.kill_after = kill_after;
+            story.stays_dead = true;
+            co_await drill(b, story);
+            const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
+            has_ordered = open.value().value().may_order_move();
+            if (!has_ordered) co_return;
+            co_await leave_fence_behind(b);
+            EXPECT_FALSE(co_await b.produce("source", kLog, "fenced", 1));
+            EXPECT_EQ(co_await give_up(b), "source");
+            EXPECT_TRUE(co_await b.produce("source", kLog, "after", 1));
+        });
 }
 
 TEST(Drill, GivenUpAnywhereLeavesOneWriter) {
