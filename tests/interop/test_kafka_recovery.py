@@ -284,6 +284,17 @@ def test_aborts_sites_and_a_failover_drill(workspace, seed, kinds):
 
 
 @pytest.mark.long
+def test_a_rerun_of_a_site_failover_says_that_the_old_primary_is_not_fenced(workspace, seed):
+    trial = Trial(workspace, seed, ("stand-in", "stand-in"), fence="manual")
+    east = trial.sites["east"]
+    east.kill()
+    trial.estate.finish("site", "failover", "east")
+    east.start()
+    east.wait_ready()
+    assert "east is not fenced, because it has fence: manual" in trial.estate.finish("site", "failover", "east")
+
+
+@pytest.mark.long
 def test_a_standby_that_kafka_or_its_admins_have_changed(workspace, seed):
     trial = Trial(workspace, seed, ("stand-in", "kafka"))
     estate, east, west = trial.estate, *trial.sites.values()

@@ -73,11 +73,12 @@ Task<Result<Answer>> promote_link(ClusterPool& pool, const Link& link, Instant d
 Task<MissingAtTarget> find_missing(ClusterPool& pool, const Link& link, Instant deadline) {
     const Instant limit = std::min(deadline, pool.world().now() + kSourcePatience);
     co_await pool.call({link.from.value}, limit);
-    if (pool.silent(link.from.value) == nullptr) {
-        auto missing = co_await ask_source(pool, link, limit);
-        if (missing) co_return *std::move(missing);
-    }
     MissingAtTarget missing;
+    if (pool.silent(link.from.value) == nullptr) {
+        auto compared = co_await ask_source(pool, link, limit);
+        if (compared) co_return *std::move(compared);
+        missing.obstacle = compared.error();
+    }
     missing.by_mirror.link = link.name.value;
     const auto pages = co_await ask_mirrors(pool, {&link}, limit);
     add_mirror_word(pool.topology(), pool.mirrors(), pages, missing.by_mirror);

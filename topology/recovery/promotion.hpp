@@ -11,6 +11,7 @@ struct MissingAtTarget {
     std::vector<std::string> topics;      // never replicated
     std::optional<std::int64_t> records;  // of the other topics; nothing: the source does not say
     LinkStatus by_mirror;                 // in that case, the lag that the mirror knew last
+    std::optional<Error> obstacle;  // the source answers, but could not be compared with the target
 };
 
 // The target alone decides, so a source that is gone delays nothing.

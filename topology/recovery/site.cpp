@@ -107,7 +107,10 @@ Task<void> check_left_primary(
     move.needs_rejoin =
         !status.has(FindingKind::kSourceFollows) && reverse_link(pool.topology(), link) != nullptr;
     if (pool.silent(link.from.value) != nullptr) co_return;
-    if (order.kind == SiteOrder::Kind::kFailover) co_await tell_of_move(pool, link, deadline);
+    if (order.kind == SiteOrder::Kind::kFailover) {
+        const FenceOutcome fence = co_await fence_source(pool, link, deadline);
+        if (!fence.fenced && !status.has(FindingKind::kSourceFollows)) move.unfenced = fence.text;
+    }
     if (order.kind == SiteOrder::Kind::kSwitchover && move.needs_rejoin)
         move.switchover = SwitchoverPlan{link, true, status.authority_epoch};
 }
@@ -279,6 +282,13 @@ Task<void> check_site_registry(
 bool SiteMove::is_new() const {
     if (state != State::kPlanned) return false;
     return switchover ? !switchover->has_begun : failover && failover->loses_records();
+}
+
+bool SiteMove::is_switchover_incomplete() const {
+    if (!switchover || (state != State::kMoved && state != State::kElsewhere)) return false;
+    const bool is_blocked =
+        !switchover->blocked_writes.empty() && !link->synchronous.include.empty();
+    return is_blocked || (needs_rejoin && depends_on_rejoin(*link));
 }
 
 bool SitePlan::is_complete() const {

@@ -39,12 +39,16 @@ struct SiteMove {
     std::optional<SwitchoverPlan> switchover = {};
     std::optional<FailoverPlan> failover = {};
     bool needs_rejoin = false;
-    std::optional<bool> lossless = {};   // the outcome of a synchronous pair's failover
+    std::string unfenced = {};          // why a rerun of a failover could not fence the old primary
+    std::optional<bool> lossless = {};  // the outcome of a synchronous pair's failover
     bool is_worse_than_planned = false;  // as in FailoverOutcome
     bool has_registry_problem = false;   // `reason` ends with check_promoted_registry()'s text
 
     // Whether running it starts something that an earlier run has not ordered.
     [[nodiscard]] bool is_new() const;
+    // Whether a switchover, of this run or an earlier one, has moved the primary but left the
+    // rejoin that it depends on, or synchronous writes blocked.
+    [[nodiscard]] bool is_switchover_incomplete() const;
 };
 
 struct SitePlan {

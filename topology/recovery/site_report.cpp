@@ -35,6 +35,8 @@ std::string site_result(const SiteMove& move) {
 }
 
 std::string site_reason(const SiteMove& move) {
+    if (!move.unfenced.empty())
+        return move.reason.empty() ? move.unfenced : move.unfenced + "\n" + move.reason;
     if (move.state != SiteMove::State::kHeldBack) return move.reason;
     return "it is ready, but a switchover starts only when every check has passed";
 }

@@ -513,10 +513,9 @@ Task<Result<AbortOutcome>> abort_switchover(
         pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
     ));
     const Status lifted = co_await take_back(pool, link, is_failover, deadline);
-    // A Kafka cluster that stores no roles has no fence.
-    if (!lifted && lifted.error().code() != ErrorCode::kUnsupportedVersion)
+    if (!lifted && !is_fenced_by_hand(pool.topology(), link.from.value))
         co_return fail(lifted.error().in(
-            link.to.value + " will not take over, but " + link.from.value +
+            link.to.value + " has aborted the switchover, but " + link.from.value +
             " may still refuse producers until the link's mirrors lift its fence, or you rerun " +
             takeover_command("switchover", link).with({{"abort"}}).text()
         ));

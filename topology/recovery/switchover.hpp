@@ -54,6 +54,11 @@ struct SwitchoverHooks {
     ClusterPool& pool, const SwitchoverPlan& plan, Duration timeout, SwitchoverHooks hooks = {}
 );
 
+// Whether a switchover over the link has missed its objective until the old primary has rejoined.
+[[nodiscard]] inline bool depends_on_rejoin(const Link& link) {
+    return link.has_kafka() || !link.synchronous.include.empty();
+}
+
 enum class AbortOutcome : std::uint8_t {
     kAborted,
     kNothingToAbort,

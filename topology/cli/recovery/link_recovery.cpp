@@ -381,10 +381,10 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
         note(plan.blocked_writes);
         co_return ExitCode::kObjectiveMissed;
     }
-    if (outcome->rejoin_error && session.link.has_kafka()) co_return ExitCode::kObjectiveMissed;
-    if (!outcome->rejoin_error || session.link.synchronous.include.empty())
+    if (!outcome->rejoin_error || !depends_on_rejoin(session.link))
         co_return has_registry ? ExitCode::kOk : ExitCode::kObjectiveMissed;
-    note("Synchronous writes at " + to + " may be blocked until " + from + " has rejoined.");
+    if (!session.link.synchronous.include.empty())
+        note("Synchronous writes at " + to + " may be blocked until " + from + " has rejoined.");
     co_return ExitCode::kObjectiveMissed;
 }
 
@@ -481,9 +481,11 @@ std::string missing_text(const MissingAtTarget& missing) {
     if (missing.records)
         return text + "  " + count_text(*missing.records) +
                " records of the source were not replicated\n";
-    return text +
-           "  the source does not answer: records not replicated: " + lag_text(missing.by_mirror) +
-           "\n";
+    const std::string why = missing.obstacle ? "cannot be compared with the target (" +
+                                                   missing.obstacle->to_string() + ")"
+                                             : "does not answer";
+    return text + "  the source " + why +
+           ": records not replicated: " + lag_text(missing.by_mirror) + "\n";
 }
 
 Task<Result<ExitCode>> promote(const LinkSession& session) {
@@ -521,7 +523,8 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
     } else {
         print(missing_text(missing));
     }
-    co_return missing.topics.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+    co_return missing.topics.empty() && !missing.obstacle ? ExitCode::kOk
+                                                          : ExitCode::kObjectiveMissed;
 }
 
 Task<Status> check_may_waive(const LinkSession& session) {

@@ -26,20 +26,14 @@ ExitCode site_exit_code(const SitePlan& done) {
         return std::ranges::find(done.moves, state, &SiteMove::state) != done.moves.end();
     };
     if (done.moves.empty()) return ExitCode::kFailed;
-    // After a switchover, synchronous writes wait for the old primary's rejoin.
-    const auto blocks_writes = [&done](const SiteMove& move) {
-        return done.order.kind == SiteOrder::Kind::kSwitchover &&
-               move.state == SiteMove::State::kMoved &&
-               (move.needs_rejoin || (move.switchover && !move.switchover->blocked_writes.empty())
-               ) &&
-               !move.link->synchronous.include.empty();
-    };
-    if (done.is_complete() && std::ranges::none_of(done.moves, blocks_writes) &&
+    if (done.is_complete() &&
+        std::ranges::none_of(done.moves, &SiteMove::is_switchover_incomplete) &&
         std::ranges::none_of(done.moves, &SiteMove::is_worse_than_planned))
         return ExitCode::kOk;
     if (has(SiteMove::State::kUnfinished)) return ExitCode::kUnreachable;
     const bool has_moved = has(SiteMove::State::kMoved) ||
-                           std::ranges::any_of(done.moves, &SiteMove::has_registry_problem);
+                           std::ranges::any_of(done.moves, &SiteMove::has_registry_problem) ||
+                           std::ranges::any_of(done.moves, &SiteMove::is_switchover_incomplete);
     return has_moved ? ExitCode::kObjectiveMissed : ExitCode::kFailed;
 }
 

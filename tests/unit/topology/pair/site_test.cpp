@@ -52,6 +52,19 @@ TEST(Site, NamesTheDatacentersThatExist) {
     );
 }
 
+TEST(Site, ARerunStillMissesTheRejoinThatASwitchoverDependsOn) {
+    Link link;
+    for (const SiteState state : {SiteState::kMoved, SiteState::kElsewhere}) {
+        SiteMove move{.link = &link, .state = state, .needs_rejoin = true};
+        link.from_kafka = true;
+        EXPECT_FALSE(move.is_switchover_incomplete()) << "after a failover";
+        move.switchover = SwitchoverPlan{link, true, 1};
+        EXPECT_TRUE(move.is_switchover_incomplete());
+        link.from_kafka = false;
+        EXPECT_FALSE(move.is_switchover_incomplete());
+    }
+}
+
 // Each cluster gets a datacenter of its own name.
 Task<void> set_up_sites(PairBench& b) {
     for (Cluster& cluster : b.topology.clusters) {
