@@ -67,13 +67,13 @@ def acls(checks):
 
 def tokens(checks):
     issuer = checks.cluster.issuer
-    checks.operate(ACLS, "--add", "--allow-principal", "User:carol", "--operation", "Read",
+    checks.operate(ACLS, "--add", "--allow-principal", "User:tom", "--operation", "Read",
                    "--topic", "orders")  # fmt: skip
     properties = checks.cluster.work / "token.properties"
     for what, token, wanted in (
-        ("carol reads (OAUTHBEARER)", issuer.token("carol"), r"Processed a total of 2 messages"),
-        ("an expired token is refused", issuer.token("carol", -120), r"total of 0 messages.*expired"),
-        ("a token of somebody else is refused", issuer.token("carol", 300, "https://other"),
+        ("tom reads (OAUTHBEARER)", issuer.token("tom"), r"Processed a total of 2 messages"),
+        ("an expired token is refused", issuer.token("tom", -120), r"total of 0 messages.*expired"),
+        ("a token of somebody else is refused", issuer.token("tom", 300, "https://other"),
          r"total of 0 messages.*another issuer"),
     ):  # fmt: skip
         file = checks.cluster.work / "token.jwt"
