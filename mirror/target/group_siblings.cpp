@@ -1,6 +1,7 @@
 // GroupKeeper: where groups resume at a target that has the source's records from the same roots.
 // That holds for sibling aggregates, and for clusters that replicate a topic to each other.
 
+#include "common/base/coverage_marks.hpp"
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/group_request.hpp"
@@ -81,6 +82,7 @@ Task<bool> GroupKeeper::remove_early_members(const std::string& group) {
     const auto error_in = [](const kafka::LeaveGroupResponse& one) { return one.error_code; };
     const auto left = co_await client::send_to_coordinator(cluster, call, request, error_in);
     if (!left || left->error_code != ErrorCode::kNone) co_return false;
+    SEALANE_MARK("early-member-removed");
     board_.world()
         .log("mirror.groups")
         .info(

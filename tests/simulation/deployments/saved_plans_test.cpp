@@ -8,11 +8,11 @@
 namespace sealane::simulation::deployments {
 namespace {
 
-ScenarioResult expect_promises_kept(const std::string& text) {
-    ScenarioResult result = run_plan(parse_plan_text(text).value(), 1, {});
+ScenarioResult expect_promises_kept(const std::string& text, std::uint64_t seed = 1) {
+    ScenarioResult result = run_plan(parse_plan_text(text).value(), seed, {});
     for (const auto& [kind, detail] : result.violations)
         ADD_FAILURE() << kind << ": " << detail << "\nreplay: tests/simulation/run --scenario "
-                      << "deployments --seed 1 --shards 1 --plan '" << text << "'";
+                      << "deployments --seed " << seed << " --shards 1 --plan '" << text << "'";
     return result;
 }
 
@@ -99,7 +99,12 @@ TEST(SavedDeployments, ARebuiltRegionReportsItsLoss) {
 }
 
 TEST(SavedDeployments, AWaitingConsumerGetsItsBacklog) {
-    expect_promises_kept("regions=2; groups-links=yes; declared-partitions=2; rebuild east");
+    // The consumer races with its offsets, and comes first with only some seeds.
+    const ExpectedMark came_first("early-member-removed");
+    for (std::uint64_t seed = 1; seed <= 6; ++seed)
+        expect_promises_kept(
+            "regions=2; groups-links=yes; declared-partitions=2; rebuild east", seed
+        );
 }
 
 TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
