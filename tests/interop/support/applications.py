@@ -11,7 +11,7 @@ It gets BOOTSTRAP, NAME, TOPIC and FEED in its environment. Java and librdkafka 
 JAVA_SETTINGS and LIBRDKAFKA_SETTINGS. The others take TLS_DIR, SASL_MECHANISM, SASL_USER, SASL_PASSWORD and
 SHORT_TIMEOUTS. A program prints one line for each event:
 "ROLE ok N", "ROLE failed N WHY" (the application continues with the next record), "ROLE read PARTITION OFFSET",
-"ROLE error WHY" (a consumer continues), or "ROLE fatal WHY" (the application would have to be restarted).
+"ROLE error WHY" (a consumer continues, or a commit is retried), or "ROLE fatal WHY" (the application would have to be restarted).
 """
 import bisect
 import itertools

@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -50,13 +51,25 @@ public class Steady {
             if (transactional) producer.beginTransaction();
             try {
                 producer.send(new ProducerRecord<>(ENV.get("TOPIC"), name + " " + i)).get();
-                if (transactional) producer.commitTransaction();
+                if (transactional) endTransaction(producer::commitTransaction);
                 say("ok " + i);
             } catch (ExecutionException | KafkaException error) {
                 say("failed " + i + " " + error);
-                if (transactional) producer.abortTransaction();
+                if (transactional) endTransaction(producer::abortTransaction);
             }
             Thread.sleep(100);
+        }
+    }
+
+    // After a timeout the outcome is unknown, and the client allows only the same call again.
+    private void endTransaction(Runnable end) {
+        while (true) {
+            try {
+                end.run();
+                return;
+            } catch (TimeoutException error) {
+                say("error " + error);
+            }
         }
     }
 
