@@ -136,7 +136,7 @@ Task<Result<LinkStatus>> end_drill_switchover(
     // An earlier abort may have ended the switchover at the standby, but not lifted the fence.
     const bool may_be_fenced = drill.may_order_move() &&
                                drill.plan.move == DrillMove::kSwitchover && source_answers &&
-                               !state.has_taken_over();
+                               state.role() == ClusterRole::kStandby;
     if (!(state.switching_over || may_be_fenced) || drill.plan.scope == DrillScope::kProbes)
         co_return state;
     const auto aborted = co_await abort_switchover(pool, link, {}, deadline);
