@@ -520,6 +520,8 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
         out["records_not_carried"] =
             missing.records ? boost::json::value(*missing.records) : boost::json::value();
         print_json(out);
+        if (missing.obstacle)
+            note("warning: the source was not compared: " + missing.obstacle->to_string());
     } else {
         print(missing_text(missing));
     }
