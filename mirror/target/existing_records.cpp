@@ -1,9 +1,9 @@
 #include "mirror/target/existing_records.hpp"
 
 #include "common/client/consumer.hpp"
+#include "common/client/filled_partitions.hpp"
 #include "common/link/link_positions.hpp"
 #include "mirror/link/link_graph.hpp"
-#include "mirror/target/mapped_topic.hpp"
 
 namespace sealane::mirror {
 
@@ -13,7 +13,9 @@ namespace {
 
 // Waits for transactions that are open below `ends`.
 Task<Result<std::set<TopicPartition>>> with_committed_records(
-    client::ClusterClient& cluster, std::map<TopicPartition, OffsetSpan> ends, Instant deadline
+    client::ClusterClient& cluster,
+    std::map<TopicPartition, client::OffsetSpan> ends,
+    Instant deadline
 ) {
     client::ConsumerOptions options;
     options.isolation = client::Isolation::kReadCommitted;
@@ -54,7 +56,8 @@ Task<Result<std::set<TopicPartition>>> find_existing_records(
     const HalfContext& context, std::set<TopicPartition> partitions, Instant deadline
 ) {
     SEALANE_CO_TRY(
-        auto ends, co_await filled_partitions(context.cluster, std::move(partitions), deadline)
+        auto ends,
+        co_await client::filled_partitions(context.cluster, std::move(partitions), deadline)
     );
     if (ends.empty()) co_return std::set<TopicPartition>{};
     SEALANE_CO_TRY(

@@ -306,8 +306,8 @@ Task<void> GroupKeeper::hold_back_foreign(Some all) {
     const auto starts = co_await client::list_offsets(
         board_.context.cluster, std::move(earliest), false, board_.world().now() + kPatience
     );
-    std::vector<std::pair<Compared*, OffsetSpan>> doubtful;
-    std::map<TopicPartition, OffsetSpan> spans;
+    std::vector<std::pair<Compared*, client::OffsetSpan>> doubtful;
+    std::map<TopicPartition, client::OffsetSpan> spans;
     for (Compared* one : all) {
         const TopicPartition& source = one->source.which.source;
         const auto copy = board_.copies.find({source.topic, source.partition});
@@ -328,7 +328,7 @@ Task<void> GroupKeeper::hold_back_foreign(Some all) {
         const Offset first = ranges.empty() ? place : ranges.front().target;
         // The group has read what MirrorMaker has copied before the link began.
         if (read >= first || copy->second.others_end != kNoOffset) continue;
-        doubtful.emplace_back(one, OffsetSpan{read, first});
+        doubtful.emplace_back(one, client::OffsetSpan{read, first});
         spans[one->target] = {start->offset, std::max(spans[one->target].end, first)};
     }
     const auto found = co_await earlier_.first_in(std::move(spans), *board_.foreign);

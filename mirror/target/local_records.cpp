@@ -1,12 +1,12 @@
 #include "mirror/target/local_records.hpp"
 
 #include "common/client/consumer.hpp"
+#include "common/client/filled_partitions.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/link_positions.hpp"
 #include "common/link/link_topic.hpp"
 #include "common/link/link_topic_names.hpp"
 #include "common/link/origin_runs.hpp"
-#include "mirror/target/mapped_topic.hpp"
 
 #include <algorithm>
 
@@ -61,7 +61,7 @@ std::vector<Offset> unexplained_batches(
     const client::FetchedPartition& fetched,
     LinkRecords links,
     const std::set<ProducerId>& link_producers,
-    OffsetSpan sample
+    client::OffsetSpan sample
 ) {
     std::vector<Offset> offsets;
     for (const kafka::RecordBatch& batch : fetched.batches) {
@@ -96,7 +96,7 @@ Task<Result<bool>> are_all_in_runs(
 Task<Result<bool>> find_local_record(
     client::ClusterClient& cluster,
     client::Consumer& consumer,
-    std::map<TopicPartition, OffsetSpan> samples,
+    std::map<TopicPartition, client::OffsetSpan> samples,
     LinkRecords links,
     Instant deadline
 ) {
@@ -113,7 +113,7 @@ Task<Result<bool>> find_local_record(
             );
         if (fetched->error) co_return fail(*fetched->error);
         const TopicPartition& partition = fetched->partition;
-        const OffsetSpan sample = samples.at(partition);
+        const client::OffsetSpan sample = samples.at(partition);
         std::vector<Offset> offsets =
             unexplained_batches(*fetched, links, link_producers.ids, sample);
         if (!offsets.empty()) {
@@ -139,7 +139,9 @@ Task<Result<bool>> has_local_records(
     client::ClusterClient& cluster, client::TopicInfo topic, LinkRecords links, Instant deadline
 ) {
     std::vector<client::TopicInfo> topics{std::move(topic)};
-    SEALANE_CO_TRY(auto samples, co_await filled_partitions(cluster, std::move(topics), deadline));
+    SEALANE_CO_TRY(
+        auto samples, co_await client::filled_partitions(cluster, std::move(topics), deadline)
+    );
     client::ConsumerOptions options;
     options.partition_fetch_bytes = kSampleFetchBytes;
     options.buffer_bytes = kSampledBytes;

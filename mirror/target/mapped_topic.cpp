@@ -1,7 +1,7 @@
 #include "mirror/target/mapped_topic.hpp"
 
 #include "common/client/consumer.hpp"
-#include "common/client/list_offsets.hpp"
+#include "common/client/filled_partitions.hpp"
 #include "common/kafka/records/mirror_run.hpp"
 
 #include <algorithm>
@@ -24,41 +24,12 @@ bool announces_runs(const client::FetchedPartition& fetched) {
 
 }  // namespace
 
-Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
-    client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
-) {
-    std::set<TopicPartition> partitions;
-    for (const client::TopicInfo& topic : topics)
-        for (const client::PartitionInfo& partition : topic.partitions)
-            partitions.insert({topic.name, partition.id});
-    co_return co_await filled_partitions(cluster, std::move(partitions), deadline);
-}
-
-Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
-    client::ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
-) {
-    std::map<TopicPartition, client::StartAt> first;
-    for (const TopicPartition& partition : partitions)
-        first.emplace(partition, client::StartAt::earliest());
-    auto last = first;
-    for (auto& [partition, place] : last) place = client::StartAt::latest();
-    const auto starts = co_await client::list_offsets(cluster, std::move(first), false, deadline);
-    const auto ends = co_await client::list_offsets(cluster, std::move(last), false, deadline);
-    std::map<TopicPartition, OffsetSpan> filled;
-    for (const auto& [partition, end] : ends) {
-        const auto& start = starts.at(partition);
-        if (!start || !end)
-            co_return fail((!start ? start.error() : end.error()).in(partition.to_string()));
-        if (start->offset < end->offset)
-            filled.emplace(partition, OffsetSpan{start->offset, end->offset});
-    }
-    co_return filled;
-}
-
 Task<Result<std::optional<std::string>>> find_mapped(
     client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
 ) {
-    SEALANE_CO_TRY(auto left, co_await filled_partitions(cluster, std::move(topics), deadline));
+    SEALANE_CO_TRY(
+        auto left, co_await client::filled_partitions(cluster, std::move(topics), deadline)
+    );
     client::ConsumerOptions options;
     options.partition_fetch_bytes = kGlance;
     options.ranges = 1;

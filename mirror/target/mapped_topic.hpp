@@ -5,26 +5,11 @@
 
 #include "common/client/cluster_client.hpp"
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 namespace sealane::mirror {
-
-struct OffsetSpan {
-    Offset start;
-    Offset end;
-};
-// Those of the partitions that are not empty.
-[[nodiscard]] runtime::Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
-    client::ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
-);
-// The partitions of these topics that are not empty.
-[[nodiscard]] runtime::Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
-    client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
-);
 
 // The first of these topics with a partition whose beginning was written by a link through the
 // mirror API; nothing: there is none. What links wrote behind records of others is not found: that

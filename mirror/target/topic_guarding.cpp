@@ -1,7 +1,7 @@
 // TopicKeeper: gathers the facts with which mirror/link/retention_guard protects the records of an
 // aggregate topic.
 
-#include "mirror/target/mapped_topic.hpp"
+#include "common/client/filled_partitions.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -63,7 +63,7 @@ Task<bool> TopicKeeper::may_keep_less(const Topics::Topic& topic, const TargetSe
     });
     const client::TopicInfo* const copy = board_.context.cluster.metadata().topic(carried.target);
     if (is_configured || copy == nullptr) co_return false;
-    const auto filled = co_await filled_partitions(
+    const auto filled = co_await client::filled_partitions(
         board_.context.cluster, std::vector(1, *copy), board_.world().now() + kPatience
     );
     co_return filled && filled->empty();

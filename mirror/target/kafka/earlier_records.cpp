@@ -5,7 +5,7 @@
 namespace sealane::mirror {
 
 runtime::Task<std::map<TopicPartition, Offset>> EarlierRecords::first_in(
-    std::map<TopicPartition, OffsetSpan> spans, ForeignTarget& target
+    std::map<TopicPartition, client::OffsetSpan> spans, ForeignTarget& target
 ) {
     const Instant now = cluster_.world().now();
     if (now >= expiry_) {

@@ -2,7 +2,7 @@
 // EarlierRecords: finds committed records that precede a link's first one in Apache Kafka. The
 // offsets there may also hold only transactions that the link has aborted.
 
-#include "mirror/target/mapped_topic.hpp"
+#include "common/client/filled_partitions.hpp"
 
 namespace sealane::mirror {
 
@@ -15,12 +15,12 @@ class EarlierRecords {
     // For each span, an offset before which it has no record; that is its end if it has none at
     // all. A span is read at most once a minute.
     [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> first_in(
-        std::map<TopicPartition, OffsetSpan> spans, ForeignTarget& target
+        std::map<TopicPartition, client::OffsetSpan> spans, ForeignTarget& target
     );
 
  private:
     struct Finding {
-        OffsetSpan span;
+        client::OffsetSpan span;
         Offset first;
     };
     client::ClusterClient& cluster_;

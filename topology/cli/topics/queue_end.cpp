@@ -2,9 +2,9 @@
 
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/filled_partitions.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
-#include "common/client/list_offsets.hpp"
 
 #include <utility>
 
@@ -15,23 +15,6 @@ using runtime::Task;
 
 // Gives a member time to fetch from new partitions, and the brokers time to store start offsets.
 constexpr Duration kIdleUntilExit = 3s;
-
-Task<Result<std::map<TopicPartition, Offset>>> offsets_at(
-    client::ClusterClient& cluster,
-    std::set<TopicPartition> partitions,
-    client::StartAt place,
-    Instant deadline
-) {
-    std::map<TopicPartition, client::StartAt> places;
-    for (const TopicPartition& partition : partitions) places.emplace(partition, place);
-    std::map<TopicPartition, Offset> offsets;
-    for (const auto& [partition, listed] :
-         co_await client::list_offsets(cluster, std::move(places), false, deadline)) {
-        if (!listed) co_return fail(listed.error().in(partition.to_string()));
-        offsets.emplace(partition, listed->offset);
-    }
-    co_return offsets;
-}
 
 }  // namespace
 
@@ -46,9 +29,9 @@ Task<Result<bool>> QueueEnd::is_reached(
 ) {
     SEALANE_CO_TRY(const Instant deadline, command_deadline(session_.context));
     if (acquired > 0) give_up_at_ = deadline;
-    const bool is_reassigned = std::exchange(assigned_, member.assignment()) != member.assignment();
+    const std::set<TopicPartition> before = std::exchange(assigned_, member.assignment());
     std::optional<Error> obstacle = member.obstacle();
-    if (acquired == 0 && !obstacle && !is_reassigned) {
+    if (acquired == 0 && !obstacle && assigned_ == before) {
         if (asked - idle_since_ < kIdleUntilExit) co_return false;
         const Status empty = co_await check_is_empty(deadline);
         if (empty) co_return true;
@@ -107,22 +90,16 @@ Task<Status> QueueEnd::check_partitions_without_start(
     for (const TopicPartition& partition : assigned_)
         if (members[partition] == 1) partitions.erase(partition);
     SEALANE_CO_TRY(
-        const auto starts,
-        co_await offsets_at(cluster, partitions, client::StartAt::earliest(), deadline)
+        const auto filled,
+        co_await client::filled_partitions(cluster, std::move(partitions), deadline)
     );
-    SEALANE_CO_TRY(
-        const auto ends,
-        co_await offsets_at(cluster, partitions, client::StartAt::latest(), deadline)
+    if (filled.empty()) co_return Status{};
+    co_return fail(
+        ErrorCode::kOffsetNotAvailable,
+        "another member has " + filled.begin()->first.to_string() +
+            ", whose lag is unknown until the group acknowledges a record there. If that "
+            "member is dead, raise --timeout above its session timeout"
     );
-    for (const TopicPartition& partition : partitions)
-        if (starts.at(partition) != ends.at(partition))
-            co_return fail(
-                ErrorCode::kOffsetNotAvailable,
-                "another member has " + partition.to_string() +
-                    ", whose lag is unknown until the group acknowledges a record there. If that "
-                    "member is dead, raise --timeout above its session timeout"
-            );
-    co_return Status{};
 }
 
 }  // namespace sealane::topology
