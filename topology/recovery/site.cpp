@@ -106,13 +106,17 @@ Task<void> check_left_primary(
     if (!status.writes_at_target()) co_return;
     move.needs_rejoin =
         !status.has(FindingKind::kSourceFollows) && reverse_link(pool.topology(), link) != nullptr;
-    if (pool.silent(link.from.value) != nullptr) co_return;
+    const bool is_silent = pool.silent(link.from.value) != nullptr;
     if (order.kind == SiteOrder::Kind::kFailover) {
         const FenceOutcome fence = co_await fence_source(pool, link, deadline);
-        if (!fence.fenced && !status.has(FindingKind::kSourceFollows)) move.unfenced = fence.text;
-    }
-    if (order.kind == SiteOrder::Kind::kSwitchover && move.needs_rejoin)
+        if (!fence.fenced && !status.has(FindingKind::kSourceFollows)) move.reason = fence.text;
+        if (is_silent) move.reason += "\nIt is unknown whether it was fenced earlier.";
+    } else if (move.needs_rejoin && is_silent) {
+        move.reason =
+            link.from.value + " does not answer, so it is unknown whether it has rejoined";
+    } else if (move.needs_rejoin) {
         move.switchover = SwitchoverPlan{link, true, status.authority_epoch};
+    }
 }
 
 bool is_changing_primary(const LinkStatus& state) {
@@ -178,7 +182,7 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
             pool.topology(), active, co_await read_pair_reports(pool, active, deadline)
         );
         if (primary == (far == &link ? far->to : active.from).value) {
-            settle_move(move, MoveState::kElsewhere, "the primary is " + *primary);
+            settle_move(move, MoveState::kUninvolved, "the primary is " + *primary);
             co_return Status{};
         }
         co_return fail(
@@ -191,7 +195,9 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
         );
     }
     if (const auto upstream = co_await upstream_primary(pool, link, deadline)) {
-        settle_move(move, MoveState::kElsewhere, link.from.value + " is a standby of " + *upstream);
+        settle_move(
+            move, MoveState::kUninvolved, link.from.value + " is a standby of " + *upstream
+        );
         co_return Status{};
     }
     const Link& forward = forward_link(pool.topology(), link);
@@ -284,17 +290,23 @@ bool SiteMove::is_new() const {
     return switchover ? !switchover->has_begun : failover && failover->loses_records();
 }
 
-bool SiteMove::is_switchover_incomplete() const {
-    if (!switchover || (state != State::kMoved && state != State::kElsewhere)) return false;
-    const bool is_blocked =
-        !switchover->blocked_writes.empty() && !link->synchronous.include.empty();
-    return is_blocked || (needs_rejoin && depends_on_rejoin(*link));
+bool SiteMove::has_left() const {
+    return state == State::kMoved || state == State::kElsewhere || state == State::kUninvolved;
 }
 
 bool SitePlan::is_complete() const {
     return std::ranges::all_of(moves, [](const SiteMove& move) {
-        return (move.state == MoveState::kMoved || move.state == MoveState::kElsewhere) &&
-               !move.has_registry_problem;
+        return move.has_left() && !move.has_registry_problem;
+    });
+}
+
+bool SitePlan::has_incomplete_switchover() const {
+    if (order.kind != SiteOrder::Kind::kSwitchover) return false;
+    return std::ranges::any_of(moves, [](const SiteMove& move) {
+        const bool is_blocked = move.switchover && !move.switchover->blocked_writes.empty() &&
+                                !move.link->synchronous.include.empty();
+        return move.has_left() &&
+               (is_blocked || (move.needs_rejoin && depends_on_rejoin(*move.link)));
     });
 }
 
@@ -380,12 +392,10 @@ Task<Result<SitePlan>> plan_site(ClusterPool& pool, SiteOrder order) {
 Task<SitePlan> run_site(ClusterPool& pool, SitePlan plan, SiteHooks hooks) {
     const auto run_move = [&plan, &hooks](ClusterPool& own, SiteMove& move) -> Task<void> {
         if (move.state != MoveState::kPlanned && move.state != MoveState::kElsewhere) co_return;
-        // A reason names another primary than the link's target.
-        const bool leads_to_primary = move.reason.empty();
         Status done{};
         if (move.switchover) done = co_await switch_site_move(own, plan.order, move, hooks);
         if (move.failover) done = co_await fail_site_move(own, plan.order, move, hooks);
-        if (done && leads_to_primary) co_await check_site_registry(own, plan.order, move, hooks);
+        if (done) co_await check_site_registry(own, plan.order, move, hooks);
         if (done) co_return;
         if (move.state == MoveState::kPlanned) move.state = MoveState::kUnfinished;
         move.reason = done.error().is_stopped() ? "interrupted" : sentence_of(done.error());

@@ -26,7 +26,8 @@ struct SiteMove {
     enum class State : std::uint8_t {
         kPlanned,
         kMoved,       // by this run
-        kElsewhere,   // the primary was outside the datacenter already
+        kElsewhere,   // the link's target was the primary already
+        kUninvolved,  // the primary is elsewhere by way of other links, and `reason` names it
         kRefused,     // by its check; nothing was changed
         kHeldBack,    // a switchover that was not started, because another one was refused
         kImmovable,   // the topology gives it no standby to move to
@@ -39,16 +40,14 @@ struct SiteMove {
     std::optional<SwitchoverPlan> switchover = {};
     std::optional<FailoverPlan> failover = {};
     bool needs_rejoin = false;
-    std::string unfenced = {};          // why a rerun of a failover could not fence the old primary
-    std::optional<bool> lossless = {};  // the outcome of a synchronous pair's failover
+    std::optional<bool> lossless = {};   // the outcome of a synchronous pair's failover
     bool is_worse_than_planned = false;  // as in FailoverOutcome
     bool has_registry_problem = false;   // `reason` ends with check_promoted_registry()'s text
 
     // Whether running it starts something that an earlier run has not ordered.
     [[nodiscard]] bool is_new() const;
-    // Whether a switchover, of this run or an earlier one, has moved the primary but left the
-    // rejoin that it depends on, or synchronous writes blocked.
-    [[nodiscard]] bool is_switchover_incomplete() const;
+    // Whether the primary is outside the datacenter, through this run or otherwise.
+    [[nodiscard]] bool has_left() const;
 };
 
 struct SitePlan {
@@ -60,6 +59,9 @@ struct SitePlan {
     // Whether no pair or replica link has its primary in the datacenter any more, and applications
     // can use the new primaries' schema registries.
     [[nodiscard]] bool is_complete() const;
+    // Whether a switchover finds that a primary has left, but synchronous writes are blocked, or
+    // the rejoin that the move depends on is not known to be done.
+    [[nodiscard]] bool has_incomplete_switchover() const;
 };
 
 // Fails with kBadConfig if the topology has no such datacenter.

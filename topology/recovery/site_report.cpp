@@ -23,6 +23,7 @@ std::string site_result(const SiteMove& move) {
         case SiteMove::State::kMoved:
             return "moved";
         case SiteMove::State::kElsewhere:
+        case SiteMove::State::kUninvolved:
             return "already elsewhere";
         case SiteMove::State::kUnfinished:
             return "unfinished";
@@ -35,8 +36,6 @@ std::string site_result(const SiteMove& move) {
 }
 
 std::string site_reason(const SiteMove& move) {
-    if (!move.unfenced.empty())
-        return move.reason.empty() ? move.unfenced : move.unfenced + "\n" + move.reason;
     if (move.state != SiteMove::State::kHeldBack) return move.reason;
     return "it is ready, but a switchover starts only when every check has passed";
 }
@@ -108,7 +107,7 @@ std::string site_outcome_text(const SitePlan& plan) {
     std::size_t left = 0;
     for (const SiteMove& move : plan.moves) {
         const bool has_moved = move.state == SiteMove::State::kMoved;
-        if (!has_moved && move.state != SiteMove::State::kElsewhere) ++left;
+        if (!move.has_left()) ++left;
         if (move.needs_rejoin) rejoins += "  " + site_rejoin_command(*move.link) + "\n";
         if (has_moved && move.link->pair.empty())
             repointed += "Point the applications of " + subject_of(move) + " at " +

@@ -26,14 +26,13 @@ ExitCode site_exit_code(const SitePlan& done) {
         return std::ranges::find(done.moves, state, &SiteMove::state) != done.moves.end();
     };
     if (done.moves.empty()) return ExitCode::kFailed;
-    if (done.is_complete() &&
-        std::ranges::none_of(done.moves, &SiteMove::is_switchover_incomplete) &&
+    if (done.is_complete() && !done.has_incomplete_switchover() &&
         std::ranges::none_of(done.moves, &SiteMove::is_worse_than_planned))
         return ExitCode::kOk;
     if (has(SiteMove::State::kUnfinished)) return ExitCode::kUnreachable;
     const bool has_moved = has(SiteMove::State::kMoved) ||
                            std::ranges::any_of(done.moves, &SiteMove::has_registry_problem) ||
-                           std::ranges::any_of(done.moves, &SiteMove::is_switchover_incomplete);
+                           done.has_incomplete_switchover();
     return has_moved ? ExitCode::kObjectiveMissed : ExitCode::kFailed;
 }
 

@@ -55,13 +55,15 @@ TEST(Site, NamesTheDatacentersThatExist) {
 TEST(Site, ARerunStillMissesTheRejoinThatASwitchoverDependsOn) {
     Link link;
     for (const SiteState state : {SiteState::kMoved, SiteState::kElsewhere}) {
-        SiteMove move{.link = &link, .state = state, .needs_rejoin = true};
+        SitePlan plan{
+            {SiteKind::kFailover, "west"}, {{.link = &link, .state = state, .needs_rejoin = true}}
+        };
         link.from_kafka = true;
-        EXPECT_FALSE(move.is_switchover_incomplete()) << "after a failover";
-        move.switchover = SwitchoverPlan{link, true, 1};
-        EXPECT_TRUE(move.is_switchover_incomplete());
+        EXPECT_FALSE(plan.has_incomplete_switchover());
+        plan.order.kind = SiteKind::kSwitchover;
+        EXPECT_TRUE(plan.has_incomplete_switchover());
         link.from_kafka = false;
-        EXPECT_FALSE(move.is_switchover_incomplete());
+        EXPECT_FALSE(plan.has_incomplete_switchover());
     }
 }
 
@@ -179,6 +181,28 @@ TEST(Site, OneRefusalHoldsBackASwitchoverButNotAFailover) {
         done = co_await leave_site(b, SiteKind::kFailover, "source");
         EXPECT_EQ(done.moves.at(0).state, SiteState::kElsewhere);
         EXPECT_TRUE(done.moves.at(0).needs_rejoin);
+        EXPECT_THAT(site_outcome_text(done), HasSubstr("it will be fenced when it is back"));
+    });
+}
+
+TEST(Site, ASwitchoverDoesNotAssumeThatASilentOldPrimaryHasRejoined) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        // The rejoin is part of the objective only for some links.
+        const auto is_incomplete_if_synchronous = [&b](SitePlan plan) {
+            Link synchronous = b.link("link");
+            synchronous.synchronous.include = {{"orders", {}}};
+            plan.moves.at(0).link = &synchronous;
+            return plan.has_incomplete_switchover();
+        };
+        (void)co_await leave_site(b, SiteKind::kSwitchover, "source");
+        SitePlan done = co_await leave_site(b, SiteKind::kSwitchover, "source");
+        EXPECT_FALSE(is_incomplete_if_synchronous(done));
+        co_await b.set_running(b.bench.broker("source"), false);
+        done = co_await leave_site(b, SiteKind::kSwitchover, "source");
+        EXPECT_TRUE(done.is_complete());
+        EXPECT_THAT(site_outcome_text(done), HasSubstr("unknown whether it has rejoined"));
+        EXPECT_TRUE(is_incomplete_if_synchronous(done));
     });
 }
 
