@@ -22,12 +22,13 @@ Task<Result<MissingAtTarget>> ask_source(ClusterPool& pool, const Link& link, In
     SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
     SEALANE_CO_TRY(const auto topics, co_await carried_topics(*source, link, deadline));
     MissingAtTarget missing;
+    std::vector<std::string>& absent = missing.topics.emplace();
     std::vector<client::TopicInfo> opened;
     for (const client::TopicInfo& topic : topics) {
         if (std::ranges::count(state.ends, topic.name, &kafka::MirrorLinkEnd::topic) > 0)
             opened.push_back(topic);
         else
-            missing.topics.push_back(topic.name);
+            absent.push_back(topic.name);
     }
     SEALANE_CO_TRY(
         state.partitions, co_await read_partitions(*source, *target, link, opened, state, deadline)

@@ -8,7 +8,8 @@
 namespace sealane::topology {
 
 struct MissingAtTarget {
-    std::vector<std::string> topics;      // never replicated
+    // Those that were never replicated. Nothing: the source was not compared.
+    std::optional<std::vector<std::string>> topics;
     std::optional<std::int64_t> records;  // of the other topics; nothing: the source does not say
     LinkStatus by_mirror;                 // in that case, the lag that the mirror knew last
     std::optional<Error> obstacle;  // the source answers, but could not be compared with the target

@@ -474,7 +474,7 @@ Task<Result<ExitCode>> fail_back(const LinkSession& session) {
 
 std::string missing_text(const MissingAtTarget& missing) {
     std::string text;
-    for (const std::string& topic : missing.topics)
+    for (const std::string& topic : missing.topics.value_or(std::vector<std::string>{}))
         text +=
             "  " + topic + " was never replicated: the target does not have it from this link\n";
     if (missing.records == 0) return text;
@@ -514,9 +514,9 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
     const MissingAtTarget missing = co_await find_missing(session.pool, link, session.deadline());
     if (json) {
         boost::json::object out = altered_json(link, promoted);
-        boost::json::array topics;
-        for (const std::string& topic : missing.topics) topics.emplace_back(topic);
-        out["topics_not_carried"] = std::move(topics);
+        out["topics_not_carried"] = nullptr;
+        if (const auto& topics = missing.topics)
+            out["topics_not_carried"] = boost::json::array(topics->begin(), topics->end());
         out["records_not_carried"] =
             missing.records ? boost::json::value(*missing.records) : boost::json::value();
         print_json(out);
@@ -525,8 +525,8 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
     } else {
         print(missing_text(missing));
     }
-    co_return missing.topics.empty() && !missing.obstacle ? ExitCode::kOk
-                                                          : ExitCode::kObjectiveMissed;
+    const bool lacks_topics = missing.topics && !missing.topics->empty();
+    co_return lacks_topics || missing.obstacle ? ExitCode::kObjectiveMissed : ExitCode::kOk;
 }
 
 Task<Status> check_may_waive(const LinkSession& session) {

@@ -695,6 +695,19 @@ TEST_P(StatusOfLinks, CountsWhatAReaderMissesAfterRandomHistories) {
         });
 }
 
+TEST(Promotion, DoesNotSayThatNoTopicIsMissingWithoutTheSource) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.replicate();
+        must(co_await promote_link(*b.pool, b.link("link"), b.soon()));
+        auto missing = co_await find_missing(*b.pool, b.link("link"), b.soon());
+        EXPECT_EQ(missing.topics, std::vector<std::string>{});
+        co_await b.set_running(b.bench.broker("source"), false);
+        missing = co_await find_missing(*b.pool, b.link("link"), b.soon());
+        EXPECT_EQ(missing.topics, std::nullopt);
+    });
+}
+
 TEST(OneCountOfLoss, IsARangeBehindAnOpenTransaction) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", "orders", 1);
