@@ -203,14 +203,15 @@ Task<Result<FenceOutcome>> run_abandon_target(
     const std::string& target = link.to.value;
     if (plan.is_done) {
         co_await release_pair_standby(pool, link, deadline);
-        if (link.from_kafka) SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
+        if (link.from_kafka)
+            SEALANE_CO_CHECK(co_await take_back(pool, link, kNoTakeover, deadline));
         if (plan.target_is_lost)
             co_return FenceOutcome{false, not_abandoned_text(pool.topology(), plan)};
         co_return co_await fence_of_target(pool, link, deadline);
     }
     SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
     if (plan.unheard_epoch > 0) SEALANE_CO_CHECK(co_await assume_takeover(pool, plan, deadline));
-    SEALANE_CO_CHECK(co_await take_back(pool, link, true, deadline));
+    SEALANE_CO_CHECK(co_await take_back(pool, link, kEveryTakeover, deadline));
     co_await release_pair_standby(pool, link, deadline);
     if (plan.target_is_lost) co_return FenceOutcome{false, unfenced_text(pool, target)};
     if (plan.target_has_forgotten) co_return co_await fence_of_target(pool, link, deadline);

@@ -190,7 +190,7 @@ Task<Status> reopen_unfinished_waves(ClusterPool& pool, const Link& link, Instan
         }
         Link wave = *reverse;
         wave.name.value = fence.link;
-        SEALANE_CO_CHECK(co_await take_back(pool, wave, true, deadline));
+        SEALANE_CO_CHECK(co_await take_back(pool, wave, kEveryTakeover, deadline));
     }
     co_return Status{};
 }

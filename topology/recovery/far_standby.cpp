@@ -295,7 +295,7 @@ Task<void> release_pair_standby(ClusterPool& pool, const Link& link, Instant dea
     const auto at_standby = co_await read_far_fence(pool, *far, other->from.value, deadline);
     if (at_primary && at_standby && at_primary->topics.empty() &&
         at_primary->authority_epoch >= at_standby->authority_epoch)
-        (void)co_await take_back(pool, *other, true, deadline);
+        (void)co_await take_back(pool, *other, kEveryTakeover, deadline);
 }
 
 Task<Status> truncate_pair_standby(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {

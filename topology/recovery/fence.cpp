@@ -112,7 +112,9 @@ Task<Result<bool>> fence_abandoned_target(
     co_return false;
 }
 
-Task<Status> take_back(ClusterPool& pool, const Link& link, bool also_taken, Instant deadline) {
+Task<Status> take_back(
+    ClusterPool& pool, const Link& link, GivenUpTakeovers given_up, Instant deadline
+) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
     kafka::MirrorLinksRequest question;
     question.link_name = link.name.value;
@@ -125,6 +127,7 @@ Task<Status> take_back(ClusterPool& pool, const Link& link, bool also_taken, Ins
     // An earlier run may have ended before it had removed Kafka's ACLs.
     if (fence->topics.empty())
         co_return link.from_kafka ? co_await client::apply_fence(*source, deadline) : Status{};
+    const bool also_taken = fence->authority_epoch < given_up.below_epoch;
     if (!fence->planned && !also_taken)
         co_return fail(
             ErrorCode::kInvalidRequest, link.to.value + " has taken over from " + link.from.value

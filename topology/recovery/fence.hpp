@@ -4,6 +4,8 @@
 
 #include "topology/links/link_status.hpp"
 
+#include <limits>
+
 namespace sealane::topology {
 
 struct FenceOutcome {
@@ -39,10 +41,17 @@ struct FenceOutcome {
     ClusterPool& pool, const Link& link, std::int32_t taken, Instant deadline
 );
 
+// The target's takeovers that are given up: those with a lower authority epoch than this.
+struct GivenUpTakeovers {
+    std::int32_t below_epoch;
+};
+inline constexpr GivenUpTakeovers kNoTakeover{0};
+inline constexpr GivenUpTakeovers kEveryTakeover{std::numeric_limits<std::int32_t>::max()};
+
 // Gives a switchover up at the source, whose clients write again. A target that is off hears of it
-// when it is back. kInvalidRequest: it has taken over, and is not given up (`also_taken`).
+// when it is back. kInvalidRequest: it has taken over, and that takeover is not given up.
 [[nodiscard]] runtime::Task<Status> take_back(
-    ClusterPool& pool, const Link& link, bool also_taken, Instant deadline
+    ClusterPool& pool, const Link& link, GivenUpTakeovers given_up, Instant deadline
 );
 
 }  // namespace sealane::topology

@@ -495,7 +495,7 @@ Task<Result<AbortOutcome>> abort_switchover(
             std::ranges::any_of(reports.source->fences, [&link](const auto& fence) {
                 return fence.link == link.name.value && !fence.topics.empty();
             });
-        SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
+        SEALANE_CO_CHECK(co_await take_back(pool, link, kNoTakeover, deadline));
         if (link.or_from) co_await release_pair_standby(pool, link, deadline);
         SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
         co_return is_fenced ? AbortOutcome::kWithoutTarget : AbortOutcome::kOrderUnknown;
@@ -512,12 +512,18 @@ Task<Result<AbortOutcome>> abort_switchover(
     SEALANE_CO_CHECK(co_await order_link(
         pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
     ));
-    const Status lifted = co_await take_back(pool, link, is_failover, deadline);
+    GivenUpTakeovers given_up = is_failover ? kEveryTakeover : kNoTakeover;
+    // An earlier run may have aborted the takeover, which raises the epoch, but not lifted its
+    // fence.
+    if (options.force && state.role() == ClusterRole::kStandby) given_up = {state.authority_epoch};
+    const Status lifted = co_await take_back(pool, link, given_up, deadline);
+    CommandFlags flags{{"abort"}};
+    if (options.force) flags.push_back({"force"});
     if (!lifted && !is_fenced_by_hand(pool.topology(), link.from.value))
         co_return fail(lifted.error().in(
             link.to.value + " has aborted the switchover, but " + link.from.value +
             " may still refuse producers until the link's mirrors lift its fence, or you rerun " +
-            takeover_command("switchover", link).with({{"abort"}}).text()
+            takeover_command("switchover", link).with(std::move(flags)).text()
         ));
     co_return is_failover || state.switching_over ? AbortOutcome::kAborted
                                                   : AbortOutcome::kNothingToAbort;

@@ -127,7 +127,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> move_wave(
 
 Task<Status> abort_wave(ClusterPool& pool, const Link& wave, Instant deadline) {
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, wave, deadline));
-    if (state.bound.empty()) co_return co_await take_back(pool, wave, false, deadline);
+    if (state.bound.empty()) co_return co_await take_back(pool, wave, kNoTakeover, deadline);
     co_return fail(
         ErrorCode::kInvalidRequest,
         wave.to.value +

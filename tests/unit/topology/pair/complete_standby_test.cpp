@@ -5,6 +5,7 @@
 #include "common/link/incomplete_copies.hpp"
 #include "tests/unit/topology/pair/standby_steps.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/recovery/fence.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/salvage_replay.hpp"
 
@@ -378,6 +379,35 @@ TEST(OnlyReplica, FromASnapshotLeavesTheLossOfAFailoverUnknown) {
         const PairStatus status = co_await sites.status();
         EXPECT_FALSE(status.last_failover.value_or(PairFailover{}).lossless);
         EXPECT_THAT(pair_status_text({status}), HasSubstr("has not checked the standby"));
+    });
+}
+
+TEST(AbortedFailover, HasItsFenceLiftedByARerunWithoutMirrors) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        const std::string host = co_await add_single_replica_topic(sites, kSingleOrders);
+        for (const std::string& hosts : {std::string("korea"), host})
+            co_await sites.apply(hosts, &SiteProcess::crash);
+        co_await sites.sleep(10s);
+        const Link& link = link_to_tokyo(sites);
+        const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));
+        EXPECT_FALSE(co_await run_failover(*sites.pool, plan, sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.becomes([](const PairStatus& now) {
+            return pair_status_text({now}).contains("switchover shop tokyo --abort --force");
+        });
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        EXPECT_TRUE((co_await fence_source(*sites.pool, link, sites.soon())).fenced);
+        // The first run ends after its first step.
+        must(co_await order_link(*sites.pool, link, kafka::kLinkAbortFailover, sites.soon()));
+        must(co_await abort_switchover(*sites.pool, link, {.force = true}, sites.soon()));
+        const auto at_korea =
+            must(co_await sites.cluster("korea").send_any(kafka::MirrorLinksRequest{}, sites.soon())
+            );
+        EXPECT_TRUE(at_korea.fences.at(0).topics.empty());
+        for (const std::string& hosts : {std::string("tokyo-m"), host})
+            co_await sites.apply(hosts, &SiteProcess::start);
+        co_await sites.becomes_protected("korea");
+        co_await write_at_korea(sites, {"after"}, kSingleOrders);
     });
 }
 

@@ -381,7 +381,7 @@ TEST(PairCoordinators, AnAbortedSwitchoverChangesNothing) {
         fence.scope = scope_of(pair.link("link"));
         must(co_await pair.bench.cluster("source").send_any(fence, pair.soon()));
         co_await pair.bench.sleep(10s);
-        must(co_await take_back(*pair.pool, pair.link("link"), false, pair.soon()));
+        must(co_await take_back(*pair.pool, pair.link("link"), kNoTakeover, pair.soon()));
         co_await readers.expect_heartbeats(kAccepted);
         EXPECT_EQ(co_await producer.commit(), kAccepted);
         EXPECT_EQ(co_await pair.bench.read("source", kOrders), Texts({"open"}));

@@ -304,7 +304,9 @@ TEST(Rejoin, OfATargetThatHasNotHeardOfItsAbandonmentLeavesThePrimaryAlone) {
         EXPECT_TRUE(co_await at.b.produce("source", kLog0, "tail", 2));
         (void)co_await source_group_offset(at, Offset(4));
         (void)co_await at.fail_over("link");
-        EXPECT_TRUE(co_await take_back(at.pool, PairOperator::link("link"), true, at.b.soon()));
+        EXPECT_TRUE(
+            co_await take_back(at.pool, PairOperator::link("link"), kEveryTakeover, at.b.soon())
+        );
         EXPECT_THAT(co_await at.rejoin("link"), HasSubstr("target will follow source"));
         EXPECT_EQ(co_await source_group_offset(at), Offset(4));
         co_await at.expect_everywhere(kLog0, {"a0", "a1", "tail0", "tail1"});
