@@ -342,6 +342,29 @@ def test_a_voter_starts_on_a_disk_with_nothing_but_a_late_metadata_segment(start
 
 
 @pytest.mark.long
+def test_a_replica_with_nothing_but_a_late_segment_gets_the_earlier_records(start_cluster):
+    cluster = start_cluster()
+    cluster.create_assigned("orders", [1, 2, 3], [("segment.bytes", "2048")])
+    records, node = [record for part in "abcd" for record in write(cluster, "orders", part)], cluster.nodes[1]
+    node.stop()
+    segment = max((node.data / "orders-0").glob("*.log"))
+    assert int(segment.stem) > 0
+    content = segment.read_bytes()
+    shutil.rmtree(node.data)
+    segment.parent.mkdir(parents=True)
+    segment.write_bytes(content)
+    node.start()
+    cluster.wait_whole()
+
+    def leads():
+        cluster.spread_leaders()
+        return [one.leader for one in cluster.partitions() if one.topic == "orders"] == [node.number]
+
+    wait_for("broker 1 leads again", leads)
+    assert kcat.values(node.bootstrap, "orders") == records
+
+
+@pytest.mark.long
 def test_a_single_broker_continues_with_the_readable_part_of_its_metadata(start_cluster):
     cluster = start_cluster(brokers=1)
     records, node = create(cluster, "orders", [1]), cluster.nodes[1]
