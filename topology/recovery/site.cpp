@@ -55,6 +55,11 @@ void settle_move(SiteMove& move, MoveState state, std::string reason = {}) {
     move.reason = std::move(reason);
 }
 
+void add_reason(SiteMove& move, const std::string& text) {
+    if (!move.reason.empty() && !move.reason.ends_with('\n')) move.reason += '\n';
+    move.reason += text;
+}
+
 // The operations note in their pool which clusters are silent, so each gets a pool of its own.
 Task<void> for_each_move(
     ClusterPool& pool, SitePlan& plan, std::function<Task<void>(ClusterPool&, SiteMove&)> step
@@ -101,7 +106,6 @@ Task<void> check_left_primary(
 ) {
     const Link& link = *move.link;
     move.state = MoveState::kElsewhere;
-    if (pool.silent(link.to.value) != nullptr) co_return;
     const LinkStatus status = co_await link_status(pool, link, deadline);
     if (!status.writes_at_target()) co_return;
     move.needs_rejoin =
@@ -110,7 +114,7 @@ Task<void> check_left_primary(
     if (order.kind == SiteOrder::Kind::kFailover) {
         const FenceOutcome fence = co_await fence_source(pool, link, deadline);
         if (!fence.fenced && !status.has(FindingKind::kSourceFollows)) move.reason = fence.text;
-        if (is_silent) move.reason += "\nIt is unknown whether it was fenced earlier.";
+        if (is_silent) add_reason(move, "It is unknown whether it was fenced earlier.");
     } else if (move.needs_rejoin && is_silent) {
         move.reason =
             link.from.value + " does not answer, so it is unknown whether it has rejoined";
@@ -208,6 +212,10 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
             link.to.value + " does not answer: " +
                 (&forward == &link ? reports.target : reports.source).error().to_string()
         );
+    if (const Error* silent = pool.silent(link.to.value))
+        co_return fail(
+            ErrorCode::kInvalidRequest, link.to.value + " does not answer: " + silent->to_string()
+        );
     const auto primary = current_primary(pool.topology(), forward, reports);
     if (primary == link.to.value) {
         co_await check_left_primary(pool, order, move, deadline);
@@ -215,10 +223,6 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
             co_return co_await check_working_primary(pool, link);
         co_return Status{};
     }
-    if (const Error* silent = pool.silent(link.to.value))
-        co_return fail(
-            ErrorCode::kInvalidRequest, link.to.value + " does not answer: " + silent->to_string()
-        );
     if (order.kind == SiteOrder::Kind::kFailover) {
         SEALANE_CO_TRY(const auto options, co_await options_of_move(pool, order, link, deadline));
         SEALANE_CO_TRY(move.failover, co_await plan_failover(pool, link, options, deadline));
@@ -278,9 +282,7 @@ Task<void> check_site_registry(
     const std::string problems =
         co_await check_promoted_registry(pool, *move.link, order.timeout, hooks.interrupted);
     move.has_registry_problem = !problems.empty();
-    if (problems.empty()) co_return;
-    if (!move.reason.empty() && !move.reason.ends_with('\n')) move.reason += '\n';
-    move.reason += problems;
+    if (!problems.empty()) add_reason(move, problems);
 }
 
 }  // namespace
@@ -379,7 +381,9 @@ Task<Result<SitePlan>> plan_site(ClusterPool& pool, SiteOrder order) {
     co_await pool.call(std::move(clusters), pool.world().now() + order.timeout);
     co_await for_each_move(pool, plan, [&order](ClusterPool& own, SiteMove& move) -> Task<void> {
         const Status planned = co_await plan_site_move(own, order, move);
-        if (!planned) settle_move(move, MoveState::kRefused, sentence_of(planned.error()));
+        if (planned) co_return;
+        move.state = MoveState::kRefused;
+        add_reason(move, sentence_of(planned.error()));
     });
     const bool is_refused =
         std::ranges::find(plan.moves, MoveState::kRefused, &SiteMove::state) != plan.moves.end();

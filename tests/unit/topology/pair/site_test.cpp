@@ -153,6 +153,20 @@ TEST(Site, APrimaryIsNotElsewhereJustBecauseNeitherClusterAnswers) {
     });
 }
 
+TEST(Site, APrimaryIsNotElsewhereJustBecauseTheOldOneIsFenced) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await set_up_sites(b);
+        co_await b.stop_mirror();
+        co_await b.fail_over();
+        co_await b.set_running(b.bench.broker("target"), false);
+        for (const SiteKind kind : {SiteKind::kSwitchover, SiteKind::kFailover}) {
+            const SitePlan done = co_await leave_site(b, kind, "source");
+            EXPECT_FALSE(done.is_complete());
+            EXPECT_THAT(done.moves.at(0).reason, HasSubstr("target does not answer"));
+        }
+    });
+}
+
 TEST(Site, OneRefusalHoldsBackASwitchoverButNotAFailover) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await set_up_sites(b);
