@@ -137,7 +137,7 @@ Task<Status> take_back(
     request.operation = kafka::kLinkFence;
     // Ends the switchover first. A pair's coordinators would take the next request for its abort,
     // and assume that their clients have never been elsewhere.
-    if (fence->planned && also_taken && !link.pair.empty()) {
+    if (fence->planned && also_taken && given_up.may_continue_switchover && !link.pair.empty()) {
         request.authority_epoch = fence->authority_epoch;
         request.writer_cluster_id = fence->writer_cluster_id;
         SEALANE_CO_CHECK(co_await send_link_order(*source, request, deadline));

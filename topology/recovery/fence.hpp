@@ -44,6 +44,8 @@ struct FenceOutcome {
 // The target's takeovers that are given up: those with a lower authority epoch than this.
 struct GivenUpTakeovers {
     std::int32_t below_epoch;
+    // Whether one may have begun under the fence of a switchover. If not, clients have never left.
+    bool may_continue_switchover = true;
 };
 inline constexpr GivenUpTakeovers kNoTakeover{0};
 inline constexpr GivenUpTakeovers kEveryTakeover{std::numeric_limits<std::int32_t>::max()};

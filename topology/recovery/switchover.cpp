@@ -512,11 +512,14 @@ Task<Result<AbortOutcome>> abort_switchover(
     SEALANE_CO_CHECK(co_await order_link(
         pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
     ));
-    GivenUpTakeovers given_up = is_failover ? kEveryTakeover : kNoTakeover;
-    // An earlier run may have aborted the takeover, which raises the epoch, but not lifted its
-    // fence.
-    if (options.force && state.role() == ClusterRole::kStandby) given_up = {state.authority_epoch};
+    GivenUpTakeovers given_up = kNoTakeover;
+    if (is_failover) given_up = {state.authority_epoch + 1};
+    // An earlier run may have aborted a takeover, which raises the epoch, but not lifted its fence.
+    if (options.force && state.role() == ClusterRole::kStandby)
+        given_up = {.below_epoch = state.authority_epoch, .may_continue_switchover = false};
     const Status lifted = co_await take_back(pool, link, given_up, deadline);
+    if (lifted && options.force && link.or_from)
+        co_await release_pair_standby(pool, link, deadline);
     CommandFlags flags{{"abort"}};
     if (options.force) flags.push_back({"force"});
     if (!lifted && !is_fenced_by_hand(pool.topology(), link.from.value))

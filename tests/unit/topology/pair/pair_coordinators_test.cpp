@@ -372,6 +372,8 @@ TEST(PairCoordinators, AnAbortedSwitchoverChangesNothing) {
         co_await producer.init();
         EXPECT_EQ(co_await producer.write("open"), kAccepted);
         co_await pair.stop_mirror();
+        const Link& link = pair.link("link");
+        must(co_await order_link(*pair.pool, link, kafka::kLinkSwitchOver, pair.soon()));
         kafka::AlterMirrorLinkRequest fence;
         fence.link_name = "link";
         fence.operation = kafka::kLinkFence;
@@ -381,7 +383,9 @@ TEST(PairCoordinators, AnAbortedSwitchoverChangesNothing) {
         fence.scope = scope_of(pair.link("link"));
         must(co_await pair.bench.cluster("source").send_any(fence, pair.soon()));
         co_await pair.bench.sleep(10s);
-        must(co_await take_back(*pair.pool, pair.link("link"), kNoTakeover, pair.soon()));
+        // Not even a forced rerun, after a run that has reached only the standby.
+        must(co_await order_link(*pair.pool, link, kafka::kLinkCallOff, pair.soon()));
+        must(co_await abort_switchover(*pair.pool, link, {.force = true}, pair.soon()));
         co_await readers.expect_heartbeats(kAccepted);
         EXPECT_EQ(co_await producer.commit(), kAccepted);
         EXPECT_EQ(co_await pair.bench.read("source", kOrders), Texts({"open"}));
