@@ -364,6 +364,26 @@ TEST_F(Tiers, ANewPathRepeatsNoRecordOfEarlierForks) {
     for (const char* between : {"m", "mn", "mno", "mnop"}) expect_history_once(between);
 }
 
+TEST_F(Tiers, AForkWhoseLostRecordsWereCompactedAwayRepeatsNothing) {
+    global.is_compacted = global.waits = true;
+    for (const std::string_view letters : {"a", "bcd"}) {
+        seoul.produce(letters);
+        for (Tier* region : {&east, &west}) region->pull(seoul);
+    }
+    seoul.lose_from(2);
+    seoul.epoch = LeaderEpoch(1);
+    seoul.produce("xy");
+    for (Tier* region : {&east, &west}) {
+        region->move_to(seoul, 2, kafka::kForked);
+        region->pull(seoul);
+        // Compaction removes "bcd" with its announcement.
+        region->log.erase(region->log.begin() + 2, region->log.begin() + 6);
+    }
+    EXPECT_TRUE(global.pull(west) && global.pull(east));
+    EXPECT_EQ(global.text(), "axy");
+    EXPECT_TRUE(global.root(seoul).gaps.empty());
+}
+
 TEST_F(Tiers, AReaderResumesAtASiblingWithItsFirstUnreadRecord) {
     seoul.produce("ab");
     busan.produce("12");
