@@ -206,15 +206,10 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
     }
     const Link& forward = forward_link(pool.topology(), link);
     const PairReports reports = co_await read_pair_reports(pool, forward, deadline);
-    if (!reports.source && !reports.target)
+    if (const auto& own = &forward == &link ? reports.target : reports.source; !own)
         co_return fail(
             ErrorCode::kInvalidRequest,
-            link.to.value + " does not answer: " +
-                (&forward == &link ? reports.target : reports.source).error().to_string()
-        );
-    if (const Error* silent = pool.silent(link.to.value))
-        co_return fail(
-            ErrorCode::kInvalidRequest, link.to.value + " does not answer: " + silent->to_string()
+            link.to.value + " does not answer: " + own.error().to_string()
         );
     const auto primary = current_primary(pool.topology(), forward, reports);
     if (primary == link.to.value) {
