@@ -176,7 +176,7 @@ class RootPlanner {
         if (kafka::is_gap(path->break_reason)) return path->break_reason;
         const bool is_in_fork =
             std::ranges::any_of(unreported_forks(root, source_), [&root](const auto& fork) {
-                return fork.from < fork.end && root.next < fork.end;
+                return root.next < fork.end;
             });
         // Compaction removes announcements, except those of a loss, and a source's own records
         // have relayed ones between them. After any other jump, the source may be another log than

@@ -56,33 +56,30 @@ void rewind_root(kafka::RootState& root, Offset to) {
 bool is_new_fork(
     const kafka::RootState& root, const kafka::RootPath& path, const kafka::RootRun& run
 ) {
-    if (run.base >= root.next && run.expected <= run.base) return false;
-    if (run.base < root.next && (root.paths.size() == 1 || path.stored_end > run.base)) return true;
+    if (run.base >= root.next) return false;
+    if (root.paths.size() == 1 || path.stored_end > run.base) return true;
     return std::ranges::none_of(root.forks, [&](const kafka::RootFork& fork) {
         return fork.from >= run.base && fork.from < run.expected && fork.from != path.forked_at;
     });
 }
 
-// If no lost record has arrived, the fork is empty. It is kept all the same, because a second
-// path's report would otherwise move the root back over the new records.
-void add_fork(kafka::RootState& root, Offset from, Offset target_base) {
-    if (root.forks.size() >= kMostRootForks) {
-        root.target_ordered_from =
-            std::max(root.target_ordered_from, root.forks.front().target_end);
-        root.forks.erase(root.forks.begin());
-    }
-    if (from >= root.next) return root.forks.push_back({from, from, Offset(0)});
-    Offset stored_to{0};
-    for (const kafka::RootPath& one : root.paths)
-        stored_to = std::max(stored_to, std::min(one.target_end, target_base));
-    root.forks.push_back({from, root.next, stored_to, root.last_epoch(), root.max_timestamp_ms});
-    rewind_root(root, from);
-}
-
 void fork_root(
     kafka::RootState& root, kafka::RootPath& path, const kafka::RootRun& run, Offset target_base
 ) {
-    if (is_new_fork(root, path, run)) add_fork(root, run.base, target_base);
+    if (is_new_fork(root, path, run)) {
+        if (root.forks.size() >= kMostRootForks) {
+            root.target_ordered_from =
+                std::max(root.target_ordered_from, root.forks.front().target_end);
+            root.forks.erase(root.forks.begin());
+        }
+        Offset stored_to{0};
+        for (const kafka::RootPath& one : root.paths)
+            stored_to = std::max(stored_to, std::min(one.target_end, target_base));
+        root.forks.push_back(
+            {run.base, root.next, stored_to, root.last_epoch(), root.max_timestamp_ms}
+        );
+        rewind_root(root, run.base);
+    }
     // A path that replays several forks reports them one by one, even if their offsets overlap.
     const auto unreported = unreported_forks(root, path.source);
     if (std::ranges::find(unreported, run.base, &kafka::RootFork::from) != unreported.end()) {

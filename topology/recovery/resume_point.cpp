@@ -92,8 +92,7 @@ class ReorderSearch {
                 std::ranges::count(root->paths, own_.origin, &kafka::RootPath::source) == 0)
                 continue;
             Offset reached = std::max(root->next, range->root_base);
-            for (const kafka::RootFork& fork : root->forks)
-                if (fork.from < fork.end) reached = std::max(reached, fork.end);
+            for (const kafka::RootFork& fork : root->forks) reached = std::max(reached, fork.end);
             const Offset first = range->target_base + (reached - range->root_base);
             if (first < at) co_return std::min(first, end);
         }

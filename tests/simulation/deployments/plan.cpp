@@ -44,6 +44,12 @@ std::vector<std::string> next_subjects(const Plan& plan, const EventKind& kind) 
         std::erase_if(subjects, [&layout](const std::string& cluster) {
             return layout.place_of(cluster).tier == Tier::kRegion;
         });
+    const auto forks_in_both_regions = [](const Event& event) {
+        return event.kind == "restore-in-failover" || event.kind == "rejoin-without-site";
+    };
+    if (kind.name == "rebuild" && edited.has("cleanup") && edited.has("regions") &&
+        std::ranges::any_of(plan.events, forks_in_both_regions))
+        std::erase(subjects, "global");
     return subjects;
 }
 

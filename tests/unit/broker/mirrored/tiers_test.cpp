@@ -136,6 +136,36 @@ class Tiers : public ::testing::Test {
         seoul.start = Offset(4);
         east.pull(seoul);
     }
+    // The site replaces "cd" of "abcd" with "xy". Compaction removes "bcd" and its announcement.
+    void fork_and_compact_in_both_regions() {
+        global.is_compacted = true;
+        for (const std::string_view letters : {"a", "bcd"}) {
+            seoul.produce(letters);
+            for (Tier* region : {&east, &west}) region->pull(seoul);
+        }
+        seoul.lose_from(2);
+        seoul.epoch = LeaderEpoch(1);
+        seoul.produce("xy");
+        for (Tier* region : {&east, &west}) {
+            region->move_to(seoul, 2, kafka::kForked);
+            region->pull(seoul);
+            region->log.erase(region->log.begin() + 2, region->log.begin() + 6);
+        }
+    }
+    // The site loses "bc" of "abc". The west has compacted them away, so its report of the fork
+    // moves nothing. The east then delivers only an announcement of their offsets.
+    void pass_lost_offsets_after_the_first_report() {
+        seoul.produce("a");
+        for (Tier* region : {&east, &west}) region->pull(seoul);
+        seoul.produce("bc");
+        west.pull(seoul);
+        seoul.lose_from(1);
+        west.move_to(seoul, 1, kafka::kForked);
+        west.log.erase(west.log.begin() + 2, west.log.begin() + 5);
+        east.move_to(seoul, 3, kafka::kHoleControlBatches);
+        global.pull(west);
+        global.pull(east);
+    }
 
     Tier seoul{"seoul"};
     Tier busan{"busan"};
@@ -364,24 +394,45 @@ TEST_F(Tiers, ANewPathRepeatsNoRecordOfEarlierForks) {
     for (const char* between : {"m", "mn", "mno", "mnop"}) expect_history_once(between);
 }
 
-TEST_F(Tiers, AForkWhoseLostRecordsWereCompactedAwayRepeatsNothing) {
-    global.is_compacted = global.waits = true;
-    for (const std::string_view letters : {"a", "bcd"}) {
-        seoul.produce(letters);
-        for (Tier* region : {&east, &west}) region->pull(seoul);
-    }
+// The limit that the manual states. The three tests after it show why the second report must count.
+TEST_F(Tiers, AForkWhoseLostRecordsWereCompactedAwayRepeatsTheNewOnes) {
+    fork_and_compact_in_both_regions();
+    global.pull(west);
+    global.pull(east);
+    EXPECT_EQ(global.text(), "axyxy");
+}
+
+TEST_F(Tiers, ASecondForkAtTheOffsetOfACompactedOneLosesNothing) {
+    fork_and_compact_in_both_regions();
+    global.pull(west);
+    global.pull(east);
     seoul.lose_from(2);
-    seoul.epoch = LeaderEpoch(1);
-    seoul.produce("xy");
-    for (Tier* region : {&east, &west}) {
-        region->move_to(seoul, 2, kafka::kForked);
-        region->pull(seoul);
-        // Compaction removes "bcd" with its announcement.
-        region->log.erase(region->log.begin() + 2, region->log.begin() + 6);
-    }
-    EXPECT_TRUE(global.pull(west) && global.pull(east));
-    EXPECT_EQ(global.text(), "axy");
-    EXPECT_TRUE(global.root(seoul).gaps.empty());
+    seoul.produce("PQ");  // neither the epoch nor the timestamps show the fork
+    east.move_to(seoul, 2, kafka::kForked);
+    east.pull(seoul);
+    global.pull(east);
+    EXPECT_TRUE(global.text().ends_with("PQ")) << global.text();
+}
+
+TEST_F(Tiers, AForkThatMovedNothingDoesNotHideOneThatMust) {
+    pass_lost_offsets_after_the_first_report();
+    east.move_to(seoul, 1, kafka::kForked);
+    global.pull(east);
+    seoul.produce("XY");
+    east.pull(seoul);
+    global.pull(east);
+    EXPECT_EQ(global.text(), "aXY");
+}
+
+TEST_F(Tiers, ASecondReportBringsTheNewRecordsThatLookedLikeDuplicates) {
+    pass_lost_offsets_after_the_first_report();
+    seoul.produce("XYZ");
+    west.pull(seoul);
+    global.pull(west);
+    east.move_to(seoul, 1, kafka::kForked);
+    east.pull(seoul);
+    global.pull(east);
+    EXPECT_TRUE(global.text().ends_with("XYZ")) << global.text();
 }
 
 TEST_F(Tiers, AReaderResumesAtASiblingWithItsFirstUnreadRecord) {
