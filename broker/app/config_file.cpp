@@ -150,18 +150,35 @@ Result<SettingValue> value_in(const NamedSetting& named, const Node& node) {
     );
 }
 
+// Version 0.4.0 ignored the settings of share groups and of tiered storage, whatever their values,
+// and its files must still start a broker. A file that names a tier was written for a later
+// version.
+bool may_have_any_value(const Node& root, std::string_view key) {
+    if (key.starts_with("group.share.")) return true;
+    const bool configures_tier =
+        key.starts_with("log.local.") || key.starts_with("remote.log.manager.");
+    return configures_tier && root.find("sealane.tier.url") == nullptr;
+}
+
 void read_setting(
-    const NamedSetting& named, const Node& node, Problems& problems, BrokerConfig& out
+    const NamedSetting& named,
+    const Node& root,
+    const Node& node,
+    Problems& problems,
+    BrokerConfig& out
 ) {
-    const auto complain = [&](const Error& error) {
-        const std::string found =
-            node.kind == Node::Kind::kScalar ? "'" + node.scalar + "' is wrong" : "wrong value";
-        problems.add(node.mark, std::string(named.name.name), found, error.detail());
-    };
     const auto value = value_in(named, node);
-    if (!value) return complain(value.error());
-    const Status kept = named.setting->place.broker.store(out, *value);
-    if (!kept) complain(kept.error());
+    const Status kept =
+        value ? named.setting->place.broker.store(out, *value) : fail(value.error());
+    if (kept) return;
+    const std::string key(named.name.name);
+    if (may_have_any_value(root, key)) {
+        out.ignored_values.push_back(key + " is ignored: " + kept.error().detail());
+        return;
+    }
+    const std::string found =
+        node.kind == Node::Kind::kScalar ? "'" + node.scalar + "' is wrong" : "wrong value";
+    problems.add(node.mark, key, found, kept.error().detail());
 }
 
 // Every setting that the file has. Of its names the first goes before the others, so it comes last.
@@ -175,7 +192,7 @@ void read_settings(const Node& root, Problems& problems, BrokerConfig& out) {
                 const Node* node = name.name.empty() ? nullptr : root.find(name.name);
                 if (node == nullptr) continue;
                 found = true;
-                read_setting({name, &setting}, *node, problems, out);
+                read_setting({name, &setting}, root, *node, problems, out);
             }
             if (found || !setting.required) continue;
             const std::string name(setting.broker[0].name);
@@ -238,6 +255,20 @@ void fit_session_to_heartbeat(const Node& root, ClusterConfig& cluster) {
         cluster.session_timeout = cluster.heartbeat_interval * 9 / 2;
 }
 
+// With these values, every member of a share group would time out between its heartbeats.
+void ignore_share_timeouts_that_conflict(BrokerConfig& config) {
+    std::int32_t& heartbeat_ms = config.group_share.heartbeat_interval_ms.value;
+    std::int32_t& session_ms = config.group_share.session_timeout_ms.value;
+    if (heartbeat_ms < session_ms) return;
+    const ShareGroupOptions defaults;
+    heartbeat_ms = defaults.heartbeat_interval_ms.value;
+    session_ms = defaults.session_timeout_ms.value;
+    config.ignored_values.emplace_back(
+        "group.share.heartbeat.interval.ms and group.share.session.timeout.ms are ignored: the "
+        "interval must be shorter than the timeout"
+    );
+}
+
 // Listeners in YAML say themselves how they are secured, so a name alone describes nothing.
 void drop_unknown_controller_listeners(BrokerConfig& config) {
     const auto unknown = [&config](const std::string& name) {
@@ -276,6 +307,7 @@ Result<BrokerConfig> parse_broker_config(
     ObjectReader reader(root, problems);
     read_settings(root, problems, config);
     fit_session_to_heartbeat(root, config.cluster);
+    ignore_share_timeouts_that_conflict(config);
     if (root.find("sealane.audit.enable") == nullptr)
         config.audit_enable = !config.super_users.empty();
     if (form.kafka_listeners) {

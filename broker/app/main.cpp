@@ -186,8 +186,13 @@ Result<broker::BrokerConfig> read_config(
     };
     auto config = broker::parse_broker_config(text, config_name(), host.data(), sources, overlay);
     file.use(std::move(text));
-    if (config && !config->ignored_keys.empty()) warn_of(config->ignored_keys);
-    if (config && config->log_dirs().size() == 1) warn_of_unused_volume(overlay, config->log_dir);
+    if (!config) return config;
+    warn_of(config->ignored_keys);
+    for (const std::string& warning : config->ignored_values)
+        std::fprintf(
+            stderr, "sealane-broker: warning: %s: %s\n", config_name().c_str(), warning.c_str()
+        );
+    if (config->log_dirs().size() == 1) warn_of_unused_volume(overlay, config->log_dir);
     return config;
 }
 

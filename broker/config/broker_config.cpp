@@ -1,6 +1,5 @@
 #include "broker/config/broker_config.hpp"
 
-#include "broker/config/per_group_settings.hpp"
 #include "common/base/ids.hpp"
 
 #include <algorithm>
@@ -449,7 +448,6 @@ Status validate(const BrokerConfig& config) {
     SEALANE_CHECK(check_cluster(config));
     SEALANE_CHECK(check_security(config));
     SEALANE_CHECK(check_consumer_groups(config.group_consumer));
-    SEALANE_CHECK(check_share_defaults(config));
     for (const auto* list :
          {&config.super_users, &config.mirror_principals, &config.cluster.broker_principals}) {
         for (const std::string& principal : *list) {

@@ -122,7 +122,8 @@ struct ConsumerGroupOptions {
     std::string migration_policy = "bidirectional";
 };
 
-// A default for groups, and the bounds of what a single group may be given.
+// A default for groups, and the bounds of what a single group may be given. The default itself may
+// lie outside the bounds.
 struct BoundedDefault {
     std::int32_t value = 0;
     std::int32_t least = 0;
@@ -228,6 +229,7 @@ struct BrokerConfig {
     std::int32_t offset_metadata_max_bytes = 4096;
     std::optional<runtime::Endpoint> admin_address;  // metrics and health; none: not served
     std::vector<std::string> ignored_keys;           // of the file: they have no meaning here
+    std::vector<std::string> ignored_values;         // of the file: a warning for each
     DisksConfig disks;
     TierConfig tier;
 

@@ -230,25 +230,6 @@ Status check_group_timeouts(const BrokerConfig& broker, const ConfigOverrides& s
     return {};
 }
 
-Status check_share_defaults(const BrokerConfig& broker) {
-    for (const std::string_view key :
-         {kShareSessionSetting,
-          kShareHeartbeatSetting,
-          kShareLockSetting,
-          kShareDeliveriesSetting,
-          kShareLocksSetting}) {
-        const BoundedDefault bounds = *default_of(broker, key);
-        if (const std::string why = bound_against(bounds, key, bounds.value); !why.empty())
-            return fail(ErrorCode::kBadConfig, concat("group.", key, ": ", why));
-    }
-    const ShareGroupOptions& share = broker.group_share;
-    if (share.heartbeat_interval_ms.value < share.session_timeout_ms.value) return {};
-    return fail(
-        ErrorCode::kBadConfig,
-        concat("group.", kShareHeartbeatSetting, " must be less than group.", kShareSessionSetting)
-    );
-}
-
 GroupTimeouts group_timeouts(const BrokerConfig& broker, const ConfigOverrides& settings) {
     return {
         *bounded_group_value(broker, settings, kGroupSessionSetting),

@@ -29,8 +29,6 @@ inline constexpr std::string_view kGroupHeartbeatSetting = "consumer.heartbeat.i
 [[nodiscard]] Status check_group_timeouts(
     const BrokerConfig& broker, const ConfigOverrides& settings
 );
-// Fails with kBadConfig if a default for share groups is outside its bounds.
-[[nodiscard]] Status check_share_defaults(const BrokerConfig& broker);
 
 struct GroupTimeouts {
     std::int32_t session_ms = 0;

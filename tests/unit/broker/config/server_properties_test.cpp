@@ -1,6 +1,7 @@
 // Kafka's own server.properties as a broker's file.
 
 #include "broker/app/config_file.hpp"
+#include "broker/config/per_group_settings.hpp"
 
 #include <gtest/gtest.h>
 
@@ -170,6 +171,38 @@ TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
     }
     EXPECT_EQ(read(with("sealane.tier.url=/tier")).tier.store.url, "/tier");
     EXPECT_TRUE(read(with("remote.log.storage.system.enable=false")).log_dir.starts_with("/tmp"));
+}
+
+// Version 0.4.0 accepted every one of these lines.
+TEST(ServerProperties, AnInvalidValueOfAFormerlyIgnoredKeyIsAWarning) {
+    for (const std::string_view line :
+         {"group.share.delivery.count.limit=20",
+          "group.share.max.size=many",
+          "group.share.session.timeout.ms=3000",
+          "log.local.retention.ms=",
+          "log.local.retention.ms=-3",
+          "remote.log.manager.task.interval.ms=0",
+          "remote.log.manager.copy.max.bytes.per.second=-1"}) {
+        const BrokerConfig config = read(with(line));
+        ASSERT_EQ(config.ignored_values.size(), 1U) << line;
+        EXPECT_TRUE(config.ignored_values[0].contains(line.substr(0, line.find('=')))) << line;
+        EXPECT_EQ(config.group_share.delivery_limit.value, 5) << line;
+        EXPECT_EQ(config.group_share.session_timeout_ms.value, 45'000) << line;
+        EXPECT_EQ(config.topic_defaults.local_retention_ms, -2) << line;
+    }
+    const std::string said = complaint(with("sealane.tier.url=/tier\nlog.local.retention.ms=-3"));
+    EXPECT_TRUE(said.contains("log.local.retention.ms")) << said;
+}
+
+TEST(ServerProperties, ADefaultForShareGroupsMayLieOutsideTheBoundsOfAGroup) {
+    const BrokerConfig config = read(
+        with("group.share.partition.max.record.locks=10000\ngroup.share.session.timeout.ms=30000")
+    );
+    EXPECT_TRUE(config.ignored_values.empty());
+    const ShareSettings settings = share_settings(config, {});
+    EXPECT_EQ(settings.max_locks, 10'000);
+    EXPECT_EQ(settings.timeouts.session_ms, 30'000);
+    EXPECT_FALSE(checked_group_value(config, "share.session.timeout.ms", "20000").has_value());
 }
 
 // YAML stays strict, and takes Kafka's listeners too.
