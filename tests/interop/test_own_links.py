@@ -93,6 +93,15 @@ def test_one_topic_is_promoted(reader, file):
     reader.until("sealane status", "^Next: +If the copies stay independent")
 
 
+@pytest.mark.parametrize(("host", "expected"), [(SITES["east"], "[true,[]]"), ("127.0.0.23", "[false,[]]")])
+def test_a_promotion_says_whether_it_compared_the_source(reader, file, host, expected):
+    """No broker listens on the second address."""
+    file["clusters"][0]["brokers"][0]["host"] = host
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("sealane link promote east:west --yes --output=json >promotion.json")
+    reader.expect("jq -c '[.source_compared, .topics_not_carried]' promotion.json", expected)
+
+
 def test_no_step_deletes_the_only_copy(reader, file):
     assert "topic delete" not in refusal(reader, "sealane switchover east:west --topic=pay --abort --yes")
     reader.do("sealane topic delete pay --cluster=east --yes")

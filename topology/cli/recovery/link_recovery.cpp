@@ -514,9 +514,10 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
     const MissingAtTarget missing = co_await find_missing(session.pool, link, session.deadline());
     if (json) {
         boost::json::object out = altered_json(link, promoted);
-        out["topics_not_carried"] = nullptr;
-        if (const auto& topics = missing.topics)
-            out["topics_not_carried"] = boost::json::array(topics->begin(), topics->end());
+        // Scripts iterate over this key, so it is a list even if the source was not compared.
+        const auto topics = missing.topics.value_or(std::vector<std::string>{});
+        out["topics_not_carried"] = boost::json::array(topics.begin(), topics.end());
+        out["source_compared"] = missing.topics.has_value();
         out["records_not_carried"] =
             missing.records ? boost::json::value(*missing.records) : boost::json::value();
         print_json(out);
