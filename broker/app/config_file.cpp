@@ -3,6 +3,7 @@
 #include "broker/app/kafka_listeners.hpp"
 #include "broker/config/kafka_only.hpp"
 #include "broker/config/settings.hpp"
+#include "common/base/text.hpp"
 #include "common/base/words.hpp"
 #include "common/config/endpoint.hpp"
 #include "common/config/ineffective_settings.hpp"
@@ -155,8 +156,7 @@ Result<SettingValue> value_in(const NamedSetting& named, const Node& node) {
 // version.
 bool may_have_any_value(const Node& root, std::string_view key) {
     if (key.starts_with("group.share.")) return true;
-    const bool configures_tier =
-        key.starts_with("log.local.") || key.starts_with("remote.log.manager.");
+    const bool configures_tier = key.starts_with("log.local.") || key.starts_with("remote.");
     return configures_tier && root.find("sealane.tier.url") == nullptr;
 }
 
@@ -269,6 +269,25 @@ void ignore_share_timeouts_that_conflict(BrokerConfig& config) {
     );
 }
 
+// With these bounds, no share group could be given a value.
+void ignore_inverted_share_bounds(BrokerConfig& config) {
+    for (const auto& [key, member] :
+         {std::pair{"session.timeout.ms", &ShareGroupOptions::session_timeout_ms},
+          std::pair{"heartbeat.interval.ms", &ShareGroupOptions::heartbeat_interval_ms}}) {
+        BoundedDefault& bounds = config.group_share.*member;
+        if (bounds.least <= bounds.most) continue;
+        const BoundedDefault defaults = ShareGroupOptions{}.*member;
+        bounds = {bounds.value, defaults.least, defaults.most};
+        config.ignored_values.push_back(concat(
+            "group.share.min.",
+            key,
+            " and group.share.max.",
+            key,
+            " are ignored: the minimum is above the maximum"
+        ));
+    }
+}
+
 // Listeners in YAML say themselves how they are secured, so a name alone describes nothing.
 void drop_unknown_controller_listeners(BrokerConfig& config) {
     const auto unknown = [&config](const std::string& name) {
@@ -308,6 +327,7 @@ Result<BrokerConfig> parse_broker_config(
     read_settings(root, problems, config);
     fit_session_to_heartbeat(root, config.cluster);
     ignore_share_timeouts_that_conflict(config);
+    ignore_inverted_share_bounds(config);
     if (root.find("sealane.audit.enable") == nullptr)
         config.audit_enable = !config.super_users.empty();
     if (form.kafka_listeners) {

@@ -82,6 +82,7 @@ constexpr auto kWithoutMeaning = std::to_array<std::string_view>({
     "follower.fetch.last.tiered.offset.enable",
     "group.share.",
     "group.streams.",
+    "log.local.",
     "log.remote.",
     "remote.",
     "share.",

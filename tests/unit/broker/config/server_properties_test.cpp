@@ -179,6 +179,8 @@ TEST(ServerProperties, AnInvalidValueOfAFormerlyIgnoredKeyIsAWarning) {
          {"group.share.delivery.count.limit=20",
           "group.share.max.size=many",
           "group.share.session.timeout.ms=3000",
+          "group.share.min.session.timeout.ms=70000",
+          "remote.log.storage.system.enable=",
           "log.local.retention.ms=",
           "log.local.retention.ms=-3",
           "remote.log.manager.task.interval.ms=0",
@@ -188,6 +190,7 @@ TEST(ServerProperties, AnInvalidValueOfAFormerlyIgnoredKeyIsAWarning) {
         EXPECT_TRUE(config.ignored_values[0].contains(line.substr(0, line.find('=')))) << line;
         EXPECT_EQ(config.group_share.delivery_limit.value, 5) << line;
         EXPECT_EQ(config.group_share.session_timeout_ms.value, 45'000) << line;
+        EXPECT_EQ(config.group_share.session_timeout_ms.least, 45'000) << line;
         EXPECT_EQ(config.topic_defaults.local_retention_ms, -2) << line;
     }
     const std::string said = complaint(with("sealane.tier.url=/tier\nlog.local.retention.ms=-3"));
@@ -208,12 +211,16 @@ TEST(ServerProperties, ADefaultForShareGroupsMayLieOutsideTheBoundsOfAGroup) {
 // YAML stays strict, and takes Kafka's listeners too.
 TEST(ServerProperties, YamlMayWriteListenersAsKafka) {
     const auto config = parse_broker_config(
-        "node.id: 1\nlog.dirs: /tmp/x\nlisteners: PLAINTEXT://127.0.0.1:9092\nnum.io.threads: 8\n",
+        "node.id: 1\nlog.dirs: /tmp/x\nlisteners: PLAINTEXT://127.0.0.1:9092\nnum.io.threads: 8\n"
+        "log.local.retention.hours: 1\n",
         "b.yaml"
     );
     ASSERT_TRUE(config.has_value()) << config.error().to_string();
     EXPECT_EQ(config->listeners.at(0).address.to_string(), "127.0.0.1:9092");
-    EXPECT_EQ(config->ignored_keys, std::vector<std::string>{"num.io.threads"});
+    EXPECT_EQ(
+        config->ignored_keys,
+        (std::vector<std::string>{"num.io.threads", "log.local.retention.hours"})
+    );
 }
 
 }  // namespace
