@@ -1,4 +1,5 @@
 """Three sites that aggregate into a pair with a backup and into a second region, which both feed a global cluster."""
+import functools
 import json
 
 import yaml
@@ -162,12 +163,13 @@ class Region:
 
     def shorten_link_segments(self):
         """The link metadata topics, which hold the commit journals, would roll only every 4 hours."""
-        def link_topics():
-            found = [topic for topic in self.topics(PRIMARY) if topic.startswith("__sealane_link.")]
-            return len(found) >= len(SITES) and found
+        def link_topics(cluster, count):
+            found = [topic for topic in self.topics(cluster) if topic.startswith("__sealane_link.")]
+            return len(found) >= count and found
 
-        for topic in wait_for("the aggregate links run", link_topics, TIMEOUT, pause=0.5):
-            self.must("topic", "set", topic, f"segment.ms={max(self.ms(7), 60_000)}", f"--cluster={PRIMARY}")
+        for cluster, count in {PRIMARY: len(SITES), SIBLING: len(SITES), GLOBAL: 2}.items():
+            for topic in wait_for(f"the links into {cluster} run", functools.partial(link_topics, cluster, count), TIMEOUT, pause=0.5):
+                self.must("topic", "set", topic, f"segment.ms={max(self.ms(7), 60_000)}", f"--cluster={cluster}")
 
     def links(self, mirror):
         """Returns the status of each link that this mirror writes."""
