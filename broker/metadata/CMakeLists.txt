@@ -5,8 +5,8 @@ sealane_core_library(sealane_broker_metadata_core
             group_configs.cpp topic_limits.cpp
             replica_growth.cpp retired_topic_ids.cpp scram_decisions.cpp security_state.cpp tier_decisions.cpp topic_decisions.cpp
             auto_balance.cpp log_election.cpp log_ranking.cpp recovery_plan.cpp controller_history.cpp
-    DEPS sealane_base sealane_broker_config sealane_broker_errors sealane_broker_quotas sealane_identity_core sealane_kafka sealane_kafka_records
-         sealane_placement)
+    DEPS sealane_base sealane_broker_config sealane_broker_errors sealane_broker_log_core sealane_broker_quotas sealane_identity_core sealane_kafka
+         sealane_kafka_records sealane_placement)
 sealane_library(sealane_broker_metadata
     SOURCES controller.cpp metadata_store.cpp settle_images.cpp
     DEPS sealane_broker_metadata_core sealane_broker_log sealane_broker_quorum sealane_kafka_records
