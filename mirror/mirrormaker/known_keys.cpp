@@ -30,7 +30,8 @@ constexpr auto kHarmlessKeys = std::to_array<HarmlessKeys>({
      "emit.checkpoints.enabled emit.checkpoints.interval.seconds checkpoints.topic.*"},
     {"the link stores its positions in its own topic at the target",
      "emit.offset-syncs.enabled offset-syncs.topic.* offset.lag.max offset.flush.* "
-     "offset.storage.partitions offset.storage.replication.factor"},
+     "offset.storage.partitions offset.storage.replication.factor "
+     "internal.topics.automatic.creation.enable"},
     {"the mirror always writes each record exactly once, with acks=all",
      "exactly.once.source.support exactly.once.support transaction.* transactional.id acks "
      "enable.idempotence"},
@@ -68,7 +69,8 @@ constexpr auto kHarmlessKeys = std::to_array<HarmlessKeys>({
      "group.protocol group.remote.assignor heartbeat.interval.ms max.poll.* session.timeout.ms "
      "partition.assignment.strategy share.* internal.throw.on.fetch.stable.offset.unsupported"},
     {"it tunes a Java client, and the mirror tunes its own",
-     "batch.size bootstrap.controllers buffer.memory check.crcs client.dns.lookup "
+     "batch.size bootstrap.controllers bootstrap.resolve.timeout.ms buffer.memory "
+     "buffer.memory.allocation.strategy check.crcs client.dns.lookup "
      "connections.max.idle.ms default.api.timeout.ms delivery.timeout.ms fetch.* linger.ms "
      "max.block.ms max.in.flight.requests.per.connection max.partition.fetch.bytes "
      "max.request.size metadata.* poll.timeout.ms receive.buffer.bytes reconnect.backoff.* "
