@@ -1,9 +1,9 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(sealane VERSION 0.5.0 LANGUAGES C CXX)
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
-    message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Use clang 19: "
-        "run ops/setup, then cmake --preset release.")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} is too old. Use GCC 16 or later, or clang 19: "
+        "run ops/setup, then ops/build.")
 endif()
 
 include(ops/cmake/Conda.cmake)

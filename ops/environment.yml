@@ -10,7 +10,7 @@ dependencies:
   - libstdcxx-devel_linux-64=14
   - libgcc-devel_linux-64=14
   - binutils
-  - cmake>=3.25
+  - cmake>=4.4
   - ninja
   - ccache
   - pkg-config

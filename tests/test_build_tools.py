@@ -65,7 +65,7 @@ def test_the_sum_of_a_precompiled_header_depends_on_macros_and_not_on_the_clone(
 
 def test_sources_stay_together_when_another_is_added_or_grows(work):
     write(work / "CMakeLists.txt", f"""
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(tiny CXX)
         include("{ROOT}/ops/cmake/Unity.cmake")
         file(GLOB sources program/*/*.cpp)
@@ -124,7 +124,7 @@ def test_a_changed_header_is_analysed_through_one_source(work, monkeypatch):
 
 def test_edited_sources_leave_their_unit_until_they_are_folded(work):
     write(work / "CMakeLists.txt", f"""
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(tiny CXX)
         include("{ROOT}/ops/cmake/Unity.cmake")
         add_library(tiny broker/a.cpp broker/b.cpp mirror/c.cpp)
@@ -132,7 +132,8 @@ def test_edited_sources_leave_their_unit_until_they_are_folded(work):
     """)  # fmt: skip
     for name in "broker/a.cpp", "broker/b.cpp", "mirror/c.cpp", "common/README", "topology/README", "tests/README", "ops/README":
         write(work / name, "")
-    for name in "ops/build", "CMakePresets.json", ".gitignore":
+    (work / "ops/cmake").mkdir()
+    for name in "ops/build", "ops/cmake/path.sh", "CMakePresets.json", ".gitignore":
         shutil.copy(ROOT / name, work / name)
     commit_all(work)
 

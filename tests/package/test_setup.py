@@ -20,7 +20,13 @@ MOCKS = {
     "apt-get": 'if [ "$1" = update ]; then : >updated; else echo "${@:5}" >installed; exit "$APT_STATUS"; fi',
     "sudo": ': >used_sudo; exec "$@"',
     "id": 'echo "$USER_ID"',
-    "cmake": 'exit "$CMAKE_STATUS"',
+    "cmake": 'if [ "$1" = --version ]; then echo "cmake version $CMAKE_VERSION"; else exit "$CMAKE_STATUS"; fi',
+    # `python3 -m venv --clear FOLDER` gets a pip that is this mock again.
+    "python3": """case $* in
+        "-c import yaml") exit "$YAML_STATUS" ;;
+        "-m venv"*) mkdir -p "$4/bin" && ln -s "$0" "$4/bin/pip" ;;
+        *) echo "${@: -1}" >>from_pip; exit "$PIP_STATUS" ;;
+        esac""",
     "clang++-19": "",
     "mvn": "",
 }
@@ -31,16 +37,19 @@ APT = ("dpkg-query", "apt-cache", "apt-get")
 def run_setup(tmp_path):
     """A function that returns the exit code, the packages that were installed, and the error output."""
     def run(*arguments, tools=APT, **system):
-        for folder in "ops", "bin":
-            (tmp_path / folder).mkdir()
-        shutil.copy(ROOT / "ops/setup", tmp_path / "ops")
+        for folder in "ops/cmake", "bin":
+            (tmp_path / folder).mkdir(parents=True)
+        for name in "ops/setup", "ops/cmake/path.sh":
+            shutil.copy(ROOT / name, tmp_path / name)
+        (tmp_path / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 4.4)\n")
         (tmp_path / "ops/packages.txt").write_text(PACKAGES)
-        for name in "bash", "awk", "cat", "dirname", "env", "mkdir", "realpath", "true":
+        for name in "bash", "awk", "cat", "dirname", "env", "ln", "mkdir", "realpath", "sort", "true":
             (tmp_path / "bin" / name).symlink_to(shutil.which(name))
-        for name in "id", "cmake", *tools:
+        for name in "id", "cmake", "python3", *tools:
             (tmp_path / "bin" / name).write_text(f"#!/usr/bin/env bash\n{MOCKS[name]}\n")
             (tmp_path / "bin" / name).chmod(0o755)
-        defaults = {"PATH": str(tmp_path / "bin"), "OFFERED": EVERYTHING, "USER_ID": "0", "APT_STATUS": "0", "CMAKE_STATUS": "1"}
+        defaults = {"PATH": str(tmp_path / "bin"), "OFFERED": EVERYTHING, "USER_ID": "0", "APT_STATUS": "0", "CMAKE_STATUS": "1",
+                    "CMAKE_VERSION": "4.4.0", "YAML_STATUS": "0", "PIP_STATUS": "0"}
         done = subprocess.run([tmp_path / "ops/setup", *arguments], env=defaults | system, capture_output=True, text=True, check=False)
         installed = tmp_path / "installed"
         return done.returncode, installed.read_text().strip() if installed.exists() else "", done.stderr
@@ -68,6 +77,25 @@ def test_needs_no_root_if_everything_is_installed(run_setup):
 def test_installs_with_sudo(run_setup, tmp_path):
     assert run_setup("build", tools=[*APT, "sudo"], USER_ID="1000") == (0, "clang-19 boost1.83", "")
     assert (tmp_path / "used_sudo").exists()
+
+
+@pytest.mark.parametrize("installed", ["", EVERYTHING])
+@pytest.mark.parametrize(("version", "too_old"), [("", True), ("3.25.1", True), ("4.3.9", True), ("4.4.0", False), ("4.10.1", False)])
+def test_gives_the_clone_its_own_cmake_only_if_needed(run_setup, tmp_path, installed, version, too_old):
+    assert run_setup("build", INSTALLED=installed, CMAKE_VERSION=version)[0] == 0
+    assert (tmp_path / ".build/cmake/bin/cmake").is_symlink() == too_old
+    assert not too_old or (tmp_path / "from_pip").read_text() == "cmake>=4.4\n"
+
+
+def test_fails_if_cmake_cannot_be_installed(run_setup):
+    code, _, errors = run_setup(CMAKE_VERSION="3.25.1", PIP_STATUS="1")
+    assert code == 1 and "Put version 4.4 or later on your PATH" in errors
+
+
+@pytest.mark.parametrize(("section", "expected"), [("build", False), ("all", True)])
+def test_installs_yaml_only_for_the_tests(run_setup, tmp_path, section, expected):
+    assert run_setup(section, YAML_STATUS="1")[0] == 0
+    assert (tmp_path / "from_pip").exists() == expected
 
 
 def test_fails_if_apt_fails(run_setup):

@@ -35,7 +35,7 @@ OperationsSites::OperationsSites(
 )
     : TopologySites(seed, plan.topology_file(), options) {
     for (const OperationsClient& client : plan.clients) {
-        if (client.kind != OperationsClient::Kind::kGroup) {
+        if (client.kind != OperationsClient::Kind::kConsumerGroup) {
             writers_.push_back(writer_of_plan(client));
             continue;
         }

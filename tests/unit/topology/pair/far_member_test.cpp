@@ -10,6 +10,8 @@
 #include "topology/links/pair_access.hpp"
 #include "topology/links/pair_identities.hpp"
 
+#include <gmock/gmock.h>
+
 namespace sealane::topology::testing {
 namespace {
 
