@@ -30,7 +30,7 @@ jobs:
       - name: Install what the actions need
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git python3 zstd
+          apt-get install -y -qq --no-install-recommends ca-certificates git maven zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
@@ -39,9 +39,22 @@ jobs:
         with:
           go-version-file: tests/interop/clients/go/go.mod
           cache: false
-      - uses: mamba-org/setup-micromamba@v2 # fetches the S3 servers
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - name: Install Maven 3.10 with Debian's Maven
+        run: |
+          mvn -q -B dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=/opt
+          tar -C /opt -xzf /opt/apache-maven-3.10.3-bin.tar.gz
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
+      - uses: mamba-org/setup-micromamba@v2 # also fetches the S3 servers
         with:
           init-shell: none
+      - uses: ./.github/actions/python
       - name: Cache compiled objects, clang-tidy's results and the clients
         uses: actions/cache@v4
         with:

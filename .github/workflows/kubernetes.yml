@@ -49,6 +49,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: ./.github/actions/python
       - name: Reuse the objects that CI has compiled
         uses: actions/cache/restore@v4
         with:

@@ -4,6 +4,7 @@ import fcntl
 import hashlib
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -18,6 +19,11 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 TOOLS = ROOT / ".build" / "tools"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
+# Go and Cargo check the versions in go.mod and Cargo.toml themselves.
+MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "javac": "25", "mvn": "3.10", "node": "26"}
+APICURIO = "3.3.3"
+# Version 3.3.3 answers 500 when Confluent's Python deserializer asks for a Protobuf schema, even one that no mirror has touched.
+APICURIO_FOR_PROTOBUF = "3.0.9"
 # Kafka Streams' word count needs the same jars as the client.
 JAVA4_SOURCES = (
     CLIENTS / "java" / "InteropClient.java",
@@ -45,6 +51,14 @@ def need(result, what):
 def need_command(name):
     if not shutil.which(name):
         raise CannotSetUp(f"{name} is not installed")
+    if required := MINIMUM_VERSIONS.get(name):
+        found = re.search(r"\d+(\.\d+)*", sh([name, "--version"]).stdout)
+        if not found or _numbers(found[0]) < _numbers(required):
+            raise CannotSetUp(f"{name} is older than {required}; put that version or a later one on your PATH")
+
+
+def _numbers(version):
+    return tuple(map(int, version.split(".")))
 
 
 def once(name, sources, make, version=""):
@@ -87,7 +101,8 @@ def _fill(name, folder, make):
 
 
 def _run_maven(folder, *arguments):
-    """Runs one Maven at a time, because Maven 3.8 does not lock its local repository."""
+    """Runs one Maven at a time, so that none gives up on a lock in the local repository during another's download."""
+    need_command("javac")
     need_command("mvn")
     with _locked(CACHE / "maven.lock"):
         need(sh(["mvn", "-q", "-B", *arguments], cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
@@ -110,9 +125,10 @@ def unpacked(name, artifact):
     return once(name, [], make, artifact)
 
 
-def apicurio():
-    """The folder of the newest Apicurio Registry that runs on Java 17."""
-    return unpacked("apicurio", "io.apicurio:apicurio-registry-app:3.0.9:tar.gz:all")
+def apicurio(version=APICURIO):
+    """The arguments with which Java runs Apicurio Registry. Its management port would be 9000, on all addresses."""
+    folder = unpacked(f"apicurio{version}", f"io.apicurio:apicurio-registry-app:{version}:tar.gz:all")
+    return ["-Dquarkus.management.host=127.0.0.1", "-Dquarkus.management.port=0", "-jar", str(next(folder.glob("*-run*.jar")))]
 
 
 def compile_java(folder, sources, into="classes"):
@@ -148,6 +164,7 @@ def python(name="venv", *requirements):
     requirements = requirements or [CLIENT_REQUIREMENTS]
 
     def make(folder):
+        need_command(sys.executable)
         need(sh([sys.executable, "-m", "venv", "--clear", str(folder)]), "venv")
         pip = [str(folder / "bin/pip"), "install", "-q", *(f"--requirement={file}" for file in requirements)]
         need(sh(pip, timeout=DOWNLOAD_SECONDS), "pip")
@@ -160,6 +177,7 @@ def npm(name):
     package = CLIENTS / name / "package.json"
 
     def make(folder):
+        need_command("node")
         need_command("npm")
         shutil.copy(package, folder)
         install = ["npm", "install", "--no-audit", "--no-fund", "--silent"]

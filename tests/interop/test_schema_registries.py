@@ -7,7 +7,7 @@ import urllib.request
 
 import pytest
 from harness.processes import Daemon, free_ports
-from harness.setting_up import CLIENTS, python
+from harness.setting_up import APICURIO_FOR_PROTOBUF, CLIENTS, python
 from harness.waiting import wait_for
 from support.estate import Estate
 from support.schema_registry import start_apicurio
@@ -43,7 +43,7 @@ def test_stock_deserializers_read_three_sites_through_two_tiers(stage, workspace
     at = {name: {"bootstrap": estate.broker(name).address()} for name in SITES}
     at |= {name: {"bootstrap": workspace.broker(name).start().address()} for name in ("korea", "global")}
     for name, keys in at.items():
-        keys["registry"] = (start_apicurio(stage, f"registry-{name}") if product == "apicurio"
+        keys["registry"] = (start_apicurio(stage, f"registry-{name}", APICURIO_FOR_PROTOBUF) if product == "apicurio"
                             else start_karapace(karapace, stage, name, keys["bootstrap"]))
         # Karapace checks that versions are backward compatible. Apicurio cannot do that for the Python client's Protobuf schemas.
         write = functools.partial(call, f"{keys['registry']}/subjects/ready/versions", {"schema": '"string"'})

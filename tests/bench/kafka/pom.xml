@@ -5,7 +5,7 @@
   <version>1</version>
   <packaging>pom</packaging>
   <!-- Apache Kafka as the peer of the figures: broker, tools, MirrorMaker 2. Its scripts only start these classes. -->
-  <properties><kafka>4.3.1</kafka></properties>
+  <properties><kafka>4.4.0</kafka></properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka}</version></dependency>

@@ -65,7 +65,7 @@ class Queue:
             answer = self.ask.quietly("Produce", 12, acks=-1, timeoutMs=10_000, transactionalId=transactional_id, topicData=data)
             assert set(codes(answer)) == {"NONE"}, answer
 
-    def join(self, name: str) -> "Member":
+    def join(self, name: str) -> Member:
         """Returns when the member has partitions, which Kafka assigns after it has initialized their state."""
         member = Member(self, name)
         wait_for(f"{name} has partitions of {self.name}", member.heartbeat, SECONDS)

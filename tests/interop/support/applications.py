@@ -50,7 +50,7 @@ def node_program():
 # library -> (a function that sets its program up and returns the command, its roles)
 LIBRARIES = {
     "java-3.9": (lambda: java_program("java"), (*BASIC, "transactions")),
-    "java-4.1": (lambda: java_program("java4"), (*BASIC, "consumer-848", "transactions")),
+    "java-4.4": (lambda: java_program("java4"), (*BASIC, "consumer-848", "transactions")),
     "streams": (lambda: java_program("java4", "SteadyStreams"), ("streams",)),
     "librdkafka": (lambda: [python(), CLIENTS / "steady_client.py", "confluent-kafka"], (*BASIC, "consumer-848", "transactions")),
     "franz-go": (lambda: [go("go"), "franz", "steady"], (*BASIC, "transactions")),

@@ -9,7 +9,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from harness.clouds import WebServer
 from harness.kafka_jars import java
 from harness.processes import Daemon, free_ports
-from harness.setting_up import apicurio
+from harness.setting_up import APICURIO, apicurio
 
 
 class MockRegistry(WebServer):
@@ -152,10 +152,10 @@ class HostedRegistry(WebServer):
         return 404, {"message": "Schema not found"}
 
 
-def start_apicurio(stage, name):
+def start_apicurio(stage, name, version=APICURIO):
     port = free_ports(1)[0]
     env = os.environ | {"QUARKUS_HTTP_HOST": "127.0.0.1", "QUARKUS_HTTP_PORT": str(port)}
-    command = java("-jar", next(apicurio().glob("*-runner.jar")), memory="512m")
+    command = java(*apicurio(version), memory="512m")
     stage.start(Daemon(name, command, stage.work, env=env, cwd=stage.work))
     return f"http://127.0.0.1:{port}/apis/ccompat/v7"
 

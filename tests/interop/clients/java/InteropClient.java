@@ -193,7 +193,9 @@ public class InteropClient {
     public static void main(String[] args) throws Exception {
         feature = args[0];
         if (feature.equals("version")) {
-            System.out.println(org.apache.kafka.common.utils.AppInfoParser.getVersion());
+            Properties release = new Properties();
+            release.load(KafkaProducer.class.getResourceAsStream("/kafka/kafka-version.properties"));
+            System.out.println(release.getProperty("version"));
             return;
         }
         if (feature.equals("admin")) {
