@@ -1,8 +1,9 @@
 cmake_minimum_required(VERSION 4.4)
 project(sealane VERSION 0.5.0 LANGUAGES C CXX)
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
-    message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} is too old. Use GCC 16 or later, or clang 19: "
+# ops/README.md describes the bug under "Tested systems".
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    message(FATAL_ERROR "GCC miscompiles Sealane's coroutines, and the programs would lose data. Use clang 19: "
         "run ops/setup, then ops/build.")
 endif()
 

@@ -185,14 +185,6 @@ def test_asan_everywhere():
 
 @long
 @serial
-def test_gcc():
-    """GCC evaluates arguments in another order than clang, and has its own implementation of coroutines."""
-    build("gcc", "sealane", "sealane-mirror", *UNIT_TARGETS)
-    ctest("gcc")
-
-
-@long
-@serial
 @pytest.mark.parametrize("repeats", [1, 5], ids=["once", "repeated"])
 def test_tsan(repeats):
     build("tsan", TSAN_TEST)

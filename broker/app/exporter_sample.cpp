@@ -30,7 +30,7 @@ void collect_cluster(const Image& image, runtime::MetricSink& sink) {
             {{"topic", name}}
         );
         for (const PartitionState& state : topic->partitions)
-            offline += state.leader == kNoBroker ? 1U : 0U;
+            offline += state.leader == kNoBroker ? 1 : 0;
     }
     sink.gauge("kafka_brokers", "Brokers that serve", figure(active));
     sink.gauge(

@@ -209,22 +209,21 @@ Task<MirrorPromoteResponse> mirror_promote(MirrorServices& mirror, MirrorPromote
         co_return response;
     }
     const Cuts cuts(*mirror.table().find(request.link_name));
-    // The indexes of a topic and a partition in the request.
-    using Indexes = std::pair<std::size_t, std::size_t>;
-    std::vector<Indexes> places;
+    using Place = std::pair<std::size_t, std::size_t>;  // of a topic and a partition in the request
+    std::vector<Place> places;
     for (const MirrorPromoteRequest::Topic& topic : request.topics) {
         for (std::size_t i = 0; i < topic.partition_indexes.size(); ++i)
             places.emplace_back(response.topics.size(), i);
         response.topics.emplace_back().name = topic.name;
         response.topics.back().partitions.resize(topic.partition_indexes.size());
     }
-    const auto open = [&](Indexes place) -> Task<void> {
+    const auto open = [&](Place place) -> Task<void> {
         const MirrorPromoteRequest::Topic& topic = request.topics[place.first];
         const TopicPartition id{topic.name, topic.partition_indexes[place.second]};
         response.topics[place.first].partitions[place.second] =
             co_await opened(mirror, id, cuts.of(id), deadline);
     };
-    co_await runtime::for_each_at_once<Indexes>(
+    co_await runtime::for_each_at_once<Place>(
         mirror.broker.world, std::move(places), open, kOpenedAtOnce
     );
     co_return response;

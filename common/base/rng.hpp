@@ -21,7 +21,7 @@ class Rng {
     // Uniform in [0, bound), bound > 0.
     [[nodiscard]] std::uint64_t below(std::uint64_t bound) {
         SEALANE_ASSERT(bound > 0);
-        return static_cast<std::uint64_t>((static_cast<__uint128_t>(next()) * bound) >> 64U);
+        return static_cast<std::uint64_t>((static_cast<unsigned __int128>(next()) * bound) >> 64U);
     }
     // Uniform in [low, high].
     [[nodiscard]] std::int64_t between(std::int64_t low, std::int64_t high) {

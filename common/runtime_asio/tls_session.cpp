@@ -153,10 +153,8 @@ void TlsSession::require_server_name() {
         SEALANE_ASSERT(X509_VERIFY_PARAM_set1_ip_asc(parameters, name.c_str()) == 1);
         return;
     }
-    // This is SSL_set_tlsext_host_name(), whose cast GCC refuses. OpenSSL copies the name.
-    std::string sent = name;
     if (X509_VERIFY_PARAM_set1_host(parameters, name.c_str(), name.size()) != 1 ||
-        SSL_ctrl(ssl_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, sent.data()) != 1) {
+        SSL_set_tlsext_host_name(ssl_, name.c_str()) != 1) {
         fail_with("'" + name + "' is no host name");
     }
 }

@@ -58,7 +58,7 @@ class MemoryLogSink final : public runtime::LogSink {
     [[nodiscard]] const std::deque<Line>& lines() const { return lines_; }
     [[nodiscard]] std::size_t count(std::string_view event) const {
         std::size_t found = 0;
-        for (const Line& line : lines_) found += line.event == event ? 1U : 0U;
+        for (const Line& line : lines_) found += line.event == event ? 1 : 0;
         return found;
     }
     [[nodiscard]] std::size_t count_at_least(runtime::LogLevel level) const {

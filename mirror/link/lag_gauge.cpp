@@ -6,8 +6,8 @@
 namespace sealane::mirror {
 
 namespace {
-std::int64_t clamped_count(__int128_t count) {
-    return static_cast<std::int64_t>(std::clamp<__int128_t>(count, 0, INT64_MAX));
+std::int64_t clamped_count(__int128 count) {
+    return static_cast<std::int64_t>(std::clamp<__int128>(count, 0, INT64_MAX));
 }
 }  // namespace
 
@@ -58,19 +58,19 @@ void LagGauge::restart(Offset position) {
 }
 
 std::int64_t LagGauge::records() const {
-    return clamped_count(static_cast<__int128_t>(source_end_.value) - position_.value);
+    return clamped_count(static_cast<__int128>(source_end_.value) - position_.value);
 }
 
 std::int64_t LagGauge::bytes() const {
     if (copied_records_ == 0) return 0;
-    const auto wide = static_cast<__int128_t>(copied_bytes_) * records();
+    const auto wide = static_cast<__int128>(copied_bytes_) * records();
     return clamped_count(wide / copied_records_);
 }
 
 std::optional<double> LagGauge::source_rate() const {
     if (!rate_from_ || *told_at_ - rate_from_->at < std::chrono::seconds(1)) return std::nullopt;
     const std::chrono::duration<double> span = *told_at_ - rate_from_->at;
-    const auto grown = static_cast<__int128_t>(source_end_.value) - rate_from_->end.value;
+    const auto grown = static_cast<__int128>(source_end_.value) - rate_from_->end.value;
     return static_cast<double>(grown) / span.count();
 }
 

@@ -1,5 +1,5 @@
 # A toolchain for 64-bit Arm on another processor, with Debian's cross compiler packages and arm64 libraries:
-#   cmake --preset release -B .build/arm64 --toolchain ops/cmake/Arm64.cmake
+#   . ops/cmake/path.sh && cmake --preset release -B .build/arm64 --toolchain ops/cmake/Arm64.cmake
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(triple aarch64-linux-gnu)

@@ -1,10 +1,7 @@
 # Precompiled headers, one set for each kind of target: what nearly every file of that kind includes anyway
 # costs a first build once instead of hundreds of times. Files include what they use all the same.
 # A change to a header of a set recompiles all users of the set, so CORE and RUNTIME have only headers that rarely change.
-# ops/cmake/compile can share only clang's between clones.
-string(COMPARE EQUAL ${CMAKE_CXX_COMPILER_ID} Clang is_clang)
-option(SEALANE_PRECOMPILE "precompiled headers" ${is_clang})
-file(CONFIGURE OUTPUT precompiled.cpp CONTENT "// nothing\n")
+option(SEALANE_PRECOMPILE "precompiled headers" ON)
 
 set(SEALANE_PRECOMPILED_CORE
     <algorithm> <array> <bit> <charconv> <chrono> <compare> <concepts> <cstdint> <cstring> <deque>
@@ -28,6 +25,7 @@ set(SEALANE_PRECOMPILED_HANDLER [["broker/api/registry.hpp"]] [["broker/api/serv
 # Compiled for the sake of its headers.
 function(sealane_precompiled_set name)
     cmake_parse_arguments(ARG "" "" "HEADERS;DEPS" ${ARGN})
+    file(CONFIGURE OUTPUT precompiled.cpp CONTENT "// nothing\n")
     add_library(${name} OBJECT ${CMAKE_BINARY_DIR}/precompiled.cpp)
     target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS})
     target_precompile_headers(${name} PRIVATE ${ARG_HEADERS})

@@ -9,12 +9,7 @@ set(CMAKE_CXX_FLAGS_RELEASE "")
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 set(SEALANE_OPTIMIZE "-O1" CACHE STRING "optimisation level")
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    set(line_numbers -g1)
-else()
-    set(line_numbers -gline-tables-only)
-endif()
-set(SEALANE_DEBUG_INFO ${line_numbers} CACHE STRING "debug information; names of functions are there without")
+set(SEALANE_DEBUG_INFO "-gline-tables-only" CACHE STRING "debug information; names of functions are there without")
 set(SEALANE_SANITIZE "" CACHE STRING "sanitizers, comma separated")
 option(SEALANE_FUZZ "build the libFuzzer harnesses" OFF)
 option(SEALANE_COVERAGE "instrument for llvm-cov" OFF)
@@ -52,26 +47,11 @@ target_compile_options(sealane_options INTERFACE
     $<IF:$<BOOL:${own_level}>,${own_level},${SEALANE_OPTIMIZE}> ${SEALANE_DEBUG_INFO} ${SEALANE_PROCESSOR} -fno-omit-frame-pointer
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Wold-style-cast -Wcast-qual -Wundef -Wimplicit-fallthrough -Woverloaded-virtual -Werror)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # GCC gives these warnings for correct code.
-    target_compile_options(sealane_options INTERFACE
-        -Wno-subobject-linkage      # the frames of coroutines in shared units
-        -Wno-mismatched-new-delete  # Asio's allocator of frames
-        -Wno-maybe-uninitialized    # the storage of std::optional and std::expected
-        -Wno-dangling-reference     # a lookup that takes a temporary key and returns a reference
-        -Wno-dangling-else          # GoogleTest's assertions as the body of an if
-        -Wno-switch)                # private API keys, which are not enumerators; clang reports missing cases
-endif()
 # Assertions name files from the top of the tree: programs do not tell where they were built, and clones share ccache.
 target_compile_options(sealane_options INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Only Debian and its derivatives put the version into the linker's name.
 find_program(SEALANE_VERSIONED_LLD ld.lld-19)
-if(SEALANE_VERSIONED_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # GCC knows only the plain name, which the linker has in its own folder.
-    file(REAL_PATH ${SEALANE_VERSIONED_LLD} lld)
-    cmake_path(GET lld PARENT_PATH lld_folder)
-    target_link_options(sealane_options INTERFACE -fuse-ld=lld -B${lld_folder})
-elseif(SEALANE_VERSIONED_LLD AND NOT SEALANE_CONDA)
+if(SEALANE_VERSIONED_LLD AND NOT SEALANE_CONDA)
     target_link_options(sealane_options INTERFACE -fuse-ld=lld-19)
 else()
     target_link_options(sealane_options INTERFACE -fuse-ld=lld)

@@ -1,6 +1,7 @@
 """Fetches and builds what the tests run: once, into a cache outside the clone, every version pinned."""
 import contextlib
 import fcntl
+import functools
 import hashlib
 import os
 import pathlib
@@ -20,7 +21,7 @@ TOOLS = ROOT / ".build" / "tools"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Go and Cargo check the versions in go.mod and Cargo.toml themselves.
-MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "javac": "25", "mvn": "3.10", "node": "26"}
+MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "java": "25", "mvn": "3.10", "node": "26"}
 APICURIO = "3.3.3"
 # Version 3.3.3 answers 500 when Confluent's Python deserializer asks for a Protobuf schema, even one that no mirror has touched.
 APICURIO_FOR_PROTOBUF = "3.0.9"
@@ -48,6 +49,7 @@ def need(result, what):
         raise CannotSetUp(f"{what}: {(result.stderr or result.stdout).strip()[-400:]}")
 
 
+@functools.cache
 def need_command(name):
     if not shutil.which(name):
         raise CannotSetUp(f"{name} is not installed")
@@ -102,7 +104,6 @@ def _fill(name, folder, make):
 
 def _run_maven(folder, *arguments):
     """Runs one Maven at a time, so that none gives up on a lock in the local repository during another's download."""
-    need_command("javac")
     need_command("mvn")
     with _locked(CACHE / "maven.lock"):
         need(sh(["mvn", "-q", "-B", *arguments], cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
@@ -122,6 +123,7 @@ def unpacked(name, artifact):
             need(sh(["tar", "xzf", str(archive)], cwd=folder), "tar")
             archive.unlink()
 
+    need_command("java")
     return once(name, [], make, artifact)
 
 
@@ -145,6 +147,7 @@ def maven(name, *java):
         if java:
             compile_java(folder, java)
 
+    need_command("java")
     return once(name, [pom, *java], make)
 
 
@@ -156,7 +159,7 @@ def java4_program(name, source):
         (folder / "jars").symlink_to(jars)
         compile_java(folder, [source])
 
-    return f"{once(name, [source], make) / 'classes'}:{jars}/*"
+    return f"{once(name, [source], make, str(jars)) / 'classes'}:{jars}/*"
 
 
 def python(name="venv", *requirements):
@@ -164,11 +167,11 @@ def python(name="venv", *requirements):
     requirements = requirements or [CLIENT_REQUIREMENTS]
 
     def make(folder):
-        need_command(sys.executable)
         need(sh([sys.executable, "-m", "venv", "--clear", str(folder)]), "venv")
         pip = [str(folder / "bin/pip"), "install", "-q", *(f"--requirement={file}" for file in requirements)]
         need(sh(pip, timeout=DOWNLOAD_SECONDS), "pip")
 
+    need_command(sys.executable)
     return once(name, requirements, make, sys.version) / "bin" / "python"
 
 
@@ -177,12 +180,12 @@ def npm(name):
     package = CLIENTS / name / "package.json"
 
     def make(folder):
-        need_command("node")
         need_command("npm")
         shutil.copy(package, folder)
         install = ["npm", "install", "--no-audit", "--no-fund", "--silent"]
         need(sh(install, cwd=folder, timeout=DOWNLOAD_SECONDS), "npm")
 
+    need_command("node")
     return once(name, [package], make)
 
 

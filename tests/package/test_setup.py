@@ -23,7 +23,6 @@ MOCKS = {
     "cmake": 'if [ "$1" = --version ]; then echo "cmake version $CMAKE_VERSION"; else exit "$CMAKE_STATUS"; fi',
     # `python3 -m venv --clear FOLDER` gets a pip that is this mock again.
     "python3": """case $* in
-        "-c import yaml") exit "$YAML_STATUS" ;;
         "-m venv"*) mkdir -p "$4/bin" && ln -s "$0" "$4/bin/pip" ;;
         *) echo "${@: -1}" >>from_pip; exit "$PIP_STATUS" ;;
         esac""",
@@ -49,7 +48,7 @@ def run_setup(tmp_path):
             (tmp_path / "bin" / name).write_text(f"#!/usr/bin/env bash\n{MOCKS[name]}\n")
             (tmp_path / "bin" / name).chmod(0o755)
         defaults = {"PATH": str(tmp_path / "bin"), "OFFERED": EVERYTHING, "USER_ID": "0", "APT_STATUS": "0", "CMAKE_STATUS": "1",
-                    "CMAKE_VERSION": "4.4.0", "YAML_STATUS": "0", "PIP_STATUS": "0"}
+                    "CMAKE_VERSION": "4.4.0", "PIP_STATUS": "0"}
         done = subprocess.run([tmp_path / "ops/setup", *arguments], env=defaults | system, capture_output=True, text=True, check=False)
         installed = tmp_path / "installed"
         return done.returncode, installed.read_text().strip() if installed.exists() else "", done.stderr
@@ -92,10 +91,10 @@ def test_fails_if_cmake_cannot_be_installed(run_setup):
     assert code == 1 and "Put version 4.4 or later on your PATH" in errors
 
 
-@pytest.mark.parametrize(("section", "expected"), [("build", False), ("all", True)])
-def test_installs_yaml_only_for_the_tests(run_setup, tmp_path, section, expected):
-    assert run_setup(section, YAML_STATUS="1")[0] == 0
-    assert (tmp_path / "from_pip").exists() == expected
+def test_a_toolchain_from_elsewhere_gets_cmake_before_it_is_tried(run_setup, tmp_path):
+    code, installed, _ = run_setup("build", tools=[*APT, "clang++-19"], CMAKE_VERSION="3.25.1", CMAKE_STATUS="0")
+    assert (code, installed) == (0, "")
+    assert (tmp_path / ".build/cmake/bin/cmake").is_symlink()
 
 
 def test_fails_if_apt_fails(run_setup):

@@ -107,11 +107,10 @@ Task<PairEdit> edit_of_pair(ClusterPool& pool, const DeploymentPlan& planned, co
         const bool is_far = pair.index_of(name) == kFarMember;
         // The pair still hears the far standby that this one replaces.
         if (is_far && planned.pairs.far_standbys.contains(facts.name)) continue;
-        for (const Text& other : pair.clusters) {
-            if (other == name || !running_clusters(planned).contains(other.value)) continue;
-            if (co_await hears_other_cluster(pool, other.value, facts.name, is_far))
+        for (const Text& other : pair.clusters)
+            if (other != name && running_clusters(planned).contains(other.value) &&
+                co_await hears_other_cluster(pool, other.value, facts.name, is_far))
                 facts.live_twin = {name, other.value};
-        }
     }
     co_return facts;
 }

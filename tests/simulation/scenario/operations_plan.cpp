@@ -45,7 +45,7 @@ class OperationsDrawing {
             if (rng_.chance(1, 2)) plan_.clients.push_back({kCompacting, team + ".keyed"});
             if (rng_.chance(1, 4)) plan_.clients.push_back({kStaysAtAlpha, team + ".at-alpha"});
             if (rng_.chance(1, 4)) plan_.clients.push_back({kStaysAtBeta, team + ".at-beta"});
-            if (rng_.chance(1, 2)) plan_.clients.push_back({kConsumerGroup, team + ".readers"});
+            if (rng_.chance(1, 2)) plan_.clients.push_back({kGroup, team + ".readers"});
         }
         if (plan_.has_edge) plan_.clients.push_back({kEdgeWriter, "a.at-edge"});
     }
@@ -349,8 +349,7 @@ std::vector<std::string> OperationsPlan::describe() const {
     )};
     for (const OperationsClient& client : clients)
         lines.push_back(
-            (client.kind == OperationsClient::Kind::kConsumerGroup ? "reader:" : "writer:") +
-            client.name
+            (client.kind == OperationsClient::Kind::kGroup ? "reader:" : "writer:") + client.name
         );
     const auto add = [&lines](const std::vector<Work>& list, std::string_view when) {
         for (const Work& work : list)

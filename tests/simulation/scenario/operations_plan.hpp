@@ -91,7 +91,7 @@ struct OperationsClient {
         kStaysAtAlpha,
         kStaysAtBeta,
         kEdgeWriter,
-        kConsumerGroup,
+        kGroup,
     };
     Kind kind = Kind::kWriter;
     std::string name;  // begins with its team

@@ -35,7 +35,7 @@ OperationsSites::OperationsSites(
 )
     : TopologySites(seed, plan.topology_file(), options) {
     for (const OperationsClient& client : plan.clients) {
-        if (client.kind != OperationsClient::Kind::kConsumerGroup) {
+        if (client.kind != OperationsClient::Kind::kGroup) {
             writers_.push_back(writer_of_plan(client));
             continue;
         }

@@ -58,7 +58,7 @@ void ReferenceModel::rejoined(const std::string& team) {
     for (auto& [fact, values] : facts_) {
         if (team_of(fact.topic) != team) continue;
         const std::set<std::int64_t> left = std::exchange(values.left_behind, {});
-        if (fact.kind == Fact::Kind::kPartitionCount)
+        if (fact.kind == Fact::Kind::kPartitions)
             values.possible.insert(left.upper_bound(*values.possible.begin()), left.end());
         if (fact.kind == Fact::Kind::kSetting && possible({fact.topic}).contains(0))
             values.possible.insert(left.begin(), left.end());
@@ -101,7 +101,7 @@ void ReferenceModel::judge(
             fmt::format(
                 "{} {}: {} at the primary, {} at the standby, expected {}",
                 fact.topic,
-                fact.kind == Fact::Kind::kPartitionCount ? "partitions" : fact.name,
+                fact.kind == Fact::Kind::kPartitions ? "partitions" : fact.name,
                 here,
                 there,
                 fmt::join(possible(fact), " or ")

@@ -18,13 +18,13 @@ namespace sealane::simulation {
 // A fact is 0 while the thing does not exist.
 struct Fact {
     enum class Kind : std::uint8_t {
-        kPartitionCount,
+        kPartitions,
         kSetting,      // a number; 1 for cleanup.policy=compact
         kAcl,          // 1: the principal may read the topic
         kGroupOffset,  // of partition 0, plus 1
     };
     std::string topic;
-    Kind kind = Kind::kPartitionCount;
+    Kind kind = Kind::kPartitions;
     std::string name = {};  // of the setting, principal or group
     friend auto operator<=>(const Fact&, const Fact&) = default;
 };

@@ -74,7 +74,7 @@ std::string plan_summary(const ReassignmentPlan& plan, std::int64_t bytes) {
     std::size_t leaders = 0;
     for (const ReplicaMove& move : plan) {
         copies += move.added().size();
-        leaders += !move.from.empty() && move.from.front() != move.to.front() ? 1U : 0U;
+        leaders += !move.from.empty() && move.from.front() != move.to.front() ? 1 : 0;
     }
     return std::to_string(plan.size()) + " partition(s) change: " + std::to_string(copies) +
            " replica(s) are copied, about " + bytes_text(static_cast<double>(bytes)) + ", and " +

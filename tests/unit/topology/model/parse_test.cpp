@@ -277,8 +277,8 @@ const std::vector<Case> kCases{
      "1KiB",
      "t.yaml:38:18: links[0].queue_bytes: '1KiB' is too small; allowed: 1MiB to 4GiB"},
 };
-INSTANTIATE_TEST_SUITE_P(Files, BadTopologyFile, testing::ValuesIn(kCases), [](const auto& each) {
-    return each.param.name;
+INSTANTIATE_TEST_SUITE_P(Files, BadTopologyFile, testing::ValuesIn(kCases), [](const auto& info) {
+    return info.param.name;
 });
 
 TEST(TopologyFile, SaysWhoVotesAndWhereBrokersStand) {

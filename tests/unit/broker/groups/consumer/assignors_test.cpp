@@ -27,7 +27,7 @@ std::size_t moved(const AssignorInput& input, const Targets& targets) {
     std::size_t count = 0;
     for (std::size_t i = 0; i < targets.size(); ++i)
         for (const TopicIdPartition& each : targets[i])
-            count += input.members[i].previous.contains(each) ? 0U : 1U;
+            count += input.members[i].previous.contains(each) ? 0 : 1;
     return count;
 }
 
