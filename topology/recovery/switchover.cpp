@@ -526,7 +526,7 @@ Task<Result<AbortOutcome>> abort_switchover(
         co_return fail(lifted.error().in(
             link.to.value + " has aborted the switchover, but " + link.from.value +
             " may still refuse producers until the link's mirrors lift its fence, or you rerun " +
-            takeover_command("switchover", link).with(std::move(flags)).text()
+            takeover_command("switchover", link).with(flags).text()
         ));
     co_return is_failover || state.switching_over ? AbortOutcome::kAborted
                                                   : AbortOutcome::kNothingToAbort;
