@@ -22,6 +22,8 @@ DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Go and Cargo check the versions in go.mod and Cargo.toml themselves.
 MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "java": "25", "mvn": "3.10", "node": "26"}
+# A JVM locks a file in /tmp that is named after its process ID. In the tests' namespaces IDs repeat, and it warns on standard output.
+JAVA = ("java", "-XX:-UsePerfData")
 APICURIO = "3.3.3"
 # Version 3.3.3 answers 500 when Confluent's Python deserializer asks for a Protobuf schema, even one that no mirror has touched.
 APICURIO_FOR_PROTOBUF = "3.0.9"
@@ -54,7 +56,7 @@ def need_command(name):
     if not shutil.which(name):
         raise CannotSetUp(f"{name} is not installed")
     if required := MINIMUM_VERSIONS.get(name):
-        found = re.search(r"\d+(\.\d+)*", sh([name, "--version"]).stdout)
+        found = re.search(r"\d+(\.\d+)*", sh([*(JAVA if name == "java" else [name]), "--version"]).stdout)
         if not found or _numbers(found[0]) < _numbers(required):
             raise CannotSetUp(f"{name} is older than {required}; put that version or a later one on your PATH")
 

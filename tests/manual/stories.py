@@ -568,7 +568,7 @@ def registry_at(reader, cluster):
     """Runs Apicurio Registry against a cluster of the demo, with the address of its API in $API."""
     host, port = reader.hosts.address("the registry").split(":")
     storage = f"APICURIO_STORAGE_KIND=kafkasql APICURIO_KAFKASQL_BOOTSTRAP_SERVERS=${cluster.upper()}_PLAIN"
-    program = f"java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 {shlex.join(setting_up.apicurio())}"
+    program = shlex.join(java(*setting_up.apicurio(), memory="512m"))
     reader.do(f"{storage} QUARKUS_HTTP_HOST={host} QUARKUS_HTTP_PORT={port} {program} >> registry.log 2>&1 & REGISTRY=$!")
     reader.do(f"API=http://{host}:{port}/apis/ccompat/v7; until curl -sf $API/subjects; do sleep 1; done")
     yield

@@ -7,6 +7,7 @@ import time
 
 from confluent_kafka import KafkaException, Producer
 from harness import setting_up
+from harness.kafka_jars import java
 
 TICK = 0.005
 PARTITIONS = 2
@@ -112,8 +113,7 @@ class JavaWriter(Writer):
     def start(self):
         sides = [f"{name}={address}" for name, address in self.addresses.items()]
         self.process = subprocess.Popen(
-            ["java", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", self.set_up(), "MovingWriter",
-             self.topic, str(PARTITIONS), str(self.rate), *sides],
+            java("-cp", self.set_up(), "MovingWriter", self.topic, PARTITIONS, self.rate, *sides, memory="192m"),
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
         )  # fmt: skip
         self.thread = threading.Thread(target=self.listen, daemon=True)
