@@ -13,7 +13,7 @@ REJOIN_MS = 1000
 
 
 def set_up_connect():
-    maven("connect")
+    return maven("connect")
 
 
 def class_path():

@@ -111,12 +111,6 @@ def _run_maven(folder, *arguments):
         need(sh(["mvn", "-q", "-B", *arguments], cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
 
 
-def copy_jars(folder, pom):
-    """The jars that `pom` names, with what they need, into folder/jars."""
-    shutil.copy(pom, folder / "pom.xml")
-    _run_maven(folder, "dependency:copy-dependencies", f"-DoutputDirectory={folder}/jars")
-
-
 def unpacked(name, artifact):
     """The folder of a Maven artifact that is an archive, group:artifact:version:type:classifier."""
     def make(folder):
@@ -135,33 +129,33 @@ def apicurio(version=APICURIO):
     return ["-Dquarkus.management.host=127.0.0.1", "-Dquarkus.management.port=0", "-jar", str(next(folder.glob("*-run*.jar")))]
 
 
-def compile_java(folder, sources, into="classes"):
-    command = ["javac", "-cp", f"{folder}/jars/*", "-d", str(folder / into), *map(str, sources)]
-    need(sh(command), "javac")
+def _compile_java(folder, sources, jars):
+    need(sh(["javac", "-proc:none", "-cp", f"{jars}/*", "-d", str(folder / "classes"), *map(str, sources)]), "javac")
 
 
-def maven(name, *java):
-    """Jars of clients/<name>/pom.xml, and the classes of these sources: the folder of both."""
-    pom = CLIENTS / name / "pom.xml"
+def maven(name, *java, pom=None):
+    """Returns a folder with the `jars` of `pom`, by default clients/<name>/pom.xml, and the `classes` of these sources."""
+    pom = pom or CLIENTS / name / "pom.xml"
 
     def make(folder):
-        copy_jars(folder, pom)
+        shutil.copy(pom, folder / "pom.xml")
+        _run_maven(folder, "dependency:copy-dependencies", f"-DoutputDirectory={folder}/jars")
         if java:
-            compile_java(folder, java)
+            _compile_java(folder, java, folder / "jars")
 
     need_command("java")
     return once(name, [pom, *java], make)
 
 
+def java_classes(name, source, libraries):
+    """Returns the folder of the classes of one source file, compiled against `libraries`, a folder from maven()."""
+    return once(name, [source], lambda folder: _compile_java(folder, [source], libraries / "jars"), str(libraries)) / "classes"
+
+
 def java4_program(name, source):
     """Returns the class path of one source file, compiled against Kafka 4's client."""
-    jars = maven("java4", *JAVA4_SOURCES) / "jars"
-
-    def make(folder):
-        (folder / "jars").symlink_to(jars)
-        compile_java(folder, [source])
-
-    return f"{once(name, [source], make, str(jars)) / 'classes'}:{jars}/*"
+    libraries = maven("java4", *JAVA4_SOURCES)
+    return f"{java_classes(name, source, libraries)}:{libraries}/jars/*"
 
 
 def python(name="venv", *requirements):

@@ -4,7 +4,6 @@ JVM are those of its own start scripts; they may be overridden by the variables 
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import tempfile
 
@@ -13,10 +12,11 @@ from driver.broker_peer import BrokerPeer
 from harness.certificates import bundle
 from harness.failures import Failed
 from harness.processes import Daemon, free_ports
+from harness.programs import ROOT
+from harness.setting_up import TOOLS, maven
 
-HERE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-ROOT = os.path.dirname(os.path.dirname(HERE))
-JARS = f"{ROOT}/.build/bench/kafka"
+POM = ROOT / "tests/bench/kafka/pom.xml"
+JARS = TOOLS / "kafka-peer"
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 PERFORMANCE = ("-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 "
                "-XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=15 -Djava.awt.headless=true")
@@ -26,25 +26,9 @@ TOOL_HEAP = "-Xmx512M"
 
 
 def set_up():
-    """The jars of pom.xml, once; the version of Kafka."""
-    with open(f"{HERE}/kafka/pom.xml", encoding="utf-8") as file:
-        pom = file.read()
-    stamp = f"{JARS}/stamp"
-    if not os.path.exists(stamp) or open(stamp, encoding="utf-8").read() != pom:
-        shutil.rmtree(JARS, ignore_errors=True)
-        os.makedirs(JARS)
-        shutil.copy(f"{HERE}/kafka/pom.xml", JARS)
-        subprocess.run(["mvn", "-q", "-B", "dependency:copy-dependencies", f"-DoutputDirectory={JARS}/jars"],
-                       cwd=JARS, check=True)
-        with open(stamp, "w", encoding="utf-8") as file:
-            file.write(pom)
-    return re.search(r"<kafka>([^<]*)</kafka>", pom).group(1)
-
-
-def use_jars(folder):
-    """Replaces set_up() for a benchmark that needs another version of Kafka, whose jars are in folder/jars."""
-    global JARS
-    JARS = folder
+    """Fetches the jars of the POM, and returns their version of Kafka."""
+    maven(JARS.name, pom=POM)
+    return re.search(r"<kafka>([^<]*)</kafka>", POM.read_text()).group(1)
 
 
 def java(main, *words, heap=TOOL_HEAP):

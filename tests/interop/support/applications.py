@@ -25,7 +25,7 @@ from harness.connect_worker import Worker, set_up_connect
 from harness.failures import check
 from harness.kafka_jars import java
 from harness.processes import Daemon
-from harness.setting_up import CLIENTS, compile_java, copy_jars, go, npm, once, python
+from harness.setting_up import CLIENTS, go, maven, npm, python
 
 TOPIC, FEED = "orders", "orders.feed"
 STUCK_SECONDS = 5
@@ -33,13 +33,8 @@ BASIC = ("producer", "consumer")
 
 
 def java_program(jars, main="Steady"):
-    sources = [CLIENTS / jars / "pom.xml", *sorted((CLIENTS / "java").glob("Steady*.java")), *(CLIENTS / jars).glob("SteadyStreams.java")]
-
-    def make(folder):
-        copy_jars(folder, sources[0])
-        compile_java(folder, sources[1:])
-
-    folder = once(f"steady-{jars}", sources, make)
+    sources = [*sorted((CLIENTS / "java").glob("Steady*.java")), *(CLIENTS / jars).glob("SteadyStreams.java")]
+    folder = maven(f"steady-{jars}", *sources, pom=CLIENTS / jars / "pom.xml")
     return java("-cp", f"{folder}/classes:{folder}/jars/*", main)
 
 

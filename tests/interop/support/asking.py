@@ -1,13 +1,12 @@
 """Any request of the protocol, as Apache Kafka's own classes write it (clients/ask)."""
 import json
-import pathlib
 import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
 
 from harness.kafka_jars import class_path, java
-from harness.setting_up import CLIENTS, TOOLS, compile_java, once
+from harness.setting_up import CLIENTS, TOOLS, java_classes, maven
 
 SOURCE = CLIENTS / "ask" / "Ask.java"
 END_SECONDS = 30
@@ -17,14 +16,7 @@ PATIENCE_SECONDS = 10
 
 
 def set_up_asking() -> None:
-    """After set_up_tools() for Kafka 4."""
-
-    def make(folder: pathlib.Path) -> None:
-        (folder / "jars").unlink(missing_ok=True)
-        (folder / "jars").symlink_to((TOOLS / "kafka-tools4" / "jars").resolve())
-        compile_java(folder, [SOURCE])
-
-    once("ask", [SOURCE, CLIENTS / "kafka-tools4" / "pom.xml"], make)
+    java_classes("ask", SOURCE, maven("kafka-tools4"))
 
 
 def codes(answer: Any) -> Iterator[str]:
