@@ -32,10 +32,6 @@ Task<Result<LinkProducers>> read_link_producers(client::ClusterClient& cluster, 
     SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
     const std::vector<std::string> names = cluster.metadata().topic_names();
     LinkProducers producers;
-    // The caller has seen a link's positions, and Metadata omits a topic that no ACL allows.
-    if (std::ranges::none_of(names, client::is_link_topic))
-        producers.refusal =
-            Error(ErrorCode::kTopicAuthorizationFailed, "the positions of the links");
     const auto note = [&producers](const kafka::Record& record) -> Status {
         kafka::LinkPositions one;
         SEALANE_CHECK(one.apply(record));

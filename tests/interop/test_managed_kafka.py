@@ -246,6 +246,26 @@ def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
 
 
 @pytest.mark.long
+def test_another_links_records_do_not_look_local_while_the_positions_are_hidden(stage, workspace):
+    sites = Restricted(stage, workspace)
+    north = sites.estate.broker("north").address()
+    sites.estate.at(north, "topic", "create", "orders.all", "--partitions=1")
+    kcat.kcat_produce(north, "orders.all", ["north"])
+    sites.run("east", "topic", "create", "orders.all", "--partitions=1")
+    sites.estate.deploy(sites.clusters | {"north": {"bootstrap": north}}, [LINK, LINK | {"from": "north"}])
+    sites.estate.wait_verified(1)
+    hidden = [acl for acl in documented_acls() if "__sealane_link" in acl[1]]
+    for acl in hidden:
+        sites.change("remove", acl)
+    sites.run("east", "topic", "grow", "orders.all", "--add=1")
+    assert "cannot tell" in sites.estate.wait_status("local producers")
+    for acl in hidden:
+        sites.change("add", acl)
+    kcat.kcat_produce(sites.at["east"], "orders.all", ["east"], "-p", 1)
+    wait_for("the link adds the partition", lambda: sorted(kcat.values(sites.at["west"], "orders.all")) == ["east", "north"], 60, pause=0.3)
+
+
+@pytest.mark.long
 def test_partly_hidden_globs_and_a_dead_mirror_show_without_an_admin_address(stage, workspace):
     sites = Restricted(stage, workspace, has_admin=False)
     estate = sites.estate
