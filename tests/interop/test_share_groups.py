@@ -192,6 +192,28 @@ def test_the_first_job_of_a_stuck_member_does_not_look_finished_in_apache_kafka(
 
 
 @pytest.mark.long
+def test_jobs_behind_an_open_transaction_do_not_look_finished_in_apache_kafka(workspace):
+    """The transaction begins the partition, so the group has acknowledged nothing and has no start offset."""
+    set_up_broker("4.4")
+    estate = KafkaSites(workspace, ("kafka", "sealane"))
+    kafka = estate.sites["east"]
+    estate.at("east", "topic", "create", JOBS, "--partitions=1")
+    configure(kafka.plain, WORKERS, "share.auto.offset.reset", "earliest")
+    configure(kafka.plain, WORKERS, "share.isolation.level", "read_committed")
+    producer = ck.Producer({"bootstrap.servers": kafka.plain, "transactional.id": "slow", "transaction.timeout.ms": 600_000})
+    producer.init_transactions(SECONDS)
+    producer.begin_transaction()
+    producer.produce(JOBS, "first")
+    assert producer.flush(SECONDS) == 0
+    kcat.kcat_produce(kafka.plain, JOBS, ["second"])
+    work = "topic", "consume", JOBS, f"--group={WORKERS}", "--share", "--exit"
+    code, output = workspace.sealane(*work, f"--bootstrap={kafka.plain}", "--timeout=20s")
+    assert (code, f"an open transaction holds back the records of {JOBS}-0" in output) == (1, True), output
+    producer.commit_transaction(SECONDS)
+    assert estate.at("east", *work).split() == ["first", "second"]
+
+
+@pytest.mark.long
 @pytest.mark.timeout(1800)
 def test_share_consumers_lose_no_job_in_a_switchover_and_a_failover(workspace):
     set_up_broker("4.4")

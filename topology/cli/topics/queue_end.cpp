@@ -5,6 +5,7 @@
 #include "common/client/filled_partitions.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
+#include "common/client/list_offsets.hpp"
 
 #include <utility>
 
@@ -87,8 +88,11 @@ Task<Status> QueueEnd::check_partitions_without_start(
         SEALANE_CO_TRY(const auto assigned, client::decode_assignment(member.member_assignment));
         for (const TopicPartition& partition : assigned) ++members[partition];
     }
+    std::map<TopicPartition, client::StartAt> own_ends;
     for (const TopicPartition& partition : assigned_)
-        if (members[partition] == 1) partitions.erase(partition);
+        if (members[partition] == 1 && partitions.erase(partition) > 0)
+            own_ends.emplace(partition, client::StartAt::latest());
+    SEALANE_CO_CHECK(co_await check_transactions(std::move(own_ends), deadline));
     SEALANE_CO_TRY(
         const auto filled,
         co_await client::filled_partitions(cluster, std::move(partitions), deadline)
@@ -99,6 +103,30 @@ Task<Status> QueueEnd::check_partitions_without_start(
         "another member has " + filled.begin()->first.to_string() +
             ", whose lag is unknown until the group acknowledges a record there. If that "
             "member is dead, raise --timeout above its session timeout"
+    );
+}
+
+// A read_committed group gets no records from behind an open transaction.
+Task<Status> QueueEnd::check_transactions(
+    std::map<TopicPartition, client::StartAt> ends, Instant deadline
+) {
+    const auto written = co_await client::list_offsets(session_.cluster, ends, false, deadline);
+    const auto stable = co_await client::list_offsets(session_.cluster, ends, true, deadline);
+    std::optional<TopicPartition> open;
+    for (const auto& [partition, end] : written) {
+        const auto& stable_end = stable.at(partition);
+        if (!end || !stable_end)
+            co_return fail((!end ? end.error() : stable_end.error()).in(partition.to_string()));
+        if (stable_end->offset < end->offset) open = partition;
+    }
+    // A transaction that was open at the last check may have ended after the member's last poll.
+    const auto earlier = std::exchange(open_transaction_, open);
+    const auto& blocked = open ? open : earlier;
+    if (!blocked) co_return Status{};
+    co_return fail(
+        ErrorCode::kBusy,
+        "an open transaction holds back the records of " + blocked->to_string() +
+            ". To wait longer, raise --timeout"
     );
 }
 
