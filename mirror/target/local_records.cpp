@@ -9,6 +9,7 @@
 #include "common/link/origin_runs.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace sealane::mirror {
 
@@ -26,11 +27,32 @@ struct LinkProducers {
     std::optional<Error> refusal;  // the positions of some link may not be read
 };
 
+std::vector<std::string> listed_link_topics(const client::ClusterClient& cluster) {
+    std::vector<std::string> names = cluster.metadata().topic_names();
+    std::erase_if(names, std::not_fn(client::is_link_topic));
+    return names;
+}
+
+// Fails if `listed` may lack the positions of some link. Metadata omits the topics that no ACL
+// allows, but it refuses such a name even if no topic has it.
+Task<Status> check_all_links_listed(
+    client::ClusterClient& cluster, std::vector<std::string> listed, Instant deadline
+) {
+    const std::set prefix{kafka::positions_topic_of("")};
+    SEALANE_CO_CHECK(co_await cluster.refresh(prefix, deadline));
+    if (cluster.metadata().topic_error(*prefix.begin()) == ErrorCode::kTopicAuthorizationFailed)
+        co_return fail(ErrorCode::kTopicAuthorizationFailed, "the positions of the links");
+    SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
+    if (listed_link_topics(cluster) != listed)
+        co_return fail(ErrorCode::kBusy, "the links of the target cluster have just changed");
+    co_return Status{};
+}
+
 // Links write into Apache Kafka in transactions, or with the producer IDs that their positions
 // name.
 Task<Result<LinkProducers>> read_link_producers(client::ClusterClient& cluster, Instant deadline) {
     SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
-    const std::vector<std::string> names = cluster.metadata().topic_names();
+    const std::vector<std::string> names = listed_link_topics(cluster);
     LinkProducers producers;
     const auto note = [&producers](const kafka::Record& record) -> Status {
         kafka::LinkPositions one;
@@ -40,7 +62,6 @@ Task<Result<LinkProducers>> read_link_producers(client::ClusterClient& cluster, 
         return {};
     };
     for (const std::string& name : names) {
-        if (!client::is_link_topic(name)) continue;
         Offset next{0};
         const Status read =
             co_await client::read_on(cluster, {name, PartitionId(0)}, next, note, deadline);
@@ -134,6 +155,7 @@ Task<Result<bool>> find_local_record(
 Task<Result<bool>> has_local_records(
     client::ClusterClient& cluster, client::TopicInfo topic, LinkRecords links, Instant deadline
 ) {
+    std::vector<std::string> listed = listed_link_topics(cluster);
     std::vector<client::TopicInfo> topics{std::move(topic)};
     SEALANE_CO_TRY(
         auto samples, co_await client::filled_partitions(cluster, std::move(topics), deadline)
@@ -149,6 +171,8 @@ Task<Result<bool>> has_local_records(
     }
     auto found = co_await find_local_record(cluster, consumer, std::move(samples), links, deadline);
     co_await consumer.stop();
+    if (found && *found && links != LinkRecords::kInRuns)
+        SEALANE_CO_CHECK(co_await check_all_links_listed(cluster, std::move(listed), deadline));
     co_return found;
 }
 

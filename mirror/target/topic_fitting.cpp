@@ -29,13 +29,6 @@ constexpr Duration kMakingPatience = 30s;
 constexpr std::size_t kTopicsAtOnce = 200;
 constexpr std::int32_t kPartitionsAtOnce = 2000;
 
-// A link into Apache Kafka creates the topic of its positions before it runs. If Metadata omits
-// that topic, the mirror lacks the ACL for all links' positions, and their records look local.
-bool are_positions_hidden(const LinkBoard& board) {
-    const std::string own = kafka::positions_topic_of(board.context.half.link);
-    return board.foreign != nullptr && board.context.cluster.metadata().topic(own) == nullptr;
-}
-
 // Some services take cleanup.policy only when a topic is created, so it is never left out.
 enum class CreateWith : std::uint8_t { kAllSettings, kRetention, kCleanupPolicy };
 
@@ -421,10 +414,7 @@ Task<Result<LocalProducers>> TopicKeeper::producers_to_spare(std::string source)
     const std::string target = target_of(source);
     SEALANE_CO_TRY(client::TopicInfo topic, co_await cluster.topic(target, deadline));
     const LinkRecords links = link_records_in(target);
-    const bool were_hidden = are_positions_hidden(board_);
     const auto found = co_await has_local_records(cluster, std::move(topic), links, deadline);
-    if (found && *found && (were_hidden || are_positions_hidden(board_)))
-        co_return LocalProducers::kUnknown;
     // The link's first records are in the topic before their transaction gives it a position.
     const bool is_writing = std::ranges::any_of(board_.copies_of(source), [](const auto& entry) {
         return entry.second.copy.parts_in_flight() > 0;

@@ -246,8 +246,9 @@ def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
 
 
 @pytest.mark.long
-def test_another_links_records_do_not_look_local_while_the_positions_are_hidden(stage, workspace):
-    sites = Restricted(stage, workspace)
+@pytest.mark.parametrize(("version", "sees_own"), [(None, False), (None, True), ("4.4", True)])
+def test_another_links_records_do_not_look_local_while_its_positions_are_hidden(stage, workspace, version, sees_own):
+    sites = Restricted(stage, workspace, version)
     north = sites.estate.broker("north").address()
     sites.estate.at(north, "topic", "create", "orders.all", "--partitions=1")
     kcat.kcat_produce(north, "orders.all", ["north"])
@@ -256,6 +257,8 @@ def test_another_links_records_do_not_look_local_while_the_positions_are_hidden(
     sites.estate.wait_verified(1)
     hidden = [acl for acl in documented_acls() if "__sealane_link" in acl[1]]
     for acl in hidden:
+        if sees_own:
+            sites.change("add", (acl[0], acl[1] + "east", acl[2]))
         sites.change("remove", acl)
     sites.run("east", "topic", "grow", "orders.all", "--add=1")
     assert "cannot tell" in sites.estate.wait_status("local producers")
