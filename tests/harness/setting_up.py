@@ -21,7 +21,7 @@ TOOLS = ROOT / ".build" / "tools"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Go and Cargo check the versions in go.mod and Cargo.toml themselves.
-MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "java": "25", "mvn": "3.10", "node": "26"}
+MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "java": "25", "javac": "25", "mvn": "3.10", "node": "26"}
 # A JVM locks a file in /tmp that is named after its process ID. In the tests' namespaces IDs repeat, and it warns on standard output.
 JAVA = ("java", "-XX:-UsePerfData")
 APICURIO = "3.3.3"
@@ -130,6 +130,7 @@ def apicurio(version=APICURIO):
 
 
 def _compile_java(folder, sources, jars):
+    need_command("javac")
     need(sh(["javac", "-proc:none", "-cp", f"{jars}/*", "-d", str(folder / "classes"), *map(str, sources)]), "javac")
 
 
