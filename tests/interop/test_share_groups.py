@@ -208,7 +208,9 @@ def test_jobs_behind_an_open_transaction_do_not_look_finished_in_apache_kafka(wo
     kcat.kcat_produce(kafka.plain, JOBS, ["second"])
     work = "topic", "consume", JOBS, f"--group={WORKERS}", "--share", "--exit"
     code, output = workspace.sealane(*work, f"--bootstrap={kafka.plain}", "--timeout=20s")
-    assert (code, f"an open transaction holds back the records of {JOBS}-0" in output) == (1, True), output
+    assert (code, f"an open transaction may hold back records of {JOBS}-0" in output) == (1, True), output
+    # By default a group starts at the end and reads uncommitted records, so it has nothing to wait for.
+    assert "has no offsets" in estate.at("east", "topic", "consume", JOBS, "--group=new", "--share", "--exit")
     producer.commit_transaction(SECONDS)
     assert estate.at("east", *work).split() == ["first", "second"]
 

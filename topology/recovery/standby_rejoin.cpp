@@ -1,7 +1,7 @@
 #include "topology/recovery/standby_rejoin.hpp"
 
 #include "common/base/text.hpp"
-#include "common/client/list_offsets.hpp"
+#include "common/client/open_transactions.hpp"
 #include "common/config/drill_topic.hpp"
 #include "common/config/log_start.hpp"
 #include "common/config/name_scope.hpp"
@@ -220,24 +220,20 @@ class StandbyComparison {
     }
 
     Task<Status> name_open_transactions() {
-        std::map<TopicPartition, client::StartAt> asked;
+        std::set<TopicPartition> asked;
         for (const kafka::MirrorLinkEnd& end : plan_.common)
-            if (!config::is_pair_log(end.topic))
-                asked[{end.topic, end.partition_index}] = client::StartAt::latest();
-        const auto ends = co_await client::list_offsets(standby_, asked, false, deadline());
-        const auto stable_ends = co_await client::list_offsets(standby_, asked, true, deadline());
-        for (const auto& [id, stable] : stable_ends) {
-            if (!stable) co_return fail(stable.error());
-            SEALANE_CO_TRY(const auto end, ends.at(id));
-            if (stable->offset < end.offset)
-                plan_.differences.push_back(concat(
-                    id.to_string(),
-                    " has an open transaction at offset ",
-                    stable->offset.value,
-                    ": later records are set aside instead of being salvaged; see afterwards: ",
-                    SuggestedCommand{"status", {plan_.back.to.value}}.text()
-                ));
-        }
+            if (!config::is_pair_log(end.topic)) asked.insert({end.topic, end.partition_index});
+        SEALANE_CO_TRY(
+            const auto open, co_await client::open_transactions(standby_, asked, deadline())
+        );
+        for (const auto& [id, stable] : open)
+            plan_.differences.push_back(concat(
+                id.to_string(),
+                " has an open transaction at offset ",
+                stable.value,
+                ": later records are set aside instead of being salvaged; see afterwards: ",
+                SuggestedCommand{"status", {plan_.back.to.value}}.text()
+            ));
         co_return Status{};
     }
 

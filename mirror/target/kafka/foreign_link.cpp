@@ -2,7 +2,7 @@
 // serves no mirror API. What people have ordered is among the notes of the link there.
 
 #include "common/client/admin.hpp"
-#include "common/client/list_offsets.hpp"
+#include "common/client/open_transactions.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/kafka_orders.hpp"
 #include "common/link/link_order.hpp"
@@ -94,16 +94,11 @@ Task<Result<bool>> ProducerHalf::began_foreign() {
     SEALANE_CO_TRY(const bool exists, co_await reader.exists(deadline));
     if (!exists) co_return false;
     // The last session may have left a transaction whose commit is on its way.
-    const TopicPartition& topic = reader.partition();
+    const std::set positions{reader.partition()};
     SEALANE_CO_TRY(
-        const auto end,
-        co_await client::list_offset(cluster, topic, client::StartAt::latest(), deadline)
+        const auto open, co_await client::open_transactions(cluster, positions, deadline)
     );
-    const auto stable = co_await client::list_offsets(
-        cluster, {{topic, client::StartAt::latest()}}, true, deadline
-    );
-    if (!stable.at(topic)) co_return fail(stable.at(topic).error());
-    if (stable.at(topic)->offset < end.offset)
+    if (!open.empty())
         co_return fail(ErrorCode::kBusy, "a transaction of this link is still open at its target");
     SEALANE_CO_CHECK(co_await reader.read(deadline));
     co_return !reader.positions().positions.empty();

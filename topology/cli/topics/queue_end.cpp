@@ -5,7 +5,8 @@
 #include "common/client/filled_partitions.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
-#include "common/client/list_offsets.hpp"
+#include "common/client/group_settings.hpp"
+#include "common/client/open_transactions.hpp"
 
 #include <utility>
 
@@ -16,6 +17,30 @@ using runtime::Task;
 
 // Gives a member time to fetch from new partitions, and the brokers time to store start offsets.
 constexpr Duration kIdleUntilExit = 3s;
+
+// A read_committed group gets no records from behind an open transaction. A group whose settings
+// cannot be read may be such a group.
+Task<Status> check_nothing_held_back(
+    client::ClusterClient& cluster,
+    std::string group,
+    std::set<TopicPartition> partitions,
+    Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto open,
+        co_await client::open_transactions(cluster, std::move(partitions), deadline)
+    );
+    if (open.empty()) co_return Status{};
+    const client::ConfigResource resource{client::ConfigResource::Type::kGroup, std::move(group)};
+    auto settings = co_await client::Admin(cluster).describe_configs(resource, deadline);
+    if (settings && (*settings)[client::kShareIsolationKey].value != client::kShareReadCommitted)
+        co_return Status{};
+    co_return fail(
+        ErrorCode::kBusy,
+        "an open transaction may hold back records of " + open.begin()->first.to_string() +
+            ". To wait longer, raise --timeout"
+    );
+}
 
 }  // namespace
 
@@ -88,11 +113,10 @@ Task<Status> QueueEnd::check_partitions_without_start(
         SEALANE_CO_TRY(const auto assigned, client::decode_assignment(member.member_assignment));
         for (const TopicPartition& partition : assigned) ++members[partition];
     }
-    std::map<TopicPartition, client::StartAt> own_ends;
+    std::set<TopicPartition> own;
     for (const TopicPartition& partition : assigned_)
-        if (members[partition] == 1 && partitions.erase(partition) > 0)
-            own_ends.emplace(partition, client::StartAt::latest());
-    SEALANE_CO_CHECK(co_await check_transactions(std::move(own_ends), deadline));
+        if (members[partition] == 1 && partitions.erase(partition) > 0) own.insert(partition);
+    SEALANE_CO_CHECK(co_await check_nothing_held_back(cluster, group, std::move(own), deadline));
     SEALANE_CO_TRY(
         const auto filled,
         co_await client::filled_partitions(cluster, std::move(partitions), deadline)
@@ -103,30 +127,6 @@ Task<Status> QueueEnd::check_partitions_without_start(
         "another member has " + filled.begin()->first.to_string() +
             ", whose lag is unknown until the group acknowledges a record there. If that "
             "member is dead, raise --timeout above its session timeout"
-    );
-}
-
-// A read_committed group gets no records from behind an open transaction.
-Task<Status> QueueEnd::check_transactions(
-    std::map<TopicPartition, client::StartAt> ends, Instant deadline
-) {
-    const auto written = co_await client::list_offsets(session_.cluster, ends, false, deadline);
-    const auto stable = co_await client::list_offsets(session_.cluster, ends, true, deadline);
-    std::optional<TopicPartition> open;
-    for (const auto& [partition, end] : written) {
-        const auto& stable_end = stable.at(partition);
-        if (!end || !stable_end)
-            co_return fail((!end ? end.error() : stable_end.error()).in(partition.to_string()));
-        if (stable_end->offset < end->offset) open = partition;
-    }
-    // A transaction that was open at the last check may have ended after the member's last poll.
-    const auto earlier = std::exchange(open_transaction_, open);
-    const auto& blocked = open ? open : earlier;
-    if (!blocked) co_return Status{};
-    co_return fail(
-        ErrorCode::kBusy,
-        "an open transaction holds back the records of " + blocked->to_string() +
-            ". To wait longer, raise --timeout"
     );
 }
 

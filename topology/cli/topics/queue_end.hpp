@@ -2,7 +2,6 @@
 // Decides when `topic consume --share --exit` ends. An idle member has not shown that the queue is
 // empty: other members, also dead ones, may hold records or have their partitions.
 
-#include "common/client/fetch_positions.hpp"
 #include "common/client/share_consumer.hpp"
 #include "topology/cli/cluster_session.hpp"
 
@@ -24,9 +23,6 @@ class QueueEnd {
     [[nodiscard]] runtime::Task<Status> check_partitions_without_start(
         std::set<TopicPartition> partitions, Instant deadline
     );
-    [[nodiscard]] runtime::Task<Status> check_transactions(
-        std::map<TopicPartition, client::StartAt> ends, Instant deadline
-    );
     [[nodiscard]] Instant now() const { return session_.context.world.now(); }
 
     ClusterSession& session_;
@@ -35,7 +31,6 @@ class QueueEnd {
     Instant give_up_at_;
     std::set<TopicPartition> assigned_;
     std::int64_t lag_ = 0;
-    std::optional<TopicPartition> open_transaction_;  // at the last check
 };
 
 }  // namespace sealane::topology
