@@ -176,6 +176,8 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("cluster health", "(?s)HEALTHY +korea.*HEALTHY +busan"),
         ("acl add --deny-principal=bob --operation=read --topic=orders", "have no effect until"),
         ("user describe bob", "(?s)have no effect until.*User:bob +deny"),
+        ("acl list", "(?s)have no effect until.*User:bob +deny"),
+        ("acl add --deny-principal=bob --operation=read --group='team.*'", r"matches only the name team\.\*"),
         ("topic consume orders --group=workers --share --exit", "has no offsets in orders"),
         ("cluster list", "^region +HEALTHY"),
         ("pair list", "^orders +korea +tokyo"),
@@ -183,6 +185,8 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("topic delete orders --yes", "deleted"),
     ):
         assert re.search(shown, reader.do(f"sealane {guess}"), re.M), guess
+    expect_refusal(reader, "sealane acl add --deny-principal=bob --operation=read --topic='logs.*'", "--prefixed")
+    assert "logs." not in reader.do("sealane acl list")
     reader.do("sealane cluster client-config seoul librdkafka > seoul.conf")
     reader.expect("kcat -F seoul.conf -C -t logs.files -e -q | wc -l", "20")
 

@@ -1,5 +1,6 @@
 // sealane acl list, add, remove: who may do what.
 
+#include "common/base/printable.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/identity/acl_principal.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -131,6 +132,7 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
     std::erase_if(entries, [&session](const AclEntry& entry) {
         return !is_listed(entry, session.context.invocation);
     });
+    if (!entries.empty()) warn_if_pair_ignores_acls(session);
     auto [table, rows] = acl_listing(entries);
     if (session.context.invocation.json()) {
         print_json(boost::json::object{{"cluster", session.name}, {"acls", std::move(rows)}});
@@ -140,11 +142,25 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
+// The topology file takes `orders.*` for a prefix, but in an ACL only `*` alone is a wildcard. No
+// topic has such a name, whereas a group or a transactional ID may.
+Status check_no_glob(const Resource& resource) {
+    if (resource.name == "*" || !resource.name.contains('*')) return {};
+    const std::string text = "an ACL takes no pattern, so it matches only the name " +
+                             printable(resource.name) +
+                             ". For all names with a prefix, omit the * and add --prefixed";
+    if (resource.type == ResourceType::kTopic) return fail(ErrorCode::kBadConfig, text);
+    note("warning: " + text);
+    return {};
+}
+
 Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
     SEALANE_CO_CHECK(identity::check_acl_host(entries.front().host));
     for (const auto& entry : entries)
         SEALANE_CO_CHECK(identity::check_acl_principal(entry.principal));
+    for (const Resource& resource : resources_of(session.context.invocation))
+        SEALANE_CO_CHECK(check_no_glob(resource));
     SEALANE_CO_CHECK(co_await client::add_acls(session.cluster, entries, session.deadline));
     note(
         count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) stored in " + session.name
