@@ -213,16 +213,21 @@ def test_a_demo_without_a_standby_suggests_only_what_works(reader):
 
 
 @pytest.mark.long
-def test_a_demo_has_the_users_of_its_file_and_the_acls_that_its_mirrors_need(reader):
+def test_a_demo_has_the_users_topics_and_quotas_of_its_file_and_the_acls_that_its_mirrors_need(reader):
     reader.do("sealane init aggregate seoul=s korea=k")
     topology = yaml.safe_load((reader.work / "topology.yaml").read_text())
     for cluster in topology["clusters"]:
         cluster["options"] = {"authorizer.class.name": "StandardAuthorizer"}
     topology["clusters"][0]["access"] = {"users": [{"name": "billing", "password_file": "billing.password"}]}
+    topology["clusters"][0]["topics"] = [{"name": "invoices", "partitions": 3, "config": {"retention.ms": 86400000}}]
+    topology["clusters"][0]["quotas"] = [{"user": "billing", "limits": {"producer_byte_rate": 123456}}]
     reader.write("topology.yaml", yaml.safe_dump(topology))
     expect_refusal(reader, "seq 5 > a.log && sealane demo up --topology=topology.yaml --feed=a.log", "billing.password")
     reader.do("(umask 077; echo for-this-test > billing.password) && sealane demo up --feed=a.log")
-    assert "billing" in reader.do(f"sealane user list --cluster={topology['clusters'][0]['name']}")
+    at = f"--cluster={topology['clusters'][0]['name']}"
+    assert "billing" in reader.do(f"sealane user list {at}")
+    assert len(json.loads(reader.do(f"sealane topic describe invoices -J {at}"))["partitions"]) == 3
+    assert re.search("123,?456", reader.do(f"sealane quota list {at}"))
     reader.expect("sealane topic consume seoul.logs.files --cluster=korea --exit --quiet | wc -l", "5")
     reader.do("sealane status --exit-when-healthy && sealane demo down --purge")
 

@@ -78,26 +78,6 @@ Task<Status> feed_cluster(
     co_return Status{};
 }
 
-// A link without topics reports that it is stalled, so a pair gets those that the file lists.
-Task<Status> create_pair_topics(
-    runtime::World& world, const Topology& topology, const Pair& pair, Instant deadline
-) {
-    const Cluster& primary = *topology.find_cluster(pair.clusters[0].value);
-    SEALANE_CO_TRY(auto options, client_options(topology, primary));
-    client::ClusterClient access(world, std::move(options));
-    client::Admin admin(access);
-    Status status{};
-    for (const WantedTopic& topic : primary.topics) {
-        if (!pair.topics.selects(topic.name.value)) continue;
-        const Status created = co_await admin.create_topic(
-            {topic.name.value, topic.partitions, topic.replication_factor, topic.config}, deadline
-        );
-        if (!created && created.error().code() != ErrorCode::kTopicAlreadyExists) status = created;
-    }
-    co_await access.stop();
-    co_return status;
-}
-
 bool is_copied_from(
     const Topology& topology, const std::string& cluster, const std::string& topic
 ) {
@@ -148,8 +128,6 @@ Task<Result<FeedReport>> feed_clusters(
     ProgressSink& progress,
     Instant deadline
 ) {
-    for (const Pair& pair : topology.pairs)
-        SEALANE_CO_CHECK(co_await create_pair_topics(world, topology, pair, deadline));
     FeedReport report;
     for (const std::string& name : local_clusters(topology)) {
         const std::vector<LogFile>& mine = shares[name];

@@ -31,7 +31,6 @@ using FeedShares = std::map<std::string, std::vector<LogFile>>;  // by cluster
 // cluster -> topic -> what was written.
 using FeedReport = std::map<std::string, std::map<std::string, FedTopic>>;
 
-// Also creates the topics of each pair that its first cluster lists.
 [[nodiscard]] runtime::Task<Result<FeedReport>> feed_clusters(
     runtime::World& world,
     const Topology& topology,

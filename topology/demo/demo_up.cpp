@@ -343,4 +343,12 @@ Task<Status> start_demo(DemoRun& run, Instant deadline) {
     co_return co_await grant_access(run, deadline);
 }
 
+Task<Status> create_demo_contents(DemoRun& run, Instant deadline) {
+    std::set<std::string> external;
+    for (const Cluster& cluster : run.topology.clusters)
+        if (cluster.kind != ClusterKind::kSealane) external.insert(cluster.name.value);
+    const Duration timeout = deadline - run.context.world.now();
+    return complete_contents(run.context, run.topology, std::move(external), run.progress, timeout);
+}
+
 }  // namespace sealane::topology

@@ -41,5 +41,7 @@ struct DemoRun {
 [[nodiscard]] Status prepare_demo(DemoRun& run);
 // Starts every daemon that does not run, brokers first.
 [[nodiscard]] runtime::Task<Status> start_demo(DemoRun& run, Instant deadline);
+// Creates the topics and quotas that the file declares, in the clusters that the demo runs itself.
+[[nodiscard]] runtime::Task<Status> create_demo_contents(DemoRun& run, Instant deadline);
 
 }  // namespace sealane::topology

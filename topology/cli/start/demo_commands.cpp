@@ -216,6 +216,16 @@ Task<Status> bring_up(
 ) {
     SEALANE_CO_CHECK(prepare_demo(run));
     SEALANE_CO_CHECK(co_await start_demo(run, deadline));
+    if (!run.state.fed) {
+        // A file for real hosts may declare a topic that the demo's brokers cannot hold.
+        const Status created = co_await create_demo_contents(run, deadline);
+        if (run.context.interrupted()) co_return fail(Error::stopped());
+        if (!created)
+            note(
+                "warning: the demo lacks some topics or quotas of its file: " +
+                created.error().to_string()
+            );
+    }
     FeedReport fed;
     if (!run.state.fed || asked.has("feed")) {
         FeedShares shares = share_log_files(
