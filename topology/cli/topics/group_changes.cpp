@@ -240,6 +240,25 @@ Task<Result<PartitionOffsets>> offsets_to_restore(ClusterSession& session, Parti
     co_return offsets;
 }
 
+// Without --topic, a reset sets only the partitions that have an offset, as Kafka's tool does.
+Task<Status> warn_of_omitted_partitions(
+    ClusterSession& session, std::vector<TopicPartition> chosen
+) {
+    if (session.context.invocation.has("partition")) co_return Status{};
+    std::set<TopicPartition> partitions(chosen.begin(), chosen.end());
+    SEALANE_CO_TRY(const auto others, co_await other_partitions(session, std::move(partitions)));
+    std::map<std::string, std::int64_t> counts;
+    for (const TopicPartition& partition : others) ++counts[partition.topic];
+    for (const auto& [topic, count] : counts)
+        note(
+            "warning: the group has no offset in " + count_text(count) + " other partitions of " +
+            topic +
+            ", so its consumers decide where they start there. To set those too, add --topic=" +
+            topic
+        );
+    co_return Status{};
+}
+
 Task<Result<PartitionOffsets>> offsets_after_reset(
     ClusterSession& session,
     const std::string& group,
@@ -251,8 +270,10 @@ Task<Result<PartitionOffsets>> offsets_after_reset(
     if (const auto* const saved = std::get_if<PartitionOffsets>(&target))
         co_return co_await offsets_to_restore(session, *saved);
     SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
-    if (const auto* const choice = std::get_if<OffsetChoice>(&target))
+    if (const auto* const choice = std::get_if<OffsetChoice>(&target)) {
+        SEALANE_CO_CHECK(co_await warn_of_omitted_partitions(session, partitions));
         co_return co_await find_offsets(session, partitions, *choice);
+    }
     for (const TopicPartition& partition : partitions)
         if (!now.contains(partition))
             co_return fail(

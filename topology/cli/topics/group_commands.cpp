@@ -9,6 +9,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topics/offset_choice.hpp"
 #include "topology/cli/topics/topic_patterns.hpp"
 #include "topology/cluster/group_lag.hpp"
 
@@ -81,7 +82,7 @@ struct GroupPartition {
 
 struct GroupDetails {
     kafka::DescribeGroupsResponse::DescribedGroup group;
-    // Those that are assigned to a member, or have a committed offset.
+    // All partitions of the topics that are assigned to a member, or have a committed offset.
     std::map<TopicPartition, GroupPartition> partitions;
     std::vector<std::int64_t>
         assigned;  // for each member; those of a share group have partitions in common
@@ -112,8 +113,12 @@ Task<Result<GroupDetails>> read_group_details(ClusterSession& session, std::stri
             asked.try_emplace(partition);
         }
     }
+    std::set<TopicPartition> known;
+    for (const auto& [id, partition] : details.partitions) known.insert(id);
+    SEALANE_CO_TRY(const auto others, co_await other_partitions(session, std::move(known)));
+    for (const TopicPartition& partition : others) asked.try_emplace(partition);
     const auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
-    for (auto& [id, partition] : details.partitions) partition.end = ends.at(id);
+    for (const auto& [id, end] : ends) details.partitions[id].end = end;
     co_return details;
 }
 

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 namespace sealane::topology {
 
@@ -44,6 +45,11 @@ using PartitionOffsets = std::map<TopicPartition, Offset>;
 // The chosen partitions of the topics. It fails if a topic lacks one that --partition names.
 [[nodiscard]] runtime::Task<Result<std::vector<TopicPartition>>> chosen_partitions_of(
     ClusterSession& session, std::vector<std::string> topics
+);
+// The other partitions of the topics that `partitions` belong to. A topic that is gone or hidden
+// has none.
+[[nodiscard]] runtime::Task<Result<std::vector<TopicPartition>>> other_partitions(
+    ClusterSession& session, std::set<TopicPartition> partitions
 );
 
 }  // namespace sealane::topology
