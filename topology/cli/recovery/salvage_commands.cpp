@@ -232,7 +232,8 @@ void warn_of_other_paths(const SalvageCall& call) {
         const auto routes = routes_into(call.pool.topology(), cluster, topic);
         if (routes && std::ranges::any_of(*routes, is_aggregated)) {
             note(
-                "Aggregate links fill " + topic + ". If a later tier has received these records, " +
+                "Aggregate links can write to " + topic +
+                ". If a later tier has received these records, " +
                 "producing them duplicates them there. To see which clusters have them, run: " +
                 SuggestedCommand{"topic origins", {topic}, {{"cluster", cluster}}}.text()
             );
