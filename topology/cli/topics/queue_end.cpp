@@ -116,7 +116,12 @@ Task<Status> QueueEnd::check_partitions_without_start(
     std::set<TopicPartition> own;
     for (const TopicPartition& partition : assigned_)
         if (members[partition] == 1 && partitions.erase(partition) > 0) own.insert(partition);
-    SEALANE_CO_CHECK(co_await check_nothing_held_back(cluster, group, std::move(own), deadline));
+    const Status unblocked =
+        co_await check_nothing_held_back(cluster, group, std::move(own), deadline);
+    // A transaction that was open at the last check may have ended after the member's last poll.
+    const Status was_unblocked = std::exchange(unblocked_, unblocked);
+    SEALANE_CO_CHECK(unblocked);
+    SEALANE_CO_CHECK(was_unblocked);
     SEALANE_CO_TRY(
         const auto filled,
         co_await client::filled_partitions(cluster, std::move(partitions), deadline)

@@ -31,6 +31,7 @@ class QueueEnd {
     Instant give_up_at_;
     std::set<TopicPartition> assigned_;
     std::int64_t lag_ = 0;
+    Status unblocked_;  // the last check for open transactions
 };
 
 }  // namespace sealane::topology
