@@ -39,7 +39,7 @@ DEFINE_string(
     "DIR: where the demo keeps its state; default ~/.sealane/demo, for root /var/lib/sealane/demo"
 );
 DEFINE_string(
-    feed, "", "FILE: feed this file into the local clusters, one record per line; repeatable"
+    feed, "", "FILE: feed this file's lines into a source site's topic logs.files; repeatable"
 );
 DEFINE_int64(brokers, 1, "COUNT: brokers in each cluster, 1 to 7");
 DEFINE_bool(
