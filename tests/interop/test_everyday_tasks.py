@@ -177,7 +177,8 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("acl add --deny-principal=bob --operation=read --topic=orders", "have no effect until"),
         ("user describe bob", "(?s)have no effect until.*User:bob +deny"),
         ("acl list", "(?s)have no effect until.*User:bob +deny"),
-        ("acl add --deny-principal=bob --operation=read --group='team.*'", r"matches only the name team\.\*"),
+        ("acl add --deny-principal=bob --operation=read --group='team.*'", r"warning: .*team\.\* has no wildcards"),
+        ("acl add --allow-principal=bob --operation=describe --topic='*'", "1 ACL"),
         ("topic consume orders --group=workers --share --exit", "has no offsets in orders"),
         ("cluster list", "^region +HEALTHY"),
         ("pair list", "^orders +korea +tokyo"),
@@ -185,7 +186,8 @@ def test_the_first_guesses_work_in_the_demo_of_the_tour(reader):
         ("topic delete orders --yes", "deleted"),
     ):
         assert re.search(shown, reader.do(f"sealane {guess}"), re.M), guess
-    expect_refusal(reader, "sealane acl add --deny-principal=bob --operation=read --topic='logs.*'", "--prefixed")
+    for pattern in "'logs.*'", "'logs.?'", "'*' --prefixed":
+        expect_refusal(reader, f"sealane acl add --deny-principal=bob --operation=read --topic={pattern}", "has no wildcards")
     assert "logs." not in reader.do("sealane acl list")
     reader.do("sealane cluster client-config seoul librdkafka > seoul.conf")
     reader.expect("kcat -F seoul.conf -C -t logs.files -e -q | wc -l", "20")

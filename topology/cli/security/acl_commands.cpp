@@ -142,13 +142,14 @@ Task<Result<ExitCode>> list_rules(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-// The topology file takes `orders.*` for a prefix, but in an ACL only `*` alone is a wildcard. No
-// topic has such a name, whereas a group or a transactional ID may.
-Status check_no_glob(const Resource& resource) {
-    if (resource.name == "*" || !resource.name.contains('*')) return {};
-    const std::string text = "an ACL takes no pattern, so it matches only the name " +
-                             printable(resource.name) +
-                             ". For all names with a prefix, omit the * and add --prefixed";
+// The topology file takes `orders.*` for a prefix, but in an ACL only the whole name `*` is a
+// wildcard. No topic has `*` or `?` in its name, whereas a group or a transactional ID may.
+Status check_no_glob(const Resource& resource, const Invocation& invocation) {
+    const bool means_all = resource.name == "*" && !invocation.enabled("prefixed");
+    if (means_all || resource.name.find_first_of("*?") == std::string::npos) return {};
+    const std::string text = "in an ACL, " + printable(resource.name) +
+                             " has no wildcards. Give a prefix without them and --prefixed, or "
+                             "'*' without --prefixed for all names";
     if (resource.type == ResourceType::kTopic) return fail(ErrorCode::kBadConfig, text);
     note("warning: " + text);
     return {};
@@ -160,7 +161,7 @@ Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     for (const auto& entry : entries)
         SEALANE_CO_CHECK(identity::check_acl_principal(entry.principal));
     for (const Resource& resource : resources_of(session.context.invocation))
-        SEALANE_CO_CHECK(check_no_glob(resource));
+        SEALANE_CO_CHECK(check_no_glob(resource, session.context.invocation));
     SEALANE_CO_CHECK(co_await client::add_acls(session.cluster, entries, session.deadline));
     note(
         count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) stored in " + session.name
