@@ -221,11 +221,13 @@ def test_a_demo_has_the_users_topics_and_quotas_of_its_file_and_the_acls_that_it
     for cluster in topology["clusters"]:
         cluster["options"] = {"authorizer.class.name": "StandardAuthorizer"}
     topology["clusters"][0]["access"] = {"users": [{"name": "billing", "password_file": "billing.password"}]}
-    topology["clusters"][0]["topics"] = [{"name": "invoices", "partitions": 3, "config": {"retention.ms": 86400000}}]
+    topology["clusters"][0]["topics"] = [{"name": "huge", "partitions": 101}, {"name": "invoices", "partitions": 3}]
+    topology["clusters"][0]["options"]["sealane.topic.max.partitions"] = 100
     topology["clusters"][0]["quotas"] = [{"user": "billing", "limits": {"producer_byte_rate": 123456}}]
     reader.write("topology.yaml", yaml.safe_dump(topology))
     expect_refusal(reader, "seq 5 > a.log && sealane demo up --topology=topology.yaml --feed=a.log", "billing.password")
-    reader.do("(umask 077; echo for-this-test > billing.password) && sealane demo up --feed=a.log")
+    output = reader.do("(umask 077; echo for-this-test > billing.password) && sealane demo up --feed=a.log")
+    assert re.search("warning: the demo lacks .*huge", output)
     at = f"--cluster={topology['clusters'][0]['name']}"
     assert "billing" in reader.do(f"sealane user list {at}")
     assert len(json.loads(reader.do(f"sealane topic describe invoices -J {at}"))["partitions"]) == 3

@@ -1,5 +1,6 @@
 #include "topology/demo/demo_up.hpp"
 
+#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/demo/demo_daemons.hpp"
 #include "topology/demo/demo_domains.hpp"
@@ -343,12 +344,30 @@ Task<Status> start_demo(DemoRun& run, Instant deadline) {
     co_return co_await grant_access(run, deadline);
 }
 
-Task<Status> create_demo_contents(DemoRun& run, Instant deadline) {
-    std::set<std::string> external;
-    for (const Cluster& cluster : run.topology.clusters)
-        if (cluster.kind != ClusterKind::kSealane) external.insert(cluster.name.value);
-    const Duration timeout = deadline - run.context.world.now();
-    return complete_contents(run.context, run.topology, std::move(external), run.progress, timeout);
+Task<Result<std::vector<std::string>>> create_demo_contents(DemoRun& run, Instant deadline) {
+    constexpr ResponseTimeout kLookTimeout{10s};
+    auto all = co_await look_at_contents(
+        run.context, run.topology, run.context.world.now() + kLookTimeout
+    );
+    std::vector<std::string> refusals;
+    for (PlannedContents& planned : all) {
+        if (run.topology.find_cluster(planned.cluster)->kind != ClusterKind::kSealane) continue;
+        if (planned.trouble) co_return fail(planned.trouble->in(planned.cluster));
+        std::ranges::move(planned.plan.impossible, std::back_inserter(refusals));
+        // Each change is a plan of its own, so that a refusal does not stop the others.
+        for (ContentChange& change : std::exchange(planned.plan.changes, {})) {
+            planned.plan.changes = {std::move(change)};
+            const Status done = co_await change_contents(
+                run.context, run.topology, planned, run.progress, deadline
+            );
+            if (done) continue;
+            if (done.error().is_stopped() || is_retriable(done.error().code()) ||
+                run.context.world.now() >= deadline)
+                co_return fail(done.error());
+            refusals.push_back(done.error().to_string());
+        }
+    }
+    co_return refusals;
 }
 
 }  // namespace sealane::topology

@@ -42,6 +42,9 @@ struct DemoRun {
 // Starts every daemon that does not run, brokers first.
 [[nodiscard]] runtime::Task<Status> start_demo(DemoRun& run, Instant deadline);
 // Creates the topics and quotas that the file declares, in the clusters that the demo runs itself.
-[[nodiscard]] runtime::Task<Status> create_demo_contents(DemoRun& run, Instant deadline);
+// Returns the reason for each one that a cluster refuses.
+[[nodiscard]] runtime::Task<Result<std::vector<std::string>>> create_demo_contents(
+    DemoRun& run, Instant deadline
+);
 
 }  // namespace sealane::topology

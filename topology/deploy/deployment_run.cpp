@@ -21,6 +21,7 @@ namespace {
 
 using runtime::Task;
 
+constexpr ResponseTimeout kContentsTimeout{10s};
 constexpr Duration kCheckServicesEvery = 10s;
 
 constexpr const char* kCheckBrokerService = R"sh({
@@ -339,12 +340,22 @@ class Application {
 
     // Asked again: what has just been started has said nothing yet.
     Task<Status> fill_clusters() {
-        std::set<std::string> pending;
-        for (const PlannedContents& one : planned_.contents)
-            if (one.trouble) pending.insert(one.cluster);
-        return complete_contents(
-            context_, planned_.topology, std::move(pending), progress_, patience_
+        auto all = co_await look_at_contents(
+            context_, planned_.topology, context_.world.now() + kContentsTimeout
         );
+        std::string impossible;
+        for (PlannedContents& one : all) {
+            const auto before =
+                std::ranges::find(planned_.contents, one.cluster, &PlannedContents::cluster);
+            if (before != planned_.contents.end() && before->trouble) continue;
+            if (one.trouble) co_return fail(one.trouble->in(one.cluster));
+            if (!one.plan.impossible.empty()) impossible = one.plan.impossible.front();
+            SEALANE_CO_CHECK(co_await change_contents(
+                context_, planned_.topology, std::move(one), progress_, limit()
+            ));
+        }
+        if (!impossible.empty()) co_return fail(ErrorCode::kInvalidRequest, impossible);
+        co_return Status();
     }
 
     // A mirror reads its file by itself, unless it hangs. If this machine does not reach its

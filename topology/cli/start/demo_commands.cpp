@@ -218,13 +218,9 @@ Task<Status> bring_up(
     SEALANE_CO_CHECK(co_await start_demo(run, deadline));
     if (!run.state.fed) {
         // A file for real hosts may declare a topic that the demo's brokers cannot hold.
-        const Status created = co_await create_demo_contents(run, deadline);
-        if (run.context.interrupted()) co_return fail(Error::stopped());
-        if (!created)
-            note(
-                "warning: the demo lacks some topics or quotas of its file: " +
-                created.error().to_string()
-            );
+        SEALANE_CO_TRY(const auto refusals, co_await create_demo_contents(run, deadline));
+        for (const std::string& why : refusals)
+            note("warning: the demo lacks a part of its file: " + why);
     }
     FeedReport fed;
     if (!run.state.fed || asked.has("feed")) {
@@ -482,7 +478,7 @@ std::vector<CommandSpec> demo_commands() {
                     "broker for every\n"
                     "cluster and a mirror for every domain. It feeds this machine's logs and "
                     "package changelogs, or the\n"
-                    "files named with --feed, into the local clusters, waits until every link has "
+                    "files named with --feed, into the source sites, waits until every link has "
                     "caught up, and\n"
                     "compares both ends record by record. Rerun it to start the processes that are "
                     "not running.\n"

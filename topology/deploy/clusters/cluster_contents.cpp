@@ -221,27 +221,6 @@ Task<Status> change_contents(
     co_return done;
 }
 
-Task<Status> complete_contents(
-    OperationContext context,
-    const Topology& topology,
-    std::set<std::string> skipped,
-    ProgressSink& progress,
-    Duration timeout
-) {
-    auto all = co_await look_at_contents(context, topology, context.world.now() + kContentsTimeout);
-    std::string impossible;
-    for (PlannedContents& one : all) {
-        if (skipped.contains(one.cluster)) continue;
-        if (one.trouble) co_return fail(one.trouble->in(one.cluster));
-        if (!one.plan.impossible.empty()) impossible = one.plan.impossible.front();
-        SEALANE_CO_CHECK(co_await change_contents(
-            context, topology, std::move(one), progress, context.world.now() + timeout
-        ));
-    }
-    if (!impossible.empty()) co_return fail(ErrorCode::kInvalidRequest, impossible);
-    co_return Status();
-}
-
 std::string contents_text(const std::vector<PlannedContents>& all) {
     std::string text;
     std::size_t changes = 0;

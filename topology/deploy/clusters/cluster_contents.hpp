@@ -3,7 +3,6 @@
 // that are missing.
 
 #include "topology/base/operation.hpp"
-#include "topology/base/response_timeout.hpp"
 #include "topology/model/topology.hpp"
 #include "topology/plan/content_plan.hpp"
 #include "topology/plan/topic_placement.hpp"
@@ -11,11 +10,8 @@
 #include <boost/json/array.hpp>
 
 #include <optional>
-#include <set>
 
 namespace sealane::topology {
-
-inline constexpr ResponseTimeout kContentsTimeout{10s};
 
 struct PlannedContents {
     std::string cluster;
@@ -35,15 +31,6 @@ struct PlannedContents {
     PlannedContents planned,
     ProgressSink& progress,
     Instant deadline
-);
-// Looks at the clusters, and makes the changes that are due at all but the `skipped` ones. Each
-// cluster's changes may take `timeout`. A change that is impossible fails after all others.
-[[nodiscard]] runtime::Task<Status> complete_contents(
-    OperationContext context,
-    const Topology& topology,
-    std::set<std::string> skipped,
-    ProgressSink& progress,
-    Duration timeout
 );
 
 // Of clusters that have any, and how many changes there are in all.
