@@ -314,13 +314,13 @@ def test_a_user_is_described_with_all_that_applies(reader, bootstrap):
 
 def test_partitions_without_a_commit_are_not_left_out_silently(reader, bootstrap):
     reader.do("sealane topic create pay --partitions=3 && seq 7 | sealane topic produce pay --partition=2")
-    reader.do("sealane group reset billing --topic=pay --partition=0 --offset=end --yes")
+    reader.do("sealane topic create bills && sealane group reset billing --topic=bills,pay --partition=0 --offset=end --yes")
     assert re.search(r"(?m)^pay +2 +- +7 +-", reader.do("sealane group describe billing"))
     described = json.loads(reader.do("sealane group describe billing -J"))
-    assert [[row["partition"] for row in described[key]] for key in ("offsets", "uncommitted")] == [[0], [1, 2]]
+    assert [[row["partition"] for row in described[key]] for key in ("offsets", "uncommitted")] == [[0, 0], [1, 2]]
     reset = "sealane group reset billing --offset=beginning --yes"
-    assert "has no offset in 2 other partitions of pay" in reader.do(reset)
-    assert "warning" not in reader.do(f"{reset} --topic=pay") + reader.do(reset)
+    assert re.search("has no offset in pay-1, pay-2.* add --topic=bills --topic=pay", reader.do(reset))
+    assert "warning" not in reader.do(f"{reset} --topic=bills --topic=pay") + reader.do(reset)
 
 
 def test_a_queue_is_read_job_by_job(reader, cluster):

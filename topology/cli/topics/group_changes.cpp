@@ -5,11 +5,13 @@
 #include "common/client/group_kinds.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/text_file.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/cli/topics/offset_choice.hpp"
+#include "topology/deploy/short_list.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -241,22 +243,22 @@ Task<Result<PartitionOffsets>> offsets_to_restore(ClusterSession& session, Parti
 }
 
 // Without --topic, a reset sets only the partitions that have an offset, as Kafka's tool does.
-Task<Status> warn_of_omitted_partitions(
-    ClusterSession& session, std::vector<TopicPartition> chosen
-) {
-    if (session.context.invocation.has("partition")) co_return Status{};
+Task<void> warn_of_omitted_partitions(ClusterSession& session, std::vector<TopicPartition> chosen) {
+    if (session.context.invocation.has("partition")) co_return;
     std::set<TopicPartition> partitions(chosen.begin(), chosen.end());
-    SEALANE_CO_TRY(const auto others, co_await other_partitions(session, std::move(partitions)));
-    std::map<std::string, std::int64_t> counts;
-    for (const TopicPartition& partition : others) ++counts[partition.topic];
-    for (const auto& [topic, count] : counts)
-        note(
-            "warning: the group has no offset in " + count_text(count) + " other partitions of " +
-            topic +
-            ", so its consumers decide where they start there. To set those too, add --topic=" +
-            topic
-        );
-    co_return Status{};
+    std::set<std::string> omitted;
+    for (const TopicPartition& other : co_await other_partitions(session, std::move(partitions)))
+        omitted.insert(other.to_string());
+    if (omitted.empty()) co_return;
+    std::set<std::string> topics;
+    for (const TopicPartition& partition : chosen) topics.insert(partition.topic);
+    CommandFlags flags;
+    for (const std::string& topic : topics) flags.push_back({"topic", topic});
+    note(
+        "warning: the group has no offset in " + short_list(omitted) +
+        ", so its consumers decide where they start there. To set all partitions, add " +
+        flags_text(flags)
+    );
 }
 
 Task<Result<PartitionOffsets>> offsets_after_reset(
@@ -271,7 +273,7 @@ Task<Result<PartitionOffsets>> offsets_after_reset(
         co_return co_await offsets_to_restore(session, *saved);
     SEALANE_CO_TRY(const auto partitions, co_await chosen_partitions(session, group, now));
     if (const auto* const choice = std::get_if<OffsetChoice>(&target)) {
-        SEALANE_CO_CHECK(co_await warn_of_omitted_partitions(session, partitions));
+        co_await warn_of_omitted_partitions(session, partitions);
         co_return co_await find_offsets(session, partitions, *choice);
     }
     for (const TopicPartition& partition : partitions)

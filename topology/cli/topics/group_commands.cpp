@@ -113,11 +113,13 @@ Task<Result<GroupDetails>> read_group_details(ClusterSession& session, std::stri
             asked.try_emplace(partition);
         }
     }
+    auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
     std::set<TopicPartition> known;
-    for (const auto& [id, partition] : details.partitions) known.insert(id);
-    SEALANE_CO_TRY(const auto others, co_await other_partitions(session, std::move(known)));
-    for (const TopicPartition& partition : others) asked.try_emplace(partition);
-    const auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
+    for (const auto& [id, end] : ends) known.insert(id);
+    asked.clear();
+    for (const TopicPartition& other : co_await other_partitions(session, std::move(known)))
+        asked.try_emplace(other);
+    ends.merge(co_await client::list_lags(session.cluster, asked, session.deadline));
     for (const auto& [id, end] : ends) details.partitions[id].end = end;
     co_return details;
 }

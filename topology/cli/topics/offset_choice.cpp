@@ -163,17 +163,15 @@ Task<Result<std::vector<TopicPartition>>> chosen_partitions_of(
     co_return chosen;
 }
 
-Task<Result<std::vector<TopicPartition>>> other_partitions(
+Task<std::vector<TopicPartition>> other_partitions(
     ClusterSession& session, std::set<TopicPartition> partitions
 ) {
     std::vector<TopicPartition> others;
-    if (partitions.empty()) co_return others;
     std::set<std::string> names;
     for (const TopicPartition& partition : partitions) names.insert(partition.topic);
-    SEALANE_CO_CHECK(co_await session.cluster.refresh(names, session.deadline));
     for (const std::string& name : names) {
-        const client::TopicInfo* const topic = session.cluster.metadata().topic(name);
-        if (topic == nullptr) continue;
+        const auto topic = co_await session.cluster.topic(name, session.deadline);
+        if (!topic) continue;
         for (const auto& one : topic->partitions)
             if (!partitions.contains({name, one.id})) others.push_back({name, one.id});
     }

@@ -46,9 +46,9 @@ using PartitionOffsets = std::map<TopicPartition, Offset>;
 [[nodiscard]] runtime::Task<Result<std::vector<TopicPartition>>> chosen_partitions_of(
     ClusterSession& session, std::vector<std::string> topics
 );
-// The other partitions of the topics that `partitions` belong to. A topic that is gone or hidden
-// has none.
-[[nodiscard]] runtime::Task<Result<std::vector<TopicPartition>>> other_partitions(
+// The other partitions of the topics that `partitions` belong to. A topic that cannot be
+// described has none.
+[[nodiscard]] runtime::Task<std::vector<TopicPartition>> other_partitions(
     ClusterSession& session, std::set<TopicPartition> partitions
 );
 
