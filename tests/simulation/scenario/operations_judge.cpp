@@ -113,7 +113,8 @@ std::set<std::string> judge_team_records(
     std::int64_t newly_left = 0;
     for (const std::string& value : left_behind) {
         if (team.left_behind.contains(value)) continue;
-        ++newly_left;
+        // The old primary may have compacted the others away, or else they are lost writes.
+        if (salvaged.contains(value)) ++newly_left;
         if (team.failovers == 0) report.add("cut", value);
     }
     if (team.failovers == 1 && team.exact_loss && *team.exact_loss < newly_left)
