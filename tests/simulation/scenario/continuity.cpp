@@ -220,6 +220,12 @@ class ContinuityRun {
                 );
     }
     void lose_primary(const PairRound& round) {
+        // A simulated disk is so small that deleting its journal files can make room in it again.
+        has_freed_space_ = false;
+        if (round.loss == PairRound::Loss::kFullDisks)
+            sites_.simulator().trace().on_line = [this](std::string_view, std::string_view text) {
+                has_freed_space_ = has_freed_space_ || text.contains("the disk has room again");
+            };
         lose_site(primary_, round);
         sites_.simulator().run_for(1s);
         Duration limit = kFollowWithin;
@@ -237,6 +243,7 @@ class ContinuityRun {
                                    round.loss == PairRound::Loss::kReachedByClients;
         if (round.faults.empty() && !keeps_clients && !failed())
             expect("not-followed", applications_.await_acknowledgements(limit));
+        sites_.simulator().trace().on_line = nullptr;
     }
     // `link` is empty for the failback link to the pair's current primary.
     void operate_far(RecoveryCommand command, std::string link, Duration interrupted_after = {}) {
@@ -325,7 +332,7 @@ class ContinuityRun {
             (!round.faults.empty() || round.kind == PairRound::Kind::kLosePrimary);
         const bool must_hand_over =
             round.kind == PairRound::Kind::kLosePrimary && round.faults.empty() &&
-            round.loss >= PairRound::Loss::kFullDisks &&
+            round.loss >= PairRound::Loss::kFullDisks && !has_freed_space_ &&
             (round.loss != PairRound::Loss::kOneBrokerLeft || plan_.brokers > 1);
         const std::string wanted =
             is_commanded(round) || must_hand_over ? other_side(before) : before;
@@ -411,7 +418,8 @@ class ContinuityRun {
     PairApplications applications_;
     std::string primary_ = "alpha";
     bool may_lose_ = false;
-    int doubted_failovers_ = 0;  // of a synchronous pair, which did not report "nothing lost"
+    bool has_freed_space_ = false;  // the lost primary has done so while its disk was limited
+    int doubted_failovers_ = 0;     // of a synchronous pair, which did not report "nothing lost"
     int changes_ = 0;
     ScenarioResult result_;
 };
