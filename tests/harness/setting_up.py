@@ -21,7 +21,8 @@ TOOLS = ROOT / ".build" / "tools"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Go and Cargo check the versions in go.mod and Cargo.toml themselves.
-MINIMUM_VERSIONS = {sys.executable: (ROOT / ".python-version").read_text().strip(), "java": "25", "javac": "25", "mvn": "3.10", "node": "26"}
+PYTHON_VERSION = (ROOT / ".python-version").read_text().strip()
+MINIMUM_VERSIONS = {sys.executable: PYTHON_VERSION, "java": "25", "javac": "25", "mvn": "3.10", "node": "26"}
 # A JVM locks a file in /tmp that is named after its process ID. In the tests' namespaces IDs repeat, and it warns on standard output.
 JAVA = ("java", "-XX:-UsePerfData")
 APICURIO = "3.3.3"
