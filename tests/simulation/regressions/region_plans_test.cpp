@@ -18,6 +18,9 @@ class RegionPlan : public ::testing::Test {
     using Values = std::set<std::string>;
     using Request = std::function<Task<Status>(client::ClusterClient&)>;
 
+    explicit RegionPlan(Layout layout = Layout::kTiers)
+        : run_(schedule_seed(), layout, schedule_options()) {}
+
     void TearDown() override {
         sites_.network().heal_all();
         expect_no_violation(run_.finish());
@@ -109,7 +112,7 @@ class RegionPlan : public ::testing::Test {
     }
     Instant deadline() { return sites_.simulator().now() + 60s; }
 
-    regions::Run run_{schedule_seed(), Layout::kTiers, schedule_options()};
+    regions::Run run_;
     TopologySites& sites_ = run_.sites();
 };
 
@@ -199,6 +202,30 @@ TEST_F(RegionPlan, ALostSiteThatRunsAgainBeforeItsRebuildBecomesComplete) {
     ExpectedMark mark("lost-cluster-runs-again");
     run_.rebuild("seoul");
     run_.renew_links_from("seoul");
+}
+
+// Seoul also feeds the global cluster directly.
+class ShortcutPlan : public RegionPlan {
+ protected:
+    ShortcutPlan() : RegionPlan(Layout::kWithShortcut) {}
+};
+
+// The former west has delivered records that are newer than the first one of the rebuilt site.
+TEST_F(ShortcutPlan, ARebuiltSiteIsNotTakenForARestoreOfAFormerRegion) {
+    begin_with({"seoul", "busan", "daegu"});
+    for (const char* source : {"seoul", "east"}) hold(source, kGlobal);
+    run_.lose("seoul");
+    run_.rebuild("seoul");
+    run_.renew_links_from("seoul");
+    write("seoul", {"rebuilt#0"});
+    await(kGlobal, {"rebuilt#0"});
+    run_.lose("west");
+    run_.rebuild("west");
+    run_.renew_links_from("west");
+
+    const ExpectedMark mark("restore-check-ignores-former-region");
+    release("seoul", kGlobal);
+    run_until(mark);
 }
 
 }  // namespace
