@@ -11,12 +11,13 @@ runtime::Task<Result<std::map<TopicPartition, Offset>>> open_transactions(
     for (const TopicPartition& partition : partitions) latest.emplace(partition, StartAt::latest());
     // In this order, records that arrive between the two requests do not look like a transaction.
     const auto ends = co_await list_offsets(cluster, latest, false, deadline);
+    for (const auto& [partition, end] : ends)
+        if (!end) co_return fail(end.error().in(partition.to_string()));
     const auto stable_ends = co_await list_offsets(cluster, latest, true, deadline);
     std::map<TopicPartition, Offset> open;
     for (const auto& [partition, end] : ends) {
         const auto& stable = stable_ends.at(partition);
-        if (!end || !stable)
-            co_return fail((!end ? end.error() : stable.error()).in(partition.to_string()));
+        if (!stable) co_return fail(stable.error().in(partition.to_string()));
         if (stable->offset < end->offset) open.emplace(partition, stable->offset);
     }
     co_return open;
