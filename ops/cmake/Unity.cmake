@@ -39,6 +39,21 @@ set(SEALANE_COLD_LIBRARIES
     mirror_witness)
 list(TRANSFORM SEALANE_COLD_LIBRARIES PREPEND sealane_)
 
+# Returns whether a library is cold or part of the command line, which spends its time waiting for clusters.
+function(sealane_is_unoptimized library result)
+    get_target_property(folder ${library} SOURCE_DIR)
+    file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${folder})
+    set(${result} FALSE PARENT_SCOPE)
+    if(folder MATCHES "^topology" OR (library IN_LIST SEALANE_COLD_LIBRARIES AND NOT SEALANE_OPTIMIZE_COLD))
+        set(${result} TRUE PARENT_SCOPE)
+    endif()
+endfunction()
+
+function(sealane_leave_unoptimized target)
+    sealane_precompile(${target} command)
+    set_property(TARGET ${target} PROPERTY SEALANE_OPTIMIZE -O0)
+endfunction()
+
 # What a source declares at the beginning of a line: sources that have such a name in common are kept
 # apart, because each may have it for itself. Aliases may be said twice, as NAME=TYPE here, and
 # functions that a header declares may be overloaded, as NAME=public.
@@ -160,6 +175,7 @@ function(sealane_share_units)
             set(units sealane_${program}_seldom_units)
         endif()
         list(APPEND shared ${units})
+        sealane_is_unoptimized(${library} UNOPTIMIZED_${units})
         get_target_property(sources ${library} SOURCES)
         foreach(source IN LISTS sources)
             cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${folder})
@@ -181,10 +197,8 @@ function(sealane_share_units)
         list(REMOVE_DUPLICATES LINK_LIBRARIES_${units})
         target_link_libraries(${units} PRIVATE ${LINK_LIBRARIES_${units}})
         target_compile_definitions(${units} PRIVATE ${COMPILE_DEFINITIONS_${units}})
-        # The command line waits for clusters, never they for it.
-        if(units MATCHES "topology" OR (units MATCHES "_cold_" AND NOT SEALANE_OPTIMIZE_COLD))
-            sealane_precompile(${units} command)
-            set_property(TARGET ${units} PROPERTY SEALANE_OPTIMIZE -O0)
+        if(UNOPTIMIZED_${units})
+            sealane_leave_unoptimized(${units})
         else()
             sealane_precompile(${units} shell)
             if(units MATCHES "_(seldom|cold)_")
