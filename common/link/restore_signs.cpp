@@ -2,6 +2,7 @@
 
 #include "common/base/crc32c.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "common/link/root_queries.hpp"
 
 #include <algorithm>
 
@@ -130,6 +131,23 @@ Task<Result<bool>> is_rewritten(
     SEALANE_CO_TRY(const SampleMatch match, co_await match_sample(target, copy, last, timeout));
     if (match != SampleMatch::kNoCopy) co_return match == SampleMatch::kDifferent;
     co_return co_await postdates_last_copy(target, copy, last, timeout);
+}
+
+Task<Result<std::vector<CopiedLog>>> without_former_regions(
+    ClusterClient& target, std::vector<CopiedLog> earlier, Duration timeout
+) {
+    // Only an aggregate topic in Sealane has roots, and its positions have no ranges.
+    if (earlier.empty() || earlier.front().has_ranges) co_return earlier;
+    const Instant deadline = target.world().now() + timeout;
+    SEALANE_CO_TRY(
+        const auto roots, co_await read_root_states(target, earlier.front().target(), deadline)
+    );
+    std::erase_if(earlier, [&roots](const CopiedLog& copy) {
+        kafka::MirrorOrigin region = copy.origin;
+        region.cluster_id = cluster_id_of(region);
+        return has_relayed(roots, region);
+    });
+    co_return earlier;
 }
 
 Task<Result<bool>> repeats_earlier_copy(

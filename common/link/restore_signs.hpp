@@ -22,6 +22,14 @@ namespace sealane::client {
     ClusterClient& target, CopiedLog copy, kafka::RecordSample last, Duration timeout
 );
 
+// Returns the `earlier` origins that have not relayed records. A rebuilt region interleaves its
+// sites anew, so one equal record says nothing about those before it. It is read from its start,
+// and the target drops what it has by the records' roots. Nor is a region an earlier origin of a
+// site.
+[[nodiscard]] runtime::Task<Result<std::vector<CopiedLog>>> without_former_regions(
+    ClusterClient& target, std::vector<CopiedLog> earlier, Duration timeout
+);
+
 // Whether the target got `next`, the next record to replicate, from an `earlier` origin of the same
 // source, as it has a restored backup's. `own` is empty if the present origin has no position.
 [[nodiscard]] runtime::Task<Result<bool>> repeats_earlier_copy(

@@ -1,5 +1,6 @@
 #include "common/link/root_queries.hpp"
 
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/leader_retry.hpp"
 
 #include <algorithm>
@@ -34,6 +35,10 @@ runtime::Task<Result<std::vector<kafka::RootState>>> read_root_states(
     if (response) co_return std::move(response->roots);
     if (response.error().code() != ErrorCode::kUnsupportedVersion) co_return fail(response.error());
     co_return std::vector<kafka::RootState>{};
+}
+
+std::string cluster_id_of(const kafka::MirrorOrigin& origin) {
+    return origin.cluster_id.substr(0, origin.cluster_id.find(kafka::kRetiredOrigin));
 }
 
 bool is_root_retained(const kafka::RootState& root, Offset log_start) {

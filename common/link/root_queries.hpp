@@ -21,6 +21,9 @@ namespace sealane::client {
     ClusterClient& cluster, TopicPartition partition, Instant deadline
 );
 
+// The origin's cluster ID without the suffix that marks the abandoned branch of a restored source.
+[[nodiscard]] std::string cluster_id_of(const kafka::MirrorOrigin& origin);
+
 // Whether the partition's log still has some of the root's records.
 [[nodiscard]] bool is_root_retained(const kafka::RootState& root, Offset log_start);
 

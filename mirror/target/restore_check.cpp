@@ -2,7 +2,6 @@
 
 #include "common/base/coverage_marks.hpp"
 #include "common/base/text.hpp"
-#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/record_reader.hpp"
 #include "common/link/restore_signs.hpp"
@@ -35,27 +34,6 @@ std::optional<kafka::RecordSample> sample_first_committed(const Data& data, Offs
 bool begins_with_announcement(const Data& data) {
     const auto first = kafka::RecordBatchView::parse(data.records.view());
     return first && kafka::run_announced_by(*first).value_or(std::nullopt).has_value();
-}
-
-std::string cluster_of(const std::string& origin_id) {
-    return origin_id.substr(0, origin_id.find(kafka::kRetiredOrigin));
-}
-
-// No link names a region that was rebuilt, but it is no earlier origin of a site. A renewal ignores
-// it too, and so could not end a stop that it has caused.
-Task<Status> erase_regions(LinkBoard& board, std::vector<client::CopiedLog>& copies) {
-    const Instant deadline = board.world().now() + kPatience;
-    SEALANE_CO_TRY(
-        const auto roots,
-        co_await client::read_root_states(board.context.cluster, copies.front().target(), deadline)
-    );
-    const auto erased = std::erase_if(copies, [&roots](const client::CopiedLog& copy) {
-        kafka::MirrorOrigin region = copy.origin;
-        region.cluster_id = cluster_of(region.cluster_id);
-        return client::has_relayed(roots, region);
-    });
-    if (erased > 0) SEALANE_MARK("restore-check-ignores-former-region");
-    co_return Status{};
 }
 
 }  // namespace
@@ -125,11 +103,19 @@ Task<Result<std::string>> RestoreCheck::check_records(const Data& data) {
         namesakes.push_back(copied_log(carried, origin, end));
     std::vector<client::CopiedLog> earlier;
     for (client::CopiedLog& copy : namesakes) {
-        SEALANE_CO_TRY(const bool is_other, co_await is_other_site(copy.origin.cluster_id));
+        SEALANE_CO_TRY(
+            const bool is_other, co_await is_other_site(client::cluster_id_of(copy.origin))
+        );
         if (!is_other) earlier.push_back(std::move(copy));
     }
-    if (!board_.context.half.relays && board_.foreign == nullptr && !earlier.empty())
-        SEALANE_CO_CHECK(co_await erase_regions(board_, earlier));
+    const std::size_t with_regions = earlier.size();
+    SEALANE_CO_TRY(
+        earlier,
+        co_await client::without_former_regions(
+            board_.context.cluster, std::move(earlier), kPatience
+        )
+    );
+    if (earlier.size() < with_regions) SEALANE_MARK("restore-check-ignores-former-region");
     SEALANE_CO_TRY(
         const bool repeats,
         co_await client::repeats_earlier_copy(
@@ -145,8 +131,7 @@ Task<Result<std::string>> RestoreCheck::check_records(const Data& data) {
 }
 
 // In Apache Kafka, a link sees only its own origins.
-Task<Result<bool>> RestoreCheck::is_other_site(std::string cluster_id) {
-    const std::string id = cluster_of(cluster_id);
+Task<Result<bool>> RestoreCheck::is_other_site(std::string id) {
     if (board_.foreign != nullptr || id == board_.source_cluster_id) co_return false;
     if (!is_other_site_.contains(id)) {
         SEALANE_CO_TRY(

@@ -26,7 +26,7 @@ class RestoreCheck {
  private:
     [[nodiscard]] runtime::Task<Result<std::string>> check_start(Started started);
     [[nodiscard]] runtime::Task<Result<std::string>> check_records(const Data& data);
-    [[nodiscard]] runtime::Task<Result<bool>> is_other_site(std::string cluster_id);
+    [[nodiscard]] runtime::Task<Result<bool>> is_other_site(std::string id);
     [[nodiscard]] client::CopiedLog copied_log(
         const CarriedPartition& carried, const kafka::MirrorOrigin& origin, Offset next
     ) const;

@@ -75,7 +75,7 @@ Task<Result<std::optional<RecordOrigin>>> RecordOrigins::find(
             return one.target_base + one.count <= offset;
         });
     if (range == window.ranges.end() || offset < range->target_base) co_return std::nullopt;
-    const std::string id = cluster_id_of_root(range->root);
+    const std::string id = client::cluster_id_of(range->root);
     if (!names_.contains(id) && cluster_.world().now() >= next_names_) {
         next_names_ = cluster_.world().now() + 10s;
         names_.merge(co_await read_site_names(cluster_, deadline));

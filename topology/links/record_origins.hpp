@@ -8,11 +8,6 @@
 
 namespace sealane::topology {
 
-// Without the suffix that marks the abandoned branch of a restored source.
-[[nodiscard]] inline std::string cluster_id_of_root(const kafka::MirrorOrigin& root) {
-    return root.cluster_id.substr(0, root.cluster_id.find('/'));
-}
-
 // The clusters whose records reach this one, as its links have last reported them, by cluster ID.
 // The result is empty if the reports cannot be read.
 using SiteNames = std::map<std::string, std::string>;

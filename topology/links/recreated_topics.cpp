@@ -1,6 +1,7 @@
 #include "topology/links/recreated_topics.hpp"
 
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/record_origins.hpp"
 
@@ -46,7 +47,7 @@ Task<void> mark_recreated_topics(
 ) {
     SiteTopicIds ids;
     for (const auto& [origin, holders] : roots)
-        ids[{cluster_id_of_root(origin), origin.topic_name}].insert(origin.topic_id);
+        ids[{client::cluster_id_of(origin), origin.topic_name}].insert(origin.topic_id);
     std::map<std::string, std::set<std::string>> by_target;
     for (const Link* link : first_links)
         if (!link->into_kafka) by_target[link->to.value].insert(link->name.value);

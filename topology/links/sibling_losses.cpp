@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/link/cloned_site.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/record_origins.hpp"
@@ -130,7 +131,7 @@ OnlyElsewhere count_only_elsewhere(
     OnlyElsewhere found;
     std::map<std::string, RootCounts>& counts = found.counts;
     for (const auto& [origin, holders] : theirs) {
-        const std::string id = cluster_id_of_root(origin);
+        const std::string id = client::cluster_id_of(origin);
         kafka::MirrorLinkTopic pin;
         pin.source_topic = origin.topic_name;
         pin.source_topic_id = origin.topic_id;
@@ -220,7 +221,7 @@ Task<Result<OnlyElsewhere>> compare_with_cluster(
         // Another region may have brought it a source whose link into this one is not renewed yet.
         if (!own.contains(origin) && totals.max_timestamp_ms >= origins.complete_until_ms())
             continue;
-        const std::string id = cluster_id_of_root(origin);
+        const std::string id = client::cluster_id_of(origin);
         if (own.contains(origin) ||
             std::ranges::count(origins.sites, id, &SiteProgress::cluster_id) > 0)
             of_sites.emplace(origin, holders);

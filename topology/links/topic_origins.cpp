@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/link/lost_progress.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
@@ -162,7 +163,7 @@ std::map<std::string, RootCounts> count_roots(
     for (const auto& [origin, holders] : roots)
         for (const auto& [partition, held] : holders) {
             const kafka::RootState& root = held.state;
-            const std::string id = cluster_id_of_root(root.origin);
+            const std::string id = client::cluster_id_of(root.origin);
             RootCounts& sum = counts[id];
             sum.arrived += root.arrived;
             if (is_relay_cluster(sites, id)) {

@@ -9,7 +9,6 @@
 #include "common/link/restore_signs.hpp"
 #include "common/link/root_queries.hpp"
 #include "common/link/source_mark.hpp"
-#include "topology/links/record_origins.hpp"
 
 #include <algorithm>
 
@@ -134,13 +133,13 @@ class ReorderSearch {
 
     [[nodiscard]] bool is_relayed(const kafka::RootRange* range, Offset offset) const {
         return range != nullptr && range->target_base <= offset &&
-               cluster_id_of_root(range->root) != own_.origin.cluster_id;
+               client::cluster_id_of(range->root) != own_.origin.cluster_id;
     }
 
     static bool is_same_place(
         const kafka::RootRange& original, const kafka::RootRange& copy, std::int64_t shift
     ) {
-        return cluster_id_of_root(original.root) == cluster_id_of_root(copy.root) &&
+        return client::cluster_id_of(original.root) == client::cluster_id_of(copy.root) &&
                original.root.topic_id == copy.root.topic_id &&
                original.root.partition_index == copy.root.partition_index &&
                original.root_base - original.target_base ==
@@ -434,20 +433,10 @@ Task<Result<PartitionFinding>> find_resume_point(
     PartitionCopies history,
     Duration timeout
 ) {
-    // A rebuilt region interleaves its sites anew, so one equal record says nothing about those
-    // before it. It is read from its start, and the target drops what it has by the records' roots.
-    if (!history.earlier.empty() && !history.earlier.front().has_ranges) {
-        const Instant deadline = target.world().now() + timeout;
-        SEALANE_CO_TRY(
-            const auto roots,
-            co_await client::read_root_states(target, history.earlier.front().target(), deadline)
-        );
-        std::erase_if(history.earlier, [&roots](const CopiedLog& copy) {
-            kafka::MirrorOrigin region = copy.origin;
-            region.cluster_id = cluster_id_of_root(region);
-            return client::has_relayed(roots, region);
-        });
-    }
+    SEALANE_CO_TRY(
+        history.earlier,
+        co_await client::without_former_regions(target, std::move(history.earlier), timeout)
+    );
     ResumeSearch search(
         {source, target, {}, {}, timeout, history.is_compacted, history.is_restamped}, history
     );

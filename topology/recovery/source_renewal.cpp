@@ -6,6 +6,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/pair_of_clusters.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/judge/cloned_source.hpp"
 #include "topology/links/link_lag.hpp"
@@ -239,7 +240,7 @@ class RenewalPlanner {
             if (log.error_code != ErrorCode::kNone)
                 co_return fail(log.error_code, "reading the origins of " + partition.to_string());
             for (const auto& known : log.origins) {
-                if (other_sites.contains(known.origin.cluster_id)) continue;
+                if (other_sites.contains(client::cluster_id_of(known.origin))) continue;
                 CopiedLog copy{known.origin, {}, false, partition.partition};
                 copy.position.target_topic = partition.topic;
                 copy.position.next = known.next_source_offset;

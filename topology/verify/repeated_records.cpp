@@ -2,6 +2,7 @@
 
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
+#include "common/link/root_queries.hpp"
 #include "topology/links/record_origins.hpp"
 #include "topology/verify/compare_replica.hpp"
 
@@ -39,8 +40,8 @@ std::vector<StoredRoot> list_stored_roots(const TopicRoots& roots, const std::st
 // `sites` has the current cluster IDs. A site that was rebuilt and then restored keeps neither ID.
 bool may_be_one_log(const StoredRoot& one, const StoredRoot& other, const SiteNames& sites) {
     if (one.origin == other.origin || (!one.is_relayed && !other.is_relayed)) return false;
-    const std::string id = cluster_id_of_root(one.origin);
-    const std::string other_id = cluster_id_of_root(other.origin);
+    const std::string id = client::cluster_id_of(one.origin);
+    const std::string other_id = client::cluster_id_of(other.origin);
     const bool has_same_topic_id =
         !one.origin.topic_id.is_zero() && one.origin.topic_id == other.origin.topic_id;
     return id == other_id || has_same_topic_id || !sites.contains(id) || !sites.contains(other_id);

@@ -205,13 +205,17 @@ TEST_F(RegionPlan, ALostSiteThatRunsAgainBeforeItsRebuildBecomesComplete) {
 }
 
 // Seoul also feeds the global cluster directly.
-class ShortcutPlan : public RegionPlan {
+class ShortcutPlan : public RegionPlan, public ::testing::WithParamInterface<Layout> {
  protected:
-    ShortcutPlan() : RegionPlan(Layout::kWithShortcut) {}
+    ShortcutPlan() : RegionPlan(GetParam()) {}
 };
 
+INSTANTIATE_TEST_SUITE_P(
+    Layouts, ShortcutPlan, ::testing::Values(Layout::kWithShortcut, Layout::kWithRelayingShortcut)
+);
+
 // The former west has delivered records that are newer than the first one of the rebuilt site.
-TEST_F(ShortcutPlan, ARebuiltSiteIsNotTakenForARestoreOfAFormerRegion) {
+TEST_P(ShortcutPlan, ARebuiltSiteIsNotTakenForARestoreOfAFormerRegion) {
     begin_with({"seoul", "busan", "daegu"});
     for (const char* source : {"seoul", "east"}) hold(source, kGlobal);
     run_.lose("seoul");

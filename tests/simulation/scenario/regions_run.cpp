@@ -36,18 +36,22 @@ std::string regions_file(Layout layout) {
         mirrors += concat("  - {domain: ", name, ", host: m-", name, ", address: 'm-", name);
         mirrors += concat(":9790', admin: 'm-", name, ":9744'}\n");
     }
-    const auto add_link = [&](std::string_view from, std::string_view to) {
-        const std::string flow = concat("  - {from: ", from, ", to: ", to, ", topics: [trips]");
-        crossings += flow + ", why: aggregation}\n";
-        links += flow + ", kind: aggregate";
-        if (to == kRegions[0]) links += ", topic_config: {override: {sealane.relay.only: true}}";
-        links += "}\n";
-    };
+    const auto add_link =
+        [&](std::string_view from, std::string_view to, std::string_view topics = "trips") {
+            const std::string flow =
+                concat("  - {from: ", from, ", to: ", to, ", topics: [", topics, "]");
+            crossings += flow + ", why: aggregation}\n";
+            links += flow + ", kind: aggregate";
+            if (to == kRegions[0])
+                links += ", topic_config: {override: {sealane.relay.only: true}}";
+            links += "}\n";
+        };
     for (const char* region : kRegions) {
         for (const char* site : kSites) add_link(site, region);
         add_link(region, kGlobal);
     }
-    if (layout == Layout::kWithShortcut) add_link(kSites[0], kGlobal);
+    if (layout != Layout::kTiers) add_link(kSites[0], kGlobal);
+    if (layout == Layout::kWithRelayingShortcut) add_link(kSites[1], kSites[0], "'fares.*'");
     add_groups_links(crossings, links);
     return "version: 1\nname: regions\ndomains:\n" + domains + "datacenters:\n" + domains +
            clusters + mirrors + crossings + links;

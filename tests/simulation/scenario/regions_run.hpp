@@ -12,7 +12,8 @@ namespace sealane::simulation::regions {
 
 enum class Layout : std::uint8_t {
     kTiers,
-    kWithShortcut,  // the first site also feeds the global cluster directly
+    kWithShortcut,          // the first site also feeds the global cluster directly
+    kWithRelayingShortcut,  // and it aggregates another topic, so its links relay origins
 };
 
 [[nodiscard]] std::vector<std::string> all_clusters();
