@@ -15,6 +15,7 @@ using runtime::Task;
 // Auto-creation can be refused only from this version on; the first with topic ids in answers
 // is 10.
 constexpr Duration kSilentAddress = 1s;
+constexpr Duration kShortestSilence = 100ms;
 constexpr Duration kRecheckTimeout = 5s;
 // A closed lane refuses connections for this long, while the tasks of its owner end.
 constexpr Duration kClosedLaneKept = 60s;
@@ -277,11 +278,13 @@ Task<Status> ClusterClient::ask_metadata(
     }
     refreshing_ = true;
     const Instant limit = std::min(deadline, world_.now() + options_.request_timeout);
+    const bool has_time = limit - world_.now() >= kShortestSilence;
     auto answer = co_await send_any(std::move(request), limit);
     refreshing_ = false;
     if (answer) learn(*answer, !topics.has_value());
-    // While the whole cluster is silent, a failed attempt says nothing about one address.
-    if (!answer) failures_.forget_all();
+    // While the whole cluster is silent, a failed attempt says nothing about one address. A
+    // request that began close to its deadline is no sign of such silence.
+    if (!answer && has_time) failures_.forget_all();
     Status outcome;
     if (!answer) outcome = fail(std::move(answer).error());
     if (topics) {

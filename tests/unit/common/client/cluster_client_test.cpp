@@ -70,6 +70,23 @@ TEST(ClusterClient, ASilentAddressDoesNotHoldUpTheNextOne) {
     });
 }
 
+TEST(ClusterClient, ARequestAfterItsDeadlineDoesNotHideAFailingAddress) {
+    simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
+        static constexpr BrokerId kDead{6};
+        cluster.network.isolate("dead", simulation::SimNetwork::Way::kIn);
+        cluster.broker.on<kafka::MetadataRequest>([](const kafka::MetadataRequest&) {
+            kafka::MetadataResponse response;
+            response.brokers.push_back({kFakeId, "broker", kFakePort, {}});
+            response.brokers.push_back({kDead, "dead", kFakePort, {}});
+            return std::optional(response);
+        });
+        EXPECT_FALSE(co_await cluster.client.connection(kDead, Lane::kProduce, cluster.soon()));
+        EXPECT_TRUE(cluster.client.failing_address());
+        EXPECT_FALSE(co_await cluster.client.refresh({}, cluster.world.now()));
+        EXPECT_TRUE(cluster.client.failing_address());
+    });
+}
+
 TEST(ClusterClient, WhoWaitsForADeadBrokerHearsThatItIsGone) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
         static constexpr BrokerId kDead{6};
