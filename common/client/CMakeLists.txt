@@ -12,7 +12,7 @@ sealane_client_library(sealane_client_admin
     SOURCES access_rights.cpp admin.cpp admin_cluster.cpp admin_groups.cpp admin_reassignments.cpp admin_request.cpp client_quotas.cpp
             cluster_connect.cpp committed_offsets.cpp coordinators.cpp create_topics.cpp group_consumer.cpp group_request.cpp groups_committed.cpp
             filled_partitions.cpp list_offsets.cpp log_extents.cpp open_transactions.cpp sasl.cpp scram_users.cpp share_consumer.cpp
-            group_kinds.cpp group_settings.cpp topic_settings.cpp transaction_list.cpp
+            group_kinds.cpp group_settings.cpp partition_offsets.cpp topic_settings.cpp transaction_list.cpp
     DEPS sealane_client)
 sealane_seldom(sealane_client_admin)
 # They call each other, and whoever links one has both.

@@ -1,6 +1,6 @@
 #include "common/client/filled_partitions.hpp"
 
-#include "common/client/list_offsets.hpp"
+#include "common/client/partition_offsets.hpp"
 
 namespace sealane::client {
 
@@ -19,21 +19,18 @@ Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
 Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
     ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
 ) {
-    std::map<TopicPartition, StartAt> first;
-    for (const TopicPartition& partition : partitions)
-        first.emplace(partition, StartAt::earliest());
-    auto last = first;
-    for (auto& [partition, place] : last) place = StartAt::latest();
-    const auto starts = co_await list_offsets(cluster, std::move(first), false, deadline);
-    const auto ends = co_await list_offsets(cluster, std::move(last), false, deadline);
+    SEALANE_CO_TRY(
+        const auto starts,
+        co_await partition_offsets(cluster, partitions, StartAt::earliest(), false, deadline)
+    );
+    SEALANE_CO_TRY(
+        const auto ends,
+        co_await partition_offsets(cluster, partitions, StartAt::latest(), false, deadline)
+    );
     std::map<TopicPartition, OffsetSpan> filled;
-    for (const auto& [partition, end] : ends) {
-        const auto& start = starts.at(partition);
-        if (!start || !end)
-            co_return fail((!start ? start.error() : end.error()).in(partition.to_string()));
-        if (start->offset < end->offset)
-            filled.emplace(partition, OffsetSpan{start->offset, end->offset});
-    }
+    for (const auto& [partition, end] : ends)
+        if (const Offset start = starts.at(partition); start < end)
+            filled.emplace(partition, OffsetSpan{start, end});
     co_return filled;
 }
 

@@ -3,7 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/base/tier_setting.hpp"
 #include "common/client/admin.hpp"
-#include "common/client/list_offsets.hpp"
+#include "common/client/partition_offsets.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/base/text_format.hpp"
@@ -53,18 +53,12 @@ bool is_lower_limit(std::optional<std::int64_t> after, std::optional<std::int64_
 Task<Result<PartitionOffsets>> offsets_at(
     client::ClusterClient& cluster, const client::TopicInfo& topic, client::StartAt place
 ) {
-    std::map<TopicPartition, client::StartAt> places;
-    for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i)
-        places.emplace(TopicPartition{topic.name, PartitionId(i)}, place);
-    const auto listed = co_await client::list_offsets(
-        cluster, std::move(places), false, cluster.world().now() + kHarmQuestionTimeout
+    std::set<TopicPartition> partitions;
+    for (const client::PartitionInfo& one : topic.partitions)
+        partitions.insert({topic.name, one.id});
+    return client::partition_offsets(
+        cluster, std::move(partitions), place, false, cluster.world().now() + kHarmQuestionTimeout
     );
-    PartitionOffsets offsets;
-    for (const auto& [partition, one] : listed) {
-        if (!one) co_return fail(one.error());
-        offsets[partition] = one->offset;
-    }
-    co_return offsets;
 }
 
 // A partition without an offset in `until` counts up to its end.

@@ -1,6 +1,6 @@
 #include "topology/recovery/topic_move.hpp"
 
-#include "common/client/list_offsets.hpp"
+#include "common/client/partition_offsets.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "common/link/link_order.hpp"
@@ -126,23 +126,17 @@ class TopicMover {
             SEALANE_CO_TRY(const auto topic, co_await at_.primary.topic(name, deadline_));
             for (const auto& partition : topic.partitions) ends[{name, partition.id}] = kNoOffset;
         }
-        co_return co_await offsets_at(at_.primary, std::move(ends), client::StartAt::latest());
+        co_return co_await offsets_at(at_.primary, ends, client::StartAt::latest());
     }
 
     Task<Result<std::map<TopicPartition, Offset>>> offsets_at(
         client::ClusterClient& cluster,
-        std::map<TopicPartition, Offset> partitions,
+        const std::map<TopicPartition, Offset>& partitions,
         client::StartAt place
     ) const {
-        std::map<TopicPartition, client::StartAt> places;
-        for (const auto& [partition, offset] : partitions) places.emplace(partition, place);
-        const auto listed =
-            co_await client::list_offsets(cluster, std::move(places), false, deadline_);
-        for (const auto& [partition, found] : listed) {
-            if (!found) co_return fail(found.error());
-            partitions[partition] = found->offset;
-        }
-        co_return partitions;
+        std::set<TopicPartition> asked;
+        for (const auto& [partition, offset] : partitions) asked.insert(partition);
+        return client::partition_offsets(cluster, std::move(asked), place, false, deadline_);
     }
 
     // Returns the source offsets up to which the standby has these partitions.

@@ -113,13 +113,11 @@ Task<Result<GroupDetails>> read_group_details(ClusterSession& session, std::stri
             asked.try_emplace(partition);
         }
     }
-    auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
     std::set<TopicPartition> known;
-    for (const auto& [id, end] : ends) known.insert(id);
-    asked.clear();
+    for (const auto& [id, offset] : asked) known.insert(id);
     for (const TopicPartition& other : co_await other_partitions(session, std::move(known)))
         asked.try_emplace(other);
-    ends.merge(co_await client::list_lags(session.cluster, asked, session.deadline));
+    const auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
     for (const auto& [id, end] : ends) details.partitions[id].end = end;
     co_return details;
 }

@@ -1,6 +1,6 @@
 #include "topology/cli/topics/offset_choice.hpp"
 
-#include "common/client/list_offsets.hpp"
+#include "common/client/partition_offsets.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/cluster/start_place.hpp"
 
@@ -58,18 +58,14 @@ std::optional<OffsetRange> range_of_parts(
 Task<Result<PartitionOffsets>> offsets_at(
     ClusterSession& session, const std::vector<TopicPartition>& partitions, StartAt place
 ) {
-    std::map<TopicPartition, StartAt> asked;
-    for (const TopicPartition& partition : partitions) asked.emplace(partition, place);
     SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
-    const auto listed = co_await client::list_offsets(
-        session.cluster, asked, reads_committed_only(session.context.invocation), deadline
+    co_return co_await client::partition_offsets(
+        session.cluster,
+        std::set(partitions.begin(), partitions.end()),
+        place,
+        reads_committed_only(session.context.invocation),
+        deadline
     );
-    PartitionOffsets found;
-    for (const auto& [partition, offset] : listed) {
-        if (!offset) co_return fail(offset.error().in(partition.to_string()));
-        found.emplace(partition, offset->offset);
-    }
-    co_return found;
 }
 
 }  // namespace
@@ -169,9 +165,12 @@ Task<std::vector<TopicPartition>> other_partitions(
     std::vector<TopicPartition> others;
     std::set<std::string> names;
     for (const TopicPartition& partition : partitions) names.insert(partition.topic);
+    // The callers report the errors of a topic that has no metadata, with its known partitions.
+    if (names.empty() || !co_await session.cluster.refresh(names, session.deadline))
+        co_return others;
     for (const std::string& name : names) {
-        const auto topic = co_await session.cluster.topic(name, session.deadline);
-        if (!topic) continue;
+        const client::TopicInfo* const topic = session.cluster.metadata().topic(name);
+        if (topic == nullptr) continue;
         for (const auto& one : topic->partitions)
             if (!partitions.contains({name, one.id})) others.push_back({name, one.id});
     }
