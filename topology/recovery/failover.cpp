@@ -126,12 +126,27 @@ Task<void> note_missing_copies(ClusterPool& pool, FailoverPlan& plan) {
     }
 }
 
+// The status has no finding for each of these topics if all of the link's topics were recreated.
+std::set<std::string> recreated_at_source(const LinkStatus& status) {
+    std::map<std::string, Uuid> pinned;
+    for (const kafka::MirrorLinkTopic& topic : status.bound)
+        if (!topic.source_topic_id.is_zero()) pinned[topic.source_topic] = topic.source_topic_id;
+    std::set<std::string> recreated;
+    for (const LinkPartitionStatus& one : status.partitions) {
+        const auto id = pinned.find(one.source.topic);
+        if (id != pinned.end() && !one.topic_id.is_zero() && id->second != one.topic_id)
+            recreated.insert(one.source.topic);
+    }
+    return recreated;
+}
+
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
 Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
     const Link& link = plan.link;
     FailoverLoss& loss = *plan.loss;
     const LinkStatus status =
         co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
+    loss.known.recreated.merge(recreated_at_source(status));
     if (!status.lag_is_known) co_return;
     bool has_diverged = status.verdict == LinkHealth::kBroken;
     const std::string at_target = co_await find_target_loss(pool, link, status);
@@ -142,7 +157,7 @@ Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
         for (PartitionLoss& one : loss.known.partitions) one.records.reset();
         co_return;
     }
-    loss = {{}, true};
+    loss = {{std::nullopt, {}, {}, std::move(loss.known.recreated)}, true};
     LossCounts counts = co_await count_lost_records(pool, link, status, deadline);
     for (const LinkPartitionStatus& one : status.partitions) {
         PartitionLoss& counted = loss.known.partitions.emplace_back();

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,7 @@ struct LastWord {
     std::optional<Duration> heard_ago;  // nothing: the mirror never heard it, or does not tell
     std::vector<PartitionLoss> partitions;
     std::vector<std::string> not_carried;  // topics that the target does not have
+    std::set<std::string> recreated = {};  // the target has an earlier topic of each of these names
 
     [[nodiscard]] bool lacks(const std::string& topic) const;
     // Of the partitions of which it is known.

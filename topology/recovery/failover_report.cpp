@@ -144,6 +144,11 @@ std::string failover_plan_text(const FailoverPlan& plan) {
     for (const std::string& aggregate : plan.following)
         text += "Not lost: the records of link " + aggregate + ", which " + link.to.value +
                 " fetches again if their source still has them.\n";
+    for (const std::string& topic : plan.loss->known.recreated)
+        text += "Warning: the topic " + topic + " was recreated at " + lost_source_name(link) +
+                ", and " + link.to.value +
+                " did not replicate the new one.\nIts salvage will have all its records, even "
+                "those that were restored from a backup.\n";
     if (!plan.dropped_copy.empty()) text += "Warning: " + plan.dropped_copy + "\n";
     if (!plan.obstacle.empty()) text += plan.obstacle + "\n";
     if (link.from_kafka)
@@ -196,6 +201,7 @@ boost::json::object failover_loss_json(const FailoverLoss& loss) {
     if (const auto unseen = loss.unseen_estimate())
         out["estimated_records"] = known.records() + *unseen;
     out["partitions"] = std::move(partitions);
+    out["recreated_topics"] = boost::json::array(known.recreated.begin(), known.recreated.end());
     return out;
 }
 

@@ -72,6 +72,10 @@ TEST(Failover, CountsAllRecordsOfARecreatedTopicAndWarnsOfLostDisks) {
         EXPECT_THAT((co_await status_now(b, pool)).cause, HasSubstr("If it has lost its data"));
         const auto plan = co_await plan_failover(pool, the_link(), {.force = true}, b.soon());
         EXPECT_THAT(plan ? failover_plan_text(*plan) : "", HasSubstr("Lost: 4 records"));
+        EXPECT_THAT(
+            plan ? failover_plan_text(*plan) : "",
+            HasSubstr("the topic log was recreated at source")
+        );
     });
 }
 

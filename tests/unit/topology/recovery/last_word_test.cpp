@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kPage = R"({"links": [
   {"link": "korea->tokyo", "role": "consumer"},
   {"link": "korea->tokyo", "role": "producer", "source_heard_ms_ago": 12000,
-   "topics": [{"topic": "orders"}, {"topic": "huge"}],
+   "topics": [{"topic": "orders", "cause": "TOPIC_RECREATED"}, {"topic": "huge", "cause": "NONE"}],
    "partitions": [
      {"topic": "orders", "partition": 0, "position": 100,
       "last_lag_records": 7, "last_lag_ms": 12400, "last_lag_age_ms": 12000},
@@ -40,6 +40,7 @@ TEST(LastWord, SaysWhatTheTargetLacksInEachPartition) {
     EXPECT_EQ(word->partitions[2].records, std::nullopt) << "nobody knows";
     EXPECT_EQ(word->records(), 7);
     EXPECT_EQ(word->not_carried, std::vector<std::string>{"huge"});
+    EXPECT_EQ(word->recreated, std::set<std::string>{"orders"});
 }
 
 TEST(LastWord, OtherPagesSayNothing) {
