@@ -30,7 +30,9 @@ DEFINE_string(
 );
 DEFINE_string(profile, "", "NAME: connect as this saved profile says, instead of the current one");
 DEFINE_string(output, "text", "text|json: output format");
-DEFINE_string(timeout, "30s", "DURATION: give up after this long");
+DEFINE_string(
+    timeout, "30s", "DURATION: how long to wait for a result, or in long tasks for progress"
+);
 DEFINE_bool(quiet, false, "print results only, no progress");
 DEFINE_bool(verbose, false, "also print log lines");
 DEFINE_string(
@@ -207,6 +209,7 @@ DEFINE_string(
 );
 DEFINE_string(command_config, "", "FILE: connect as this Java or librdkafka properties file says");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
+DEFINE_string(batch_size, "64KiB", "SIZE: the limit on an uncompressed batch");
 DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
 DEFINE_string(
     wait_until, "", "now|TIME: wait until every site has delivered its records up to then"
@@ -382,6 +385,7 @@ constexpr std::array kNames = {
     "command_config",
     "compression",
     "acks",
+    "batch_size",
     "watch",
     "exit_code",
     "format",

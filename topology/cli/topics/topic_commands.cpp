@@ -514,6 +514,7 @@ std::vector<CommandSpec> topic_commands() {
               "partitioner",
               "compression",
               "acks",
+              "batch-size",
               "schema",
               "schema-id",
               "schema-key-id",
