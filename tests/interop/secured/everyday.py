@@ -22,7 +22,7 @@ def everyday(checks):
     secret.write_text("carol-secret\n")
     secret.chmod(0o600)
     sealane("topic create invoices -p 1")
-    checks.expect("sealane makes a user", sealane("user set carol", f"--password-file={secret}"), "new password")
+    checks.expect("sealane makes a user", sealane("user set carol", f"--password-file={secret}"), "is created")
     checks.expect("and one with a password of its own", sealane("user set dave -q"), r"^[\w-]{43}$")
     checks.expect("lists them", sealane("user list"), "carol +SCRAM-SHA-256, SCRAM-SHA-512", "dave")
     rule = "--allow-principal=User:carol --operation=read,write --topic=inv --prefixed"

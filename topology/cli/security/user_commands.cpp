@@ -110,8 +110,14 @@ std::string unguessable_password(runtime::World& world) {
     return base64_url(bytes);
 }
 
-// `outcome` completes the sentence that reports the change.
-Task<Result<ExitCode>> store_password(ClusterSession& session, std::string outcome) {
+Task<Result<bool>> has_user(ClusterSession& session, Instant deadline) {
+    const std::string& name = session.context.invocation.arguments.front();
+    SEALANE_CO_TRY(const auto users, co_await client::list_scram_users(session.cluster, deadline));
+    co_return std::ranges::count(users, name, &client::ScramUser::name) > 0;
+}
+
+// `existed` is empty if the caller has not looked the user up.
+Task<Result<ExitCode>> store_password(ClusterSession& session, std::optional<bool> existed) {
     const Invocation& invocation = session.context.invocation;
     const std::string& user = invocation.arguments.front();
     const bool given = invocation.has("password-file") || invocation.has("password");
@@ -131,10 +137,17 @@ Task<Result<ExitCode>> store_password(ClusterSession& session, std::string outco
     } else {
         password = unguessable_password(session.context.world);
     }
+    // The lookup serves only the message, so it may fail, and leaves most of the time to the
+    // change.
+    const Instant now = session.context.world.now();
+    if (!existed)
+        existed = (co_await has_user(session, now + (session.deadline - now) / 10)).value_or(true);
+    const char* const outcome =
+        *existed ? "has a new password" : "is created, and has a new password";
     SEALANE_CO_CHECK(
         co_await client::set_scram_password(session.cluster, user, password, session.deadline)
     );
-    note("user " + user + " in " + session.name + " " + outcome + (given ? "" : ":"));
+    note(concat("user ", user, " in ", session.name, " ", outcome, given ? "" : ":"));
     if (invocation.json()) {
         const auto generated = given ? boost::json::value() : boost::json::value(password);
         print_json(
@@ -147,21 +160,19 @@ Task<Result<ExitCode>> store_password(ClusterSession& session, std::string outco
 }
 
 Task<Result<ExitCode>> set(ClusterSession& session) {
-    return store_password(session, "has a new password");
+    return store_password(session, std::nullopt);
 }
 
 Task<Result<ExitCode>> create_user(ClusterSession& session) {
     const std::string& name = session.context.invocation.arguments.front();
-    SEALANE_CO_TRY(
-        const auto users, co_await client::list_scram_users(session.cluster, session.deadline)
-    );
-    if (std::ranges::find(users, name, &client::ScramUser::name) != users.end())
+    SEALANE_CO_TRY(const bool exists, co_await has_user(session, session.deadline));
+    if (exists)
         co_return fail(
             ErrorCode::kDuplicateResource,
             "user " + name +
                 " exists; to give it a new password: " + session.line_of({"user set", {name}})
         );
-    co_return co_await store_password(session, "is created, and has a new password");
+    co_return co_await store_password(session, exists);
 }
 
 Task<Result<ExitCode>> import_kafka_users(ClusterSession& session) {
