@@ -1,6 +1,5 @@
 #include "topology/demo/demo_up.hpp"
 
-#include "topology/base/response_timeout.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/demo/demo_daemons.hpp"
 #include "topology/demo/demo_domains.hpp"
@@ -345,27 +344,27 @@ Task<Status> start_demo(DemoRun& run, Instant deadline) {
 }
 
 Task<Result<std::vector<std::string>>> create_demo_contents(DemoRun& run, Instant deadline) {
-    constexpr ResponseTimeout kLookTimeout{10s};
     auto all = co_await look_at_contents(
-        run.context, run.topology, run.context.world.now() + kLookTimeout
+        run.context, run.topology, run.context.world.now() + kContentsTimeout
     );
     std::vector<std::string> refusals;
+    const auto note_refusal = [&](const Error& error) {
+        if (error.is_stopped() || is_retriable(error.code()) || run.context.world.now() >= deadline)
+            return false;
+        // A plan that is made again repeats its refusals, and the changes that are impossible.
+        const auto is_same = [&error](const std::string& one) {
+            return one == error.to_string() || one == error.detail();
+        };
+        if (std::ranges::none_of(refusals, is_same)) refusals.push_back(error.to_string());
+        return true;
+    };
     for (PlannedContents& planned : all) {
         if (run.topology.find_cluster(planned.cluster)->kind != ClusterKind::kSealane) continue;
         if (planned.trouble) co_return fail(planned.trouble->in(planned.cluster));
         std::ranges::move(planned.plan.impossible, std::back_inserter(refusals));
-        // Each change is a plan of its own, so that a refusal does not stop the others.
-        for (ContentChange& change : std::exchange(planned.plan.changes, {})) {
-            planned.plan.changes = {std::move(change)};
-            const Status done = co_await change_contents(
-                run.context, run.topology, planned, run.progress, deadline
-            );
-            if (done) continue;
-            if (done.error().is_stopped() || is_retriable(done.error().code()) ||
-                run.context.world.now() >= deadline)
-                co_return fail(done.error());
-            refusals.push_back(done.error().to_string());
-        }
+        SEALANE_CO_CHECK(co_await change_contents(
+            run.context, run.topology, std::move(planned), run.progress, deadline, note_refusal
+        ));
     }
     co_return refusals;
 }

@@ -21,7 +21,6 @@ namespace {
 
 using runtime::Task;
 
-constexpr ResponseTimeout kContentsTimeout{10s};
 constexpr Duration kCheckServicesEvery = 10s;
 
 constexpr const char* kCheckBrokerService = R"sh({

@@ -151,14 +151,21 @@ Task<Status> make_changes(
     const Cluster& cluster,
     ContentPlan plan,
     ProgressSink& progress,
-    Instant deadline
+    Instant deadline,
+    const std::function<bool(const Error&)>& may_skip
 ) {
     for (ContentChange& one : plan.changes) {
         if (context.interrupted()) co_return fail(Error::stopped());
         const std::string what = cluster.name.value + ": " + one.text;
         const Status done = co_await std::visit(Change{client, deadline}, std::move(one.change));
-        if (!done) co_return fail(done.error().in(what));
-        progress.done(what + ": done");
+        if (done) {
+            progress.done(what + ": done");
+            continue;
+        }
+        const Error error = done.error().in(what);
+        // The caller plans such a topic again.
+        const bool exists = error.code() == ErrorCode::kTopicAlreadyExists;
+        if (exists || !may_skip || !may_skip(error)) co_return fail(error);
     }
     co_return Status{};
 }
@@ -196,26 +203,33 @@ Task<Status> change_contents(
     const Topology& topology,
     PlannedContents planned,
     ProgressSink& progress,
-    Instant deadline
+    Instant deadline,
+    std::function<bool(const Error&)> may_skip
 ) {
     constexpr Duration kReplanDelay = 200ms;
     const Cluster& cluster = *topology.find_cluster(planned.cluster);
     SEALANE_CO_TRY(client::ClientOptions options, client_options(topology, cluster));
     client::ClusterClient client(context.world, std::move(options));
     Status done = co_await make_changes(
-        context, client, cluster, std::move(planned.plan), progress, deadline
+        context, client, cluster, std::move(planned.plan), progress, deadline, may_skip
     );
     // A link or an application can create a declared topic after the plan has found it missing.
     while (!done && done.error().code() == ErrorCode::kTopicAlreadyExists &&
            context.world.now() + kReplanDelay < deadline) {
         co_await context.world.sleep(kReplanDelay);
         auto plan = co_await plan_of_cluster(client, cluster, planned.placed, deadline);
-        if (!plan) break;
+        if (!plan) {
+            done = fail(plan.error().in(planned.cluster));
+            break;
+        }
         const std::vector<std::string> impossible = plan->impossible;
-        done =
-            co_await make_changes(context, client, cluster, *std::move(plan), progress, deadline);
-        if (done && !impossible.empty())
-            done = fail(ErrorCode::kInvalidRequest, impossible.front());
+        done = co_await make_changes(
+            context, client, cluster, *std::move(plan), progress, deadline, may_skip
+        );
+        for (const std::string& line : impossible) {
+            const Error error(ErrorCode::kInvalidRequest, line);
+            if (done && (!may_skip || !may_skip(error))) done = fail(error);
+        }
     }
     co_await client.stop();
     co_return done;

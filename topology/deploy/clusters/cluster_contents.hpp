@@ -3,15 +3,19 @@
 // that are missing.
 
 #include "topology/base/operation.hpp"
+#include "topology/base/response_timeout.hpp"
 #include "topology/model/topology.hpp"
 #include "topology/plan/content_plan.hpp"
 #include "topology/plan/topic_placement.hpp"
 
 #include <boost/json/array.hpp>
 
+#include <functional>
 #include <optional>
 
 namespace sealane::topology {
+
+inline constexpr ResponseTimeout kContentsTimeout{10s};
 
 struct PlannedContents {
     std::string cluster;
@@ -24,13 +28,15 @@ struct PlannedContents {
 [[nodiscard]] runtime::Task<std::vector<PlannedContents>> look_at_contents(
     OperationContext context, const Topology& topology, Instant deadline
 );
-// One change after the other; reports each.
+// Makes one change after the other, and reports each. It stops at the first change that fails,
+// unless `may_skip` is set and accepts its error.
 [[nodiscard]] runtime::Task<Status> change_contents(
     OperationContext context,
     const Topology& topology,
     PlannedContents planned,
     ProgressSink& progress,
-    Instant deadline
+    Instant deadline,
+    std::function<bool(const Error&)> may_skip = {}
 );
 
 // Of clusters that have any, and how many changes there are in all.
