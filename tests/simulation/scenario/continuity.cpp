@@ -219,13 +219,18 @@ class ContinuityRun {
                     simulator.now(), simulator.rng().between(-kLargestDriftPpm, kLargestDriftPpm)
                 );
     }
+    // A simulated disk is so small that deleting its journal files can make room in it again.
+    void watch_full_disks() {
+        sites_.simulator().trace().on_line = [this](std::string_view who, std::string_view text) {
+            const std::string host(who.substr(0, who.find('/')));
+            if (text.contains("the disk has room again") &&
+                std::ranges::count(plan_.hosts_of(primary_), host) > 0)
+                has_freed_space_ = true;
+        };
+    }
     void lose_primary(const PairRound& round) {
-        // A simulated disk is so small that deleting its journal files can make room in it again.
         has_freed_space_ = false;
-        if (round.loss == PairRound::Loss::kFullDisks)
-            sites_.simulator().trace().on_line = [this](std::string_view, std::string_view text) {
-                has_freed_space_ = has_freed_space_ || text.contains("the disk has room again");
-            };
+        if (round.loss == PairRound::Loss::kFullDisks) watch_full_disks();
         lose_site(primary_, round);
         sites_.simulator().run_for(1s);
         Duration limit = kFollowWithin;
@@ -326,13 +331,15 @@ class ContinuityRun {
         if (round.kind == kLosePrimary) return plan_.mode != PairMode::kAutomatic;
         return round.kind == kSwitchover || round.kind == kSiteSwitchover || round.kind == kDrill;
     }
-    void expect_primary(const PairRound& round, const std::string& before) {
+    void expect_primary(const PairRound& round, const std::string& before, Duration pause) {
+        // A primary that has freed its disks may stay, if no pause of the round was long.
+        const bool has_recovered = has_freed_space_ && pause < kTakeOverWithin;
         const bool may_take_over =
             plan_.mode == PairMode::kAutomatic &&
             (!round.faults.empty() || round.kind == PairRound::Kind::kLosePrimary);
         const bool must_hand_over =
             round.kind == PairRound::Kind::kLosePrimary && round.faults.empty() &&
-            round.loss >= PairRound::Loss::kFullDisks && !has_freed_space_ &&
+            round.loss >= PairRound::Loss::kFullDisks && !has_recovered &&
             (round.loss != PairRound::Loss::kOneBrokerLeft || plan_.brokers > 1);
         const std::string wanted =
             is_commanded(round) || must_hand_over ? other_side(before) : before;
@@ -357,8 +364,8 @@ class ContinuityRun {
         if (!failed()) expect("not-followed", applications_.await_commit(kPairCommandLimit));
         if (failed()) return;
         if (primary_ != before) ++changes_;
-        expect_primary(round, before);
         const Duration pause = applications_.take_longest_pause();
+        expect_primary(round, before, pause);
         if (pause > promised_pause(round).value_or(pause))
             result_.violations.push_back({"long-pause", std::to_string(to_ms(pause)) + " ms"});
         check_leader_epochs();
