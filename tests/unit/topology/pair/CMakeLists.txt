@@ -2,6 +2,7 @@
 sealane_test(topology_pair_test
     SOURCES abandon_test.cpp apply_test.cpp rehearsal_test.cpp salvage_test.cpp site_test.cpp pair_advice_test.cpp link_seat_test.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_deploy sealane_topology_drill
+         sealane_broker_config_file sealane_mirror_config_file
     TIMEOUT 300)
 # What running clients see of those operations.
 sealane_test(topology_pair_clients_test
