@@ -18,6 +18,8 @@ ASAN_TESTS = [
     "base_test", "codec_test", "golden_test", "kafka_records_test", "sasl_test", "identity_test", "runtime_asio_test", "client_test",
     "broker_log_core_test", "broker_log_sendfile_test", "mirror_link_test",
 ]  # fmt: skip
+# All tests together take over an hour with sanitizers, so each item of the soak runs only every eighth one.
+ASAN_PARTS = 8
 # test_thread_sanitizer covers whole brokers and mirrors.
 TSAN_TEST = "runtime_asio_test"
 # CI runs a scenario's fixed seeds up to this one, and ops/soak runs the others.
@@ -178,9 +180,10 @@ def test_the_fuzzers_need_no_command_console_or_drill():
 
 @long
 @serial
-def test_asan_everywhere():
+@pytest.mark.parametrize("part", range(1, ASAN_PARTS + 1))
+def test_asan_everywhere(part):
     build("fuzz", *UNIT_TARGETS)
-    ctest("fuzz")
+    ctest("fuzz", "--tests-information", f"{part},,{ASAN_PARTS}")
 
 
 @long
