@@ -1,5 +1,7 @@
 #include "tests/simulation/scenario/sim_process.hpp"
 
+#include <utility>
+
 namespace sealane::simulation {
 
 SimProcess::SimProcess(Simulator& simulator, SimNetwork& network, std::string host, Factory factory)
@@ -23,6 +25,7 @@ void SimProcess::start() {
     group_ = std::make_unique<runtime::TaskGroup>(*world_);
     program_ = factory_(*world_);
     group_->spawn([this]() -> runtime::Task<void> {
+        if (ended_) co_return;
         const Status status = co_await program_->run();
         if (!status) failed_ = status.error();
         ended_ = true;
@@ -32,6 +35,8 @@ void SimProcess::start() {
 void SimProcess::end() {
     if (!world_) return;
     world_->drop_everything();
+    // A task that has not begun waits for nothing, so it is still queued, and needs its group.
+    if (!std::exchange(ended_, true)) simulator_.settle();
     program_.reset();
     group_.reset();
     world_.reset();
