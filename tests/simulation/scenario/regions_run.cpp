@@ -284,7 +284,7 @@ Violations Run::compare(std::map<std::string, WholeCluster>& records) {
     Violations found;
     for (auto& [name, whole] : records) check_once(name, whole.logs[trips()], found);
     for (const topology::Link& link : sites_.topology().links)
-        if (link.kind == topology::LinkKind::kAggregate)
+        if (link.kind == topology::LinkKind::kAggregate && link.topics.selects(kTrips))
             check_arrival(
                 link.name.value,
                 records[link.from.value].logs[trips()],
