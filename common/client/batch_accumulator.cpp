@@ -1,6 +1,7 @@
 #include "common/client/batch_accumulator.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/records/record_reader.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -23,16 +24,26 @@ std::size_t size_bound(const kafka::Record& record) {
 
 }  // namespace
 
-void BatchOutcome::settle(Result<Delivered> result) {
-    if (done()) return;
-    result_ = std::move(result);
+BatchOutcome::Place BatchOutcome::place_of(std::int32_t index) {
+    BatchOutcome* batch = this;
+    while (const auto* halves = std::get_if<Halves>(&batch->fate_)) {
+        const bool is_in_first = index < halves->records_of_first;
+        if (!is_in_first) index -= halves->records_of_first;
+        batch = is_in_first ? halves->first.get() : halves->second.get();
+    }
+    return {batch, index};
+}
+
+void BatchOutcome::decide(Fate fate) {
+    if (!std::holds_alternative<std::monostate>(fate_)) return;
+    fate_ = std::move(fate);
     std::vector<std::function<void()>> callbacks;
     callbacks.swap(callbacks_);
     for (const auto& callback : callbacks) callback();
 }
 
-void BatchOutcome::when_done(std::function<void()> callback) {
-    if (done()) return callback();
+void BatchOutcome::when_decided(std::function<void()> callback) {
+    if (!std::holds_alternative<std::monostate>(fate_)) return callback();
     callbacks_.push_back(std::move(callback));
 }
 
@@ -71,14 +82,32 @@ BatchAccumulator::Open& BatchAccumulator::open_batch(const TopicPartition& parti
         Open& last = queue.batches.back();
         if (!last.closed && !last.built) return last;
     }
+    return queue.batches.emplace_back(new_batch(now, options_.batch_bytes));
+}
+
+BatchAccumulator::Open BatchAccumulator::new_batch(Instant created, std::size_t size_limit) {
     kafka::BatchOptions options;
     options.codec = options_.codec;
     options.compression_level = options_.compression_level;
-    options.size_limit = options_.batch_bytes;
-    Open& fresh = queue.batches.emplace_back(kafka::RecordBatchBuilder(options));
+    options.size_limit = size_limit;
+    Open fresh{kafka::RecordBatchBuilder(options)};
     fresh.ticket = next_ticket_++;
-    fresh.created = now;
+    fresh.created = created;
     return fresh;
+}
+
+BatchAccumulator::Open BatchAccumulator::closed_batch(
+    std::span<const kafka::Record> records, Instant created
+) {
+    // Timestamps are encoded from the first record's, so half of a batch is not always smaller.
+    Open batch = new_batch(created, kafka::BatchOptions{}.size_limit);
+    for (const kafka::Record& record : records) {
+        SEALANE_ASSERT(batch.builder.add(record));
+        batch.bytes += size_bound(record);
+        ++batch.records;
+    }
+    batch.closed = true;
+    return batch;
 }
 
 Instant BatchAccumulator::ready_at(const Queue& queue) const {
@@ -118,6 +147,10 @@ std::optional<ReadyBatch> BatchAccumulator::take(const TopicPartition& partition
             settle_front(partition, fail(built.error()));
             return std::nullopt;
         }
+        const auto refused = smallest_refused_.find(partition.topic);
+        if (refused != smallest_refused_.end() && front.built->size() >= refused->second &&
+            split_front(partition))
+            return take(partition);
     }
     found->second.in_flight = true;
     ++front.attempts;
@@ -174,6 +207,36 @@ void BatchAccumulator::retry(const ReadyBatch& batch, Instant not_before) {
     if (open == nullptr) return;
     open->not_before = not_before;
     partitions_.find(batch.partition)->second.in_flight = false;
+}
+
+bool BatchAccumulator::split(const ReadyBatch& batch) {
+    if (in_flight(batch) == nullptr) return false;
+    const std::size_t size = batch.batch.size();
+    std::size_t& smallest =
+        smallest_refused_.try_emplace(batch.partition.topic, size).first->second;
+    smallest = std::min(smallest, size);
+    // Brokers check the size first, and would not recognize the halves as duplicates.
+    return batch.attempts == 1 && split_front(batch.partition);
+}
+
+bool BatchAccumulator::split_front(const TopicPartition& partition) {
+    Queue& queue = partitions_.at(partition);
+    Open& whole = queue.batches.front();
+    if (!whole.built || whole.records < 2) return false;
+    const auto records = kafka::read_records(*whole.built);
+    if (!records) return false;
+    const std::size_t middle = records->size() / 2;
+    Open first = closed_batch(std::span(*records).first(middle), whole.created);
+    Open second = closed_batch(std::span(*records).subspan(middle), whole.created);
+    SEALANE_ASSERT(first.bytes + second.bytes == whole.bytes);
+    BatchOutcome::Halves halves{first.outcome, second.outcome, first.records};
+    const auto outcome = whole.outcome;
+    if (options_.idempotent) sequences_[partition].next = (*whole.built)->base_sequence();
+    whole = std::move(second);
+    queue.batches.push_front(std::move(first));
+    queue.in_flight = false;
+    outcome->split(std::move(halves));
+    return true;
 }
 
 void BatchAccumulator::failed(const ReadyBatch& batch, const Error& error) {

@@ -1,7 +1,7 @@
 #pragma once
 // BatchAccumulator: decides what a producer sends when. Records wait in one queue of batches per
 // partition. A batch is ready when it is full, has lingered, or a flush asked for it; it is taken
-// out for sending, and then settled: delivered, retried, or failed. Invariants:
+// out for sending, and then settled: delivered, retried, split, or failed. Invariants:
 //   A. Per partition one batch is in flight; a retry goes before everything behind it.
 //   B. With idempotence a batch keeps its producer id, epoch and sequence over all retries, and the
 //      sequences of consecutive batches of a partition join without a gap. When one fails for good
@@ -19,6 +19,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string>
+#include <variant>
 #include <vector>
 
 namespace sealane::client {
@@ -41,14 +44,34 @@ class BatchOutcome {
         Offset base_offset = kNoOffset;
         WallTime append_time;
     };
-    [[nodiscard]] bool done() const { return result_.has_value(); }
-    [[nodiscard]] const Result<Delivered>& result() const { return *result_; }
-    void settle(Result<Delivered> result);
-    // Called once when settled (at once if it already is).
-    void when_done(std::function<void()> callback);
+    // The batches that replace one that was too large.
+    struct Halves {
+        std::shared_ptr<BatchOutcome> first;
+        std::shared_ptr<BatchOutcome> second;
+        std::int32_t records_of_first = 0;
+    };
+    struct Place {
+        BatchOutcome* batch = nullptr;
+        std::int32_t index = 0;
+    };
+
+    // Where this batch's record is now, after any splits. Only that batch will have a result.
+    [[nodiscard]] Place place_of(std::int32_t index);
+    [[nodiscard]] bool done() const { return std::holds_alternative<Result<Delivered>>(fate_); }
+    [[nodiscard]] const Result<Delivered>& result() const {
+        return std::get<Result<Delivered>>(fate_);
+    }
+    // Either ends the wait, and only the first call counts.
+    void settle(Result<Delivered> result) { decide(std::move(result)); }
+    void split(Halves halves) { decide(std::move(halves)); }
+    // Called once when it is settled or split (at once if it already is).
+    void when_decided(std::function<void()> callback);
 
  private:
-    std::optional<Result<Delivered>> result_;
+    using Fate = std::variant<std::monostate, Result<Delivered>, Halves>;
+    void decide(Fate fate);
+
+    Fate fate_;
     std::vector<std::function<void()>> callbacks_;
 };
 
@@ -89,6 +112,10 @@ class BatchAccumulator {
     void delivered(const ReadyBatch& batch, Offset base_offset, WallTime append_time);
     // Puts it back at the front; it is ready again at `not_before`.
     void retry(const ReadyBatch& batch, Instant not_before);
+    // Replaces a batch that the broker found too large with its halves, which take over its
+    // sequences. Later batches of the topic that are as large are split before they are sent.
+    // Returns false if it has only one record, or if an earlier attempt may have stored it.
+    [[nodiscard]] bool split(const ReadyBatch& batch);
     // For good. With idempotence this restarts the partition's sequence under a new epoch.
     void failed(const ReadyBatch& batch, const Error& error);
     // Fails every batch, not in flight, whose delivery time is over.
@@ -132,8 +159,11 @@ class BatchAccumulator {
     [[nodiscard]] Instant expires_at(const Open& batch) const {
         return batch.created + options_.delivery_timeout;
     }
+    [[nodiscard]] Open new_batch(Instant created, std::size_t size_limit);
+    [[nodiscard]] Open closed_batch(std::span<const kafka::Record> records, Instant created);
     [[nodiscard]] Open& open_batch(const TopicPartition& partition, Instant now);
     [[nodiscard]] Status build(const TopicPartition& partition, Open& batch);
+    [[nodiscard]] bool split_front(const TopicPartition& partition);
     // The batch in flight, nothing when it was settled otherwise meanwhile.
     [[nodiscard]] Open* in_flight(const ReadyBatch& batch);
     void settle_front(const TopicPartition& partition, Result<BatchOutcome::Delivered> result);
@@ -142,6 +172,7 @@ class BatchAccumulator {
     AccumulatorOptions options_;
     std::map<TopicPartition, Queue> partitions_;
     std::map<TopicPartition, Sequence> sequences_;
+    std::map<std::string, std::size_t> smallest_refused_;  // a batch's bytes, by topic
     ProducerId producer_id_ = kNoProducerId;
     ProducerEpoch producer_epoch_ = kNoProducerEpoch;
     BatchTicket next_ticket_ = 1;

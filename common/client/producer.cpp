@@ -47,18 +47,17 @@ bool means_leader_moved(ErrorCode code) {
 }  // namespace
 
 Task<Result<Delivery>> PendingDelivery::wait(Instant deadline) {
-    if (!outcome_->done()) {
-        auto done = std::make_shared<runtime::Event>(*waits_);
-        outcome_->when_done([done] { done->notify_all(); });
-        while (!outcome_->done()) {
-            if (!co_await done->wait_until(deadline) && !outcome_->done())
-                co_return fail(ErrorCode::kDeadlineExceeded, "delivery not confirmed yet");
-        }
+    while (!is_done()) {
+        auto decided = std::make_shared<runtime::Event>(*waits_);
+        outcome_->place_of(index_).batch->when_decided([decided] { decided->notify_all(); });
+        if (!co_await decided->wait_until(deadline) && !is_done())
+            co_return fail(ErrorCode::kDeadlineExceeded, "delivery not confirmed yet");
     }
-    const auto& result = outcome_->result();
+    const auto [batch, index] = outcome_->place_of(index_);
+    const auto& result = batch->result();
     if (!result) co_return fail(result.error());
     const Offset offset =
-        result->base_offset == kNoOffset ? kNoOffset : result->base_offset + index_;
+        result->base_offset == kNoOffset ? kNoOffset : result->base_offset + index;
     co_return Delivery{result->partition, offset, result->append_time};
 }
 
@@ -340,6 +339,10 @@ void Producer::settle_one(
         case ErrorCode::kDuplicateSequenceNumber:
             // Written by an earlier attempt; the offset is not known any more.
             return accumulator_.delivered(batch, kNoOffset, {});
+        case ErrorCode::kMessageTooLarge:
+        case ErrorCode::kRecordListTooLarge:
+            if (accumulator_.split(batch)) return;
+            break;
         default:
             break;
     }

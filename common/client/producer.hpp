@@ -1,7 +1,8 @@
 #pragma once
 // Producer: records and whole batches to any topic of a cluster. Idempotent by default (KIP-98):
 // retries neither double nor reorder. Per partition one request is in flight at a time, partitions
-// go in parallel, and what waits for one broker leaves in one request.
+// go in parallel, and what waits for one broker leaves in one request. A batch that is too large
+// for its topic is split, as BatchAccumulator::split describes.
 
 #include "common/client/batch_accumulator.hpp"
 #include "common/client/cluster_client.hpp"
@@ -45,7 +46,7 @@ class PendingDelivery {
         : waits_(&waits), outcome_(std::move(outcome)), index_(index) {}
     // kDeadlineExceeded only says that the outcome is not known yet.
     [[nodiscard]] runtime::Task<Result<Delivery>> wait(Instant deadline = Instant::never());
-    [[nodiscard]] bool is_done() const { return outcome_->done(); }
+    [[nodiscard]] bool is_done() const { return outcome_->place_of(index_).batch->done(); }
 
  private:
     runtime::WaitQueue* waits_;

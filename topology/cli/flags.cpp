@@ -209,7 +209,6 @@ DEFINE_string(
 );
 DEFINE_string(command_config, "", "FILE: connect as this Java or librdkafka properties file says");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
-DEFINE_string(batch_size, "64KiB", "SIZE: the limit on an uncompressed batch");
 DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
 DEFINE_string(
     wait_until, "", "now|TIME: wait until every site has delivered its records up to then"
@@ -385,7 +384,6 @@ constexpr std::array kNames = {
     "command_config",
     "compression",
     "acks",
-    "batch_size",
     "watch",
     "exit_code",
     "format",

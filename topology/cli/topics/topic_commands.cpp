@@ -514,7 +514,6 @@ std::vector<CommandSpec> topic_commands() {
               "partitioner",
               "compression",
               "acks",
-              "batch-size",
               "schema",
               "schema-id",
               "schema-key-id",

@@ -2,7 +2,6 @@
 
 #include "common/base/words.hpp"
 #include "common/client/producer.hpp"
-#include "common/config/scalar.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "topology/base/line_reader.hpp"
 #include "topology/base/progress_meter.hpp"
@@ -41,10 +40,6 @@ Result<client::ProducerOptions> producer_options(const Invocation& invocation) {
     if (!codec)
         return fail(ErrorCode::kBadConfig, "--compression is none, gzip, snappy, lz4 or zstd");
     options.codec = *codec;
-    const auto size = config::parse_bytes(invocation.text("batch-size"));
-    if (!size || *size < 0 || std::cmp_greater(*size, options.request_bytes))
-        return fail(ErrorCode::kBadConfig, "--batch-size is a number of bytes, up to 1MiB");
-    options.batch_bytes = static_cast<std::size_t>(*size);
     return options;
 }
 
@@ -139,10 +134,6 @@ class LineOutcomes {
     void skip_line() { ++lines_; }
     [[nodiscard]] std::int64_t lines() const { return lines_; }
     [[nodiscard]] std::int64_t queued() const { return counted_ + std::ssize(pending_); }
-
-    [[nodiscard]] bool has_adjacent_failures() const {
-        return std::ranges::any_of(failed_, [](const auto& one) { return one.first < one.second; });
-    }
 
     // Counts the oldest deliveries that have ended, or at the end all of them.
     Task<void> count(bool is_at_end) {
@@ -313,13 +304,6 @@ Task<Result<std::int64_t>> send_lines(
     const std::int64_t queued = outcomes.queued();
     if (!delivered) {
         co_await outcomes.count(true);
-        if (delivered.error().code() == ErrorCode::kMessageTooLarge &&
-            outcomes.has_adjacent_failures())
-            note(
-                "note: the topic's max.message.bytes limits whole batches. If each line is below "
-                "it, "
-                "produce the missing lines with a --batch-size that is below it too"
-            );
         std::string detail = delivered.error().detail() + "; " + outcomes.text();
         if (!read || !lines.has_ended())
             detail += "; nothing after line " + std::to_string(outcomes.lines()) + " was sent";

@@ -1,6 +1,7 @@
 #include "common/client/batch_accumulator.hpp"
 
 #include "common/base/rng.hpp"
+#include "common/kafka/records/record_reader.hpp"
 
 #include <gtest/gtest.h>
 
@@ -131,6 +132,39 @@ TEST(BatchAccumulator, UsedUpEpochsAskForANewProducerId) {
     EXPECT_EQ(batch->batch->base_sequence(), 0);
 }
 
+TEST(BatchAccumulator, HalvesKeepHeadersAndNulls) {
+    BatchAccumulator accumulator = with_producer(small());
+    kafka::Record tombstone = text_record(std::nullopt, std::nullopt);
+    tombstone.offset = Offset(0);  // as it is read from the second half
+    tombstone.headers = {{"with", BufferSlice::copy_of("value")}, {"without", std::nullopt}};
+    (void)add(accumulator, kA);
+    ASSERT_TRUE(accumulator.append(kA, tombstone, kStart));
+    ASSERT_TRUE(accumulator.split(*accumulator.take(kA)));
+    accumulator.delivered(*accumulator.take(kA), Offset(0), {});
+    EXPECT_EQ(kafka::read_records(accumulator.take(kA)->batch)->at(0), tombstone);
+}
+
+TEST(BatchAccumulator, BatchAsLargeAsARefusedOneIsSplitBeforeItIsSent) {
+    BatchAccumulator accumulator = with_producer(small());
+    for (const TopicPartition& partition : {kA, kA, kA, kA, kB, kB})
+        (void)add(accumulator, partition, 150);
+    ASSERT_TRUE(accumulator.split(*accumulator.take(kA)));
+    for (std::int32_t sequence = 0; sequence < 4; ++sequence) {
+        const auto batch = accumulator.take(kA);
+        EXPECT_EQ(batch->batch->record_count(), 1);
+        EXPECT_EQ(batch->batch->base_sequence(), sequence);
+        accumulator.delivered(*batch, Offset(sequence), {});
+    }
+    EXPECT_EQ(accumulator.take(kB)->batch->record_count(), 2);
+}
+
+TEST(BatchAccumulator, BatchThatMayBeStoredIsNotSplit) {
+    BatchAccumulator accumulator = with_producer(small());
+    for (int i = 0; i < 2; ++i) (void)add(accumulator, kA);
+    accumulator.retry(*accumulator.take(kA), kStart);
+    EXPECT_FALSE(accumulator.split(*accumulator.take(kA)));
+}
+
 TEST(BatchAccumulator, OutcomeTellsOffsetsOrErrors) {
     BatchAccumulator accumulator = with_producer(small());
     const auto first = add(accumulator, kA);
@@ -138,7 +172,7 @@ TEST(BatchAccumulator, OutcomeTellsOffsetsOrErrors) {
     EXPECT_EQ(first.outcome, second.outcome);
     EXPECT_EQ(second.index, 1);
     bool called = false;
-    first.outcome->when_done([&called] { called = true; });
+    first.outcome->when_decided([&called] { called = true; });
     accumulator.flush();
     accumulator.delivered(*accumulator.take(kA), Offset(40), WallTime{9});
     EXPECT_TRUE(called);
@@ -227,7 +261,8 @@ TEST(BatchAccumulator, RandomFatesNeverBreakTheSequence) {
                         accumulator.retry(*batch, now + 1ms);  // lost on the way
                         break;
                     case 1:
-                        accumulator.failed(*batch, Error(ErrorCode::kMessageTooLarge));
+                        if (rng.below(2) == 0 || !accumulator.split(*batch))
+                            accumulator.failed(*batch, Error(ErrorCode::kMessageTooLarge));
                         break;
                     default:
                         EXPECT_TRUE(broker[ready].accepts(batch->batch.view())) << seed;

@@ -25,6 +25,7 @@ struct FakeLog {
     std::vector<kafka::RecordBatch> appended;
     std::int64_t next_offset = 0;
     int requests = 0;
+    std::size_t largest_batch = 1U << 20U;
 
     std::int64_t append(const kafka::RecordBatch& batch) {
         for (const kafka::RecordBatch& before : appended) {
@@ -44,11 +45,15 @@ FakeBroker::Reaction react(FakeLog& log, const FakeBroker::Request& request) {
     const auto produce = kafka::decode<ProduceRequest>(request.body, version);
     SEALANE_ASSERT(produce.has_value());
     ++log.requests;
-    const auto [fate, code] =
+    auto [fate, code] =
         log.fates.empty() ? std::pair(FakeLog::Fate::kAppend, ErrorCode::kNone) : log.fates.front();
     if (!log.fates.empty()) log.fates.pop_front();
     if (fate == FakeLog::Fate::kHangUp) return {Conduct::kHangUp, {}};
     const auto& asked = produce->topic_data.at(0).partition_data.at(0);
+    if (asked.records->size() > log.largest_batch) {
+        fate = FakeLog::Fate::kRefuse;
+        code = ErrorCode::kMessageTooLarge;
+    }
     ProduceResponse response;
     auto& topic = response.responses.emplace_back();
     topic.topic_id = produce->topic_data[0].topic_id;
@@ -136,6 +141,71 @@ TEST(Producer, RefusedBatchFailsAndTheNextOnesPassUnderANewEpoch) {
         EXPECT_TRUE(co_await producer.flush(cluster.soon()));
         co_await producer.stop();
     });
+}
+
+// Produces the values together, and returns each one's offset, or kNoOffset if it was too large.
+Task<std::vector<Offset>> produce_together(
+    SimulatedCluster& cluster, ProducerOptions options, std::vector<std::string> values
+) {
+    Producer producer(cluster.client, options);
+    std::vector<PendingDelivery> pending;
+    for (const std::string& value : values) {
+        auto queued =
+            co_await producer.enqueue("t", PartitionId(0), text_record("k", value), cluster.soon());
+        if (queued) pending.push_back(*std::move(queued));
+    }
+    std::vector<Offset> offsets;
+    for (PendingDelivery& one : pending) {
+        const auto sent = co_await one.wait(cluster.soon());
+        EXPECT_TRUE(sent || sent.error().code() == ErrorCode::kMessageTooLarge);
+        offsets.push_back(sent ? sent->offset : kNoOffset);
+    }
+    EXPECT_EQ(producer.buffered_bytes(), 0U);
+    co_await producer.stop();
+    co_return offsets;
+}
+
+TEST(Producer, SplitsABatchThatIsTooLargeAndKeepsItsOrderAndSequences) {
+    for (const kafka::Codec codec : {kafka::Codec::kNone, kafka::Codec::kLz4}) {
+        simulate(1, [codec](SimulatedCluster& cluster) -> Task<void> {
+            FakeLog log;
+            log.largest_batch = 200;
+            serve(cluster, log);
+            std::vector<std::string> values;
+            std::vector<Offset> expected;
+            for (int i = 0; i < 101; ++i) {
+                values.push_back(std::to_string(i));
+                expected.emplace_back(i);
+            }
+            const ProducerOptions options{.codec = codec, .batch_bytes = 700};
+            EXPECT_EQ(co_await produce_together(cluster, options, values), expected);
+            std::vector<std::string> written;
+            for (const kafka::RecordBatch& batch : log.appended) {
+                EXPECT_EQ(batch->producer_epoch(), ProducerEpoch(0));
+                EXPECT_EQ(batch->base_sequence(), std::ssize(written));
+                const auto records = kafka::read_records(batch);
+                for (const kafka::Record& record : *records)
+                    written.emplace_back(record.value.value_or(BufferSlice{}).text());
+            }
+            EXPECT_EQ(written, values);
+        });
+    }
+}
+
+TEST(Producer, FailsOnlyTheRecordThatIsTooLargeByItself) {
+    for (const bool idempotent : {true, false}) {
+        simulate(1, [idempotent](SimulatedCluster& cluster) -> Task<void> {
+            FakeLog log;
+            log.largest_batch = 200;
+            serve(cluster, log);
+            const std::vector<std::string> values{"a", "b", std::string(300, 'c'), "d", "e"};
+            const auto offsets =
+                co_await produce_together(cluster, {.idempotent = idempotent}, values);
+            EXPECT_EQ(
+                offsets, (std::vector{Offset(0), Offset(1), kNoOffset, Offset(2), Offset(3)})
+            );
+        });
+    }
 }
 
 TEST(Producer, GivesUpWhenTheDeliveryTimeIsOver) {
