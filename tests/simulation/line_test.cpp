@@ -130,12 +130,12 @@ TEST(Line, ALinkWhoseAppendsHangIsStalled) {
 TEST(Line, AnIdleIntermittentSiteSendsLittleAndStillReportsAtOnce) {
     ScalePlan plan{ScalePlan::link("kind: aggregate, dial: source")};
     plan.edits = {{"    datacenter: alpha\n", "    datacenter: alpha\n    intermittent: true\n"}};
+    std::size_t bytes = 0;  // outlives the sites, whose connections send as they close
     ScaleSites s(plan);
     const auto all = s.stock("shop.sales", 1, 3);
     s.wait(20s);
     // Each write takes a TLS record, a packet and an acknowledgement.
     constexpr std::size_t kPacketOverhead = 22 + 2 * 52;
-    std::size_t bytes = 0;
     s.sites.network().extra_delay = [&bytes](const Pipe& pipe, std::size_t size) {
         if (pipe.from_host.starts_with("m-") && pipe.to_host.starts_with("m-"))
             bytes += size + kPacketOverhead;
