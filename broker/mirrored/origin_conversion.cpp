@@ -6,6 +6,7 @@
 #include "broker/mirrored/origin_conversion.hpp"
 
 #include "common/base/crc32c.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -113,7 +114,7 @@ void WholeMapConversion::survey_origin(OriginMapReader& in) {
     const kafka::MirrorOrigin origin = in.origin();
     const OriginPosition position = in.position();
     kafka::MirrorOrigin forked = origin;
-    forked.cluster_id = origin.cluster_id.substr(0, origin.cluster_id.rfind(OriginFork::kInfix));
+    forked.cluster_id = origin.cluster_id.substr(0, origin.cluster_id.rfind(kafka::kRetiredOrigin));
     const bool is_lost = forked != origin && map_.find(forked) != nullptr;
     const std::size_t index = map_.index_of(is_lost ? forked : origin);
     if (!is_lost) map_.origins_[index].position = position;

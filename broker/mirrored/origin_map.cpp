@@ -2,6 +2,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/endian.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/kafka/records/batch_digest.hpp"
 
 #include <algorithm>
@@ -65,7 +66,7 @@ OriginRun OriginRun::of(const HistoryEntry& entry) {
 }
 
 kafka::MirrorOrigin OriginFork::lost_origin(kafka::MirrorOrigin origin) const {
-    origin.cluster_id.append(kInfix).append(std::to_string(target_end.value));
+    origin.cluster_id.append(kafka::kRetiredOrigin).append(std::to_string(target_end.value));
     return origin;
 }
 

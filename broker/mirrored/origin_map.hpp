@@ -70,7 +70,6 @@ struct OriginPosition {
 // The source lost the offsets from `source_from` on, and wrote other records there. The copies of
 // the lost ones, which are below `target_end`, count as an origin of their own.
 struct OriginFork {
-    static constexpr std::string_view kInfix = "/until-";  // in that origin's cluster ID
     Offset target_end;
     Offset source_from;
     Offset source_end;

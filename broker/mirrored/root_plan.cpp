@@ -1,6 +1,7 @@
 #include "broker/mirrored/root_plan.hpp"
 
 #include "broker/mirrored/append_bytes.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/kafka/records/record_reader.hpp"
@@ -58,7 +59,7 @@ const kafka::RootEpoch* superseding_epoch(const RootState& root, const RootBatch
 
 // Lost records that arrive after their replacements count as a root of their own.
 kafka::MirrorOrigin lost_branch_of(kafka::MirrorOrigin root, LeaderEpoch superseding) {
-    root.cluster_id.append(OriginFork::kInfix)
+    root.cluster_id.append(kafka::kRetiredOrigin)
         .append("e")
         .append(std::to_string(superseding.value));
     return root;

@@ -23,9 +23,9 @@ namespace sealane::client {
 );
 
 // Returns the `earlier` origins that have not relayed records. A rebuilt region interleaves its
-// sites anew, so one equal record says nothing about those before it. It is read from its start,
-// and the target drops what it has by the records' roots. Nor is a region an earlier origin of a
-// site.
+// sites in another order, so one equal record says nothing about those before it. It is read from
+// its start, and the target drops what it has by the records' roots. Nor is a region an earlier
+// origin of a site.
 [[nodiscard]] runtime::Task<Result<std::vector<CopiedLog>>> without_former_regions(
     ClusterClient& target, std::vector<CopiedLog> earlier, Duration timeout
 );

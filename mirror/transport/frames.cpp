@@ -3,6 +3,7 @@
 #include "common/base/endian.hpp"
 #include "common/kafka/codec/decoder.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "mirror/transport/peer_memory.hpp"
 
 #include <array>
@@ -71,11 +72,11 @@ std::string_view name_of(Cause cause) {
         case Cause::kNone:
             return "NONE";
         case Cause::kTopicDeleted:
-            return "TOPIC_DELETED";
+            return kafka::report_code::kTopicDeleted;
         case Cause::kTopicRecreated:
-            return "TOPIC_RECREATED";
+            return kafka::report_code::kTopicRecreated;
         case Cause::kTruncated:
-            return "SOURCE_TRUNCATED";
+            return kafka::report_code::kSourceTruncated;
         case Cause::kExpired:
             return "EXPIRED_AHEAD";
         case Cause::kCorrupt:

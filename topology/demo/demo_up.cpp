@@ -348,19 +348,18 @@ Task<Result<std::vector<std::string>>> create_demo_contents(DemoRun& run, Instan
         run.context, run.topology, run.context.world.now() + kContentsTimeout
     );
     std::vector<std::string> refusals;
+    // A plan that is made again repeats its refusals, and the changes that are impossible.
+    std::set<std::string> reported;
     const auto note_refusal = [&](const Error& error) {
         if (error.is_stopped() || is_retriable(error.code()) || run.context.world.now() >= deadline)
             return false;
-        // A plan that is made again repeats its refusals, and the changes that are impossible.
-        const auto is_same = [&error](const std::string& one) {
-            return one == error.to_string() || one == error.detail();
-        };
-        if (std::ranges::none_of(refusals, is_same)) refusals.push_back(error.to_string());
+        if (reported.insert(error.detail()).second) refusals.push_back(error.to_string());
         return true;
     };
     for (PlannedContents& planned : all) {
         if (run.topology.find_cluster(planned.cluster)->kind != ClusterKind::kSealane) continue;
         if (planned.trouble) co_return fail(planned.trouble->in(planned.cluster));
+        reported.insert(planned.plan.impossible.begin(), planned.plan.impossible.end());
         std::ranges::move(planned.plan.impossible, std::back_inserter(refusals));
         SEALANE_CO_CHECK(co_await change_contents(
             run.context, run.topology, std::move(planned), run.progress, deadline, note_refusal

@@ -60,9 +60,9 @@ void judge_hidden_topics(const SideReport& report, LinkStatus& status) {
 // The stops that an aggregate link accepts with `link renew`.
 bool is_replaced_log_code(std::string_view code) {
     return code == kafka::report_code::kTopicDeleted ||
-           code == kafka::report_code::kSourceTruncated || code == "TOPIC_RECREATED" ||
-           code == "DIVERGED" || code == "PARTITION_GONE" ||
-           code == name_of(ErrorCode::kInconsistentClusterId);
+           code == kafka::report_code::kSourceTruncated ||
+           code == kafka::report_code::kTopicRecreated || code == "DIVERGED" ||
+           code == "PARTITION_GONE" || code == name_of(ErrorCode::kInconsistentClusterId);
 }
 
 // Whether a finding of the clusters can stand for a mirror's finding with this code.

@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "topology/base/response_timeout.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -61,7 +62,8 @@ LastWord last_word_in(const json::object& entry) {
     for (const json::object* topic : objects_of(entry, "topics")) {
         const std::string name = text_of(*topic, "topic");
         if (std::ranges::find(carried, name) == carried.end()) word.not_carried.push_back(name);
-        if (text_of(*topic, "cause") == "TOPIC_RECREATED") word.recreated.insert(name);
+        if (text_of(*topic, "cause") == kafka::report_code::kTopicRecreated)
+            word.recreated.insert(name);
     }
     return word;
 }

@@ -4,6 +4,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/records/link_report_codes.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "common/link/root_queries.hpp"
@@ -286,7 +287,8 @@ class RenewalPlanner {
         if (list == nullptr || !list->is_array()) co_return;
         for (const boost::json::value& value : list->get_array()) {
             const boost::json::object* const one = value.if_object();
-            if (one == nullptr || text_of(*one, "cause") != "SOURCE_TRUNCATED") continue;
+            if (one == nullptr || text_of(*one, "cause") != kafka::report_code::kSourceTruncated)
+                continue;
             const PartitionId index(
                 static_cast<std::int32_t>(number_of(*one, "partition").value_or(-1))
             );

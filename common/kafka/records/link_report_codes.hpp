@@ -13,6 +13,7 @@ namespace report_code {
 inline constexpr std::string_view kOther = "OTHER";
 inline constexpr std::string_view kSourceTruncated = "SOURCE_TRUNCATED";
 inline constexpr std::string_view kTopicDeleted = "TOPIC_DELETED";
+inline constexpr std::string_view kTopicRecreated = "TOPIC_RECREATED";
 inline constexpr std::string_view kTlsFiles = "TLS_FILES";
 inline constexpr std::string_view kSourceCertificate = "SOURCE_CERTIFICATE";
 // Copies have another replication factor than the primary's topics. With the first code they have

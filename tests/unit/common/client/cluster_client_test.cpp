@@ -70,16 +70,23 @@ TEST(ClusterClient, ASilentAddressDoesNotHoldUpTheNextOne) {
     });
 }
 
+constexpr BrokerId kDead{6};
+
+// The metadata names a broker that never answers, for as long as `is_listed` is true.
+void list_dead_broker(SimulatedCluster& cluster, const bool& is_listed) {
+    cluster.network.isolate("dead", simulation::SimNetwork::Way::kIn);
+    cluster.broker.on<kafka::MetadataRequest>([&is_listed](const kafka::MetadataRequest&) {
+        kafka::MetadataResponse response;
+        response.brokers.push_back({kFakeId, "broker", kFakePort, {}});
+        if (is_listed) response.brokers.push_back({kDead, "dead", kFakePort, {}});
+        return std::optional(response);
+    });
+}
+
 TEST(ClusterClient, ARequestAfterItsDeadlineDoesNotHideAFailingAddress) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
-        static constexpr BrokerId kDead{6};
-        cluster.network.isolate("dead", simulation::SimNetwork::Way::kIn);
-        cluster.broker.on<kafka::MetadataRequest>([](const kafka::MetadataRequest&) {
-            kafka::MetadataResponse response;
-            response.brokers.push_back({kFakeId, "broker", kFakePort, {}});
-            response.brokers.push_back({kDead, "dead", kFakePort, {}});
-            return std::optional(response);
-        });
+        static constexpr bool kIsListed = true;
+        list_dead_broker(cluster, kIsListed);
         EXPECT_FALSE(co_await cluster.client.connection(kDead, Lane::kProduce, cluster.soon()));
         EXPECT_TRUE(cluster.client.failing_address());
         EXPECT_FALSE(co_await cluster.client.refresh({}, cluster.world.now()));
@@ -89,15 +96,8 @@ TEST(ClusterClient, ARequestAfterItsDeadlineDoesNotHideAFailingAddress) {
 
 TEST(ClusterClient, WhoWaitsForADeadBrokerHearsThatItIsGone) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
-        static constexpr BrokerId kDead{6};
-        cluster.network.isolate("dead", simulation::SimNetwork::Way::kIn);
         bool counted = true;
-        cluster.broker.on<kafka::MetadataRequest>([&counted](const kafka::MetadataRequest&) {
-            kafka::MetadataResponse answer;
-            answer.brokers.push_back({kFakeId, "broker", kFakePort, {}});
-            if (counted) answer.brokers.push_back({kDead, "dead", kFakePort, {}});
-            return std::optional(answer);
-        });
+        list_dead_broker(cluster, counted);
         const Instant began = cluster.world.now();
         runtime::TaskGroup waiting(cluster.world);
         waiting.spawn([&cluster]() -> Task<void> {
