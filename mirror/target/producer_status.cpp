@@ -274,6 +274,18 @@ void warn_of_replicas(const LinkBoard& board, LinkStatus& status) {
     }
 }
 
+void add_unapplied_changes(const TopicKeeper& keeper, Instant now, LinkStatus& status) {
+    const auto changes = keeper.unapplied_changes();
+    std::erase_if(status.topics, [&](const auto& one) {
+        return changes.contains(one.source_topic);
+    });
+    for (const auto& [name, change] : changes) status.topics.push_back(change);
+    // The source's ends are those of another topic, or of only some of its partitions.
+    for (PartitionStatus& one : status.partitions)
+        if (changes.contains(one.source_topic))
+            one.lag = {{}, {}, to_ms(now - keeper.followed_at())};
+}
+
 }  // namespace
 
 LinkFacts ProducerHalf::facts(Instant now) const {
@@ -419,6 +431,7 @@ LinkStatus ProducerHalf::status() const {
     }
     add_notices(status, now);
     add_slowness(status);
+    add_unapplied_changes(topics_, now, status);
     status.lag = lag_of(status, known, now);
     add_trend(status);
     return status;
@@ -624,13 +637,14 @@ LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts,
         return !topic.blocker.empty() || (!topic.ready && !topic.cause && topic.may_lose_records) ||
                (topic.cause && !topic.ready && topic.partition_count == 0);
     });
-    const bool is_current =
-        topics_.are_told() && !topics_.has_unstarted_topics() && !apart && !silent;
+    const bool has_unstarted = topics_.has_unstarted_topics();
+    const bool is_current = topics_.are_told() && !has_unstarted && !apart && !silent;
     bool known = is_current && topics_.nothing_fits().empty() && !uncarried;
     LagStatus sum;
     if (!topics_.are_told()) sum.age_ms = to_ms(now - began_);
     if (apart) sum.age_ms = to_ms(now - *facts.apart_since);
     if (apart || silent) sum.age_ms = std::max(sum.age_ms, unheard_ms);
+    if (has_unstarted) sum.age_ms = std::max(sum.age_ms, to_ms(now - topics_.followed_at()));
     if (is_current) sum.last.emplace();
     for (const PartitionStatus& one : status.partitions) {
         if (one.lag.last) add(sum.last, *one.lag.last);

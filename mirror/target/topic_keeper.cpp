@@ -22,6 +22,16 @@ constexpr int kCompareEvery = 3;  // looks: settings are the larger part of it
 constexpr Duration kReportStaysCurrent = 250ms;
 constexpr Duration kJoinRetriesWithin = 3s;
 
+std::string other_id_text(Uuid at_source, Uuid replicated) {
+    return "the source's topic id is " + at_source.to_string() + ", this link replicates " +
+           replicated.to_string();
+}
+
+// Whether the target is the topic's primary, so that the link does not replicate it.
+bool is_left_out(const LinkBoard& board, const Topics::Topic& topic) {
+    return board.direction.held_back.contains(topic.name) || board.moved.contains(topic.name);
+}
+
 }  // namespace
 
 TopicKeeper::TopicKeeper(LinkBoard& board)
@@ -66,10 +76,11 @@ bool TopicKeeper::has_work() const {
 }
 
 bool TopicKeeper::has_unstarted_topics() const {
-    if (!told_ || is_settled() || !board_.running()) return false;
-    return std::ranges::any_of(told_->topics, [this](const Topics::Topic& topic) {
-        if (board_.direction.held_back.contains(topic.name) || board_.moved.contains(topic.name))
-            return false;
+    const bool is_paused = board_.link_state == kafka::kLinkPaused;
+    if (!told_ || (!is_paused && (is_settled() || !board_.running()))) return false;
+    return std::ranges::any_of(told_->topics, [this, is_paused](const Topics::Topic& topic) {
+        if (is_left_out(board_, topic)) return false;
+        if (is_paused) return board_.copies_of(topic.name).empty();  // no topic is `ready` then
         const auto known = board_.topics.find(topic.name);
         return known == board_.topics.end() || (!known->second.ready && !known->second.cause);
     });
@@ -80,6 +91,40 @@ bool TopicKeeper::has_recreated() const {
         const auto& cause = entry.second.cause;
         return cause && cause->cause == Cause::kTopicRecreated;
     });
+}
+
+std::map<std::string, TopicStatus> TopicKeeper::unapplied_changes() const {
+    const bool waits =
+        board_.link_state == kafka::kLinkPaused ||
+        (board_.link_state == kafka::kLinkRunning && (board_.stream == nullptr || awaits_report_));
+    if (!told_ || !waits || board_.context.half.kind != LinkKind::kReplica) return {};
+    // The pins may be outdated, but a mirror that has restarted has no copies.
+    std::map<std::string_view, Uuid> replicated;
+    for (const auto& [key, copy] : board_.copies)
+        replicated.emplace(key.first, copy.origin.topic_id);
+    for (const kafka::MirrorLinkTopic& pin : board_.registered.topics)
+        replicated.emplace(pin.source_topic, pin.source_topic_id);
+    std::map<std::string, TopicStatus> changes;
+    for (const Topics::Topic& topic : told_->topics) {
+        const auto known = board_.topics.find(topic.name);
+        const bool is_stopped = known != board_.topics.end() && known->second.cause &&
+                                known->second.cause->cause != Cause::kTopicDeleted;
+        if (is_stopped || topic.is_copy || is_left_out(board_, topic)) continue;
+        TopicStatus change{topic.name, target_of(topic.name), {}, {}};
+        const auto id = replicated.find(topic.name);
+        const auto copies = std::ranges::distance(board_.copies_of(topic.name));
+        if (id == replicated.end()) {
+            change.trouble = "not replicated yet";
+        } else if (id->second != topic.id && !id->second.is_zero() && !topic.id.is_zero()) {
+            change.cause = {Cause::kTopicRecreated, other_id_text(topic.id, id->second)};
+        } else if (copies > 0 && copies < topic.partition_count) {
+            change.trouble = "its new partitions are not replicated yet";
+        } else {
+            continue;
+        }
+        changes.emplace(topic.name, std::move(change));
+    }
+    return changes;
 }
 
 std::string TopicKeeper::nothing_fits() const {
@@ -129,6 +174,7 @@ Task<void> TopicKeeper::follow_once(bool report_is_new) {
     const bool compare = fresh_ || unfinished_ || awaits_fix || looks_++ % kCompareEvery == 0;
     const bool is_routine = !fresh_ && !unfinished_ && !board_.target_changed;
     if (!is_routine) shared_until_ = {};
+    followed_at_ = board_.world().now();
     fresh_ = false;
     unfinished_ = false;
     board_.target_changed = false;
@@ -194,12 +240,7 @@ void TopicKeeper::note_gone(const Topics& told) {
                                carried.target + " --cluster=" + board_.context.half.cluster)
             );
         } else if (now->second != carried.id) {
-            stop_topic(
-                carried,
-                Cause::kTopicRecreated,
-                "the source's topic id is " + now->second.to_string() + ", this link replicates " +
-                    carried.id.to_string()
-            );
+            stop_topic(carried, Cause::kTopicRecreated, other_id_text(now->second, carried.id));
         } else if (carried.cause && carried.cause->cause == Cause::kTopicDeleted) {
             carried.cause.reset();  // a listing without it was a passing one
             for (auto& [key, copy] : board_.copies_of(name)) copy.copy.forgive();

@@ -7,6 +7,7 @@
 #include "common/client/admin.hpp"
 #include "common/link/former_links.hpp"
 #include "mirror/link/link_graph.hpp"
+#include "mirror/link/link_status.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/target/link_board.hpp"
@@ -42,10 +43,15 @@ class TopicKeeper {
     // Whether the last report of the consumer half has been applied, as far as it can be.
     [[nodiscard]] bool is_settled() const { return !fresh_ && !following_; }
     [[nodiscard]] bool are_told() const { return told_.has_value(); }
-    // Whether the round in progress has yet to reach a topic of that report.
+    // Whether the round in progress, or a paused link, has yet to reach a topic of that report.
     [[nodiscard]] bool has_unstarted_topics() const;
     // Whether a topic was stopped because its id is not the one that the target knows.
     [[nodiscard]] bool has_recreated() const;
+    // The topics that the source has created, recreated or grown, and that a replica link cannot
+    // follow now, as while it is paused. A failover has to know that the target lacks them.
+    [[nodiscard]] std::map<std::string, TopicStatus> unapplied_changes() const;
+    // When the last round began, or else when this keeper was made.
+    [[nodiscard]] Instant followed_at() const { return followed_at_; }
     // Why there is nothing to carry although the source has topics; empty: there is.
     [[nodiscard]] std::string nothing_fits() const;
     // Why topics cannot be bound to the link; empty: they can.
@@ -249,6 +255,7 @@ class TopicKeeper {
     std::optional<std::vector<client::FormerPosition>> former_;  // empty until they are needed
     std::optional<Topics> told_;
     Instant told_at_;
+    Instant followed_at_ = board_.world().now();
     std::map<Uuid, Instant> unlisted_since_;        // bound topics that the source no longer lists
     std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
     std::set<std::string> misnamed_;                // stopped by refuse_names()

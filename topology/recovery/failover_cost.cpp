@@ -32,7 +32,8 @@ bool LastWord::may_be_older() const {
 }
 
 std::optional<Duration> LastWord::blind_for() const {
-    if (!heard_ago || partitions.empty()) return std::nullopt;
+    if (!heard_ago || partitions.empty() || !not_carried.empty() || !recreated.empty())
+        return std::nullopt;
     Duration longest = *heard_ago;
     for (const PartitionLoss& one : partitions) {
         if (!one.records) return std::nullopt;

@@ -91,6 +91,7 @@ std::string in_sync_text(const FailoverPlan& plan) {
     };
     std::erase_if(rest.partitions, [&](const auto& one) { return is_kept(one.partition.topic); });
     std::erase_if(rest.not_carried, is_kept);
+    std::erase_if(rest.recreated, is_kept);
     for (PartitionLoss& one : rest.partitions) one.unended = false;
     return text + "In the pair's asynchronous topics:\n" +
            loss_sentence(link, {rest, plan.loss->counted}) + loss_details(link, rest);
@@ -147,7 +148,9 @@ std::string failover_plan_text(const FailoverPlan& plan) {
     for (const std::string& topic : plan.loss->known.recreated)
         text += "Warning: the topic " + topic + " was recreated at " + lost_source_name(link) +
                 ", and " + link.to.value +
-                " did not replicate the new one.\nIts salvage will have all its records, even "
+                " did not replicate the new one.\nApplications will find any records that " +
+                link.to.value +
+                " has of the deleted one.\nThe salvage will have all records of the new one, even "
                 "those that were restored from a backup.\n";
     if (!plan.dropped_copy.empty()) text += "Warning: " + plan.dropped_copy + "\n";
     if (!plan.obstacle.empty()) text += plan.obstacle + "\n";
@@ -201,6 +204,7 @@ boost::json::object failover_loss_json(const FailoverLoss& loss) {
     if (const auto unseen = loss.unseen_estimate())
         out["estimated_records"] = known.records() + *unseen;
     out["partitions"] = std::move(partitions);
+    out["missing_topics"] = boost::json::array(known.not_carried.begin(), known.not_carried.end());
     out["recreated_topics"] = boost::json::array(known.recreated.begin(), known.recreated.end());
     return out;
 }

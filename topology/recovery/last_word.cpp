@@ -61,9 +61,10 @@ LastWord last_word_in(const json::object& entry) {
     }
     for (const json::object* topic : objects_of(entry, "topics")) {
         const std::string name = text_of(*topic, "topic");
-        if (std::ranges::find(carried, name) == carried.end()) word.not_carried.push_back(name);
         if (text_of(*topic, "cause") == kafka::report_code::kTopicRecreated)
             word.recreated.insert(name);
+        else if (std::ranges::find(carried, name) == carried.end())
+            word.not_carried.push_back(name);
     }
     return word;
 }

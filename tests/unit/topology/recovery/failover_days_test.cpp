@@ -1,12 +1,16 @@
 // Status, failover and switchover on two simulated clusters, as the commands run them.
 #include "common/client/group_consumer.hpp"
 #include "common/link/rejoin_steps.hpp"
+#include "mirror/control/status_json.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 #include "tests/unit/topology/recovery/bench_topology.hpp"
+#include "topology/links/mirror_page.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/last_word.hpp"
 #include "topology/recovery/switchover.hpp"
 
+#include <boost/json/parse.hpp>
 #include <gmock/gmock.h>
 
 namespace sealane::topology {
@@ -76,6 +80,81 @@ TEST(Failover, CountsAllRecordsOfARecreatedTopicAndWarnsOfLostDisks) {
             plan ? failover_plan_text(*plan) : "",
             HasSubstr("the topic log was recreated at source")
         );
+    });
+}
+
+LastWord last_word_of_mirror(LinkBench& b) {
+    const auto page = boost::json::parse(mirror::links_json({b.status()}));
+    return last_word_in(*entry_of(page, "link", "producer"));
+}
+
+// Runs `script` when the link is paused, and the mirror knows that it is three records behind.
+void with_paused_replica(const std::function<Task<void>(LinkBench&, ClusterPool&)>& script) {
+    with_replica([&script](LinkBench& b, ClusterPool& pool) -> Task<void> {
+        EXPECT_TRUE(co_await order_link(pool, the_link(), kafka::kLinkPause, b.soon()));
+        co_await b.sleep(10s);
+        EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "paused", 3));
+        co_await b.sleep(10s);
+        const LastWord word = last_word_of_mirror(b);
+        EXPECT_TRUE(word.recreated.empty() && word.not_carried.empty() && word.blind_for());
+        EXPECT_EQ(word.records(), 3);
+        EXPECT_TRUE(b.status().lag.now);
+        co_await script(b, pool);
+    });
+}
+
+void expect_unknown_loss(LinkBench& b) {
+    EXPECT_FALSE(b.status().lag.now);
+    EXPECT_GE(b.status().lag.age_ms, 10'000);
+    EXPECT_EQ(last_word_of_mirror(b).blind_for(), std::nullopt);
+}
+
+TEST(Failover, KnowsATopicThatWasCreatedDuringAPause) {
+    with_paused_replica([](LinkBench& b, ClusterPool&) -> Task<void> {
+        co_await b.create("source", "new", 1);
+        co_await b.sleep(10s);
+        expect_unknown_loss(b);
+        const LastWord word = last_word_of_mirror(b);
+        EXPECT_THAT(word.not_carried, ElementsAre("new"));
+        EXPECT_EQ(failover_loss_json({word}).at("missing_topics"), boost::json::array{"new"});
+    });
+}
+
+TEST(Failover, KnowsNoLossOfATopicThatGrewDuringAPause) {
+    with_paused_replica([](LinkBench& b, ClusterPool&) -> Task<void> {
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.create_partitions("log", 2, b.soon()));
+        co_await b.sleep(10s);
+        expect_unknown_loss(b);
+    });
+}
+
+TEST(Failover, KnowsATopicThatWasRecreatedDuringAPauseAlsoAfterALateResumption) {
+    with_paused_replica([](LinkBench& b, ClusterPool& pool) -> Task<void> {
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_topic("log", b.soon()));
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "again", 14));
+        co_await b.sleep(10s);
+        expect_unknown_loss(b);
+        co_await take_down(b, b.broker("source"));
+        for (const bool resumes : {false, true}) {
+            if (resumes)
+                EXPECT_TRUE(co_await order_link(pool, the_link(), kafka::kLinkResume, b.soon()));
+            co_await b.sleep(10s);
+            const LastWord word = last_word_of_mirror(b);
+            EXPECT_THAT(word.recreated, ElementsAre("log")) << resumes;
+            EXPECT_EQ(word.records(), 0) << "14 less 10 would be wrong";
+        }
+    });
+}
+
+TEST(Failover, AMirrorThatRestartsDuringAPauseDoesNotCallItsLagZero) {
+    with_paused_replica([](LinkBench& b, ClusterPool&) -> Task<void> {
+        b.crash_soon(b.mirror(), 0s, 1s);
+        co_await b.sleep(20s);
+        expect_unknown_loss(b);
+        EXPECT_THAT(last_word_of_mirror(b).not_carried, ElementsAre());
     });
 }
 
