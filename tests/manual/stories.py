@@ -107,6 +107,8 @@ def readme(reader):
     reader.leave_out(README, "ops/")
     start_demo(reader, "--tour")
     reader.follow(README)
+    reader.do("echo first | sealane topic produce orders && sealane topic consume orders --group=billing --exit")
+    reader.until("sealane group describe biling", r"group biling: .*did you mean 'billing'\?")
 
 
 @story(TOUR)

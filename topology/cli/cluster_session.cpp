@@ -1,5 +1,6 @@
 #include "topology/cli/cluster_session.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "common/config/problems.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/base/response_timeout.hpp"
@@ -9,6 +10,8 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/model/quorum.hpp"
+
+#include <boost/algorithm/string/erase.hpp>
 
 #include <algorithm>
 #include <cstdlib>
@@ -167,9 +170,16 @@ Task<Error> with_nearest_name(ClusterSession& session, Error error) {
     std::vector<std::string> typed = invocation.list(is_group ? "group" : "topic");
     if (invocation.words.starts_with(is_group ? "group " : "topic "))
         typed.insert(typed.end(), invocation.arguments.begin(), invocation.arguments.end());
-    const auto names = co_await names_in_cluster(
+    auto names = co_await names_in_cluster(
         session.cluster, is_group ? "GROUP" : "TOPIC", session.context.world.now() + kLookForNames
     );
+    // The user of a pair knows its groups without their prefix.
+    if (const std::string prefix = pair_prefix(invocation); is_group && !prefix.empty()) {
+        std::erase_if(names, [&](const std::string& name) { return !name.starts_with(prefix); });
+        for (auto* const list : {&names, &typed})
+            for (std::string& name : *list) boost::algorithm::erase_first(name, prefix);
+        error = Error(error.code(), boost::algorithm::erase_all_copy(error.detail(), prefix));
+    }
     for (const std::string& name : typed) {
         const std::string near = config::nearest(name, {names.begin(), names.end()});
         if (!near.empty() && near != name && error.detail().contains(name))
@@ -186,6 +196,10 @@ Task<Error> with_nearest_name(ClusterSession& session, Error error) {
 }
 
 }  // namespace
+
+std::string pair_prefix(const Invocation& invocation) {
+    return invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
+}
 
 Result<std::optional<client::SaslOptions>> sasl_options(const Invocation& invocation) {
     const bool any = invocation.has("sasl-mechanism") || invocation.has("sasl-user") ||

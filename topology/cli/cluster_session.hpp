@@ -56,6 +56,8 @@ struct ChosenCluster {
 [[nodiscard]] bool has_topology(const Invocation& invocation);
 // From the --sasl flags; nothing if none is given.
 [[nodiscard]] Result<std::optional<client::SaslOptions>> sasl_options(const Invocation& invocation);
+// What an ordinary listener puts before the groups and transactional IDs of --pair; else empty.
+[[nodiscard]] std::string pair_prefix(const Invocation& invocation);
 // now + --timeout.
 [[nodiscard]] Result<Instant> command_deadline(const CommandContext& context);
 

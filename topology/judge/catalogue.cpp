@@ -179,7 +179,7 @@ const std::vector<CatalogueRow> kRows{
      "Check the mirror of {}, and the route to it from the mirror of the link's target"},
     {kTopicNotSeen, "topic-not-seen", {}, kRisk, Writes::kYes, 4,
      "The mirror has not begun to replicate a topic.",
-     "Check the mirror's ACLs at the source",
+     "If this lasts, check the mirror's ACLs at the source",
      {kMirrorDown}},
     {kRecordsSkipped, "records-skipped", {}, kRisk, Writes::kYes, 6,
      "The link will continue after records that have expired.",

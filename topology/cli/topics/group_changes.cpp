@@ -3,7 +3,6 @@
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/group_kinds.hpp"
-#include "common/config/pair_logs.hpp"
 #include "common/config/text_file.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -173,8 +172,7 @@ Result<ResetTarget> reset_target(const CommandContext& context) {
     }
     if (constexpr std::string_view kGroupTag = "group:"; offset.starts_with(kGroupTag)) {
         const std::string name = offset.substr(kGroupTag.size());
-        const std::string prefix =
-            invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
+        const std::string prefix = pair_prefix(invocation);
         return ResetTarget(OffsetsOfGroup{name.starts_with(prefix) ? name : prefix + name});
     }
     SEALANE_TRY(const OffsetChoice choice, parse_offset_choice(offset, context.world.wall()));

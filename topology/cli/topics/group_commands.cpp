@@ -5,7 +5,6 @@
 #include "common/client/consumer_lag.hpp"
 #include "common/client/group_kinds.hpp"
 #include "common/client/group_membership.hpp"
-#include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
@@ -30,8 +29,7 @@ Task<Result<ExitCode>> show_groups(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(auto groups, co_await admin.list_groups(session.deadline));
-    const std::string prefix =
-        invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
+    const std::string prefix = pair_prefix(invocation);
     std::erase_if(groups, [&](const auto& group) {
         return !group.group_id.starts_with(prefix) ||
                !passes_globs(invocation.arguments, group.group_id.substr(prefix.size()));

@@ -331,9 +331,12 @@ Task<Result<ExitCode>> produce_records(ClusterSession& session) {
     const auto sent = co_await send_lines(session, producer, lines);
     co_await producer.stop();
     if (!sent) co_return fail(sent.error());
+    const std::string place = invocation.arguments.front() + " in " + session.name;
     note(
-        count_text(*sent) + " records written to " + invocation.arguments.front() + " in " +
-        session.name
+        count_text(*sent) + (options.acks == 0
+                                 ? " records sent to " + place +
+                                       "; with --acks=0, it is unknown whether they were written"
+                                 : " records written to " + place)
     );
     if (invocation.json())
         print_json(boost::json::object{

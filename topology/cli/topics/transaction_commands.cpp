@@ -3,7 +3,6 @@
 #include "common/base/text.hpp"
 #include "common/client/transaction_list.hpp"
 #include "common/client/transactional_producer.hpp"
-#include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
@@ -38,8 +37,7 @@ Task<Result<ExitCode>> show_transactions(ClusterSession& session) {
     Table table({"TRANSACTIONAL ID", "STATE", "OPEN FOR", "TIMEOUT", "PARTITIONS"});
     boost::json::array rows;
     const Invocation& invocation = session.context.invocation;
-    const std::string prefix =
-        invocation.has("pair") ? config::PairKey{invocation.text("pair"), ""}.qualified() : "";
+    const std::string prefix = pair_prefix(invocation);
     for (TransactionDescription one : all) {
         if (!one.transactional_id.starts_with(prefix)) continue;
         one.transactional_id.erase(0, prefix.size());
