@@ -16,7 +16,7 @@ add_custom_target(sealane_quick_tests)
 # A limit ends a test that hangs, and says nothing of speed: sanitizers and a busy host together slow one down fiftyfold.
 set(SEALANE_TIME_FACTOR 1)
 if(SEALANE_SANITIZE)
-    set(SEALANE_TIME_FACTOR 3)
+    set(SEALANE_TIME_FACTOR 6)
 endif()
 
 function(sealane_time_limit name seconds)
