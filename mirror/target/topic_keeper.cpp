@@ -80,7 +80,8 @@ bool TopicKeeper::has_unstarted_topics() const {
     if (!told_ || (!is_paused && (is_settled() || !board_.running()))) return false;
     return std::ranges::any_of(told_->topics, [this, is_paused](const Topics::Topic& topic) {
         if (is_left_out(board_, topic)) return false;
-        if (is_paused) return board_.copies_of(topic.name).empty();  // no topic is `ready` then
+        // A pause leaves no topic `ready`, and the direction of a new one undecided.
+        if (is_paused) return !topic.is_copy && board_.copies_of(topic.name).empty();
         const auto known = board_.topics.find(topic.name);
         return known == board_.topics.end() || (!known->second.ready && !known->second.cause);
     });
