@@ -93,7 +93,10 @@ struct RootTotals {
     std::int64_t lost = 0;
     std::int64_t forked = 0;  // offsets that the site has lost and written again
     std::int64_t before_first = 0;
+    std::int64_t unknown = 0;
+    Offset next{0};
     std::int64_t max_timestamp_ms = -1;
+    bool is_reordered = false;  // `next` may have gone back
     bool is_relayed = false;
     bool is_retained = false;
 };
@@ -105,6 +108,9 @@ RootTotals totals_of_root(const TopicRoots& roots, const kafka::MirrorOrigin& or
         totals.arrived += held.state.arrived;
         totals.lost += held.state.missing(kafka::kHoleInLedger);
         totals.before_first += held.state.missing(kafka::kHoleBeforeFirst);
+        totals.unknown += held.state.missing(kafka::kHoleUnknown);
+        totals.next = std::max(totals.next, held.state.next);
+        if (held.state.target_ordered_from > Offset(0)) totals.is_reordered = true;
         for (const kafka::RootFork& fork : held.state.forks) totals.forked += fork.end - fork.from;
         totals.max_timestamp_ms = std::max(totals.max_timestamp_ms, held.state.max_timestamp_ms);
         totals.is_retained = totals.is_retained || held.is_retained;
@@ -139,13 +145,16 @@ OnlyElsewhere count_only_elsewhere(
         const auto reads_it = [&](const auto& link) {
             return client::has_same_origin(link, id, pin);
         };
-        const RootTotals there = totals_of_root(theirs, origin);
-        const RootTotals here = totals_of_root(own, origin);
         if (std::ranges::any_of(links.links, reads_it)) {
+            const RootTotals there = totals_of_root(theirs, origin);
+            const RootTotals here = totals_of_root(own, origin);
             if (there.forked > here.forked) counts[id].unknown += there.forked - here.forked;
             if (here.before_first > there.before_first) found.has_expired_records = true;
-        } else if (id != links.cluster_id && there.arrived > here.arrived + here.lost) {
-            counts[id].lost += there.arrived - here.arrived - here.lost;
+        } else if (id != links.cluster_id) {
+            const RootCounts lacked = count_lacked_records(theirs, own, origin);
+            if (lacked.lost + lacked.unknown == 0) continue;
+            counts[id].lost += lacked.lost;
+            counts[id].unknown += lacked.unknown;
         }
     }
     return found;
@@ -261,6 +270,26 @@ std::string held_elsewhere_text(
 }
 
 }  // namespace
+
+RootCounts count_lacked_records(
+    const TopicRoots& theirs, const TopicRoots& own, const kafka::MirrorOrigin& origin
+) {
+    const RootTotals there = totals_of_root(theirs, origin);
+    const RootTotals here = totals_of_root(own, origin);
+    const std::int64_t fewer = std::max<std::int64_t>(0, there.arrived - here.arrived - here.lost);
+    if (SEALANE_MUTANT("compacted-counts-as-lost")) return {.lost = fewer};
+    // The cluster that has read the root later has fewer records if the site has compacted or
+    // deleted some meanwhile. So only an offset that was not passed, or was written twice, is lost.
+    const std::int64_t behind = std::max<std::int64_t>(0, there.next - here.next);
+    const std::int64_t unread = behind + here.unknown + there.forked;
+    const std::int64_t least = std::min(fewer, unread);
+    // The offsets before the first record may have expired, but may also have been compacted.
+    std::int64_t most = there.is_reordered ? fewer : std::min(fewer, unread + here.before_first);
+    // Without a newer record, those offsets may all be transaction markers.
+    if (there.max_timestamp_ms > here.max_timestamp_ms)
+        most = std::max(most, std::min(behind, there.arrived));
+    return {.lost = least, .unknown = most - least};
+}
 
 Task<void> add_sibling_losses(
     ClusterPool& pool,

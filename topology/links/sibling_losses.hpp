@@ -8,8 +8,14 @@
 
 namespace sealane::topology {
 
-// Adds them to the counts of `origins`, with a warning that names that cluster. `routes` lead into
-// its topic, and `own` are that topic's roots.
+// The records of a root that have arrived at another cluster, but not in `own` or its gap ledger:
+// at least `lost`, and perhaps `unknown` more. No link may read the root any more.
+[[nodiscard]] RootCounts count_lacked_records(
+    const TopicRoots& theirs, const TopicRoots& own, const kafka::MirrorOrigin& origin
+);
+
+// Adds such records to the counts of `origins`, with a warning that names that cluster. `routes`
+// lead into its topic, and `own` are that topic's roots.
 [[nodiscard]] runtime::Task<void> add_sibling_losses(
     ClusterPool& pool,
     const std::vector<SiteRoute>& routes,

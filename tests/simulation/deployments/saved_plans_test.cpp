@@ -112,6 +112,14 @@ TEST(SavedDeployments, WhatOnlyASiblingHasIsReported) {
     expect_promises_kept("regions=2; restore store1; rebuild west");
 }
 
+// The outage gives the site's cleaner time to run before the region is rebuilt.
+TEST(SavedDeployments, WhatASiteHasCompactedIsNotLostAtARebuiltRegion) {
+    expect_promises_kept(
+        "regions=2; cleanup=compact; backup=store1; route-outage store1; rebuild east; "
+        "restore-backup store1"
+    );
+}
+
 TEST(SavedDeployments, WhatOnlyAPairWithANewPrimaryHasIsReported) {
     expect_promises_kept(
         "regions=2; pair=first-region; switchover east; recreate store1; rebuild west"
