@@ -73,8 +73,12 @@ class Daemon:
         self.process.send_signal(number)
 
     def pause(self):
+        """Returns once every thread has stopped, because a system call in progress can still change a file."""
         self.send(signal.SIGSTOP)
         self.paused = True
+        flags = os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT
+        if not wait_until(lambda: not self.running() or os.waitid(os.P_PID, self.process.pid, flags), self.stop_seconds, 0.005):
+            raise Failed(f"{self.name} has not paused after {self.stop_seconds} s")
 
     def resume(self):
         self.send(signal.SIGCONT)
