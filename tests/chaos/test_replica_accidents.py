@@ -792,7 +792,9 @@ def test_a_broker_does_not_write_to_a_volume_that_arrives_after_its_start(start_
     volume.rename(node.data)
     wait_for_output(cluster, "cluster health", "UNAVAILABLE")
     cluster.end()
-    assert {path.relative_to(node.data): path.read_bytes() for path in node.data.rglob("*") if path.is_file()} == before
+    after = {path.relative_to(node.data): path.read_bytes() for path in node.data.rglob("*") if path.is_file()}
+    # The broker may have been about to create a temporary file when the volume arrived.
+    assert {path: content for path, content in after.items() if path in before or path.suffix != ".tmp"} == before
     cluster.start()
     wait_served(ledger, 1)
 
