@@ -83,6 +83,7 @@ def test_the_table_at_the_hub_equals_the_same_filter_and_mask_in_sql(crossing, p
         CREATE TABLE customers (id int PRIMARY KEY, country text NOT NULL DEFAULT 'US', email text,
                                 planted_card text NOT NULL DEFAULT '{SECRET}', planted_balance numeric(9, 2) DEFAULT 1.5);
         ALTER TABLE customers REPLICA IDENTITY FULL; {drawn_statements(draw, 40)}""")
+    postgres.run("INSERT INTO customers (id, country) VALUES (998, 'JP')")  # some seeds leave the snapshot no other row that matches
     worker = start_debezium(workspace, "connect", crossing.site.address(), postgres, converter)
     crossing.apply(rule, **link)
     for change in ("TRUNCATE customers", f"ALTER TABLE customers ADD planted_note text DEFAULT '{SECRET}'",
