@@ -187,6 +187,14 @@ def test_item(name):
     if name != "two":
         open("../fifo", "w" if name == "one" else "r").close()
 """
+LONE_SOAK_ITEM = """
+import glob
+
+@pytest.mark.long
+@pytest.mark.alone
+def test_lone():
+    assert len(glob.glob("../logs/*.running")) == 1
+"""
 
 
 @pytest.fixture
@@ -236,8 +244,8 @@ def test_an_item_that_exceeds_the_time_of_a_soak_does_not_block_the_others(soak)
 @pytest.mark.long
 @pytest.mark.root
 @pytest.mark.serial
-def test_the_jobs_of_a_soak_run_one_serial_item_beside_the_others(soak, work):
-    write(work / "clone/tests/test_items.py", OVERLAPPING_SOAK_ITEMS)
+def test_the_jobs_of_a_soak_overlap_except_for_serial_and_lone_items(soak, work):
+    write(work / "clone/tests/test_items.py", OVERLAPPING_SOAK_ITEMS + LONE_SOAK_ITEM)
     write(work / "clone/tests/harness/sandbox.py", (ROOT / "tests/harness/sandbox.py").read_text())
     commit_all(work / "clone")
     (work / "sealane/soak").mkdir(parents=True)

@@ -128,6 +128,7 @@ def test_manual(name):
 @long
 @root
 @serial
+@pytest.mark.alone
 @pytest.mark.timeout(2 * 3600)
 @pytest.mark.parametrize("command", ["tests/chaos/run --quick --seed={seed}", "tests/interop/site_loss --quick"], ids=["chaos", "site"])
 def test_thread_sanitizer(command, seed, tmp_path, monkeypatch):
