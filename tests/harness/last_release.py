@@ -3,7 +3,7 @@ import shutil
 
 from harness import setting_up
 from harness.programs import ROOT
-from harness.setting_up import need, sh
+from harness.setting_up import build_step
 
 COMMIT = "ea0bdd1"
 PROGRAMS = ("sealane", "sealane-broker", "sealane-mirror")
@@ -14,9 +14,9 @@ def build():
 
     def make(folder):
         tree, archive = folder / "source", folder / "source.tar"
-        need(sh(["git", "archive", "--prefix=source/", "-o", archive, COMMIT], cwd=ROOT), f"{COMMIT} (run: git fetch --unshallow)")
+        build_step(f"{COMMIT} (run: git fetch --unshallow)", ["git", "archive", "--prefix=source/", "-o", archive, COMMIT], cwd=ROOT)
         shutil.unpack_archive(archive, folder)
-        need(sh(["ops/build", "release", *PROGRAMS], cwd=tree, timeout=None), f"building {COMMIT}")
+        build_step(f"building {COMMIT}", ["ops/build", "release", *PROGRAMS], cwd=tree, timeout=None)
         for name in PROGRAMS:
             (tree / ".build/release/bin" / name).rename(folder / name)
         archive.unlink()

@@ -18,6 +18,8 @@ CLIENTS = ROOT / "tests/interop/clients"
 CLIENT_REQUIREMENTS = CLIENTS / "requirements.txt"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "sealane").resolve()
 TOOLS = ROOT / ".build" / "tools"
+# Tests change variables such as JAVA_TOOL_OPTIONS and http_proxy, and any test may be the first that needs a tool.
+INITIAL_ENVIRONMENT = dict(os.environ)
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Go and Cargo check the versions in go.mod and Cargo.toml themselves.
@@ -49,7 +51,13 @@ def sh(command, cwd=None, timeout=600, env=None):
 
 def need(result, what):
     if result.returncode != 0:
-        raise CannotSetUp(f"{what}: {(result.stderr or result.stdout).strip()[-400:]}")
+        ends = (output.strip()[-1000:] for output in (result.stdout, result.stderr))
+        raise CannotSetUp(f"{what}: " + "\n".join(filter(None, ends)))
+
+
+def build_step(what, command, cwd=None, timeout=DOWNLOAD_SECONDS, **variables):
+    """Runs a command that fetches or builds a tool, in the environment with which the tests were started."""
+    need(sh(command, cwd=cwd, timeout=timeout, env=INITIAL_ENVIRONMENT | variables), what)
 
 
 @functools.cache
@@ -109,7 +117,7 @@ def _run_maven(folder, *arguments):
     """Runs one Maven at a time, so that none gives up on a lock in the local repository during another's download."""
     need_command("mvn")
     with _locked(CACHE / "maven.lock"):
-        need(sh(["mvn", "-q", "-B", *arguments], cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
+        build_step("maven", ["mvn", "-q", "-B", *arguments], cwd=folder)
 
 
 def unpacked(name, artifact):
@@ -117,7 +125,7 @@ def unpacked(name, artifact):
     def make(folder):
         _run_maven(folder, "dependency:copy", f"-Dartifact={artifact}", f"-DoutputDirectory={folder}")
         for archive in folder.glob("*.tar.gz"):
-            need(sh(["tar", "xzf", str(archive)], cwd=folder), "tar")
+            build_step("tar", ["tar", "xzf", str(archive)], cwd=folder)
             archive.unlink()
 
     need_command("java")
@@ -132,7 +140,7 @@ def apicurio(version=APICURIO):
 
 def _compile_java(folder, sources, jars):
     need_command("javac")
-    need(sh(["javac", "-proc:none", "-cp", f"{jars}/*", "-d", str(folder / "classes"), *map(str, sources)]), "javac")
+    build_step("javac", ["javac", "-proc:none", "-cp", f"{jars}/*", "-d", str(folder / "classes"), *map(str, sources)])
 
 
 def maven(name, *java, pom=None):
@@ -165,9 +173,8 @@ def python(name="venv", *requirements):
     requirements = requirements or [CLIENT_REQUIREMENTS]
 
     def make(folder):
-        need(sh([sys.executable, "-m", "venv", "--clear", str(folder)]), "venv")
-        pip = [str(folder / "bin/pip"), "install", "-q", *(f"--requirement={file}" for file in requirements)]
-        need(sh(pip, timeout=DOWNLOAD_SECONDS), "pip")
+        build_step("venv", [sys.executable, "-m", "venv", "--clear", str(folder)])
+        build_step("pip", [str(folder / "bin/pip"), "install", "-q", *(f"--requirement={file}" for file in requirements)])
 
     need_command(sys.executable)
     return once(name, requirements, make, sys.version) / "bin" / "python"
@@ -180,8 +187,7 @@ def npm(name):
     def make(folder):
         need_command("npm")
         shutil.copy(package, folder)
-        install = ["npm", "install", "--no-audit", "--no-fund", "--silent"]
-        need(sh(install, cwd=folder, timeout=DOWNLOAD_SECONDS), "npm")
+        build_step("npm", ["npm", "install", "--no-audit", "--no-fund", "--silent"], cwd=folder)
 
     need_command("node")
     return once(name, [package], make)
@@ -195,8 +201,7 @@ def go(name):
         need_command("go")
         for source in sources:
             shutil.copy(source, folder)
-        need(sh(["go", "build", "-mod=readonly", "-o", "program", "."], cwd=folder, timeout=DOWNLOAD_SECONDS),
-             "go build")
+        build_step("go build", ["go", "build", "-mod=readonly", "-o", "program", "."], cwd=folder)
 
     return once(name, sources, make) / "program"
 
@@ -208,8 +213,7 @@ def cargo(name):
 
     def make(folder):
         need_command("cargo")
-        build = ["cargo", "build", "--locked", "--quiet", "--target-dir", str(folder)]
-        need(sh(build, cwd=source, timeout=DOWNLOAD_SECONDS), "cargo")
+        build_step("cargo", ["cargo", "build", "--locked", "--quiet", "--target-dir", str(folder)], cwd=source)
 
     return once(name, sources, make) / "debug" / "interop"
 
@@ -219,7 +223,7 @@ def cargo_install(name, version, needs):
     def make(folder):
         need_command("cargo")
         install = ["cargo", "install", name, "--version", version, "--locked", "--quiet", "--root", str(folder)]
-        need(sh(install, timeout=LONG_BUILD_SECONDS), f"cargo install {name} (it needs {needs})")
+        build_step(f"cargo install {name} (it needs {needs})", install, timeout=LONG_BUILD_SECONDS)
 
     return once(name, [], make, version) / "bin" / name
 
@@ -228,9 +232,9 @@ def from_debian(name, *packages):
     """The folder into which these packages are unpacked. They are not installed, so no service starts."""
     def make(folder):
         need_command("apt-get")
-        need(sh(["apt-get", "download", *packages], cwd=folder), f"apt-get download {' '.join(packages)}")
+        build_step(f"apt-get download {' '.join(packages)}", ["apt-get", "download", *packages], cwd=folder)
         for package in folder.glob("*.deb"):
-            need(sh(["dpkg", "-x", str(package), str(folder)]), "dpkg")
+            build_step("dpkg", ["dpkg", "-x", str(package), str(folder)])
             package.unlink()
 
     return once(name, [], make, "1")
@@ -239,8 +243,7 @@ def from_debian(name, *packages):
 def from_conda_forge(name, *packages):
     def make(folder):
         need_command("micromamba")
-        create = ["micromamba", "create", "-y", "-q", "-p", str(folder / "env"), "-c", "conda-forge", *packages]
-        need(sh(create, timeout=DOWNLOAD_SECONDS), "micromamba")
+        build_step("micromamba", ["micromamba", "create", "-y", "-q", "-p", str(folder / "env"), "-c", "conda-forge", *packages])
 
     return once(name, [], make, " ".join(packages)) / "env/bin"
 

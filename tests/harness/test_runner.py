@@ -10,6 +10,7 @@ import textwrap
 import pytest
 
 from harness.programs import ROOT
+from harness.setting_up import CannotSetUp, build_step
 from harness.waiting import wait_for
 
 IMPORTS = "import os, socket, pytest\nfrom harness import disk, namespaces, network\nfrom harness.scripts import run_script\n"
@@ -76,3 +77,25 @@ def test_tests_share_neither_ports_nor_hosts_nor_mounts(outcome, work):
     """)
     assert "2 passed" in output
     assert not list(work.glob("sealane-*"))
+
+
+def test_a_tool_is_built_without_the_variables_of_the_test_that_needs_it(outcome, work):
+    """A test may give its clients a proxy or a hosts file with which no package manager can download."""
+    source = """
+        from harness import setting_up
+
+        def test(monkeypatch, tmp_path):
+            monkeypatch.setattr(setting_up, "TOOLS", tmp_path)
+            monkeypatch.setenv("OF_THE_TEST", "test")
+            monkeypatch.delenv("OF_THE_USER")
+            command = ["sh", "-c", "echo $OF_THE_TEST $OF_THE_USER $OF_THE_STEP > seen"]
+            tool = setting_up.once("tool", [], lambda folder: setting_up.build_step("sh", command, cwd=folder, OF_THE_STEP="step"))
+            assert (tool / "seen").read_text() == "user step\\n"
+    """
+    assert "1 passed" in outcome(source, OF_THE_USER="user", XDG_CACHE_HOME=str(work / "cache"))
+
+
+def test_a_failed_build_step_shows_both_of_its_outputs():
+    """Maven prints its errors on standard output, and the JVM its notices on standard error."""
+    with pytest.raises(CannotSetUp, match=r"(?s)tool: .*the cause.*a notice"):
+        build_step("tool", ["sh", "-c", "echo the cause; echo a notice >&2; exit 1"])

@@ -3,7 +3,7 @@ import os
 import pathlib
 import shutil
 
-from harness.setting_up import LONG_BUILD_SECONDS, ROOT, CannotSetUp, from_conda_forge, need, need_command, once, sh
+from harness.setting_up import LONG_BUILD_SECONDS, ROOT, CannotSetUp, build_step, from_conda_forge, need_command, once
 
 CHART = ROOT / "ops/helm/sealane"
 HELM_VERSION = "4.2.0"
@@ -22,7 +22,7 @@ def helm():
     def build(folder):
         need_command("go")
         install = ["go", "install", f"helm.sh/helm/v4/cmd/helm@v{HELM_VERSION}"]
-        need(sh(install, env=os.environ | {"GOBIN": str(folder)}, timeout=LONG_BUILD_SECONDS), "go install")
+        build_step("go install", install, timeout=LONG_BUILD_SECONDS, GOBIN=str(folder))
 
     return once("helm-built", [], build, HELM_VERSION) / "helm"
 
