@@ -19,6 +19,14 @@ def values(bootstrap, topic):
     return kcat(bootstrap, "-C", "-t", topic, "-e", "-q").splitlines()
 
 
+def must_read(bootstrap, topic, *options):
+    """Works as `values` does, but fails if kcat does, so that an unreadable topic is not taken for an empty one."""
+    # By default, kcat gives up if the metadata takes five seconds, which JVMs on a busy machine can exceed.
+    done = run(bootstrap, "-C", "-t", topic, "-e", "-q", "-m", 60, *options, timeout=120)
+    assert done.returncode == 0, f"kcat cannot read {topic}: {done.stderr}"
+    return done.stdout.splitlines()
+
+
 def kcat_produce(bootstrap, topic, lines, *options, timeout=60):
     """Returns the exit code and everything that kcat printed."""
     done = run(bootstrap, "-P", "-t", topic, *options, stdin="".join(f"{line}\n" for line in lines), timeout=timeout)

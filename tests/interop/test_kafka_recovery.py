@@ -7,6 +7,7 @@ import re
 
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
+from harness import kcat
 from harness.kafka_jars import DUMP, set_up_broker
 from harness.waiting import wait_for
 from support.kafka_sites import OTHER, PARTITIONS, SECONDS, Application, KafkaSites
@@ -382,7 +383,8 @@ def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_it
         east.wait_ready()
         estate.must("link", "rejoin", "east->west", "--yes")
         assert "lost" in east.values(f"salvage.{PRICES}")
-        wait_for("the topic is copied again", lambda: east.values(PRICES) == list("1234"), 60, lambda: estate.status("west"), pause=0.5)
+        wait_for("the topic is copied again", lambda: kcat.values(east.plain, PRICES) == list("1234"), 60,
+                 lambda: estate.status("west"), pause=0.5)
         estate.wait_in_sync("west")
         return
     estate.must("link", "rejoin", "west->east", f"--topic={PRICES}", "--yes")

@@ -198,7 +198,7 @@ def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace)
     # Apache Kafka has no such mark.
     workspace.must("topic", "set", "copy", "sealane.unfinished.restore=none", "-b", live)
     workspace.must("topic", "set", "copy", "retention.ms=1", "-b", live)
-    wait_for("retention deletes the records", lambda: not kcat.values(live, "copy"), 60)
+    wait_for("retention deletes the records", lambda: not kcat.must_read(live, "copy"), 60)
     for line in backup("restore", "--as=copy", "--new-offsets", "--yes", exits=1).splitlines():
         if line.startswith("  sealane "):
             workspace.must(*shlex.split(line)[1:])

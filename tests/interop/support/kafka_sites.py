@@ -79,7 +79,7 @@ class Site:
         } | self.tls  # fmt: skip
 
     def values(self, topic, form="%s"):
-        return kcat.kcat(self.plain, "-C", "-t", topic, "-e", "-q", "-Z", "-f", form + "\n", "-X", "fetch.wait.max.ms=20").split()
+        return kcat.must_read(self.plain, topic, "-Z", "-f", form + "\n", "-X", "fetch.wait.max.ms=20")
 
     def accepts(self, topic, value, key=None, user="app"):
         errors = []
