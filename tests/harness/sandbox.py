@@ -1,5 +1,6 @@
 """A private corner of this machine: namespaces of network, mounts and processes of our own. Whatever
 is started, mounted or configured in it ends with the run, also after SIGKILL: the kernel sees to it."""
+import contextlib
 import ctypes
 import functools
 import os
@@ -41,10 +42,12 @@ def enter():
         print(f"SKIPPED: {why}", file=sys.stderr)
         print("chaos did NOT run", file=sys.stderr)
         sys.exit(1 if os.environ.get("CI") == "true" else 77)
-    child = subprocess.Popen(
-        [*UNSHARE, sys.executable, *sys.argv], env=os.environ | {INSIDE: "1"},
-        start_new_session=True, preexec_fn=end_with_parent,
-    )  # fmt: skip
+
+    def prepare():
+        start_session()
+        end_with_parent()
+
+    child = subprocess.Popen([*UNSHARE, sys.executable, *sys.argv], env=os.environ | {INSIDE: "1"}, preexec_fn=prepare)
     # unshare ignores SIGINT and SIGTERM while it waits: they go to the program inside it.
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: _interrupt_inside(child.pid))
@@ -69,6 +72,17 @@ def replace_in_etc(name, text):
         usual.touch()
     if not is_mounted:
         subprocess.run(["mount", "--bind", own, usual], check=True)
+
+
+def start_session():
+    """Works as `os.setsid` does, but keeps a low priority.
+
+    Linux shares the processors between sessions first, and gives each new one the normal priority. So the daemons of one
+    item of a soak would starve the other items."""
+    os.setsid()
+    if (niceness := os.nice(0)) > 0:
+        with contextlib.suppress(OSError):
+            pathlib.Path("/proc/self/autogroup").write_text(str(niceness))
 
 
 def end_with_parent():

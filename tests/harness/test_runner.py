@@ -99,3 +99,17 @@ def test_a_failed_build_step_shows_both_of_its_outputs():
     """Maven prints its errors on standard output, and the JVM its notices on standard error."""
     with pytest.raises(CannotSetUp, match=r"(?s)tool: .*the cause.*a notice"):
         build_step("tool", ["sh", "-c", "echo the cause; echo a notice >&2; exit 1"])
+
+
+@pytest.mark.root
+def test_a_service_on_a_host_keeps_the_low_priority_of_its_test(work):
+    if not os.path.exists("/proc/self/autogroup"):
+        pytest.skip("this kernel has no priorities for sessions")
+    for folder in "etc", "bin":
+        (work / "host" / folder).mkdir(parents=True)
+    service = work / "host/bin/service"
+    service.write_text("#!/bin/sh\ncat /proc/self/autogroup\necho ready now\nexec sleep 60\n")
+    service.chmod(0o755)
+    ssh = ["nice", "-n", "19", ROOT / "tests/harness/pretend_host", work, "host", "sh", "-s"]
+    subprocess.run(ssh, input="systemctl start service && systemctl stop service", text=True, check=True)
+    assert " nice 19\n" in (work / "host/service.log").read_text()

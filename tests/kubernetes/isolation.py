@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 from harness.failures import check
-from harness.sandbox import INSIDE, end_with_parent, is_inside
+from harness.sandbox import INSIDE, end_with_parent, is_inside, start_session
 from harness.waiting import wait_until
 
 # The kubelet writes these machine-wide settings unless they already have these values.
@@ -48,12 +48,12 @@ def run_isolated():
     group.mkdir()
 
     def prepare():
+        start_session()
         end_with_parent()
         (group / "cgroup.procs").write_text(str(os.getpid()))
 
     try:
-        child = subprocess.Popen([*UNSHARE, sys.executable, *sys.argv], env=os.environ | {INSIDE: "1"},
-                                 start_new_session=True, preexec_fn=prepare)
+        child = subprocess.Popen([*UNSHARE, sys.executable, *sys.argv], env=os.environ | {INSIDE: "1"}, preexec_fn=prepare)
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, lambda *_: child.kill())
         code = child.wait()

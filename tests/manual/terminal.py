@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from harness.failures import Failed
+from harness.sandbox import start_session
 
 COMMAND_SECONDS = 300
 # The shell reads the names of scripts from a pipe, which leaves the terminal to the commands.
@@ -27,7 +28,7 @@ class Terminal:
         scripts, self.keyboard = os.pipe()
         self.shell = subprocess.Popen(
             [*enter, "bash", "-c", LOOP, "bash", str(scripts)], cwd=directory, env=environment, stdin=tty, stdout=tty, stderr=tty,
-            pass_fds=[scripts], start_new_session=True,
+            pass_fds=[scripts], preexec_fn=start_session,
         )  # fmt: skip
         os.close(tty)
         os.close(scripts)
