@@ -9,6 +9,7 @@ from manual.stories import STORIES
 
 smoke, long = pytest.mark.smoke, pytest.mark.long
 root, serial, online = pytest.mark.root, pytest.mark.serial, pytest.mark.online
+alone = pytest.mark.alone
 # Each of a broker's four shards runs only on its own thread, as under a heavy load.
 FOUR_SHARDS = "env SEALANE_CPUS=4 SEALANE_HAND_OVER_ALL=1"
 
@@ -54,7 +55,7 @@ LONG_FORMS = [
     ("corruption", "tests/chaos/corruption --seed={seed}", root),
     ("full_disks", "tests/chaos/full_disks", root),
     ("endurance", "tests/chaos/endurance --tier"),
-    ("site_loss", "tests/interop/site_loss", root),
+    ("site_loss", "tests/interop/site_loss", root, alone),  # it overloads the machine on purpose
     ("pair_clients", "tests/interop/pair", root),
     ("far_standby", "tests/interop/far_standby", root),
     ("client_matrix", "tests/interop/run --all"),
@@ -128,7 +129,7 @@ def test_manual(name):
 @long
 @root
 @serial
-@pytest.mark.alone
+@alone
 @pytest.mark.timeout(2 * 3600)
 @pytest.mark.parametrize("command", ["tests/chaos/run --quick --seed={seed}", "tests/interop/site_loss --quick"], ids=["chaos", "site"])
 def test_thread_sanitizer(command, seed, tmp_path, monkeypatch):

@@ -7,6 +7,7 @@ import subprocess
 import threading
 
 from harness.network import address
+from harness.sandbox import start_session
 from harness.sites import SITES, WITNESS, other
 from harness.slow_syncs import SlowSyncs
 
@@ -113,7 +114,7 @@ class SiteFaults:
     def overloaded(self, seconds, per_processor):
         """Busy processes for each processor, and 5 % packet loss between all sites."""
         command = ["timeout", str(seconds), "sha256sum", "/dev/zero"]
-        busy = [subprocess.Popen(command, start_new_session=True) for _ in range(per_processor * os.cpu_count())]
+        busy = [subprocess.Popen(command, preexec_fn=start_session) for _ in range(per_processor * os.cpu_count())]
         with self.lossy(*SITES, percent=5):
             yield
         for process in busy:
