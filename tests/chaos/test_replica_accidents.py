@@ -592,7 +592,7 @@ def test_values_return_to_a_compacted_replica_when_their_successors_are_given_up
 
     def write(value, key="key"):
         assert kcat.kcat_produce(cluster.bootstrap, TOPIC, [f"{key}:{value}"], "-K:")[0] == 0
-        return kcat.values(cluster.bootstrap, TOPIC)
+        return kcat.must_read(cluster.bootstrap, TOPIC)
 
     write("first")
     write("other", key="other")

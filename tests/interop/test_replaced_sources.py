@@ -6,7 +6,7 @@ import shlex
 import shutil
 
 import pytest
-from harness import producers
+from harness import kcat, producers
 from harness.journal import prevent_replay
 from harness.kafka_jars import KafkaBroker, set_up_tools
 from harness.network import address
@@ -458,7 +458,7 @@ def test_a_store_that_lowers_its_retention_deletes_nothing_at_a_kafka_hub(store,
     store.wait_complete()
     store.pair.sealane("topic", "set", "s.sales", "retention.ms=1000", "--cluster=source")
     wait_for("the warning", lambda: "does not change retention.ms" in str(store.status()["warnings"]), SECONDS, store.status, 0.5)
-    wait_for("the expiry", lambda: not store.pair.values("source", "s.sales"), SECONDS)
+    wait_for("the expiry", lambda: not kcat.must_read(store.pair.address("source"), "s.sales"), SECONDS)
     assert "86400001" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json")
     store.verify()
 
