@@ -80,6 +80,7 @@ def expect_refusal_of_a_new_key(sites):
 
 @pytest.mark.long
 @pytest.mark.root
+@pytest.mark.serial  # the daemons of two such deployments leave a command too little time to connect
 @pytest.mark.parametrize("first_half", FIRST_HALVES)
 def test_pair_upgrade(clients, sandboxed, older, stage, reader, workspace, first_half):
     sites = Sites(reader, brokers=3, witness=True, others=[TOP])
