@@ -49,22 +49,22 @@ SHORT_FORMS = [
     ("prometheus", "tests/interop/prometheus", long),
 ]
 
-# ops/soak runs these, one at a time.
+# ops/soak runs these. Those that inject faults have tight time limits.
 LONG_FORMS = [
-    ("nemesis", "tests/chaos/run --seed={seed}", root),
-    ("corruption", "tests/chaos/corruption --seed={seed}", root),
-    ("full_disks", "tests/chaos/full_disks", root),
+    ("nemesis", "tests/chaos/run --seed={seed}", root, serial),
+    ("corruption", "tests/chaos/corruption --seed={seed}", root, serial),
+    ("full_disks", "tests/chaos/full_disks", root, serial),
     ("endurance", "tests/chaos/endurance --tier"),
     ("site_loss", "tests/interop/site_loss", root, alone),  # it overloads the machine on purpose
-    ("pair_clients", "tests/interop/pair", root),
-    ("far_standby", "tests/interop/far_standby", root),
+    ("pair_clients", "tests/interop/pair", root, serial),
+    ("far_standby", "tests/interop/far_standby", root, serial),
     ("client_matrix", "tests/interop/run --all"),
     ("client_matrix_three_brokers", "tests/interop/run --three-brokers"),
     ("after_mirror_maker", "tests/interop/after_mirror_maker"),
     ("backup", "tests/interop/backup"),
     ("connect", "tests/interop/connect"),
     ("exporter", "tests/interop/exporter"),
-    ("far_topics", "tests/interop/far_topics", root),
+    ("far_topics", "tests/interop/far_topics", root, serial),
     ("group_migration", "tests/interop/group_migration"),
     ("kafka_errors", "tests/interop/kafka_errors"),
     ("kafka_settings", "tests/interop/kafka_settings"),
@@ -75,7 +75,7 @@ LONG_FORMS = [
     ("kafka_tools_4", "tests/interop/kafka_tools --kafka4"),
     ("mirror_maker", "tests/interop/mirror_maker"),
     ("mirror_maker_files", "tests/interop/mirror_maker_files"),
-    ("prometheus", "tests/interop/prometheus --site-loss"),
+    ("prometheus", "tests/interop/prometheus --site-loss", serial),
     ("registry", "tests/interop/registry"),
     ("repointed_clients", "tests/interop/repointed_clients"),
     ("tshark", "tests/interop/tshark"),
@@ -98,7 +98,6 @@ def test_script(command, seed):
 
 
 @long
-@serial
 @pytest.mark.parametrize("command", parameters(LONG_FORMS))
 def test_long_script(command, seed):
     run_script(*command.format(seed=seed).split())
