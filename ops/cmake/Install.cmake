@@ -8,8 +8,13 @@ set(bundled PRE_INCLUDE_REGEXES "lib(boost_|fmt|spdlog|yaml-cpp|prometheus-cpp|r
 if(SEALANE_CONDA)
     # The host provides only glibc.
     set(bundled PRE_EXCLUDE_REGEXES "^lib(c|m|dl|rt|pthread|resolv)[.]so" "^ld-linux")
+    # The programs of the build tree find the environment's libraries through this link.
+    file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
+    file(CREATE_LINK ${SEALANE_CONDA}/lib ${CMAKE_BINARY_DIR}/lib/sealane SYMBOLIC)
 endif()
-set_target_properties(${programs} PROPERTIES INSTALL_RPATH "\$ORIGIN/../lib/sealane")
+# The build tree has the same search path. Otherwise CMake would reserve room for it with empty entries, which make the
+# loader search the working directory.
+set_target_properties(${programs} PROPERTIES INSTALL_RPATH "\$ORIGIN/../lib/sealane" BUILD_WITH_INSTALL_RPATH ON)
 foreach(program IN LISTS programs)
     target_link_options(${program} PRIVATE -Wl,--disable-new-dtags)
 endforeach()
