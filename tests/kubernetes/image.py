@@ -16,7 +16,9 @@ def layer_of(programs):
     files = {f"usr/bin/{pathlib.Path(program).name}": program for program in programs}
     for program in programs:
         linked = subprocess.run(["ldd", program], capture_output=True, text=True, check=False).stdout
-        files |= {path.lstrip("/"): path for path in re.findall(r"(/\S+) \(0x", linked)}
+        # The image has no ld.so.cache, so the libraries go to a folder that the loader searches by itself.
+        files |= {f"usr/lib/{name}": path for name, path in re.findall(r"(\S+) => (/\S+) \(0x", linked)}
+        files |= {loader.lstrip("/"): loader for loader in re.findall(r"^\s*(/\S+)", linked, re.MULTILINE)}
     layer = io.BytesIO()
     with tarfile.open(fileobj=layer, mode="w", dereference=True) as archive:
         for name, path in files.items():
