@@ -26,6 +26,8 @@ def run(*command, **options):
     ([], "2.1", "newer than GLIBC_2.1"),
     (["-Wl,--no-as-needed", "-lstdc++"], "2.99", "needs libstdc++.so.6"),
     (["-Wl,-rpath,/opt/toolchain"], "2.99", "looks for libraries in /opt/toolchain"),
+    (["-Wl,-rpath,$ORIGIN/../lib/sealane"], "2.99", ""),
+    (["-Wl,-rpath,$ORIGIN/../lib/sealane:"], "2.99", "looks for libraries in the working directory"),
 ])
 def test_check_of_what_the_host_must_provide(tmp_path, flags, glibc, complaint):
     (tmp_path / "bin").mkdir()
