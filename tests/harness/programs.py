@@ -39,13 +39,18 @@ def require(names, given=None):
     return found
 
 
+def copy_into(directory, program):
+    """Returns a copy in `directory`/bin. Programs search ../lib/sealane for libraries, which must not be a folder of /tmp."""
+    (directory / "bin").mkdir(exist_ok=True)
+    return pathlib.Path(shutil.copy(program, directory / "bin"))
+
+
 def directory_for(options, kind, names):
     """Creates `options.directory` for a long run, and copies the programs there so that a build cannot change them."""
     options.directory = pathlib.Path(tempfile.mkdtemp(prefix=f"sealane-{kind}-", dir="/var/tmp"))
     source, options.bin = folder(options.bin), options.directory / "bin"
-    options.bin.mkdir()
     for name in names:
-        shutil.copy(source / name, options.bin)
+        copy_into(options.directory, source / name)
 
 
 def copy_older(options):

@@ -13,6 +13,7 @@ import subprocess
 
 import pytest
 import yaml
+from harness.programs import copy_into
 from manual.hosts import PRETEND_HOST
 
 EXAMPLES = yaml.safe_load(pathlib.Path(__file__).with_name("topology_keys.yaml").read_text())
@@ -79,7 +80,7 @@ def another(value):
 class Program:
     def __init__(self, binaries, work):
         # Without a broker beside it, the command does not start one for each file.
-        self.work, self.program = work, shutil.copy(binaries / "sealane", work)
+        self.work, self.program = work, copy_into(work, binaries / "sealane")
 
     def run(self, file, *words):
         (self.work / "t.yaml").write_text(json.dumps(file, indent=1))
