@@ -49,13 +49,13 @@ SHORT_FORMS = [
     ("prometheus", "tests/interop/prometheus", long),
 ]
 
-# ops/soak runs these. Those that inject faults have tight time limits.
+# ops/soak runs these. The serial ones have tight time limits, or share the machine's network and caches.
 LONG_FORMS = [
     ("nemesis", "tests/chaos/run --seed={seed}", root, serial),
     ("corruption", "tests/chaos/corruption --seed={seed}", root, serial),
     ("full_disks", "tests/chaos/full_disks", root, serial),
     ("endurance", "tests/chaos/endurance --tier"),
-    ("site_loss", "tests/interop/site_loss", root, alone),  # it overloads the machine on purpose
+    ("site_loss", "tests/interop/site_loss", root, alone, serial),  # it overloads the machine on purpose
     ("pair_clients", "tests/interop/pair", root, serial),
     ("far_standby", "tests/interop/far_standby", root, serial),
     ("client_matrix", "tests/interop/run --all"),
@@ -79,12 +79,12 @@ LONG_FORMS = [
     ("registry", "tests/interop/registry"),
     ("repointed_clients", "tests/interop/repointed_clients"),
     ("tshark", "tests/interop/tshark"),
-    ("kubernetes", "tests/kubernetes/run", root, online),
-    ("package", "tests/package/run", root, online),
-    ("packaged_first_pair", "tests/package/first_pair", root, online),
-    ("released_manual_dd2a0e8", "tests/released/manual dd2a0e8", online),
-    ("released_manual_bc57d9b", "tests/released/manual bc57d9b", root, online),
-    ("released_manual_ea0bdd1", "tests/released/manual ea0bdd1", root, online),
+    ("kubernetes", "tests/kubernetes/run", root, online, serial),
+    ("package", "tests/package/run", root, online, serial),
+    ("packaged_first_pair", "tests/package/first_pair", root, online, serial),
+    ("released_manual_dd2a0e8", "tests/released/manual dd2a0e8", online, serial),
+    ("released_manual_bc57d9b", "tests/released/manual bc57d9b", root, online, serial),
+    ("released_manual_ea0bdd1", "tests/released/manual ea0bdd1", root, online, serial),
 ]
 
 
