@@ -40,7 +40,11 @@ bool is_meant(const ApiVersionsRequest& request, const Services& services, const
     const BrokerId self = services.config.node_id;
     if (pair == nullptr)
         return request.cluster_id == services.cluster_id && request.node_id == self;
-    return request.cluster_id == pair->cluster_id && request.node_id == pair->shown(self);
+    if (request.cluster_id != pair->cluster_id) return false;
+    // A second address stands in for a broker of another cluster, so it must not refuse. Java 4.4
+    // closes a refused connection only if its metadata lists that node, which is not so for a group
+    // coordinator or during a bootstrap. It then cannot use the node until the connection expires.
+    return pair->is_second_address || request.node_id == pair->shown(self);
 }
 
 ErrorCode check(

@@ -555,5 +555,34 @@ TEST(PairIdentity, ThePrimaryOpensTheOtherClustersPortWhileItDoesNotHearIt) {
     });
 }
 
+TEST(PairIdentity, ASecondAddressAcceptsAClientThatMeantTheOtherClustersBroker) {
+    GuardedPair().play([](GuardedPair& pair) -> Task<void> {
+        const auto greet = [&pair](
+                               runtime::Endpoint at, std::string cluster, std::int32_t node
+                           ) -> Task<ErrorCode> {
+            kafka::ApiVersionsRequest request;
+            request.client_software_name = "apache-kafka-java";
+            request.client_software_version = "4.4.0";
+            request.cluster_id = std::move(cluster);
+            request.node_id = BrokerId(node);
+            client::ClusterClient& once = pair.log_in(at, "app", "one");
+            const auto response = co_await once.send_any(std::move(request), pair.soon());
+            co_await once.stop();
+            co_return response ? response->error_code : response.error().code();
+        };
+        co_await pair.add_user("source", "app", "one");
+        co_await pair.stop_mirror();
+        co_await pair.bench.sleep(5s);
+        co_await pair.lose_primary();
+        co_await pair.bench.sleep(1s);
+        const runtime::Endpoint own = pair_address("target");
+        const runtime::Endpoint second = second_address("target");
+        EXPECT_EQ(co_await greet(second, "the-pair", 1), ErrorCode::kNone);
+        EXPECT_EQ(co_await greet(second, "another", 1), ErrorCode::kRebootstrapRequired);
+        EXPECT_EQ(co_await greet(own, "the-pair", 10'001), ErrorCode::kNone);
+        EXPECT_EQ(co_await greet(own, "the-pair", 1), ErrorCode::kRebootstrapRequired);
+    });
+}
+
 }  // namespace
 }  // namespace sealane::topology::testing
